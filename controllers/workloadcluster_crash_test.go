@@ -523,6 +523,16 @@ func (o *operated) well() string {
 	return ""
 }
 
+// says is what is missing until a condition has a text.
+func (o *operated) says(name, text string) func() string {
+	return func() string {
+		if is := meta.FindStatusCondition(o.read().Status.Conditions, name); is == nil || !strings.Contains(is.Message, text) {
+			return fmt.Sprintf("%s is %+v", name, is)
+		}
+		return ""
+	}
+}
+
 // leaves says what a deleted cluster leaves behind. What belongs to it, or to its StatefulSet, goes with it.
 func (o *operated) leaves() string {
 	if o.read().Name != "" {
@@ -769,5 +779,33 @@ func TestNodesThatHaveJustLeftAreWantedAgain(t *testing.T) {
 	o.must(o.until("there are three", o.well))
 	if claims := o.all(&corev1.PersistentVolumeClaim{}); len(claims) != 3 || o.read().Status.Scaling != nil {
 		t.Errorf("%d volumes are there; status.scaling is %+v", len(claims), o.read().Status.Scaling)
+	}
+}
+
+// That five nodes may become three says nothing about one, also when that is asked for while a node is on its way out.
+func TestFewerNodesStillAreJudgedAnew(t *testing.T) {
+	t.Parallel()
+	o := newOperated(t, 1, func(spec *v1alpha1.WorkloadClusterSpec) { spec.Replicas = new(int32(5)) })
+	o.must(o.until("the first start", o.well))
+	o.server.AddQueue(broker.Queue{VHost: "/", Name: "orders", Type: broker.Quorum, Durable: true})
+	o.ask("3 nodes", func(spec *v1alpha1.WorkloadClusterSpec) { spec.Replicas = new(int32(3)) })
+	o.must(o.until("the fifth stops", func() string { return strings.Repeat("not yet", int(*o.set().Spec.Replicas)-4) }))
+	o.ask("2 nodes", func(spec *v1alpha1.WorkloadClusterSpec) { spec.Replicas = new(int32(2)) })
+	o.must(o.until("the refusal", o.says(v1alpha1.ConditionNodesReady, "which has 3 members and would have 2")))
+}
+
+// A dry run saves no definitions, so the run that follows it does.
+func TestDefinitionsAreSavedAfterADryRun(t *testing.T) {
+	t.Parallel()
+	o := newOperated(t, 1, func(spec *v1alpha1.WorkloadClusterSpec) {
+		spec.Replicas, spec.ScaleIn.Mode = new(int32(4)), v1alpha1.ScaleInDryRun
+	})
+	o.must(o.until("the first start", o.well))
+	o.ask("3 nodes", func(spec *v1alpha1.WorkloadClusterSpec) { spec.Replicas = new(int32(3)) })
+	o.must(o.until("the verdict", o.says(v1alpha1.ConditionNodesReady, "nothing would be lost")))
+	o.ask("the real thing", func(spec *v1alpha1.WorkloadClusterSpec) { spec.ScaleIn.Mode = v1alpha1.ScaleInRun })
+	o.must(o.until("there are three", o.well))
+	if o.read().Status.DefinitionsBackup == nil {
+		t.Error("a node has left, and no definitions were saved")
 	}
 }

@@ -69,6 +69,9 @@ type ScalingStatus struct {
 	To   int32 `json:"to"`
 	// Verdict: Safe when nothing would be lost, Refused when something would, Waiting while that cannot be said.
 	Verdict ScalingVerdict `json:"verdict"`
+	// DryRun is true when the verdict Safe is that of scaleIn.mode DryRun. It is made anew before a node leaves.
+	// +optional
+	DryRun bool `json:"dryRun,omitempty"`
 	// Node that leaves now.
 	// +optional
 	Node string `json:"node,omitempty"`

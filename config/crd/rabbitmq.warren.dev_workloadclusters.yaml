@@ -4136,6 +4136,10 @@ spec:
                 description: Scaling is what becomes of nodes that are to leave; absent
                   when none are.
                 properties:
+                  dryRun:
+                    description: DryRun is true when the verdict Safe is that of scaleIn.mode
+                      DryRun. It is made anew before a node leaves.
+                    type: boolean
                   from:
                     description: From how many nodes, To how many. They are equal
                       while queues get members that they miss.

@@ -25,7 +25,9 @@ type ScaleIn struct {
 	QueuesRead   bool
 	QueuesSilent string
 	Queues       []broker.Queue
-	// Recorded: the status says already that exactly these nodes may leave. Begun: it says so of some nodes.
+	// Apart are nodes that have formed clusters of their own. Those that are kept out of service are not ready, and cannot be asked.
+	Apart []string
+	// Recorded: the status says already that exactly these nodes may leave, and not as of a dry run. Begun: it says so of some nodes.
 	Recorded, Begun bool
 	// Volumes of nodes that have left, and that are to go too.
 	Volumes []string
@@ -81,8 +83,6 @@ type ScaleDecision struct {
 	Drops   []broker.Queue
 	// Volumes to delete.
 	Volumes []string
-	// Gone: its pod is gone, and the cluster has yet to forget it.
-	Gone bool
 	// Left is how many queues still have a member on the node.
 	Left int
 }
@@ -117,13 +117,18 @@ func NextScaleIn(f ScaleIn) ScaleDecision {
 	if why := f.staying(&d); why != "" {
 		return d.is(ScaleWait, why)
 	}
-	switch {
-	case f.QueuesSilent != "":
-		return d.is(ScaleWait, "the broker does not say what its queues hold: "+f.QueuesSilent)
-	case !f.QueuesRead:
-		return d.is(ScaleAsk, "the queues decide")
+	if verdict, open := f.judge(d); open {
+		return verdict
 	}
-	return f.judge(d)
+	return f.vacate(d)
+}
+
+// unread is the decision as long as the queues are not known.
+func (f ScaleIn) unread(d ScaleDecision) ScaleDecision {
+	if f.QueuesSilent != "" {
+		return d.is(ScaleWait, "the broker does not say what its queues hold: "+f.QueuesSilent)
+	}
+	return d.is(ScaleAsk, "the queues decide")
 }
 
 // enough: no more nodes are to leave. Those that have just left may be wanted again.
@@ -140,6 +145,9 @@ func (f ScaleIn) enough() ScaleDecision {
 // outside decides on a pod whose node is not in the cluster.
 func (f ScaleIn) outside(d ScaleDecision) ScaleDecision {
 	if !slices.ContainsFunc(f.Pods, func(p Pod) bool { return p.Node == d.Node && p.Ready }) {
+		if verdict, open := f.judge(d); open {
+			return verdict
+		}
 		return d.is(ScaleStop, "its node is not in the cluster")
 	}
 	verb := ScaleRefuse
@@ -149,19 +157,33 @@ func (f ScaleIn) outside(d ScaleDecision) ScaleDecision {
 	return d.is(verb, fmt.Sprintf("node %s is ready and not in the cluster: nobody knows what it holds", d.Node))
 }
 
-func (f ScaleIn) judge(d ScaleDecision) ScaleDecision {
+// judge all nodes that leave. While the question is open, or its answer is not recorded, none of them is touched.
+func (f ScaleIn) judge(d ScaleDecision) (verdict ScaleDecision, open bool) {
 	leaving, staying := f.split()
-	for i := range f.Queues {
-		if why := f.lostWith(&f.Queues[i], leaving, staying); why != "" {
-			d.Lost = append(d.Lost, why)
+	for _, node := range leaving {
+		if slices.Contains(f.Apart, node) {
+			d.Lost = append(d.Lost, "what node "+node+" has in the cluster of its own")
 		}
 	}
-	switch {
-	case len(d.Lost) > 0:
-		return d.is(ScaleRefuse, "what would be lost with the nodes that leave: "+List(d.Lost))
-	case f.DryRun || !f.Recorded:
-		return d.is(ScaleJudged, fmt.Sprintf("nothing would be lost with %s", List(leaving)))
+	if slices.ContainsFunc(leaving, f.member) { // those that never joined have no part in any queue
+		if !f.QueuesRead {
+			return f.unread(d), true
+		}
+		for i := range f.Queues {
+			if why := f.lostWith(&f.Queues[i], leaving, staying); why != "" {
+				d.Lost = append(d.Lost, why)
+			}
+		}
 	}
+	if len(d.Lost) > 0 {
+		return d.is(ScaleRefuse, "what would be lost with the nodes that leave: "+List(d.Lost)), true
+	}
+	return d.is(ScaleJudged, "nothing would be lost with "+List(leaving)), f.DryRun || !f.Recorded
+}
+
+// vacate a node that may leave, and then let it go.
+func (f ScaleIn) vacate(d ScaleDecision) ScaleDecision {
+	_, staying := f.split()
 	waits := ""
 	for _, kind := range []broker.QueueType{broker.Quorum, broker.Stream} { // streams last: a new member may copy for hours
 		if d.Left == 0 {
@@ -214,7 +236,7 @@ func (f ScaleIn) forget() (ScaleDecision, bool) {
 		if node < 0 {
 			continue
 		}
-		d := ScaleDecision{Index: i, Node: f.Node(i), Gone: true}
+		d := ScaleDecision{Index: i, Node: f.Node(i)}
 		switch {
 		case !f.Begun:
 			return d.is(ScaleRefuse, fmt.Sprintf("node %s is a member of the cluster, and nobody has asked Warren to remove it: what it holds would be lost. "+
@@ -231,11 +253,8 @@ func (f ScaleIn) forget() (ScaleDecision, bool) {
 
 // forgetOrReturn: a queue may have come to the node between the last look and its end.
 func (f ScaleIn) forgetOrReturn(d ScaleDecision) ScaleDecision {
-	switch {
-	case f.QueuesSilent != "":
-		return d.is(ScaleWait, "the broker does not say what its queues hold: "+f.QueuesSilent)
-	case !f.QueuesRead:
-		return d.is(ScaleAsk, "the queues decide")
+	if !f.QueuesRead {
+		return f.unread(d)
 	}
 	if left := f.cameLate(d.Node); len(left) > 0 {
 		return d.is(ScaleReturn, "queues have come to it meanwhile: "+List(left))
@@ -302,8 +321,11 @@ func (f ScaleIn) lostWith(q *broker.Queue, leaving, staying []string) string {
 	if q.Type != broker.Quorum && q.Type != broker.Stream {
 		return lostClassic(q, leaving, staying, f.DropEmpty)
 	}
-	// Once this was judged, a queue may have a member more, for which one is about to go.
-	few := (f.DryRun || !f.Recorded) && among(leaving, q.Members) > 0 && min(len(q.Members), smallest) > len(staying)
+	had := len(q.Members)
+	if f.Recorded { // it may have got a member for one that is about to go
+		had--
+	}
+	few := among(leaving, q.Members) > 0 && min(had, smallest) > len(staying)
 	switch {
 	case q.Members == nil && q.Type == broker.Stream:
 		return noun(q) + " " + Name(q) + ", since only RabbitMQ 3.13 and later say where its members are"
@@ -339,9 +361,9 @@ func lostClassic(q *broker.Queue, leaving, staying []string, dropEmpty bool) str
 }
 
 // moves are the next members of queues of a type to move off node: first a new one on a node that stays, then the old one goes. A queue with a member
-// away waits for it.
+// away waits for it, and nothing is copied while a node that stays is unwell.
 func (f ScaleIn) moves(kind broker.QueueType, node string, staying []string) (out []Move, left int, waits string) {
-	load := broker.LoadOf(f.Queues)
+	load, noRoom := broker.LoadOf(f.Queues), unwell(f.Nodes, staying)
 	for i := range f.Queues {
 		q := &f.Queues[i]
 		if q.Type != kind || !slices.Contains(q.Members, node) {
@@ -356,11 +378,15 @@ func (f ScaleIn) moves(kind broker.QueueType, node string, staying []string) (ou
 			continue
 		}
 		to := load.Least(staying, q.Members)
-		add := to != "" && len(q.Members)-1 < kept(q)
-		if add {
-			load[to]++
-		} else {
+		add := len(q.Members)-1 < min(kept(q), len(staying))
+		switch {
+		case !add:
 			to = node
+		case noRoom != "":
+			waits = fmt.Sprintf("queue %s waits for a new member: %s", Name(q), noRoom)
+			continue
+		default:
+			load[to]++
 		}
 		out = append(out, Move{VHost: q.VHost, Queue: q.Name, Node: to, Add: add})
 	}
@@ -368,7 +394,8 @@ func (f ScaleIn) moves(kind broker.QueueType, node string, staying []string) (ou
 }
 
 // kept is how many members a queue is to have when one has left its node. Of four or more an even number can spare no more nodes than one fewer, so it is taken for one
-// to which a member was added for the one that goes: nobody has to remember how many there were. Two stay two, unless the queue was declared with one.
+// to which a member was added for the one that goes: nobody has to remember how many there were. Smaller ones err on the safe side, and grow to three, unless
+// they were declared with one.
 func kept(q *broker.Queue) int {
 	n := len(q.Members)
 	if n%2 == 0 && (n > 2 || declared(q) == 1) {

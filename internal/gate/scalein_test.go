@@ -58,7 +58,7 @@ func (s *shrinking) facts() ScaleIn {
 		f.Pods = append(f.Pods, Pod{Name: node, Node: node, Ready: node != s.unready, Stopping: i >= s.have})
 	}
 	for _, node := range s.members {
-		f.Nodes = append(f.Nodes, broker.Node{Name: node, Running: slices.Contains(running, node)})
+		f.Nodes = append(f.Nodes, broker.Node{Name: node, Running: slices.Contains(running, node), MemoryAlarm: new(false), DiskAlarm: new(false)})
 	}
 	for _, q := range s.queues {
 		q.Online = slices.DeleteFunc(slices.Clone(q.Members), func(m string) bool { return !slices.Contains(running, m) })
@@ -219,6 +219,8 @@ func TestQueuesKeepTheirNumberOfMembers(t *testing.T) {
 	}{
 		{have: 2, want: 1, members: []int{1}, left: 1},
 		{have: 3, want: 2, members: []int{1, 2}, left: 2},
+		{have: 5, want: 2, members: []int{3, 4}, left: 2},
+		{have: 5, want: 4, members: []int{0, 4}, left: 3},
 		{have: 3, want: 2, members: []int{2}, declared: 1, left: 1},
 		{have: 9, want: 8, members: []int{8}, declared: 1, left: 1},
 		{have: 9, want: 8, members: []int{0, 1, 8}, left: 3},
@@ -265,6 +267,9 @@ func TestScaleInWithACrashAtEveryStep(t *testing.T) {
 func TestScaleInWaits(t *testing.T) {
 	unknown := classicOn("old", "n4", 0)
 	unknown.Messages = nil
+	neverJoined := func(f *ScaleIn) {
+		f.Nodes, f.Queues, f.Pods[3].Ready, f.Pods[4].Ready = f.Nodes[:3], f.Queues[:1], false, false
+	}
 	for _, c := range []struct {
 		name string
 		set  func(*ScaleIn)
@@ -302,6 +307,12 @@ func TestScaleInWaits(t *testing.T) {
 			f.Queues = f.Queues[4:]
 			f.Queues[0].Online = []string{"n4", "n0"}
 		}, ScaleWait, "away"},
+		{"a full disk where members would come", func(f *ScaleIn) { f.Nodes[1].DiskAlarm = new(true) }, ScaleWait, "n1 has an alarm"},
+		{"a queue of three that came after the verdict", func(f *ScaleIn) { f.Want = 1 }, ScaleRefuse, "would have 1"},
+		{"pods that never joined", func(f *ScaleIn) { neverJoined(f); f.QueuesRead = false }, ScaleStop, "not in the cluster"},
+		{"pods that never joined, in a dry run", func(f *ScaleIn) { neverJoined(f); f.DryRun = true }, ScaleJudged, "nothing would be lost"},
+		{"pods that never joined, and nodes that did", func(f *ScaleIn) { neverJoined(f); f.Want, f.Recorded = 2, false }, ScaleRefuse, "would have 2"},
+		{"a node that is kept out of service for its queues", func(f *ScaleIn) { neverJoined(f); f.Apart = []string{"n3"} }, ScaleRefuse, "n3 has in the cluster of its own"},
 		{"a ready node outside the cluster", func(f *ScaleIn) { f.Nodes = f.Nodes[:4] }, ScaleRefuse, "not in the cluster"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

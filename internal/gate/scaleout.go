@@ -45,12 +45,12 @@ const leadersAtOnce = 8
 // last one.
 func NextSpreading(f Spreading) ScaleDecision {
 	d := ScaleDecision{}
-	if why := f.notNow(); why != "" {
-		return f.unless(d, why)
-	}
 	var nodes []string
 	for i := range f.Wanted {
 		nodes = append(nodes, f.Node(i))
+	}
+	if why := f.notNow(nodes); why != "" {
+		return f.unless(d, why)
 	}
 	d.Through = nodes[0]
 	switch {
@@ -107,24 +107,29 @@ func (f Spreading) unless(d ScaleDecision, why string) ScaleDecision {
 }
 
 // notNow says what is wrong with the nodes that more work could make worse.
-func (f Spreading) notNow() string {
+func (f Spreading) notNow(nodes []string) string {
 	if f.BrokerSilent != "" {
 		return "the broker does not answer: " + f.BrokerSilent
 	}
 	if f.Rollout.Verb != Rest {
 		return "other pods come first: " + f.Rollout.Why
 	}
-	for i := range f.Wanted {
-		at := slices.IndexFunc(f.Nodes, func(n broker.Node) bool { return n.Name == f.Node(i) })
+	return unwell(f.Nodes, nodes)
+}
+
+// unwell says why one of the named nodes should get nothing to copy; "" if all may.
+func unwell(nodes []broker.Node, names []string) string {
+	for _, name := range names {
+		at := slices.IndexFunc(nodes, func(n broker.Node) bool { return n.Name == name })
 		switch {
-		case at < 0 || !f.Nodes[at].Running:
-			return fmt.Sprintf("node %s does not run in the cluster yet", f.Node(i))
-		case f.Nodes[at].MemoryAlarm == nil || f.Nodes[at].DiskAlarm == nil:
-			return fmt.Sprintf("the broker does not say whether node %s has an alarm", f.Node(i))
-		case alarmed(f.Nodes[at]):
-			return fmt.Sprintf("node %s has an alarm", f.Node(i))
-		case f.Nodes[at].BeingDrained != nil && *f.Nodes[at].BeingDrained:
-			return fmt.Sprintf("node %s is in maintenance mode", f.Node(i))
+		case at < 0 || !nodes[at].Running:
+			return fmt.Sprintf("node %s does not run in the cluster yet", name)
+		case nodes[at].MemoryAlarm == nil || nodes[at].DiskAlarm == nil:
+			return fmt.Sprintf("the broker does not say whether node %s has an alarm", name)
+		case alarmed(nodes[at]):
+			return fmt.Sprintf("node %s has an alarm", name)
+		case nodes[at].BeingDrained != nil && *nodes[at].BeingDrained:
+			return fmt.Sprintf("node %s is in maintenance mode", name)
 		}
 	}
 	return ""

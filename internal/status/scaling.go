@@ -23,17 +23,17 @@ func scaling(in Cluster, now time.Time) *v1alpha1.ScalingStatus {
 	if d.Verb == gate.ScaleRest || d.Verb == "" {
 		return spreading(in, now)
 	}
-	out := &v1alpha1.ScalingStatus{From: int32(in.HaveNodes), To: to, Node: d.Node, Message: cut(d.Why, messageMost), Verdict: v1alpha1.ScalingSafe}
-	if before != nil {
-		out.From = max(out.From, before.From)
+	out := &v1alpha1.ScalingStatus{From: int32(in.HaveNodes), To: to, Node: d.Node, Message: cut(d.Why, messageMost), Verdict: v1alpha1.ScalingWaiting}
+	if before != nil { // it stays as it was said, while another number of nodes may be wanted already
+		out.From, out.To, out.Verdict, out.DryRun = max(out.From, before.From), before.To, before.Verdict, before.DryRun
 	}
 	switch d.Verb {
+	case gate.ScaleJudged:
+		out.To, out.Verdict, out.DryRun = to, v1alpha1.ScalingSafe, in.Object.Spec.ScaleIn.Mode == v1alpha1.ScaleInDryRun
 	case gate.ScaleRefuse:
-		out.Verdict = v1alpha1.ScalingRefused
-	case gate.ScaleWait, gate.ScaleClean:
-		if !d.Gone {
-			out.Verdict, out.To = said(before, to)
-		}
+		out.To, out.Verdict, out.DryRun = to, v1alpha1.ScalingRefused, false
+	case gate.ScaleReturn: // what holds for fewer nodes holds for more
+		out.To = max(out.To, to)
 	case gate.ScaleMove:
 		left := int32(d.Left)
 		out.QueuesLeft = &left
@@ -45,14 +45,6 @@ func scaling(in Cluster, now time.Time) *v1alpha1.ScalingStatus {
 		out.Lost = append(out.Lost, cut(lost, 512))
 	}
 	return out
-}
-
-// said of nodes that leave stays as it was while another number of nodes may be wanted already.
-func said(before *v1alpha1.ScalingStatus, to int32) (v1alpha1.ScalingVerdict, int32) {
-	if before == nil {
-		return v1alpha1.ScalingWaiting, to
-	}
-	return before.Verdict, before.To
 }
 
 // leaving is what was said of nodes that may leave, since nothing is lost with them; nil if nothing was.

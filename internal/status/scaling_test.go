@@ -66,6 +66,8 @@ func TestWhatWasSaidOfNodesThatLeaveStays(t *testing.T) {
 		{"all start", 3, gate.StopStart, gate.ScaleDecision{}},
 		{"they are back", 3, gate.StopForget, gate.ScaleDecision{}},
 		{"fewer are wanted", 2, gate.StopNone, waits},
+		{"fewer are wanted while a node is forgotten", 1, gate.StopNone, gate.ScaleDecision{Verb: gate.ScaleForget}},
+		{"fewer are wanted while a node comes back", 1, gate.StopNone, gate.ScaleDecision{Verb: gate.ScaleReturn}},
 		{"more are wanted", 4, gate.StopNone, waits},
 	} {
 		t.Run(c.name, func(t *testing.T) {
