@@ -5,9 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"net/netip"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -27,7 +25,7 @@ type Manager struct {
 	IPs []netip.Addr
 }
 
-// audienceOf is who may reach the ports of an audience.
+// accessOf is who may reach the ports of an audience.
 func accessOf(p v1alpha1.NetworkPolicySpec, a audience) v1alpha1.NetworkAccess {
 	switch a {
 	case forManagement:
@@ -49,7 +47,7 @@ func networkPolicy(in Input) *networkingv1.NetworkPolicy {
 	for _, a := range []audience{forClients, forManagement, forMonitoring} {
 		// While nodes are replaced there are some with other ways in than the spec says.
 		ports := policyPorts(openTo(c.Spec, ways{plain: true, tls: in.TLS.Certificate != nil}, a))
-		ports = append(ports, configuredPorts(c.Spec, a)...)
+		ports = append(ports, configuredPorts(in.Configuration.files, a)...)
 		access := accessOf(policy, a)
 		if access.Allow != v1alpha1.AllowListed {
 			open = append(open, ports...)
@@ -130,34 +128,22 @@ func furtherPorts(spec v1alpha1.WorkloadClusterSpec) []networkingv1.NetworkPolic
 	return out
 }
 
-// listenerKey is a key of rabbitmq.conf whose value is a port, or an address with one.
-var listenerKey = regexp.MustCompile(`\.listeners\.(tcp|ssl)\.|\.(tcp|ssl)\.(port|listener)$`)
-
-// configuredPorts are those that lines of the spec open for an audience.
-func configuredPorts(spec v1alpha1.WorkloadClusterSpec, a audience) []networkingv1.NetworkPolicyPort {
+// configuredPorts are those that the nodes' configuration opens for an audience.
+func configuredPorts(has files, a audience) []networkingv1.NetworkPolicyPort {
 	var out []networkingv1.NetworkPolicyPort
-	for _, line := range spec.Config {
+	for key, number := range has.ports {
 		whose := forClients
-		switch owner, _, _ := strings.Cut(line.Key, "."); owner {
+		switch owner, _, _ := strings.Cut(key, "."); owner {
 		case "management":
 			whose = forManagement
 		case "prometheus":
 			whose = forMonitoring
 		}
-		if number, opens := configuredPort(line); opens && whose == a {
+		if whose == a {
 			out = append(out, policyPort(corev1.ProtocolTCP, number))
 		}
 	}
 	return out
-}
-
-// configuredPort is the port that a line opens; "none" opens nothing.
-func configuredPort(line v1alpha1.ConfigLine) (number int32, opens bool) {
-	if !listenerKey.MatchString(line.Key) {
-		return 0, false
-	}
-	parsed, err := strconv.ParseUint(line.Value[strings.LastIndex(line.Value, ":")+1:], 10, 16)
-	return int32(parsed), err == nil && parsed > 0
 }
 
 // NetworkFaults says what is wrong with who may reach the nodes. A NetworkPolicy would be refused for most of it, but only after the

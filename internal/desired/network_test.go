@@ -13,6 +13,7 @@ import (
 	apilabels "k8s.io/apimachinery/pkg/labels"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
 )
 
 // caller is somebody who wants to reach a node.
@@ -149,6 +150,15 @@ func TestPortsOfTheConfigurationAreOpen(t *testing.T) {
 		if got := admits(t, policy, caller{address: "2001:db8::1"}, port); got != want {
 			t.Errorf("port %d is open: %t", port, got)
 		}
+	}
+}
+
+// The Service leads to the port that the nodes have, wherever its line came from, so that one has to be open.
+func TestAPortOfASourceIsOpen(t *testing.T) {
+	in := input(t, read(t, "minimal", func(c *v1alpha1.WorkloadCluster) { c.Spec.Plugins = []string{"rabbitmq_mqtt"} }))
+	in.Lines = []broker.ConfigLine{{Key: "mqtt.listeners.tcp.default", Value: "1884"}}
+	if !admits(t, find[*networkingv1.NetworkPolicy](t, Build(in), in.Cluster.Name), caller{address: "2001:db8::1"}, 1884) {
+		t.Error("port 1884 is closed")
 	}
 }
 

@@ -1,7 +1,9 @@
 package desired
 
 import (
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -83,14 +85,27 @@ func (l listener) protocol() string {
 	return name
 }
 
+// listenerKey is a key of rabbitmq.conf whose value is a port, or an address with one.
+var listenerKey = regexp.MustCompile(`\.listeners\.(tcp|ssl)\.|\.(tcp|ssl)\.(port|listener)$`)
+
+// ports are those that lines open for other hosts, each with the key of its line; "none" opens nothing.
+func (f files) ports(yield func(key string, number int32) bool) {
+	for line := range strings.Lines(f[keyConfig] + f[keySources]) {
+		key, value, _ := strings.Cut(strings.TrimSpace(line), " = ")
+		own := strings.HasPrefix(value, "127.") || strings.HasPrefix(value, "::1") || strings.HasPrefix(value, "localhost")
+		number, err := strconv.ParseUint(value[strings.LastIndex(value, ":")+1:], 10, 16)
+		if err == nil && number > 0 && !own && listenerKey.MatchString(key) && !yield(key, int32(number)) {
+			return
+		}
+	}
+}
+
 // target is where the nodes listen for others: lines of their configuration may have moved it.
 func (f files) target(l listener) int32 {
 	begin, way := strings.ReplaceAll(l.protocol(), "-", "_")+".", map[bool]string{true: ".ssl.", false: ".tcp."}[l.tls]
 	var open []int32
-	for line := range strings.Lines(f[keyConfig] + f[keySources]) {
-		key, value, _ := strings.Cut(strings.TrimSpace(line), " = ")
-		own := strings.HasPrefix(value, "127.") || strings.HasPrefix(value, "::1") || strings.HasPrefix(value, "localhost")
-		if number, opens := configuredPort(v1alpha1.ConfigLine{Key: key, Value: value}); opens && !own && strings.HasPrefix(key, begin) && strings.Contains(key, way) {
+	for key, number := range f.ports {
+		if strings.HasPrefix(key, begin) && strings.Contains(key, way) {
 			open = append(open, number)
 		}
 	}
