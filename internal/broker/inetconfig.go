@@ -50,17 +50,21 @@ var (
 	inetNumber  = inetShape{"a number from 1", isNumber(1, math.MaxInt32)}
 	inetCount   = inetShape{"a number", isNumber(0, math.MaxInt32)}
 	inetSize    = inetShape{"a number from 512 to 65535", isNumber(512, math.MaxUint16)}
-	inetBoolean = inetShape{"true or false", func(t term) bool { return t.kind == atomTerm && (t.text == "true" || t.text == "false") }}
-	inetVersion = inetShape{"false or 0", func(t term) bool { return t.kind == atomTerm && t.text == "false" || isNumber(0, 0)(t) }}
+	inetBoolean = inetShape{"true or false", func(t term) bool { return t.isAtom("true", "false") }}
+	inetVersion = inetShape{"false or 0", func(t term) bool { return t.isAtom("false") || isNumber(0, 0)(t) }}
 	inetTexts   = inetShape{`a list of strings, as ["cluster.local"]`, func(t term) bool { return t.kind == listTerm && len(t.parts) > 0 && all(t.parts, inetText.is) }}
 	inetAddress = inetShape{"an address of 4 or 8 numbers, as {10,0,0,10}", func(t term) bool {
 		return t.kind == tupleTerm && (len(t.parts) == 4 && all(t.parts, isNumber(0, math.MaxUint8)) || len(t.parts) == 8 && all(t.parts, isNumber(0, math.MaxUint16)))
 	}}
 	inetLookup = inetShape{"file, where Warren writes the node's own name, and then native, dns or both, as [file, dns]", func(t term) bool {
-		return t.kind == listTerm && len(t.parts) > 1 && t.parts[0].text == "file" &&
-			all(t.parts[1:], func(way term) bool { return way.text == "native" || way.text == "dns" })
+		return t.kind == listTerm && len(t.parts) > 1 && t.parts[0].isAtom("file") &&
+			all(t.parts[1:], func(way term) bool { return way.isAtom("native", "dns") })
 	}}
 )
+
+func (t term) isAtom(names ...string) bool {
+	return t.kind == atomTerm && slices.Contains(names, t.text)
+}
 
 func isNumber(least, most int) func(term) bool {
 	return func(t term) bool {
@@ -88,16 +92,20 @@ func InetConfigFaults(text string) (faults []string) {
 }
 
 func inetFault(t term) string {
-	name, values := t.text, []term(nil)
+	var values []term
 	if t.kind == tupleTerm && len(t.parts) > 0 {
-		name, values = t.parts[0].text, t.parts[1:]
+		t, values = t.parts[0], t.parts[1:]
 	}
+	name := t.text
 	if why := ownedInetSettings[name]; why != "" {
 		return name + " " + why
 	}
 	shapes, known := inetSettings[name]
 	if !known {
 		return fmt.Sprintf("%q is no setting of Erlang's name resolver, and Erlang would read no further%s", name, suggestion(name, slices.Sorted(maps.Keys(inetSettings))))
+	}
+	if t.kind != atomTerm {
+		return name + " is an atom, and has no quotes"
 	}
 	if len(values) != len(shapes) {
 		return fmt.Sprintf("%s takes %d values, not %d", name, len(shapes), len(values))

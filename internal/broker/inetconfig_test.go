@@ -23,6 +23,8 @@ func TestInetConfig(t *testing.T) {
 		{`{alt_nameserver, "10.0.0.10"}.`, "an address of 4 or 8 numbers"},
 		{"{lookup, [dns]}.", "own name"},
 		{"{lookup, [file, quark]}.", "native, dns or both"},
+		{`{lookup, ["file", "dns"]}.`, "as [file, dns]"},
+		{`{"timeout", 5000}.`, "has no quotes"},
 		{"{inet6, true}.", "use network.ipFamilies"},
 		{"{hosts_file, \"/etc/hosts\"}.", "is Warren's"},
 		{"clear_hosts.", "node's own name"},
