@@ -100,7 +100,7 @@ func environmentLines(text string) (lines []v1alpha1.EnvironmentLine) {
 	return lines
 }
 
-// withoutReferences is a value as a variable of a pod: Kubernetes would replace $(NAME) in it, and $$ by $.
+// withoutReferences is a text as a variable or a command of a pod: Kubernetes would replace $(NAME) in it, and $$ by $.
 func withoutReferences(value string) string { return strings.ReplaceAll(value, "$", "$$") }
 
 // variables of the revision, for the container.

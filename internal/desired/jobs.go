@@ -131,7 +131,7 @@ func actionPod(c *v1alpha1.WorkloadCluster, set *appsv1.StatefulSet, action Acti
 		SecurityContext: podSecurity(),
 		Containers: []corev1.Container{{
 			Name: "action", Image: ImageOf(of.Containers),
-			Command: []string{"/bin/sh", "-ec", "umask 077; cp " + cookieFolder + "/" + KeyErlangCookie + " " + homeFolder + speech.writeFiles() + speech.resolves() + "\n" + action.script()},
+			Command: []string{"/bin/sh", "-ec", "umask 077; cp " + cookieFolder + "/" + KeyErlangCookie + " " + homeFolder + speech.writeFiles() + speech.resolves() + "\n" + withoutReferences(action.script())},
 			Env: append([]corev1.EnvVar{
 				{Name: "HOME", Value: homeFolder},
 				{Name: envResolver, Value: resolverFile},
