@@ -112,14 +112,26 @@ func TestUpgrade(t *testing.T) {
 		t.Fatalf("the nodes get %s", image)
 	}
 	edit(t, c, func() { c.Spec.Update.FeatureFlags = v1alpha1.FeatureFlagsEnable })
-	eventually(t, "the nodes get the new version", func() error {
-		if image := imageOf(t, c); image != "rabbitmq:4.3" {
-			return fmt.Errorf("they have %s", image)
-		}
-		return nil
-	})
+	gets := func(want string) {
+		t.Helper()
+		eventually(t, "the nodes get "+want, func() error {
+			if image := imageOf(t, c); image != want {
+				return fmt.Errorf("they have %s", image)
+			}
+			return nil
+		})
+	}
+	gets("rabbitmq:4.3")
 	clusterSays(t, c, v1alpha1.ConditionFeatureFlagsEnabled, metav1.ConditionTrue, v1alpha1.ReasonAsExpected, "")
 	aheadIs(t, c, "4.3")
+
+	nodes := nodesOf(c, []string{"runtime-0", "runtime-1", "runtime-2"})
+	nodes[2].Running = false // its image is not to be had, and is corrected
+	server.SetNodes(nodes...)
+	edit(t, c, func() { c.Spec.Version = "4.3.6" })
+	gets("rabbitmq:4.3.6")
+	nodes[2].Running = true
+	server.SetNodes(nodes...)
 	runs(server, "4.3.6")
 	aheadIs(t, c, "")
 	edit(t, c, func() { c.Spec.Version = "4.2" })

@@ -241,6 +241,8 @@ const (
 	AnnotationPeersSince = "rabbitmq.warren.dev/peers-since"
 	// AnnotationRendering says of what a StatefulSet's pod template was made.
 	AnnotationRendering = "rabbitmq.warren.dev/rendering"
+	// AnnotationLine of a StatefulSet is the version line of RabbitMQ that its pod template is for, as "4.3": an image need not say it.
+	AnnotationLine = "rabbitmq.warren.dev/line"
 	// AnnotationDataVersion of a volume claim is the version of RabbitMQ that last ran on it.
 	AnnotationDataVersion = "rabbitmq.warren.dev/data-version"
 	// AnnotationApplied carries a hash of what Warren last wrote to an object.

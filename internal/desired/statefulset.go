@@ -4,6 +4,8 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
 )
 
 const (
@@ -47,6 +49,7 @@ func statefulSet(in Input) *appsv1.StatefulSet {
 			WhenScaled:  appsv1.RetainPersistentVolumeClaimRetentionPolicyType,
 		}
 	}
+	set.Annotations = map[string]string{v1alpha1.AnnotationLine: in.Capabilities.Version.Line()}
 	remember(in, set)
 	return set
 }

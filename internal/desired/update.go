@@ -54,9 +54,9 @@ func remember(in Input, set *appsv1.StatefulSet) {
 	if none := in.nodes(); none == 0 { // who stops all nodes restarts them, so what waits for a restart goes along
 		spec.Replicas = &none
 	}
-	set.Annotations = map[string]string{v1alpha1.AnnotationRendering: rendering{
+	set.Annotations[v1alpha1.AnnotationRendering] = rendering{
 		build: in.Build, generation: fmt.Sprint(in.Cluster.Generation), spec: digest(spec), template: digest(set.Spec.Template),
-	}.String()}
+	}.String()
 }
 
 func digest(value any) string {

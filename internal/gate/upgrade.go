@@ -15,7 +15,7 @@ type Upgrade struct {
 	Data []DataVersion
 	// Last version that the cluster reported; the zero value if it never did.
 	Last broker.Version
-	// Deployed: the StatefulSet has the target's image already. Exists: there is one.
+	// Deployed: the StatefulSet has the target's line already, if only by an image that has to be corrected. Exists: there is one.
 	Deployed, Exists bool
 	// Ephemeral: a node that restarts has an empty disk.
 	Ephemeral    bool

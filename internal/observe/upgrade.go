@@ -16,8 +16,10 @@ import (
 func Upgrade(c *v1alpha1.WorkloadCluster, seen Cluster, b status.Broker, resolved desired.Resolved) gate.Upgrade {
 	out := gate.Upgrade{Target: resolved.Capabilities, Nodes: b.Nodes, BrokerSilent: silent(b), Ephemeral: c.Spec.Storage.Ephemeral}
 	out.Last, _ = broker.ParseVersion(c.Status.Version)
-	if seen.StatefulSet != nil {
-		out.Exists, out.Deployed = true, desired.ImageOf(seen.StatefulSet.Spec.Template.Spec.Containers) == resolved.Image
+	if set := seen.StatefulSet; set != nil {
+		out.Exists = true
+		line := set.Annotations[v1alpha1.AnnotationLine]
+		out.Deployed = line == out.Target.Version.Line() || line == "" && desired.ImageOf(set.Spec.Template.Spec.Containers) == resolved.Image
 	}
 	data := desired.DataVersions(c, seen.Claims)
 	for _, claim := range slices.Sorted(maps.Keys(data)) {
