@@ -47,6 +47,9 @@ func TestPlanUpdate(t *testing.T) {
 		{name: "a Service of another type is no edit of the pods", build: "two", pending: true, edit: func(c *v1alpha1.WorkloadCluster) {
 			c.Generation, c.Spec.Service.Type, c.Spec.ScaleIn.Volumes, c.Spec.Defaults = 2, "NodePort", v1alpha1.DeleteOnDelete, &v1alpha1.ClusterDefaults{}
 		}},
+		{name: "nor is a new password, or a limit", build: "two", pending: true, edit: func(c *v1alpha1.WorkloadCluster) {
+			c.Generation, c.Spec.Admin, c.Spec.Limits = 2, &v1alpha1.AdminSpec{Rotation: "1"}, &v1alpha1.LimitsSpec{}
+		}},
 		{name: "in the window", build: "two", now: sunday, edit: func(c *v1alpha1.WorkloadCluster) { c.Spec.Update.Window = window }},
 		{name: "nothing waits", build: "two", edit: func(c *v1alpha1.WorkloadCluster) { c.Spec.Update.Approval = v1alpha1.ApproveNever }},
 		{name: "no StatefulSet yet", build: "two", live: func(*v1alpha1.WorkloadCluster) *appsv1.StatefulSet { return nil }},
