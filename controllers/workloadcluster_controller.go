@@ -126,7 +126,7 @@ func (r *WorkloadClusterReconciler) pass(ctx context.Context, cluster *v1alpha1.
 	rollout, rollErr := r.roll(ctx, cluster, seen, answered, len(changed) > 0, stays || cluster.Spec.Stopped(), made.configuration.TakenBack)
 	scale, spreading, scaleErr := r.resize(ctx, cluster, seen, answered, rollout, stop, stays || made.configuration.TakenBack || len(changed) > 0)
 	plugins, pluginErr := r.enablePlugins(ctx, cluster, seen, answered, made.configuration, rollout, held)
-	strays, uniteErr := r.unite(ctx, cluster, seen, answered, held || stop.Verb != gate.StopNone)
+	strays, uniteErr := r.unite(ctx, cluster, seen, answered, cluster.Spec.Paused || stop.Verb != gate.StopNone)
 	err = cmp.Or(err, rollErr, scaleErr, pluginErr, uniteErr, r.recordVersions(ctx, cluster, seen, answered))
 	flags := r.keepFlags(ctx, cluster, seen, answered, cluster.Spec.Paused)
 	defaults := r.keepDefaults(ctx, cluster, answered, held)

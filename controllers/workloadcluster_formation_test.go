@@ -18,11 +18,13 @@ import (
 	"github.com/warren-mq/warren/internal/desired"
 )
 
-// A node that forms a cluster of its own behind the same Service is found by its own word. A Job has it join the others if it holds nothing;
+// A node that forms a cluster of its own behind the same Service is found by its own word, also while the spec is refused. A Job has it join the others if it holds nothing;
 // else it is kept out of service, and the status says what somebody has to decide, for as long as it is so.
 func TestANodeWithAClusterOfItsOwn(t *testing.T) {
 	c := newCluster(newNamespace(t), "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) { c.Spec.Replicas = new(int32(3)) })
 	server := startCluster(t, c, brokertest.V4)
+	edit(t, c, func() { c.Spec.Version = "4.2" })
+	clusterSays(t, c, v1alpha1.ConditionReconciled, metav1.ConditionFalse, v1alpha1.ReasonUpgradeRefused, "no way back")
 	pods := []string{"runtime-0", "runtime-1", "runtime-2"}
 	stray := brokertest.New(t, brokertest.V4)
 	stray.SetNodes(nodesOf(c, pods[:1])...)
@@ -56,6 +58,7 @@ func TestANodeWithAClusterOfItsOwn(t *testing.T) {
 		}
 		return fmt.Errorf("%d jobs", len(jobs.Items))
 	})
+	edit(t, c, func() { c.Spec.Version = "4.3" })
 	stray.AddQueue(broker.Queue{VHost: "/", Name: "orders", Type: broker.Quorum, Durable: true, Members: []string{nodes[0].Name}})
 	server.AddQueue(broker.Queue{VHost: "/", Name: "orders", Type: broker.Quorum, Durable: true, Members: []string{nodes[1].Name, nodes[2].Name}})
 	says("has 1 queues: it is kept out of service")

@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -27,7 +28,7 @@ type Stray struct {
 func United(all []Standing) bool {
 	for _, s := range all {
 		for _, other := range all {
-			if !slices.Contains(s.Members, other.Node) {
+			if !s.lists(other) {
 				return false
 			}
 		}
@@ -36,24 +37,35 @@ func United(all []Standing) bool {
 }
 
 // Strays finds the nodes that are not in the cluster. Of several clusters the one with queues is the right one, then the largest, then that of
-// the node that comes first.
+// the node that comes first. But who does not know nodes that still list it has lost its disk, unless they are fewer: then they were forgotten.
 func Strays(all []Standing) (out []Stray) {
 	if len(all) == 0 {
 		return nil
 	}
-	right := all[0]
-	for _, s := range all[1:] {
-		holds, held := s.Queues > 0, right.Queues > 0
-		if holds && !held || holds == held && len(s.Members) > len(right.Members) {
-			right = s
-		}
+	right := slices.MaxFunc(all, func(a, b Standing) int {
+		return cmp.Or(min(a.Queues, 1)-min(b.Queues, 1), a.side(all)-b.side(all), len(a.Members)-len(b.Members))
+	})
+	if i := slices.IndexFunc(all, func(s Standing) bool { return s.lists(right) && !right.lists(s) && s.side(all) >= right.side(all) }); i >= 0 {
+		right = all[i]
 	}
 	for _, s := range all {
-		if !slices.Contains(s.Members, right.Node) {
+		if !s.lists(right) || !right.lists(s) {
 			out = append(out, Stray{Standing: s, Through: right.Node})
 		}
 	}
 	return out
+}
+
+func (s Standing) lists(other Standing) bool { return slices.Contains(s.Members, other.Node) }
+
+// side is how many of all are in one cluster with s, by their word and by its own.
+func (s Standing) side(all []Standing) (n int) {
+	for _, other := range all {
+		if s.lists(other) && other.lists(s) {
+			n++
+		}
+	}
+	return n
 }
 
 // Says what is done about it.

@@ -20,6 +20,8 @@ func TestStrays(t *testing.T) {
 		{"one cluster", []Standing{stands("a", 3, "b", "c"), stands("b", 3, "a", "c"), stands("c", 3, "a", "b")}, "[]"},
 		{"a node that is only not seen yet", []Standing{stands("a", 0, "b"), stands("b", 0, "a")}, "[]"},
 		{"the first with a lost disk, which the others still list", []Standing{stands("a", 0), stands("b", 3, "a", "c"), stands("c", 3, "a", "b")}, "[a->b]"},
+		{"the same, and it alone has a queue", []Standing{stands("a", 1), stands("b", 0, "a", "c"), stands("c", 0, "a", "b")}, "[a->b]"},
+		{"one that was forgotten, and does not know it", []Standing{stands("a", 3, "b", "c"), stands("b", 3, "c"), stands("c", 3, "b")}, "[a->b]"},
 		{"a slow start", []Standing{stands("a", 0), stands("b", 0, "c"), stands("c", 0, "b")}, "[a->b]"},
 		{"each alone", []Standing{stands("a", 0), stands("b", 0), stands("c", 0)}, "[b->a c->a]"},
 		{"the smaller one has the queues", []Standing{stands("a", 2), stands("b", 0, "c"), stands("c", 0, "b")}, "[b->a c->a]"},
