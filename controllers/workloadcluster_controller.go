@@ -59,7 +59,7 @@ type WorkloadClusterReconciler struct {
 	Options
 	// Metrics may be nil.
 	Metrics *ClusterMetrics
-	// PassTimeout bounds one pass over one cluster, so that a broker that hangs takes a worker for no longer; 0 means no bound.
+	// PassTimeout bounds one pass over one cluster, so that a broker that hangs takes a worker for no longer. It must be set.
 	PassTimeout time.Duration
 }
 
@@ -95,8 +95,13 @@ func (r *WorkloadClusterReconciler) Reconcile(ctx context.Context, request ctrl.
 	return r.pass(ctx, &cluster, seen, ownsData)
 }
 
+// reportTimeout is what a pass has beyond PassTimeout: one that has run out of time still has to say so.
+const reportTimeout = 10 * time.Second
+
 // pass decides and applies, then reports.
-func (r *WorkloadClusterReconciler) pass(ctx context.Context, cluster *v1alpha1.WorkloadCluster, seen observe.Cluster, ownsData bool) (ctrl.Result, error) {
+func (r *WorkloadClusterReconciler) pass(reporting context.Context, cluster *v1alpha1.WorkloadCluster, seen observe.Cluster, ownsData bool) (ctrl.Result, error) {
+	ctx, cancel := context.WithTimeout(reporting, r.PassTimeout)
+	defer cancel()
 	answered := r.Reader.Broker(ctx, cluster, seen)
 	admin, outdated, err := r.keepAdmin(ctx, cluster, seen, answered)
 	if !outdated && err == nil {
@@ -148,7 +153,7 @@ func (r *WorkloadClusterReconciler) pass(ctx context.Context, cluster *v1alpha1.
 		Ahead: r.lookAhead(ctx, cluster, seen, answered), Critical: r.Reader.QuorumCritical(ctx, cluster, seen, answered),
 	}, r.Now())
 	r.Metrics.show(cluster, desired.ClaimsOfNodes(whole, seen.Claims), seen, next)
-	return r.report(ctx, cluster, next, changed, err)
+	return r.report(reporting, cluster, next, changed, err)
 }
 
 // +kubebuilder:rbac:groups=apps,resources=statefulsets,verbs=get;list;watch;create;patch;delete
@@ -276,7 +281,7 @@ const unreadyInterval = 3 * time.Second
 // SetupWithManager registers the reconciler.
 func (r *WorkloadClusterReconciler) SetupWithManager(manager ctrl.Manager) error {
 	options := r.controllerOptions()
-	options.ReconciliationTimeout = r.PassTimeout
+	options.ReconciliationTimeout = r.PassTimeout + reportTimeout
 	notStatus := predicate.Or(predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{}, predicate.LabelChangedPredicate{})
 	controller := ctrl.NewControllerManagedBy(manager).For(&v1alpha1.WorkloadCluster{}, builder.WithPredicates(notStatus))
 	for _, kind := range observe.KindsOfClusters() {

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	appsv1 "k8s.io/api/apps/v1"
@@ -168,6 +169,9 @@ func (o *operated) begin() {
 		},
 		SubResourcePatch: func(ctx context.Context, c client.Client, name string, object client.Object, patch client.Patch, with ...client.SubResourcePatchOption) error {
 			defer o.boundary()()
+			if err := ctx.Err(); err != nil {
+				return err
+			}
 			return c.SubResource(name).Patch(ctx, object, patch, with...)
 		},
 		SubResourceCreate: func(ctx context.Context, _ client.Client, _ string, object, _ client.Object, _ ...client.SubResourceCreateOption) error {
@@ -176,7 +180,7 @@ func (o *operated) begin() {
 		},
 	})}
 	options.ImageTemplate, options.Build = "rabbitmq:{version}", "test"
-	o.warren = &controllers.WorkloadClusterReconciler{Options: options}
+	o.warren = &controllers.WorkloadClusterReconciler{Options: options, PassTimeout: time.Minute}
 }
 
 // counted has a StatefulSet's generation grow with its spec.
@@ -808,4 +812,14 @@ func TestDefinitionsAreSavedAfterADryRun(t *testing.T) {
 	if o.read().Status.DefinitionsBackup == nil {
 		t.Error("a node has left, and no definitions were saved")
 	}
+}
+
+// A pass whose broker is too slow for it ends, and says so.
+func TestAPassThatRunsOutOfTimeReports(t *testing.T) {
+	t.Parallel()
+	o := newOperated(t, 1, func(*v1alpha1.WorkloadClusterSpec) {})
+	o.must(o.until("the first start", o.well))
+	o.server.Slow(time.Second)
+	o.warren.PassTimeout = 50 * time.Millisecond
+	o.must(o.until("the reason", o.says(v1alpha1.ConditionBrokerReachable, "no answer in time")))
 }
