@@ -20,6 +20,8 @@ type Capabilities struct {
 	LeaderLocatorConfig ConfigLine
 	// AnonymousReadyProbe: GET /api/health/checks/ready-to-serve-clients answers without credentials (4.1.1).
 	AnonymousReadyProbe bool
+	// AnonymousLogin: clients without credentials are let in as the user that anonymous_login_user names, by default guest (4.0).
+	AnonymousLogin bool
 	// MembershipReconciliation: the broker grows quorum queues to a target by itself (3.13).
 	MembershipReconciliation bool
 	// ApplyTo lists the values that a policy's apply-to may have.
@@ -72,6 +74,7 @@ func CapabilitiesOf(v Version) (Capabilities, error) {
 		PeerDiscoveryNeedsAPI:    !v.atLeast(4, 1, 0),
 		PartitionHandling:        !v.atLeast(4, 3, 0),
 		AnonymousReadyProbe:      v.atLeast(4, 1, 1),
+		AnonymousLogin:           v.atLeast(4, 0, 0),
 		MembershipReconciliation: v.atLeast(3, 13, 0),
 		UnlimitedDelivery:        v.atLeast(4, 0, 0),
 		ClassicConsumerTimeout:   !v.atLeast(4, 3, 0),

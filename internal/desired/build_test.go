@@ -509,6 +509,7 @@ var knownConfig = map[string]string{
 	"disk_free_limit.absolute":                   "3.10",
 	"default_user":                               "3.10",
 	"default_pass":                               "3.10",
+	"anonymous_login_user":                       "4.0",
 
 	"quorum_queue.continuous_membership_reconciliation.enabled": "3.13",
 }

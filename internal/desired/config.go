@@ -149,6 +149,9 @@ func config(in Input) []broker.ConfigLine {
 		lines = append(lines, broker.ConfigLine{Key: "cluster_partition_handling", Value: partitionHandling(in.Cluster.Spec.Nodes())})
 	}
 	lines = append(lines, c.LeaderLocatorConfig)
+	if c.AnonymousLogin { // nodes have no guest, but imported definitions may bring one
+		lines = append(lines, broker.ConfigLine{Key: "anonymous_login_user", Value: "none"})
+	}
 	if c.MembershipReconciliation {
 		lines = append(lines, broker.ConfigLine{Key: "quorum_queue.continuous_membership_reconciliation.enabled", Value: "true"})
 	}

@@ -80,6 +80,7 @@ data:
     cluster_name = edge
     cluster_formation.peer_discovery_backend = kubernetes
     queue_leader_locator = balanced
+    anonymous_login_user = none
     quorum_queue.continuous_membership_reconciliation.enabled = true
     log.console = true
     vm_memory_high_watermark.absolute = 2061584302
@@ -281,6 +282,7 @@ kind: StatefulSet
 metadata:
   annotations:
     example.com/owner: shop@example.com
+    rabbitmq.warren.dev/line: "4.3"
   labels:
     app.kubernetes.io/component: rabbitmq
     app.kubernetes.io/instance: edge
@@ -315,7 +317,7 @@ spec:
     metadata:
       annotations:
         example.com/scrape: "true"
-        rabbitmq.warren.dev/config: a1ea8de36cbe4953
+        rabbitmq.warren.dev/config: 90c11bf77923973f
       labels:
         app.kubernetes.io/component: rabbitmq
         app.kubernetes.io/instance: edge

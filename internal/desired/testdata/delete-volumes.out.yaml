@@ -150,6 +150,7 @@ data:
     cluster_formation.k8s.hostname_suffix = .scratch-nodes.messaging
     cluster_partition_handling = pause_minority
     queue_leader_locator = balanced
+    anonymous_login_user = none
     quorum_queue.continuous_membership_reconciliation.enabled = true
     log.console = true
     vm_memory_high_watermark.absolute = 2061584302
@@ -321,6 +322,8 @@ spec:
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
+  annotations:
+    rabbitmq.warren.dev/line: "4.0"
   labels:
     app.kubernetes.io/component: rabbitmq
     app.kubernetes.io/instance: scratch
@@ -352,7 +355,7 @@ spec:
   template:
     metadata:
       annotations:
-        rabbitmq.warren.dev/config: c38ca51c74fdf7a8
+        rabbitmq.warren.dev/config: 72947154482b8d5e
       labels:
         app.kubernetes.io/component: rabbitmq
         app.kubernetes.io/instance: scratch

@@ -82,6 +82,7 @@ data:
     cluster_name = scratch
     cluster_formation.peer_discovery_backend = kubernetes
     queue_leader_locator = balanced
+    anonymous_login_user = none
     quorum_queue.continuous_membership_reconciliation.enabled = true
     log.console = true
     vm_memory_high_watermark.absolute = 2061584302
@@ -253,6 +254,8 @@ spec:
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
+  annotations:
+    rabbitmq.warren.dev/line: "4.3"
   labels:
     app.kubernetes.io/component: rabbitmq
     app.kubernetes.io/instance: scratch
@@ -281,7 +284,7 @@ spec:
   template:
     metadata:
       annotations:
-        rabbitmq.warren.dev/config: 83cf8f23ab9d114c
+        rabbitmq.warren.dev/config: bee2cee5afd6dac6
       labels:
         app.kubernetes.io/component: rabbitmq
         app.kubernetes.io/instance: scratch

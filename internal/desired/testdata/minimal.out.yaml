@@ -68,6 +68,7 @@ data:
     cluster_name = runtime
     cluster_formation.peer_discovery_backend = kubernetes
     queue_leader_locator = balanced
+    anonymous_login_user = none
     quorum_queue.continuous_membership_reconciliation.enabled = true
     log.console = true
     vm_memory_high_watermark.absolute = 2061584302
@@ -239,6 +240,8 @@ spec:
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
+  annotations:
+    rabbitmq.warren.dev/line: "4.3"
   labels:
     app.kubernetes.io/component: rabbitmq
     app.kubernetes.io/instance: runtime
@@ -270,7 +273,7 @@ spec:
   template:
     metadata:
       annotations:
-        rabbitmq.warren.dev/config: efd347c584b82696
+        rabbitmq.warren.dev/config: 341ca8048ffd6b87
       labels:
         app.kubernetes.io/component: rabbitmq
         app.kubernetes.io/instance: runtime

@@ -69,6 +69,7 @@ data:
     cluster_formation.peer_discovery_backend = kubernetes
     cluster_partition_handling = pause_minority
     queue_leader_locator = balanced
+    anonymous_login_user = none
     quorum_queue.continuous_membership_reconciliation.enabled = true
     log.console = true
     vm_memory_high_watermark.absolute = 7516192768
@@ -240,6 +241,8 @@ spec:
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
+  annotations:
+    rabbitmq.warren.dev/line: "4.2"
   labels:
     app.kubernetes.io/component: rabbitmq
     app.kubernetes.io/instance: runtime
@@ -271,7 +274,7 @@ spec:
   template:
     metadata:
       annotations:
-        rabbitmq.warren.dev/config: d9e951e0de092ab8
+        rabbitmq.warren.dev/config: 1dc9bafa2797eccf
       labels:
         app.kubernetes.io/component: rabbitmq
         app.kubernetes.io/instance: runtime

@@ -69,6 +69,7 @@ data:
     cluster_formation.peer_discovery_backend = kubernetes
     cluster_partition_handling = pause_minority
     queue_leader_locator = balanced
+    anonymous_login_user = none
     quorum_queue.continuous_membership_reconciliation.enabled = true
     log.console = true
     vm_memory_high_watermark.absolute = 257698038
@@ -214,6 +215,8 @@ spec:
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
+  annotations:
+    rabbitmq.warren.dev/line: "4.1"
   labels:
     app.kubernetes.io/component: rabbitmq
     app.kubernetes.io/instance: dev
@@ -245,7 +248,7 @@ spec:
   template:
     metadata:
       annotations:
-        rabbitmq.warren.dev/config: a3525bb13d2d33d5
+        rabbitmq.warren.dev/config: 10275f7365662ad6
       labels:
         app.kubernetes.io/component: rabbitmq
         app.kubernetes.io/instance: dev

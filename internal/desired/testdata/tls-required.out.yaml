@@ -415,6 +415,8 @@ spec:
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
+  annotations:
+    rabbitmq.warren.dev/line: "3.10"
   labels:
     app.kubernetes.io/component: rabbitmq
     app.kubernetes.io/instance: legacy

@@ -94,6 +94,7 @@ data:
     cluster_name = runtime
     cluster_formation.peer_discovery_backend = kubernetes
     queue_leader_locator = balanced
+    anonymous_login_user = none
     quorum_queue.continuous_membership_reconciliation.enabled = true
     log.console = true
     vm_memory_high_watermark.absolute = 2061584302
@@ -301,6 +302,8 @@ spec:
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
+  annotations:
+    rabbitmq.warren.dev/line: "4.3"
   labels:
     app.kubernetes.io/component: rabbitmq
     app.kubernetes.io/instance: runtime
@@ -332,7 +335,7 @@ spec:
   template:
     metadata:
       annotations:
-        rabbitmq.warren.dev/config: 4a79f98db15233e0
+        rabbitmq.warren.dev/config: 0b7ab2ca92037a19
       labels:
         app.kubernetes.io/component: rabbitmq
         app.kubernetes.io/instance: runtime

@@ -306,6 +306,8 @@ spec:
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
+  annotations:
+    rabbitmq.warren.dev/line: "3.13"
   labels:
     app.kubernetes.io/component: rabbitmq
     app.kubernetes.io/instance: free
