@@ -132,7 +132,7 @@ func (r *WorkloadClusterReconciler) pass(reporting context.Context, cluster *v1a
 	scale, spreading, scaleErr := r.resize(ctx, cluster, seen, answered, rollout, stop, stays || made.configuration.TakenBack || len(changed) > 0)
 	plugins, pluginErr := r.enablePlugins(ctx, cluster, seen, answered, made.configuration, rollout, held)
 	strays, uniteErr := r.unite(ctx, cluster, seen, answered, cluster.Spec.Paused || stop.Verb != gate.StopNone)
-	err = cmp.Or(err, rollErr, scaleErr, pluginErr, uniteErr, r.recordVersions(ctx, cluster, seen, answered))
+	err = cmp.Or(err, rollErr, scaleErr, pluginErr, uniteErr, r.adoptVolumes(ctx, cluster, seen, held), r.recordVersions(ctx, cluster, seen, answered))
 	flags := r.keepFlags(ctx, cluster, seen, answered, cluster.Spec.Paused)
 	defaults := r.keepDefaults(ctx, cluster, answered, held)
 	limits := r.keepLimits(ctx, cluster, seen, answered, held)

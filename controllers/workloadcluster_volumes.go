@@ -13,7 +13,19 @@ import (
 	"github.com/warren-mq/warren/internal/status"
 )
 
-// +kubebuilder:rbac:groups="",resources=persistentvolumeclaims,verbs=list;watch;patch
+// +kubebuilder:rbac:groups="",resources=persistentvolumeclaims,verbs=get;list;watch;patch
+
+// adoptVolumes that were there before their pods, as those restored from snapshots, unless held.
+func (r *WorkloadClusterReconciler) adoptVolumes(ctx context.Context, c *v1alpha1.WorkloadCluster, seen observe.Cluster, held bool) error {
+	if held {
+		return nil
+	}
+	claims, err := r.Reader.UnseenClaims(ctx, c, seen)
+	if err != nil {
+		return err
+	}
+	return r.Writer.Edits(ctx, desired.Adopt(c, claims))
+}
 
 // growVolumes takes the next step of a growth, after all else is as the spec says. The StatefulSet goes last, when every
 // claim has been accepted by the API server: a refusal leaves the cluster as it was.

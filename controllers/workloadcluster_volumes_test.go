@@ -335,3 +335,26 @@ func TestAClusterWithoutVolumes(t *testing.T) {
 		return nil
 	})
 }
+
+// A claim that somebody made for a node is the cluster's once the pod has it, and keeps its own labels.
+func TestAClaimOfSomebodyElseIsAdopted(t *testing.T) {
+	c := newCluster(newNamespace(t), "runtime", "4.3")
+	startCluster(t, c, brokertest.V4)
+	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "data-runtime-1", Labels: map[string]string{"restored": "yes"}}}
+	claim.Spec.AccessModes = []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce}
+	claim.Spec.Resources.Requests = corev1.ResourceList{corev1.ResourceStorage: c.Spec.Storage.Size}
+	must(t, kube.Create(t.Context(), claim))
+	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "runtime-1"}}
+	must(t, kube.SubResource("binding").Create(t.Context(), pod, &corev1.Binding{ObjectMeta: pod.ObjectMeta, Target: corev1.ObjectReference{Name: "host"}}))
+	eventually(t, "the status has the volume", func() error {
+		must(t, get(t, c.Namespace, c.Name, c))
+		if s := c.Status.Storage; s == nil || len(s.Volumes) != 1 || s.Volumes[0].Name != claim.Name {
+			return fmt.Errorf("%+v", s)
+		}
+		return nil
+	})
+	must(t, get(t, c.Namespace, claim.Name, claim))
+	if claim.Labels["restored"] != "yes" {
+		t.Errorf("labels %v", claim.Labels)
+	}
+}

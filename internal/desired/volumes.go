@@ -2,6 +2,7 @@ package desired
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -117,8 +118,10 @@ type Growth struct {
 func PlanGrowth(c *v1alpha1.WorkloadCluster, set *appsv1.StatefulSet, claims []corev1.PersistentVolumeClaim, recorded bool) Growth {
 	g := Growth{Template: templateOfSpec(c)}
 	ours := ClaimsOfNodes(c, claims)
-	if g.Fault = classFault(c, ours); g.Fault != "" {
-		return g
+	if set == nil && !recorded { // of a cluster that has run nobody can change the class, whatever claims it has adopted
+		if g.Fault = classFault(c, ours); g.Fault != "" {
+			return g
+		}
 	}
 	template, exists := ClaimTemplate{}, false
 	if set != nil {
@@ -181,6 +184,17 @@ func ClaimsOfNodes(c *v1alpha1.WorkloadCluster, claims []corev1.PersistentVolume
 		wanted[ClaimName(c.Name, i)] = true
 	}
 	return slices.DeleteFunc(slices.Clone(claims), func(claim corev1.PersistentVolumeClaim) bool { return !wanted[claim.Name] })
+}
+
+// Adopt are the changes by which claims that somebody else made for the nodes become the cluster's, as if its StatefulSet had made them.
+func Adopt(c *v1alpha1.WorkloadCluster, claims []corev1.PersistentVolumeClaim) (edits []Edit) {
+	for i := range claims {
+		after := claims[i].DeepCopy()
+		if after.Labels = with(after.Labels, claimLabels(c)); !maps.Equal(after.Labels, claims[i].Labels) {
+			edits = append(edits, Edit{Before: &claims[i], After: after})
+		}
+	}
+	return edits
 }
 
 // ClaimName is the name of a node's volume claim.

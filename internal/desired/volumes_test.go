@@ -284,7 +284,7 @@ func TestPlanGrowth(t *testing.T) {
 		"of nodes that are no more":            {size: "20Gi", claims: []corev1.PersistentVolumeClaim{claim(5)}, set: "20Gi"},
 		"a shrink that no schema saw":          {size: "5Gi", claims: []corev1.PersistentVolumeClaim{claim(0)}, set: "10Gi", fault: "only grow"},
 		"the class that the volumes have":      {size: "10Gi", class: "standard", claims: []corev1.PersistentVolumeClaim{claim(0)}, set: "10Gi"},
-		"another class than the volumes have":  {size: "10Gi", class: "fast", claims: []corev1.PersistentVolumeClaim{claim(0)}, set: "10Gi", fault: `has the class "standard"`},
+		"an adopted volume of another class":   {size: "10Gi", class: "fast", claims: []corev1.PersistentVolumeClaim{claim(0)}, set: "10Gi"},
 		"another class than kept volumes have": {size: "10Gi", class: "fast", claims: []corev1.PersistentVolumeClaim{claim(0)}, fault: `has the class "standard"`},
 	} {
 		t.Run(name, func(t *testing.T) {

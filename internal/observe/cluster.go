@@ -245,6 +245,25 @@ func (r Reader) dependents(ctx context.Context, c *v1alpha1.WorkloadCluster, see
 	return len(claims.Items) > 0, len(claims.Items) > 0 && !slices.ContainsFunc(claims.Items, stays), nil
 }
 
+// UnseenClaims are those that pods have got a host with, and that the informers do not have: a StatefulSet takes a claim of the right name as it is, without labels.
+func (r Reader) UnseenClaims(ctx context.Context, c *v1alpha1.WorkloadCluster, seen Cluster) (out []corev1.PersistentVolumeClaim, err error) {
+	for _, pod := range seen.Pods {
+		name := desired.ClaimOfPod(pod.Name)
+		if c.Spec.Storage.Ephemeral || pod.Spec.NodeName == "" || slices.ContainsFunc(seen.Claims, func(claim corev1.PersistentVolumeClaim) bool { return claim.Name == name }) {
+			continue
+		}
+		var claim corev1.PersistentVolumeClaim
+		found, err := r.direct(ctx, c.Namespace, name, &claim)
+		if err != nil {
+			return nil, err
+		}
+		if found {
+			out = append(out, claim)
+		}
+	}
+	return out, nil
+}
+
 // Unsettled is what becomes of a cluster's data against its spec if the cluster goes now: the changes that make it right, or else what
 // Kubernetes has yet to carry out. The API server is asked, since informers may lag behind, and what is deleted does not come back.
 func (r Reader) Unsettled(ctx context.Context, c *v1alpha1.WorkloadCluster) (edits []desired.Edit, waits string, err error) {
