@@ -18,10 +18,10 @@ import (
 	"github.com/warren-mq/warren/test/cluster"
 )
 
-// hosts are the stages of what may happen to a host, in order.
+// hosts are the stages of what may happen to a host, in order. Each calls serves while the host is away.
 var hosts = []struct {
 	name string
-	do   func(t *testing.T, host cluster.Host)
+	do   func(t *testing.T, host cluster.Host, serves func())
 }{
 	{"drained", drained},
 	{"cut off", cutOff},
@@ -64,7 +64,12 @@ func TestHostsComeAndGo(t *testing.T) {
 				led[l] = startTraffic(t, l.rabbit(), l.ledOn(t, host))
 			}
 			began := time.Now()
-			stage.do(t, host)
+			stage.do(t, host, func() {
+				for _, l := range lines {
+					led[l].flows(t)
+					flows[l].flows(t)
+				}
+			})
 			t.Logf("all well again %.0f s after it began", time.Since(began).Seconds())
 			for _, l := range lines {
 				t.Logf("%s: longest time without a confirm %.1f s, with the leader on the host %.1f s", l.version, flows[l].longestPause().Seconds(), led[l].longestPause().Seconds())
@@ -163,7 +168,7 @@ func allReady(t *testing.T) {
 }
 
 // drained: the budgets let one node of each cluster go and no second one; a pod whose volume is on the host waits for it.
-func drained(t *testing.T, host cluster.Host) {
+func drained(t *testing.T, host cluster.Host, serves func()) {
 	drain := func(ctx context.Context, host string, limit time.Duration) (string, error) {
 		return k.Kubectl(ctx, "drain", host, "--ignore-daemonsets", "--delete-emptydir-data", "--timeout", limit.String())
 	}
@@ -182,6 +187,7 @@ func drained(t *testing.T, host cluster.Host) {
 		t.Fatalf("%v: %s", err, out)
 	}
 	says(t, v1alpha1.ConditionSchedulable, "False "+v1alpha1.ReasonUnschedulable, func(l *line) string { return "pod " + l.cluster })
+	serves()
 	next := victimsNeighbour(t, host)
 	if out, err := drain(t.Context(), next, 20*time.Second); err == nil {
 		t.Errorf("a second host could be drained too: %s", out)
@@ -210,7 +216,7 @@ func victimsNeighbour(t *testing.T, host cluster.Host) string {
 }
 
 // cutOff: the node on the host pauses, as the smaller part of its cluster, and joins again by itself.
-func cutOff(t *testing.T, host cluster.Host) {
+func cutOff(t *testing.T, host cluster.Host, serves func()) {
 	if err := host.CutOff(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -220,6 +226,7 @@ func cutOff(t *testing.T, host cluster.Host) {
 		}
 	})
 	says(t, v1alpha1.ConditionNodesReady, "False "+v1alpha1.ReasonNodeDown, func(l *line) string { return host.Name + ", where pod " + l.on(t, host) })
+	serves()
 	if err := host.Join(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -227,7 +234,7 @@ func cutOff(t *testing.T, host cluster.Host) {
 }
 
 // withoutPower: all processes of the host end at once. It comes back with its disk.
-func withoutPower(t *testing.T, host cluster.Host) {
+func withoutPower(t *testing.T, host cluster.Host, serves func()) {
 	if err := host.Kill(); err != nil {
 		t.Fatal(err)
 	}
@@ -237,6 +244,7 @@ func withoutPower(t *testing.T, host cluster.Host) {
 		}
 	})
 	says(t, v1alpha1.ConditionNodesReady, "False "+v1alpha1.ReasonNodeDown, func(l *line) string { return host.Name + ", where pod " + l.on(t, host) })
+	serves()
 	if err := k.Repair(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -245,7 +253,7 @@ func withoutPower(t *testing.T, host cluster.Host) {
 
 // brokersApart: the RabbitMQ nodes on the host and the others do not hear from one another, while Kubernetes, Warren and clients reach all of them. Nobody
 // takes that for a cluster beside the cluster, or restarts a node for it.
-func brokersApart(t *testing.T, host cluster.Host) {
+func brokersApart(t *testing.T, host cluster.Host, serves func()) {
 	before := map[*line]map[string]string{}
 	var mends []func(context.Context) error
 	mend := func(ctx context.Context) {
@@ -278,6 +286,7 @@ func brokersApart(t *testing.T, host cluster.Host) {
 		}
 	}
 	says(t, v1alpha1.ConditionBrokerReachable, "False "+v1alpha1.ReasonNodeDown, func(l *line) string { return "the cluster does not see rabbit@" + l.on(t, host) })
+	serves()
 	mend(t.Context())
 	allReady(t)
 	for _, l := range lines {
@@ -292,7 +301,7 @@ func brokersApart(t *testing.T, host cluster.Host) {
 }
 
 // goneForGood: the host does not come back. Who removes it, and the claims of the volumes that it had, gets the nodes on the other hosts.
-func goneForGood(t *testing.T, host cluster.Host) {
+func goneForGood(t *testing.T, host cluster.Host, serves func()) {
 	if err := host.Kill(); err != nil {
 		t.Fatal(err)
 	}
@@ -302,6 +311,7 @@ func goneForGood(t *testing.T, host cluster.Host) {
 		}
 	})
 	says(t, v1alpha1.ConditionNodesReady, "False "+v1alpha1.ReasonNodeDown, func(l *line) string { return host.Name + ", where pod " + l.on(t, host) })
+	serves()
 	lost := map[*line]string{}
 	for _, l := range lines {
 		lost[l] = l.on(t, host)
@@ -316,9 +326,10 @@ func goneForGood(t *testing.T, host cluster.Host) {
 }
 
 // withoutDisks: nodes end at once, and what they had is gone. Each comes back with an empty disk and copies what the others have.
-func withoutDisks(t *testing.T, host cluster.Host) {
+func withoutDisks(t *testing.T, host cluster.Host, serves func()) {
 	for _, l := range lines {
 		loseDisk(t, l.namespace, l.on(t, host), client.GracePeriodSeconds(1))
 	}
+	serves()
 	allReady(t)
 }

@@ -25,16 +25,18 @@ import (
 type traffic struct {
 	rabbit *cluster.Rabbit
 	queue  string
+	// returned is the publisher's alone until it has stopped.
+	returned map[int]bool
 
-	mu                  sync.Mutex
-	published           int
-	confirmed, returned map[int]bool
-	arrived             map[int]int
-	unmarked            int // arrived again without being marked as redelivered
-	connections         int
-	lastError           error
-	lastConfirm         time.Time
-	pause, longest      time.Duration // between two confirms, since the last question and ever
+	mu             sync.Mutex
+	published      int
+	confirmed      map[int]bool
+	arrived        map[int]int
+	unmarked       int // arrived again without being marked as redelivered
+	connections    int
+	lastError      error
+	lastConfirm    time.Time
+	pause, longest time.Duration // between two confirms, since the last question and ever
 
 	stopPublishing, stopConsuming context.CancelFunc
 	publishing, consuming         sync.WaitGroup
@@ -54,15 +56,26 @@ func startTraffic(t *testing.T, r *cluster.Rabbit, queue string) *traffic {
 	consuming, f.stopConsuming = context.WithCancel(t.Context())
 	f.publishing.Go(func() { f.repeat(publishing, f.publish) })
 	f.consuming.Go(func() { f.repeat(consuming, f.consume) })
-	eventually(t, time.Minute, "traffic flows", func(context.Context) (string, error) {
+	f.flows(t)
+	return f
+}
+
+// flows waits until a message that is published from now on has been confirmed and has arrived.
+func (f *traffic) flows(t *testing.T) {
+	t.Helper()
+	f.mu.Lock()
+	before := f.published
+	f.mu.Unlock()
+	eventually(t, 3*time.Minute, "traffic flows through "+f.queue, func(context.Context) (string, error) {
 		f.mu.Lock()
 		defer f.mu.Unlock()
-		if len(f.arrived) == 0 {
-			return fmt.Sprintf("nothing has arrived yet: %v", f.lastError), nil
+		for n := before + 1; n <= f.published; n++ {
+			if f.confirmed[n] && f.arrived[n] > 0 {
+				return "", nil
+			}
 		}
-		return "", nil
+		return fmt.Sprintf("none of %d messages got through: %v", f.published-before, f.lastError), nil
 	})
-	return f
 }
 
 // repeat does something over a connection of its own, and again over another one when it fails.
@@ -103,19 +116,11 @@ func (f *traffic) publish(ctx context.Context, channel *amqp.Channel) error {
 	if err := channel.Confirm(false); err != nil {
 		return err
 	}
-	returns := channel.NotifyReturn(make(chan amqp.Return))
-	f.publishing.Go(func() {
-		for r := range returns { // before its confirm: the message reached no queue
-			n, _ := strconv.Atoi(r.MessageId)
-			f.mu.Lock()
-			f.returned[n] = true
-			f.mu.Unlock()
-		}
-	})
+	returns := channel.NotifyReturn(make(chan amqp.Return, batch))
 	tick := time.NewTicker(pace)
 	defer tick.Stop()
 	for {
-		if err := f.publishBatch(channel); err != nil {
+		if err := f.publishBatch(channel, returns); err != nil {
 			return err
 		}
 		select {
@@ -126,7 +131,7 @@ func (f *traffic) publish(ctx context.Context, channel *amqp.Channel) error {
 	}
 }
 
-func (f *traffic) publishBatch(channel *amqp.Channel) error {
+func (f *traffic) publishBatch(channel *amqp.Channel, returns <-chan amqp.Return) error {
 	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
 	defer cancel()
 	pending := map[int]*amqp.DeferredConfirmation{}
@@ -148,7 +153,11 @@ func (f *traffic) publishBatch(channel *amqp.Channel) error {
 		if err != nil {
 			return err
 		}
-		if ok {
+		for len(returns) > 0 { // before its confirm: the message reached no queue
+			back, _ := strconv.Atoi((<-returns).MessageId)
+			f.returned[back] = true
+		}
+		if ok && !f.returned[n] {
 			f.confirm(n, time.Now())
 		}
 	}
@@ -201,9 +210,10 @@ func (f *traffic) consume(ctx context.Context, channel *amqp.Channel) error {
 	return nil
 }
 
-// finish stops publishing, waits for what was confirmed, and fails when a message is lost that was confirmed, or came twice without a word of it.
+// finish sees that traffic still flows, stops publishing, waits for what was confirmed, and fails when a message is lost that was confirmed, or came twice without a word of it.
 func (f *traffic) finish(t *testing.T) {
 	t.Helper()
+	f.flows(t)
 	f.stopPublishing()
 	f.publishing.Wait()
 	err := cluster.Wait(t.Context(), time.Minute, func(context.Context) (string, error) { return f.lost(), nil })
@@ -214,9 +224,6 @@ func (f *traffic) finish(t *testing.T) {
 	f.marked(t)
 	if err != nil {
 		t.Errorf("confirmed messages of %s are lost: %v (last error of a client: %v)", f.queue, err, f.lastError)
-	}
-	if len(f.confirmed) == 0 {
-		t.Errorf("no message of %s was confirmed", f.queue)
 	}
 }
 
@@ -241,7 +248,7 @@ func (f *traffic) lost() string {
 	defer f.mu.Unlock()
 	var missing []int
 	for n := range f.confirmed {
-		if f.arrived[n] == 0 && !f.returned[n] {
+		if f.arrived[n] == 0 {
 			missing = append(missing, n)
 		}
 	}
