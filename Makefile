@@ -179,7 +179,7 @@ e2e-ipv6: ## Run a cluster whose nodes speak IPv6 alone, on a local Kubernetes t
 .PHONY: faults-cluster
 faults-cluster: ## Under clients: five nodes and back; lost disks; all stopped; a host drained, cut off, without power; TLS between nodes (3 local hosts; about 50 minutes)
 	@mkdir -p $(OUT)
-	@NODES=3 PURPOSE=faults go test -v -tags e2e -timeout 90m -count 1 ./test/e2e -long -run 'TestPoolsOfHosts|TestHostsComeAndGo|TestNodesComeAndLeave|TestNodesWithLostDisks|TestNodesWithoutVolumes|TestAFirstStart|TestStoppedCluster|TestAStopWaits|TestANodeThatCannotStart|TestNodesSpeakTLS' $(ARGS) 2>&1 | tee $(OUT)/faults-cluster.log
+	@NODES=3 PURPOSE=faults go test -v -tags e2e -timeout 90m -count 1 ./test/e2e -long -run 'TestPoolsOfHosts|TestHostsComeAndGo|TestNodesComeAndLeave|TestNodesWithLostDisks|TestNodesWithoutVolumes|TestAFirstStart|TestStoppedCluster|TestAStopWaits|TestNothingRestarts|TestANodeThatCannotStart|TestNodesSpeakTLS' $(ARGS) 2>&1 | tee $(OUT)/faults-cluster.log
 
 .PHONY: schedulers-long
 schedulers-long: ## Load a node whose schedulers are in mode Auto, until the search has ended (about 10 minutes, on a quiet machine)

@@ -5,6 +5,7 @@ package e2e_test
 import (
 	"context"
 	"fmt"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -111,6 +112,21 @@ func waitCluster(t *testing.T, namespace, name string) {
 		object, err := k.Rabbit(namespace, name).Object(ctx)
 		return readiness(object, object.Status.Conditions), err
 	})
+}
+
+// waitSays waits until a condition of a cluster begins with one text and has another.
+func waitSays(t *testing.T, r *cluster.Rabbit, name, begins, has string) {
+	t.Helper()
+	said := ""
+	eventually(t, 3*time.Minute, name+" of "+r.Name, func(ctx context.Context) (string, error) {
+		object, err := r.Object(ctx)
+		said = condition(object, object.Status.Conditions, name)
+		if !strings.HasPrefix(said, begins) || !strings.Contains(said, has) {
+			return fmt.Sprintf("%q, wanted %q and %q", said, begins, has), err
+		}
+		return "", err
+	})
+	t.Logf("%s: %s %s", r.Name, name, said)
 }
 
 func waitPolicy(t *testing.T, namespace, name string) {

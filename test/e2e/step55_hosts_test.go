@@ -145,16 +145,7 @@ func (l *line) ledOn(t *testing.T, host cluster.Host) string {
 func says(t *testing.T, name, begins string, names func(l *line) string) {
 	t.Helper()
 	for _, l := range lines {
-		said := ""
-		eventually(t, 3*time.Minute, name+" of "+l.cluster, func(ctx context.Context) (string, error) {
-			object, err := l.rabbit().Object(ctx)
-			said = condition(object, object.Status.Conditions, name)
-			if !strings.HasPrefix(said, begins) || !strings.Contains(said, names(l)) {
-				return fmt.Sprintf("%q, wanted %q and %q", said, begins, names(l)), err
-			}
-			return "", err
-		})
-		t.Logf("%s: %s %s", l.version, name, said)
+		waitSays(t, l.rabbit(), name, begins, names(l))
 	}
 }
 

@@ -4,6 +4,7 @@ package e2e_test
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"testing"
@@ -17,7 +18,7 @@ var long = flag.Bool("long", false, "also what takes many minutes: five nodes, a
 
 // TestNodesComeAndLeaveUnderTraffic: a cluster goes from three nodes to five and back while clients publish and consume. The nodes
 // that join get their share of the queues' members and leaders (B6). No confirmed message is lost, and nothing of the nodes that left is
-// left in the broker (B5).
+// left in the broker; a refusal and a dry run before it stop no pod (B5).
 func TestNodesComeAndLeaveUnderTraffic(t *testing.T) {
 	if !*long {
 		t.Skip("takes many minutes: make faults-cluster")
@@ -56,29 +57,37 @@ func TestNodesComeAndLeaveUnderTraffic(t *testing.T) {
 			})
 			t.Logf("all of them have their share after %.0f s; longest time without a confirm %.1f s and %.1f s",
 				time.Since(began).Seconds(), a.longestPause().Seconds(), b.longestPause().Seconds())
-			if version != "3.10" { // which does not say where members of streams are
-				if err := rabbit.Declare(t.Context(), "stream", "scaling.log"); err != nil { // has five members
-					t.Fatal(err)
-				}
+			flows := []*traffic{a, b}
+			if version == "3.10" { // which has mirrors, and does not say where members of streams are
+				flows = append(flows, startTraffic(t, rabbit, mirroredFrom(t, rabbit, c.Name+"-4")))
+			} else if err := rabbit.Declare(t.Context(), "stream", "scaling.log"); err != nil { // has five members
+				t.Fatal(err)
 			}
+			noPodStops(t, rabbit, func() {
+				patch(t, namespace, c.Name, `{"replicas":2}`)
+				waitSays(t, rabbit, v1alpha1.ConditionNodesReady, "False "+v1alpha1.ReasonScaleInRefused, "has 3 members and would have 2")
+				patch(t, namespace, c.Name, `{"replicas":3,"scaleIn":{"mode":"DryRun"}}`)
+				waitSays(t, rabbit, v1alpha1.ConditionNodesReady, "True", "a dry run for 3: nothing would be lost")
+			})
 			began = time.Now()
-			patch(t, namespace, c.Name, `{"replicas":3}`)
+			patch(t, namespace, c.Name, `{"scaleIn":{"mode":"Run"}}`)
 			waitCluster(t, namespace, c.Name)
 			t.Logf("5 to 3 nodes in %.0f s", time.Since(began).Seconds())
-			a.finish(t)
-			b.finish(t)
+			for _, flow := range flows {
+				flow.finish(t)
+			}
 			eventually(t, time.Minute, "three nodes, and all members on them", func(ctx context.Context) (string, error) {
 				var nodes []struct{ Name string }
 				if err := rabbit.Call(ctx, "GET", "nodes", nil, &nodes); err != nil || len(nodes) != 3 {
 					return fmt.Sprintf("nodes: %v", nodes), err
 				}
 				var queues []struct {
-					Name    string
-					Members []string
+					Name, Type string
+					Members    []string
 				}
 				err := rabbit.Call(ctx, "GET", "queues", nil, &queues)
 				for _, q := range queues {
-					if len(q.Members) != 3 {
+					if q.Type != "classic" && len(q.Members) != 3 {
 						return fmt.Sprintf("queue %s has members %v", q.Name, q.Members), err
 					}
 				}
@@ -86,6 +95,23 @@ func TestNodesComeAndLeaveUnderTraffic(t *testing.T) {
 			})
 		})
 	}
+}
+
+// mirroredFrom is a new classic queue with its leader in a pod, and two mirrors.
+func mirroredFrom(t *testing.T, r *cluster.Rabbit, pod string) string {
+	t.Helper()
+	const name = "mirrored"
+	node := fmt.Sprintf("rabbit@%s.%s-nodes.%s", pod, r.Name, r.Namespace)
+	policy := map[string]any{"pattern": name, "definition": map[string]any{"ha-mode": "exactly", "ha-params": 3, "ha-sync-mode": "automatic"}}
+	queue := map[string]any{"durable": true, "node": node, "arguments": map[string]any{"x-queue-master-locator": "client-local"}}
+	if err := errors.Join(r.Call(t.Context(), "PUT", "policies/%2F/"+name, policy, nil), r.Call(t.Context(), "PUT", "queues/%2F/"+name, queue, nil)); err != nil {
+		t.Fatal(err)
+	}
+	var made struct{ Node string }
+	if err := r.Call(t.Context(), "GET", "queues/%2F/"+name, nil, &made); err != nil || made.Node != node {
+		t.Fatalf("its leader is on %q: %v", made.Node, err)
+	}
+	return name
 }
 
 // shares says which of the nodes has fewer members or leaders of quorum queues than it should: ten queues have thirty members.
