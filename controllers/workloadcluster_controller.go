@@ -117,6 +117,9 @@ func (r *WorkloadClusterReconciler) pass(reporting context.Context, cluster *v1a
 	volumes := desired.PlanVolumes(whole, seen.StatefulSet, seen.Claims, seen.Live)
 	settings := tuning.Decide(volumes.Spec)
 	made, problem, err := r.reconcileObjects(ctx, whole, seen, settings, volumes, answered, stop)
+	if problem != nil && err == nil {
+		made.changed, err = r.renew(ctx, cluster, seen, made)
+	}
 	if apierrors.IsConflict(err) {
 		return afterWrite(err)
 	}

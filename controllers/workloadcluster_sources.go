@@ -15,11 +15,12 @@ import (
 // resolve answers what the spec and all that it takes from elsewhere mean, or why nothing may be applied. Of a paused cluster only the spec
 // is looked at.
 func (r *WorkloadClusterReconciler) resolve(ctx context.Context, c *v1alpha1.WorkloadCluster, seen observe.Cluster, volumes desired.Volumes, answered status.Broker, made *made) (resolved desired.Resolved, problem *status.Problem, err error) {
+	made.tls, problem, err = r.planTLS(ctx, c, seen) // first: it is renewed whatever else is wrong
 	resolved, faults := desired.Resolve(c, r.ImageTemplate)
 	if faults = slices.Concat(faults, desired.NetworkFaults(c, r.Manager), volumes.Faults); len(faults) > 0 {
 		return resolved, &status.Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: strings.Join(faults, "; ")}, nil
 	}
-	if made.tls, problem, err = r.planTLS(ctx, c, seen); problem != nil || err != nil || c.Spec.Paused {
+	if problem != nil || err != nil || c.Spec.Paused {
 		return resolved, problem, err
 	}
 	sources, err := r.Reader.Sources(ctx, c)

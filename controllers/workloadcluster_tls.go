@@ -27,6 +27,18 @@ func (r *WorkloadClusterReconciler) planTLS(ctx context.Context, c *v1alpha1.Wor
 	return plan, nil, nil
 }
 
+// renew the certificate of a cluster to which nothing else was applied, and answer what that changed.
+func (r *WorkloadClusterReconciler) renew(ctx context.Context, c *v1alpha1.WorkloadCluster, seen observe.Cluster, made made) ([]string, error) {
+	if c.Spec.Paused || len(made.changed) > 0 {
+		return made.changed, nil
+	}
+	plan, err := made.tls.Renewal(c, seen.Live)
+	if err != nil {
+		return nil, err
+	}
+	return r.Writer.Objects(ctx, plan)
+}
+
 // announceCertificate says in an event that the certificate was not renewed in time, or cannot be: the cluster works on, and nobody looks at it.
 func (r *WorkloadClusterReconciler) announceCertificate(c *v1alpha1.WorkloadCluster, before, after []metav1.Condition) {
 	for condition, bad := range map[string]metav1.ConditionStatus{

@@ -99,8 +99,25 @@ func TestTLSFromTheFirstDayToTheNextCertificate(t *testing.T) {
 	tlsIs(t, c, metav1.ConditionTrue, v1alpha1.ReasonAsExpected, func(is *v1alpha1.TLSStatus) bool { return is.InForce })
 	trusts(t, c, next.PEM)
 
+	// A pause holds the next one, and says so. A spec that is refused does not.
+	edit(t, c, func() { c.Spec.Paused = true })
+	reconciledSays(t, c, "True Paused")
+	has := c.Status.TLS.Fingerprint
+	edit(t, secret, func() { served = certificateFor(t, old, secret, names...) })
+	tlsIs(t, c, metav1.ConditionFalse, v1alpha1.ReasonCertificateRefused, func(is *v1alpha1.TLSStatus) bool { return is.Fingerprint == has })
+	edit(t, c, func() { c.Spec.Paused, c.Spec.Plugins = false, []string{"rabbitmq_shovl"} })
+	reconciledSays(t, c, "False InvalidSpec")
+	trusts(t, c, slices.Concat(old.PEM, next.PEM))
+	server.SetCertificate(served)
+	trusts(t, c, old.PEM)
 	var given corev1.Secret
 	must(t, get(t, namespace, "runtime-served-certificate", &given))
+	if !bytes.Equal(given.Data[corev1.TLSPrivateKeyKey], secret.Data[corev1.TLSPrivateKeyKey]) {
+		t.Error("the nodes did not get the certificate")
+	}
+	edit(t, c, func() { c.Spec.Plugins = nil })
+	eventually(t, "the cluster is ready", func() error { return ready(t, c) })
+
 	edit(t, secret, func() { secret.Data[corev1.TLSPrivateKeyKey] = []byte("half a key") })
 	tlsIs(t, c, metav1.ConditionFalse, v1alpha1.ReasonCertificateRefused, func(is *v1alpha1.TLSStatus) bool { return is.InForce })
 	before := len(writes.of(namespace))

@@ -3,11 +3,13 @@ package desired
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
@@ -56,6 +58,9 @@ func PlanTLS(c *v1alpha1.WorkloadCluster, named TLSSecrets, live map[Key]Object,
 		return out, nil
 	}
 	fresh, err := namedCertificate(c, named, now)
+	if err == nil {
+		err = pauseFault(c, served, fresh)
+	}
 	switch {
 	case err == nil:
 		out.Certificate = &fresh
@@ -73,6 +78,36 @@ func PlanTLS(c *v1alpha1.WorkloadCluster, named TLSSecrets, live map[Key]Object,
 	was := c.Status.TLS
 	out.settled = was != nil && was.InForce && was.Fingerprint == out.Certificate.Fingerprint
 	return out, nil
+}
+
+// pauseFault says that a new certificate does not reach the nodes, so that nobody takes its end for that of the one that they serve.
+func pauseFault(c *v1alpha1.WorkloadCluster, served *Certificate, fresh Certificate) error {
+	if !c.Spec.Paused || served == nil || served.Fingerprint == fresh.Fingerprint {
+		return nil
+	}
+	return fmt.Errorf("the new certificate of Secret %s waits until spec.paused is false", c.Spec.TLS.SecretRef.Name)
+}
+
+// Renewal brings the certificate to nodes that have one, and its authority to their clients, and changes nothing else. It is for a cluster whose spec is
+// refused: that may last longer than a certificate does.
+func (t TLS) Renewal(c *v1alpha1.WorkloadCluster, live map[Key]Object) (Plan, error) {
+	if c.Spec.TLS == nil || t.Certificate == nil || certificateSecret(c, live) == nil {
+		return Plan{}, nil
+	}
+	var wanted []Object
+	admin, _ := live[Key{Kind: "Secret", Name: AdminSecretName(c.Name)}].(*corev1.Secret)
+	if has, want := value(admin, KeyCA), t.authorities(); has != "" && want != nil && has != string(want) {
+		after := secret(metav1.ObjectMeta{
+			Namespace: admin.Namespace, Name: admin.Name, Labels: admin.Labels, Annotations: admin.Annotations, OwnerReferences: admin.OwnerReferences,
+		}, nil)
+		maps.Copy(after.Data, admin.Data)
+		after.Data[KeyCA] = want
+		wanted = append(wanted, after.DeepCopy())
+	}
+	served := t.secret(Input{Cluster: c})
+	inherit(c, served)
+	plan, err := PlanObjects(c, append(wanted, served), live, nil)
+	return Plan{Apply: plan.Apply}, err
 }
 
 // waysBetween are those of new nodes, which the nodes that there are and those that are wanted share. used tells whether a node has TLS.
