@@ -48,6 +48,9 @@ type Input struct {
 	TLS TLS
 	// Authorities of clusters that the nodes fetch from, by AuthorityKey.
 	Authorities map[string]string
+
+	// partitions is how nodes go on handling them; "" is as the number in the spec needs it.
+	partitions string
 }
 
 func (in Input) nodes() int32 {
@@ -101,7 +104,7 @@ func Build(in Input) []Object {
 	if len(in.Authorities) > 0 {
 		objects = append(objects, authorities(in))
 	}
-	if in.Cluster.Spec.Nodes() > 1 {
+	if max(in.nodes(), in.Cluster.Spec.Nodes()) > 1 {
 		objects = append(objects, disruptionBudget(in))
 	}
 	if in.Cluster.Spec.Network.Policy.Mode != v1alpha1.NetworkPolicyNone {

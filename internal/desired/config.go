@@ -1,6 +1,7 @@
 package desired
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -146,7 +147,7 @@ func config(in Input) []broker.ConfigLine {
 		)
 	}
 	if c.PartitionHandling {
-		lines = append(lines, broker.ConfigLine{Key: "cluster_partition_handling", Value: partitionHandling(in.Cluster.Spec.Nodes())})
+		lines = append(lines, broker.ConfigLine{Key: keyPartitions, Value: cmp.Or(in.partitions, partitionHandling(in.Cluster.Spec.Nodes()))})
 	}
 	lines = append(lines, c.LeaderLocatorConfig)
 	if c.AnonymousLogin { // nodes have no guest, but imported definitions may bring one
@@ -235,6 +236,8 @@ func connectionFaults(spec v1alpha1.WorkloadClusterSpec, c broker.Capabilities) 
 
 // laterNames are other names that later versions have for a key.
 var laterNames = map[string]string{"connection_max": "max_connections", "channel_max": "max_channels_per_connection"}
+
+const keyPartitions = "cluster_partition_handling"
 
 // partitionHandling: the minority pauses. Of two nodes the one that is left is no majority, so with pause_minority each
 // restart of one of them would stop both.

@@ -42,6 +42,13 @@ type files map[string]string
 // fileNames are all that there may be.
 var fileNames = []string{keyConfig, keyPlugins, keyBegan, keyAdvanced, keyEnv, keySources, keySecretAdvanced, keySecretEnv}
 
+// value of a line that Warren writes; "" if there is none.
+func (f files) value(key string) string {
+	_, rest, _ := strings.Cut(f[keyConfig], key+" = ")
+	value, _, _ := strings.Cut(rest, "\n")
+	return value
+}
+
 // hash changes when a running node would have to restart to see the files. Everybody may see it, so what comes from Secrets is salted.
 func (f files) hash(salt string) string {
 	text := f[keyConfig] + "\x00" + cmp.Or(f[keyBegan], f[keyPlugins])
@@ -60,12 +67,17 @@ func (f files) hash(salt string) string {
 
 // PlanConfiguration answers which revision the nodes are to have, given what is there.
 func PlanConfiguration(in Input, set *appsv1.StatefulSet, live map[Key]Object, pods []corev1.Pod) Configuration {
-	wanted, there := filesOf(in), storedConfig(in.Cluster, set, live)
+	there := storedConfig(in.Cluster, set, live)
 	there.salt = cmp.Or(there.salt, in.Secrets.Salt)
 	current, refused := there.current, ""
 	if before := in.Cluster.Status.Configuration; before != nil {
 		current, refused = cmp.Or(current, before.Revision), before.RestartsFor
 	}
+	if want := in.Cluster.Spec.Nodes(); in.nodes() > want && ShrinksTo(in.Cluster) != want { // no node restarts for a number that may be refused
+		has, _ := there.files(current)
+		in.partitions = has.value(keyPartitions)
+	}
+	wanted := filesOf(in)
 	out := Configuration{Plugins: strings.TrimSpace(wanted[keyPlugins]), salt: there.salt}
 	out.files = there.joining(wanted, current, refused)
 	out.Wanted = out.files.hash(there.salt)
@@ -118,9 +130,7 @@ func RevisionOf(pod corev1.Pod) string { return pod.Annotations[annotationConfig
 // memoryAllows: an older memory alarm must not be above that of the memory that nodes have now.
 func memoryAllows(good, wanted files) bool {
 	mark := func(f files) int64 {
-		_, rest, _ := strings.Cut(f[keyConfig], "vm_memory_high_watermark.absolute = ")
-		value, _, _ := strings.Cut(rest, "\n")
-		n, _ := strconv.ParseInt(value, 10, 64)
+		n, _ := strconv.ParseInt(f.value("vm_memory_high_watermark.absolute"), 10, 64)
 		return n
 	}
 	return mark(good) <= mark(wanted)

@@ -20,6 +20,8 @@ type kubernetes struct {
 	pods []corev1.Pod
 	// sourced is what Secrets and ConfigMaps hold.
 	sourced Sourced
+	// nodes that there are, if not as the spec says.
+	nodes *int32
 }
 
 func (k *kubernetes) apply(t *testing.T, edits ...func(*v1alpha1.WorkloadCluster)) Configuration {
@@ -28,7 +30,7 @@ func (k *kubernetes) apply(t *testing.T, edits ...func(*v1alpha1.WorkloadCluster
 		edit(k.c)
 	}
 	in := input(t, k.c)
-	in.Sourced = k.sourced
+	in.Sourced, in.Nodes = k.sourced, k.nodes
 	configuration := PlanConfiguration(in, k.set, k.live, k.pods)
 	in.Configuration = &configuration
 	k.live = map[Key]Object{}
@@ -145,5 +147,31 @@ func TestNoWayBackToWhatIsNotThere(t *testing.T) {
 				t.Errorf("%+v", got)
 			}
 		})
+	}
+}
+
+// Two nodes take a partition in another way than three, and one needs no budget. Neither counts before the nodes may leave, and a verdict that comes and goes
+// restarts them once.
+func TestFewerNodesChangeNothingBeforeTheVerdict(t *testing.T) {
+	k := newKubernetes(t)
+	k.apply(t, func(c *v1alpha1.WorkloadCluster) { c.Spec.Version = "3.13" })
+	k.nodes = new(int32(3))
+	for _, step := range []struct {
+		said v1alpha1.ScalingStatus
+		want string
+	}{
+		{v1alpha1.ScalingStatus{From: 3, To: 1, Verdict: v1alpha1.ScalingRefused}, "pause_minority"},
+		{v1alpha1.ScalingStatus{From: 3, To: 2, Verdict: v1alpha1.ScalingRefused}, "pause_minority"},
+		{v1alpha1.ScalingStatus{From: 3, To: 2, Verdict: v1alpha1.ScalingSafe, DryRun: true}, "pause_minority"},
+		{v1alpha1.ScalingStatus{From: 3, To: 2, Verdict: v1alpha1.ScalingSafe}, "autoheal"},
+		{v1alpha1.ScalingStatus{From: 3, To: 2, Verdict: v1alpha1.ScalingRefused}, "autoheal"},
+	} {
+		k.c.Spec.Replicas, k.c.Status.Scaling = &step.said.To, &step.said
+		if got := k.apply(t).files.value(keyPartitions); got != step.want {
+			t.Errorf("%+v: %s, want %s", step.said, got, step.want)
+		}
+		if k.live[Key{Kind: "PodDisruptionBudget", Name: k.c.Name}] == nil {
+			t.Errorf("%+v: three nodes have no budget", step.said)
+		}
 	}
 }

@@ -60,7 +60,7 @@ func ScaleIn(c *v1alpha1.WorkloadCluster, seen Cluster, b status.Broker, facts g
 		Node:         func(i int) string { return desired.NodeName(c.Namespace, c.Name, desired.PodName(c.Name, i)) },
 		BrokerSilent: facts.BrokerSilent, Nodes: b.Nodes,
 		Begun:    begun,
-		Recorded: begun && recorded.To == c.Spec.Nodes() && !recorded.DryRun,
+		Recorded: begun && desired.ShrinksTo(c) == c.Spec.Nodes(),
 		Volumes:  volumes,
 	}
 }

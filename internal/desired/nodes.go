@@ -12,3 +12,11 @@ func WithNodes(c *v1alpha1.WorkloadCluster, nodes int) *v1alpha1.WorkloadCluster
 	out.Spec.Replicas = &n
 	return out
 }
+
+// ShrinksTo is the number of nodes of which the status says that nothing is lost on the way down to it, and not as of a dry run; 0 if there is none.
+func ShrinksTo(c *v1alpha1.WorkloadCluster) int32 {
+	if s := c.Status.Scaling; s != nil && s.From > s.To && s.Verdict == v1alpha1.ScalingSafe && !s.DryRun {
+		return s.To
+	}
+	return 0
+}
