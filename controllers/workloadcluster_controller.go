@@ -130,9 +130,9 @@ func (r *WorkloadClusterReconciler) pass(reporting context.Context, cluster *v1a
 	runtime := r.Reader.Runtime(ctx, cluster, seen, answered)
 	answered = observe.WithRuntime(cluster, seen.Pods, answered, runtime)
 	held := problem != nil || cluster.Spec.Paused
-	stays := held || made.tls.CutOff(r.Now())
-	rollout, rollErr := r.roll(ctx, cluster, seen, answered, len(changed) > 0, stays || cluster.Spec.Stopped(), made.configuration.TakenBack)
-	scale, spreading, scaleErr := r.resize(ctx, cluster, seen, answered, rollout, stop, stays || made.configuration.TakenBack || len(changed) > 0)
+	stays := cluster.Spec.Paused || made.tls.CutOff(r.Now())
+	rollout, rollErr := r.roll(ctx, cluster, seen, answered, len(changed) > 0, held || stays || cluster.Spec.Stopped(), made.configuration.TakenBack)
+	scale, spreading, scaleErr := r.resize(ctx, cluster, seen, answered, rollout, stop, stays || holdsNodes(cluster, problem) || made.configuration.TakenBack || len(changed) > 0)
 	plugins, pluginErr := r.enablePlugins(ctx, cluster, seen, answered, made.configuration, rollout, held)
 	strays, uniteErr := r.unite(ctx, cluster, seen, answered, cluster.Spec.Paused || stop.Verb != gate.StopNone)
 	err = cmp.Or(err, rollErr, scaleErr, pluginErr, uniteErr, r.adoptVolumes(ctx, cluster, seen, held), r.recordVersions(ctx, cluster, seen, answered))

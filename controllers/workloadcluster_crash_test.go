@@ -823,3 +823,28 @@ func TestAPassThatRunsOutOfTimeReports(t *testing.T) {
 	o.warren.PassTimeout = 50 * time.Millisecond
 	o.must(o.until("the reason", o.says(v1alpha1.ConditionBrokerReachable, "no answer in time")))
 }
+
+// An upgrade that is asked for when a node has stopped for ever does not keep the others from forgetting it. And its volume stays in the way of a new node
+// while the broker is silent.
+func TestANodeThatHasLeftHoldsUpWhatItShould(t *testing.T) {
+	t.Parallel()
+	o := newOperated(t, 1, func(spec *v1alpha1.WorkloadClusterSpec) { spec.Replicas, spec.Version = new(int32(4)), "4.2" })
+	o.server.SetOverview(broker.Overview{ClusterName: "fake", Node: "rabbit@fake-0", RabbitMQVersion: "4.2.9", ErlangVersion: "27.3"})
+	o.must(o.until("the first start", o.well))
+	o.ask("3 nodes", func(spec *v1alpha1.WorkloadClusterSpec) { spec.Replicas = new(int32(3)) })
+	o.must(o.until("the fourth has stopped", func() string { return strings.Repeat("not yet", len(o.all(&corev1.Pod{}))-3) }))
+	o.ask("an upgrade", func(spec *v1alpha1.WorkloadClusterSpec) { spec.Version = "4.3" })
+	o.must(o.until("it waits", o.says(v1alpha1.ConditionReconciled, "does not run")))
+	o.must(o.until("both are done", o.well))
+
+	o.ask("4 nodes", func(spec *v1alpha1.WorkloadClusterSpec) { spec.Replicas = new(int32(4)) })
+	o.must(o.until("the volume is named", o.says(v1alpha1.ConditionReconciled, "data-runtime-3")))
+	o.sync()
+	o.server.Unavailable(true)
+	for range 10 {
+		o.pass()
+	}
+	if n := *o.set().Spec.Replicas; n != 3 {
+		t.Errorf("%d nodes", n)
+	}
+}

@@ -9,6 +9,7 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
@@ -39,20 +40,35 @@ func nodesNow(c *v1alpha1.WorkloadCluster, seen observe.Cluster, answered status
 	if before := c.Status.Scaling; before == nil || before.From > before.To || int(before.To) != want {
 		return &n, nil // recorded first: nodes that join are to get their share of the queues, whatever happens to Warren meanwhile
 	}
-	if !answered.Asked || answered.Err != nil {
-		return nil, nil
+	if problem := volumesInTheWay(c, seen, answered, have); problem != nil {
+		return &n, problem
 	}
-	left := observe.LeftVolumes(c, seen, answered, have, want)
+	return nil, nil
+}
+
+// volumesInTheWay names the claims that nodes which are to join would start on, and must not. While the broker is silent it stays at what was said of this spec: it may
+// also be silent for want of these very nodes, when somebody has scaled the StatefulSet down.
+func volumesInTheWay(c *v1alpha1.WorkloadCluster, seen observe.Cluster, answered status.Broker, have int) *status.Problem {
+	said := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReconciled)
+	if (!answered.Asked || answered.Err != nil) && said != nil && said.Reason == v1alpha1.ReasonVolumeInTheWay && said.ObservedGeneration == c.Generation {
+		return &status.Problem{Reason: said.Reason, Message: said.Message}
+	}
+	left := observe.LeftVolumes(c, seen, answered, have, int(c.Spec.Nodes()))
 	if len(left) == 0 {
-		return nil, nil
+		return nil
 	}
 	var names []string
 	for _, claim := range left {
 		names = append(names, claim.Name)
 	}
-	return &n, &status.Problem{Reason: v1alpha1.ReasonVolumeInTheWay, Message: fmt.Sprintf(
+	return &status.Problem{Reason: v1alpha1.ReasonVolumeInTheWay, Message: fmt.Sprintf(
 		"nodes that have left cannot come back with what their volumes hold, since the cluster has forgotten them: delete the volume claims %s when nobody needs what is on them",
 		gate.List(names))}
+}
+
+// holdsNodes tells whether a problem keeps their number as it is. An upgrade waits until all nodes run, so those that have begun to leave go on.
+func holdsNodes(c *v1alpha1.WorkloadCluster, problem *status.Problem) bool {
+	return problem != nil && (problem.Reason != v1alpha1.ReasonUpgradeWaits || desired.ShrinksTo(c) == 0)
 }
 
 // scale takes the next step towards fewer nodes, unless held.
