@@ -124,7 +124,7 @@ func (o *operated) must(err error) {
 func (o *operated) sync() {
 	builder := fake.NewClientBuilder().WithScheme(o.kube.Scheme()).WithRESTMapper(o.kube.RESTMapper())
 	indexed(builder)
-	for _, object := range o.all(append(observe.KindsOfClusters(), &v1alpha1.WorkloadCluster{})...) {
+	for _, object := range o.all(append(observe.KindsOfClusters(), &v1alpha1.WorkloadCluster{}, &v1alpha1.QueueMigration{})...) {
 		builder.WithObjects(object)
 	}
 	o.informers = builder.Build()
@@ -846,5 +846,25 @@ func TestANodeThatHasLeftHoldsUpWhatItShould(t *testing.T) {
 	}
 	if n := *o.set().Spec.Replicas; n != 3 {
 		t.Errorf("%d nodes", n)
+	}
+}
+
+// A queue that a migration has taken away does not come back by the definitions of its source.
+func TestAQueueThatHasMovedIsNotImported(t *testing.T) {
+	t.Parallel()
+	o := newOperated(t, 1, func(spec *v1alpha1.WorkloadClusterSpec) {
+		spec.DefinitionsFrom = &v1alpha1.DefinitionsSource{ConfigMapRef: &v1alpha1.LocalReference{Name: "old"}}
+	})
+	old := metav1.ObjectMeta{Namespace: o.key.Namespace, Name: "old"}
+	m := &v1alpha1.QueueMigration{ObjectMeta: old}
+	m.Spec.Source.ClusterRef, m.Spec.Target.ClusterRef = &v1alpha1.PolicyClusterReference{Name: o.key.Name}, &v1alpha1.PolicyClusterReference{Name: "new"}
+	m.Spec.VHost, m.Spec.Queues, m.Status.Ledger = "/", []v1alpha1.MigratedQueue{{Name: "moved"}}, "M"
+	o.must(o.kube.Create(t.Context(), m))
+	o.must(o.kube.Create(t.Context(), &corev1.ConfigMap{ObjectMeta: old, Data: map[string]string{
+		"definitions.json": `{"vhosts":[{"name":"/"}],"queues":[{"vhost":"/","name":"moved","durable":true},{"vhost":"/","name":"stays","durable":true}]}`,
+	}}))
+	o.must(o.until("the first start", o.well))
+	if queues, err := o.api.Queues(t.Context(), "/"); err != nil || len(queues) != 1 || queues[0].Name != "stays" {
+		t.Errorf("queues %+v: %v", queues, err)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
 	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/status"
 )
@@ -111,7 +112,26 @@ func (r Reader) Importable(ctx context.Context, c *v1alpha1.WorkloadCluster, ans
 		document, waits = policy.WithoutPolicies(document)
 		left = append(left, waits...)
 	}
-	return document, append(adapted, left...), nil
+	migrations, err := r.migrationsFrom(ctx, c)
+	document, moving := migration.Importable(migrations, document)
+	return document, slices.Concat(adapted, left, moving), err
+}
+
+// migrationsFrom are those that name c as their source. They are the informer's own, and must not be changed.
+func (r Reader) migrationsFrom(ctx context.Context, c *v1alpha1.WorkloadCluster) (out []*v1alpha1.QueueMigration, err error) {
+	if !r.Kinds.Has("QueueMigration") {
+		return nil, nil
+	}
+	var list v1alpha1.QueueMigrationList
+	if err := r.Cached.List(ctx, &list, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("list QueueMigrations: %w", err)
+	}
+	for i := range list.Items {
+		if m := &list.Items[i]; policy.From(m.Namespace, m.Spec.Source, []*v1alpha1.WorkloadCluster{c}).Cluster != nil {
+			out = append(out, m)
+		}
+	}
+	return out, nil
 }
 
 // Export is all that the broker of c has, to be saved.
