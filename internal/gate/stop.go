@@ -65,8 +65,7 @@ func (d StopDecision) stop(f Stop) StopDecision {
 		return d.is(StopRest, fmt.Sprintf("%d nodes still stop", f.Pods))
 	case f.Have == 0:
 		return d.is(StopRest, "all nodes are stopped")
-	case f.Recorded != f.Have:
-		d.Members = f.Have
+	case f.Recorded < f.Have: // never fewer: they would be no majority
 		return d.is(StopRecord, "about to stop together")
 	}
 	d.Set = 0

@@ -14,7 +14,7 @@ func TestNextStop(t *testing.T) {
 		{"a new one", Stop{Want: 3, BrokerSilent: silent}, StopNone, 0, 0},
 		{"a new one without nodes", Stop{BrokerSilent: silent}, StopRest, 0, 0},
 		{"to stop", Stop{Have: 3, Pods: 3}, StopRecord, 3, 3},
-		{"another number was recorded", Stop{Have: 3, Recorded: 5, Pods: 3}, StopRecord, 3, 3},
+		{"somebody starts one of those that stopped", Stop{Have: 1, Recorded: 3, Pods: 1}, StopAll, 0, 3},
 		{"recorded", Stop{Have: 3, Recorded: 3, Pods: 3}, StopAll, 0, 3},
 		{"a cluster that nobody can ask stops too", Stop{Have: 3, Recorded: 3, Pods: 3, BrokerSilent: silent}, StopAll, 0, 3},
 		{"on their way", Stop{Recorded: 3, Pods: 2, Stopping: 2, BrokerSilent: silent}, StopRest, 0, 3},
