@@ -21,6 +21,9 @@ type ConfigurationStatus struct {
 type TakenBackConfiguration struct {
 	// Revision that was taken back.
 	Revision string `json:"revision"`
+	// Image that the node had. It may have been the fault, so with another one the revision is tried again.
+	// +optional
+	Image string `json:"image,omitempty"`
 	// Generation of the spec that it came of.
 	Generation int64 `json:"generation"`
 	// Pod of the node.
@@ -29,6 +32,11 @@ type TakenBackConfiguration struct {
 	Reason string `json:"reason"`
 	// Time when it was taken back.
 	Time metav1.Time `json:"time"`
+}
+
+// Is tells whether it is this revision that was taken back, with this image; false for nil.
+func (b *TakenBackConfiguration) Is(revision, image string) bool {
+	return b != nil && b.Revision == revision && (b.Image == "" || b.Image == image)
 }
 
 // EnvironmentLine is one variable of the environment of RabbitMQ.

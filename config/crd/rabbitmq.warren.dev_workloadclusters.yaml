@@ -3968,6 +3968,10 @@ spec:
                         description: Generation of the spec that it came of.
                         format: int64
                         type: integer
+                      image:
+                        description: Image that the node had. It may have been the
+                          fault, so with another one the revision is tried again.
+                        type: string
                       pod:
                         description: Pod of the node.
                         type: string

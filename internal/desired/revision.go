@@ -24,8 +24,8 @@ type Configuration struct {
 	TakenBack        bool
 	// CanGoBack: the last good revision is another one, and still there.
 	CanGoBack bool
-	// Plugins is the list of plugins that the spec means.
-	Plugins string
+	// Plugins is the list of plugins that the spec means, and Image its image.
+	Plugins, Image string
 
 	files files
 	slot  string
@@ -78,7 +78,7 @@ func PlanConfiguration(in Input, set *appsv1.StatefulSet, live map[Key]Object, p
 		in.partitions = has.value(keyPartitions)
 	}
 	wanted := filesOf(in)
-	out := Configuration{Plugins: strings.TrimSpace(wanted[keyPlugins]), salt: there.salt}
+	out := Configuration{Plugins: strings.TrimSpace(wanted[keyPlugins]), Image: in.Image, salt: there.salt}
 	out.files = there.joining(wanted, current, refused)
 	out.Wanted = out.files.hash(there.salt)
 	out.Revision = out.Wanted
@@ -87,7 +87,7 @@ func PlanConfiguration(in Input, set *appsv1.StatefulSet, live map[Key]Object, p
 		lastGood = before.LastGood
 		good, found := there.files(lastGood)
 		out.CanGoBack = found && lastGood != out.Wanted && memoryAllows(good, wanted)
-		if back := before.TakenBack; out.CanGoBack && back != nil && back.Revision == out.Wanted {
+		if out.CanGoBack && before.TakenBack.Is(out.Wanted, in.Image) {
 			out.Revision, out.files, out.TakenBack = lastGood, good, true
 		}
 	}

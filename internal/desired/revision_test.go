@@ -175,3 +175,15 @@ func TestFewerNodesChangeNothingBeforeTheVerdict(t *testing.T) {
 		}
 	}
 }
+
+func TestAnotherImageTriesTheConfigurationAgain(t *testing.T) {
+	k := newKubernetes(t)
+	failed := k.apply(t, line("channel_max", "512"))
+	k.c.Status.Configuration.TakenBack = &v1alpha1.TakenBackConfiguration{Revision: failed.Wanted, Image: failed.Image}
+	if !k.apply(t).TakenBack {
+		t.Error("it is tried again with the same image")
+	}
+	if again := k.apply(t, func(c *v1alpha1.WorkloadCluster) { c.Spec.Version = "4.3.7" }); again.Revision != failed.Wanted {
+		t.Errorf("%+v", again)
+	}
+}

@@ -39,7 +39,7 @@ func configuration(in Cluster, now time.Time) *v1alpha1.ConfigurationStatus {
 	out := &v1alpha1.ConfigurationStatus{Revision: is.Revision}
 	if before != nil {
 		out.LastGood = before.LastGood
-		if before.TakenBack != nil && before.TakenBack.Revision == is.Wanted {
+		if before.TakenBack.Is(is.Wanted, is.Image) {
 			out.TakenBack = before.TakenBack
 		}
 	}
@@ -55,7 +55,7 @@ func configuration(in Cluster, now time.Time) *v1alpha1.ConfigurationStatus {
 			reason += ": " + failure.Said
 		}
 		out.TakenBack = &v1alpha1.TakenBackConfiguration{
-			Revision: is.Wanted, Generation: in.Object.Generation, Pod: failure.Pod, Reason: reason, Time: metav1.NewTime(now.Truncate(time.Second)),
+			Revision: is.Wanted, Image: is.Image, Generation: in.Object.Generation, Pod: failure.Pod, Reason: reason, Time: metav1.NewTime(now.Truncate(time.Second)),
 		}
 	}
 	return out
