@@ -220,7 +220,7 @@ func (r *WorkloadClusterReconciler) reconcileObjects(ctx context.Context, c *v1a
 	if problem := planProblem(plan); problem != nil {
 		return out, problem, nil
 	}
-	if err := r.Writer.Edits(ctx, desired.TakeOver(c, seen.StatefulSet)); err != nil {
+	if err := r.Writer.Edits(ctx, append(desired.TakeOver(c, seen.StatefulSet), out.update.Remember...)); err != nil {
 		return out, nil, err
 	}
 	if out.changed, err = r.Writer.Objects(ctx, plan); err != nil {

@@ -20,6 +20,8 @@ type Update struct {
 	Pending string
 	// Window says that it will go on in the maintenance window, too.
 	Window string
+	// Remember has the StatefulSet that stays say what this version makes of the same spec, or any later edit would seem to be one of the pods.
+	Remember []Edit
 }
 
 // rendering says of what a pod template was made. It stands in an annotation of the StatefulSet.
@@ -38,6 +40,17 @@ func renderingOf(set *appsv1.StatefulSet) (r rendering, ok bool) {
 		return rendering{}, false
 	}
 	return rendering{build: parts[0], generation: parts[1], spec: parts[2], template: parts[3]}, true
+}
+
+// withSpec is the change by which the StatefulSet of r has another digest of the spec; none if it has that.
+func (r rendering) withSpec(spec string, set *appsv1.StatefulSet) []Edit {
+	if r.spec == spec {
+		return nil
+	}
+	r.spec = spec
+	after := set.DeepCopy()
+	after.Annotations[v1alpha1.AnnotationRendering] = r.String()
+	return []Edit{{Before: set, After: after}}
 }
 
 // remember annotates a StatefulSet with what its pod template was made of.
@@ -81,7 +94,7 @@ func PlanUpdate(c *v1alpha1.WorkloadCluster, wanted []Object, live *appsv1.State
 	if !known || !remembered || was.build == is.build || was.template == is.template || edited {
 		return Update{}
 	}
-	out := Update{Pending: is.template}
+	out := Update{Pending: is.template, Remember: was.withSpec(is.spec, live)}
 	if c.Annotations[v1alpha1.AnnotationApproveUpdate] == out.Pending {
 		return Update{}
 	}

@@ -88,6 +88,14 @@ func TestPlanUpdate(t *testing.T) {
 			if !c.pending {
 				return
 			}
+			for _, edit := range got.Remember {
+				live = edit.After.(*appsv1.StatefulSet)
+			}
+			object.Generation, object.Spec.PolicyNamespaces = object.Generation+1, []string{"more"}
+			wanted = []Object{made(c.build, object, another)}
+			if later := PlanUpdate(object, wanted, live, now); later.Pending == "" || len(later.Remember) > 0 {
+				t.Errorf("after an edit that no pod knows of: %+v", later)
+			}
 			object.Annotations = map[string]string{v1alpha1.AnnotationApproveUpdate: "an earlier one"}
 			if PlanUpdate(object, wanted, live, now).Pending == "" {
 				t.Error("the approval of an earlier update counts")
