@@ -45,7 +45,7 @@ func onTarget(has *broker.Queue, wanted v1alpha1.SplitQueueType, target *policy.
 		queue.Arguments = map[string]any{}
 	}
 	queue.Arguments["x-queue-type"] = string(queue.Type)
-	return queue, ""
+	return queue, broker.UndeclarableQueue(queue.Name)
 }
 
 // obstacle to the begin of one queue; "" for none.

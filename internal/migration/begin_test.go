@@ -65,6 +65,38 @@ func TestWhatKeepsAQueueFromItsTarget(t *testing.T) {
 	}
 }
 
+// D2: a queue that could not be declared under its name does not begin, on another cluster or on its own, and holds no other up.
+func TestNamesThatCannotBeDeclared(t *testing.T) {
+	for name, says := range map[string]string{".": "cannot address", "..": "cannot address", "tail\n": "line break"} {
+		for _, to := range []v1alpha1.SplitSource{elsewhere, {}} {
+			in := aboutToBegin(t, name, "...")
+			if in.Object.Spec.Target = to; in.Object.Spec.InPlace() {
+				in.Object.Spec.Approved, in.Target = true, in.Source
+			}
+			d, err := Next(in)
+			if err != nil || d.Ledger != ".P" || len(d.Blocked) != 1 || d.Blocked[0].Name != name || !strings.Contains(d.Blocked[0].Why, says) {
+				t.Errorf("%q, in place %v: the ledger is %s, and blocked are %q (%v)", name, in.Object.Spec.InPlace(), d.Ledger, d.Blocked, err)
+			}
+		}
+	}
+}
+
+// aboutToBegin is a migration of classic queues with these names to an empty cluster.
+func aboutToBegin(t *testing.T, names ...string) Input {
+	t.Helper()
+	in := Input{
+		Object: &v1alpha1.QueueMigration{Spec: v1alpha1.QueueMigrationSpec{Target: elsewhere, VHost: "/", Strategy: v1alpha1.StrategyShovel}},
+		Source: &policy.Vhost{Name: "/", Capabilities: capabilities(t, "3.10.8"), AlarmsKnown: true},
+		Target: &policy.Vhost{Name: "/", Capabilities: capabilities(t, "4.3.6"), AlarmsKnown: true},
+		Now:    time.Unix(1e9, 0),
+	}
+	for _, name := range names {
+		in.Object.Spec.Queues = append(in.Object.Spec.Queues, v1alpha1.MigratedQueue{Name: name, Type: v1alpha1.SplitToQuorum})
+		in.Source.Queues = append(in.Source.Queues, broker.Queue{VHost: "/", Name: name, Type: broker.Classic, Durable: true})
+	}
+	return in
+}
+
 // When a split is undone, a quorum queue goes back into the classic queue that it was. Another queue of that name is none of its business, and without a split a queue
 // keeps its type.
 func TestQueuesGoBackIntoWhatTheyWere(t *testing.T) {

@@ -104,8 +104,8 @@ type queueRequest struct {
 // new queues without a word, so such names are refused here. A quorum queue that somebody began to declare and did not end is made anew.
 func (c *client) PutQueue(ctx context.Context, queue broker.Queue) error {
 	op := fmt.Sprintf("put queue %q in vhost %q", queue.Name, queue.VHost)
-	if strings.ContainsAny(queue.Name, "\r\n") {
-		return refused(op, "the broker would drop the line break from the name and declare another queue")
+	if why := broker.UndeclarableQueue(queue.Name); why != "" {
+		return refused(op, why)
 	}
 	arguments := map[string]any{}
 	if queue.Type != "" {

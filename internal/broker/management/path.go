@@ -1,10 +1,8 @@
 package management
 
 import (
-	"fmt"
 	"net/url"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/warren-mq/warren/internal/broker"
 )
@@ -52,18 +50,11 @@ func (p path) onto(base *url.URL, query url.Values) *url.URL {
 	return &url.URL{Scheme: base.Scheme, Host: base.Host, Path: decoded, RawPath: escaped, RawQuery: query.Encode()}
 }
 
-// unaddressable says why the API cannot address the path, or "". The broker resolves "." and ".." even when they
-// are escaped: asking for queue ".." would list all queues.
+// unaddressable says why the API cannot address the path, or "".
 func (p path) unaddressable() string {
 	for _, word := range p.words {
-		switch {
-		case !word.name:
-		case word.text == "":
-			return "the management API cannot address an empty name"
-		case word.text == "." || word.text == "..":
-			return fmt.Sprintf("the management API cannot address the name %q: it reads it as a step in the path", word.text)
-		case !utf8.ValidString(word.text):
-			return fmt.Sprintf("the management API cannot address the name %q: it is not UTF-8", word.text)
+		if why := broker.Unaddressable(word.text); word.name && why != "" {
+			return why
 		}
 	}
 	return ""
