@@ -92,6 +92,22 @@ func TestMigrationsSurviveEveryCrash(t *testing.T) {
 	}
 }
 
+// A5: no queue begins while either cluster has an alarm, or may have one.
+func TestNoQueueBeginsDuringAnAlarm(t *testing.T) {
+	for says, edit := range map[string]func(Input){
+		"the source has a disk alarm": func(in Input) { in.Source.Alarms = []string{"disk alarm on a"} },
+		"the target has a disk alarm": func(in Input) { in.Target.Alarms = []string{"disk alarm on a"} },
+		"the source does not say":     func(in Input) { in.Source.AlarmsKnown = false },
+		"the target does not say":     func(in Input) { in.Target.AlarmsKnown = false },
+	} {
+		in := aboutToBegin(t, "jobs")
+		edit(in)
+		if d, err := Next(in); err != nil || d.Ledger != "." || !strings.Contains(d.Idle, says) {
+			t.Errorf("%s: the ledger is %s, and it says %q (%v)", says, d.Ledger, d.Idle, err)
+		}
+	}
+}
+
 // While the target has an alarm it blocks who publishes there: nobody is sent.
 func TestPublishersAreNotSentToAnAlarm(t *testing.T) {
 	for _, ordering := range []v1alpha1.MigrationOrdering{v1alpha1.OrderingBestEffort, v1alpha1.OrderingStrict} {
