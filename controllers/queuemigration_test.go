@@ -273,7 +273,16 @@ func TestQueuesMoveToAnotherCluster(t *testing.T) {
 		return nil
 	})
 	must(t, running(0)())
-	phase(`"jobs":{"class":"worker","phase":"Settled"}`)
+	// E5: it was deleted halfway. Both sides have their queues, and consumers go on to look for the late message where it is.
+	for _, server := range []*brokertest.Server{old, target} {
+		if queues, err := admin(t, server).Queues(t.Context(), "/"); err != nil || len(queues) != 2 {
+			t.Errorf("left are %+v (%v)", queues, err)
+		}
+	}
+	if n := old.Ready("/", "idle"); n != 1 {
+		t.Errorf("the old queue holds %d messages", n)
+	}
+	phase(`"jobs":{"class":"worker","phase":"Settled"}`, `"idle":{"class":"worker","phase":"Flipped"}`)
 	for _, server := range []*brokertest.Server{old, target} {
 		for _, request := range server.Requests() {
 			if strings.Contains(request.Path, "polic") && request.Method != http.MethodGet {
@@ -281,6 +290,51 @@ func TestQueuesMoveToAnotherCluster(t *testing.T) {
 			}
 		}
 	}
+}
+
+// D2: names arrive byte for byte on the target, in shovels and in routes, and those that cannot hold no others up.
+func TestQueuesWithAwkwardNamesMove(t *testing.T) {
+	namespace := newNamespace(t)
+	old, target := twoOutside(t, namespace)
+	refused, names := []string{"..", "tail\n"}, []string{"a%2Fb", "a+b", "a/b", "görev", "q#1", "q?x=1", "日本"}
+	m := newMigration(namespace, func(m *v1alpha1.QueueMigration) { m.Spec.Queues, m.Spec.MaxInFlight = nil, new(int32(20)) })
+	for _, name := range slices.Concat(refused, names) {
+		old.AddQueue(broker.Queue{VHost: "/", Name: name, Durable: true, Ready: new(int64(5)), Consumers: new(int64(1))})
+		m.Spec.Queues = append(m.Spec.Queues, v1alpha1.MigratedQueue{Name: name, Type: v1alpha1.SplitToQuorum})
+	}
+	must(t, kube.Create(t.Context(), m))
+	movesTo(t, m, "..WWWWWWW", "")
+	if !slices.EqualFunc(m.Status.Blocked, refused, func(b v1alpha1.BlockedQueue, name string) bool { return b.Name == name }) {
+		t.Errorf("blocked are %q", m.Status.Blocked)
+	}
+	for _, name := range names {
+		target.SetCounts("/", name, 0, 0, 1)
+	}
+	movesTo(t, m, "..FFFFFFF", "")
+	eventually(t, "each has a shovel with a plain name", func() error {
+		shovels, err := admin(t, target).Shovels(t.Context())
+		must(t, err)
+		for _, name := range names {
+			if !slices.ContainsFunc(shovels, func(s broker.Shovel) bool {
+				return s.Source.Queue == name && s.Destination.Queue == name && s.Name == url.QueryEscape(s.Name)
+			}) {
+				return fmt.Errorf("none for %q among %+v", name, shovels)
+			}
+		}
+		return nil
+	})
+	eventually(t, "applications are told of each", func() error {
+		var file corev1.ConfigMap
+		must(t, get(t, namespace, "worker-1-routes", &file))
+		var routes struct {
+			Queues map[string]struct{ Phase string }
+		}
+		must(t, json.Unmarshal([]byte(file.Data[migration.KeyRoutes]), &routes))
+		if slices.ContainsFunc(names, func(name string) bool { return routes.Queues[name].Phase != "Flipped" }) {
+			return fmt.Errorf("routes are %+v", routes)
+		}
+		return nil
+	})
 }
 
 // A user whose applications know no routes can connect to the old cluster until publishers have gone, and again when the migration is deleted.
@@ -328,12 +382,15 @@ func TestUsersAreKeptOut(t *testing.T) {
 func TestOldQueuesAreDeletedAfterTheirTime(t *testing.T) {
 	namespace := newNamespace(t)
 	old, _ := twoOutside(t, namespace)
+	const name, other = "a%2Fb", "a/b" // D2: they differ only in how often they are escaped
 	none := int64(0)
-	old.AddQueue(broker.Queue{VHost: "/", Name: "idle", Durable: true, Ready: &none, Consumers: &none})
+	old.AddQueue(broker.Queue{VHost: "/", Name: other, Durable: true, Ready: &none, Consumers: &none})
+	old.AddQueue(broker.Queue{VHost: "/", Name: name, Durable: true, Ready: &none, Consumers: &none})
 	must(t, admin(t, old).PutExchange(t.Context(), broker.Exchange{VHost: "/", Name: "work", Type: "direct", Durable: true}))
-	must(t, admin(t, old).PutBinding(t.Context(), broker.Binding{VHost: "/", Source: "work", Destination: "idle", RoutingKey: "i"}))
+	must(t, admin(t, old).PutBinding(t.Context(), broker.Binding{VHost: "/", Source: "work", Destination: name, RoutingKey: "i"}))
 	m := newMigration(namespace, func(m *v1alpha1.QueueMigration) {
 		m.Spec.Strategy, m.Spec.Queues, m.Spec.SourceRetention = v1alpha1.StrategyDrain, m.Spec.Queues[1:], &metav1.Duration{Duration: time.Hour}
+		m.Spec.Queues[0].Name = name
 	})
 	must(t, kube.Create(t.Context(), m))
 	removed := func(reason, says string) {
@@ -348,13 +405,16 @@ func TestOldQueuesAreDeletedAfterTheirTime(t *testing.T) {
 	}
 	removed(v1alpha1.ReasonRetained, "until all have moved")
 	removed(v1alpha1.ReasonRetained, "old queues stay until 2")
-	old.SetCounts("/", "idle", 0, 0, 1)
+	old.SetCounts("/", name, 0, 0, 1)
 	edit(t, m, func() { m.Spec.SourceRetention.Duration = 0 })
-	removed(v1alpha1.ReasonStillUsed, "idle: it has consumers")
-	old.SetCounts("/", "idle", 0, 0, 0)
+	removed(v1alpha1.ReasonStillUsed, name+": it has consumers")
+	old.SetCounts("/", name, 0, 0, 0)
 	removed(v1alpha1.ReasonAsExpected, "all old queues are deleted")
-	if _, err := admin(t, old).Queue(t.Context(), "/", "idle"); !broker.IsNotFound(err) {
+	if _, err := admin(t, old).Queue(t.Context(), "/", name); !broker.IsNotFound(err) {
 		t.Errorf("the old queue is there: %v", err)
+	}
+	if _, err := admin(t, old).Queue(t.Context(), "/", other); err != nil {
+		t.Errorf("another queue went with it: %v", err)
 	}
 	throughout(t, "applications are told of the exchange", func() error {
 		var routes corev1.ConfigMap
