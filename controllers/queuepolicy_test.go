@@ -13,6 +13,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -408,6 +409,32 @@ func TestDeletionWithoutBroker(t *testing.T) {
 		must(t, kube.Delete(t.Context(), c))
 		must(t, kube.Delete(t.Context(), p))
 		gonePolicy(t, p)
+	})
+	t.Run("b: cluster stopped", func(t *testing.T) {
+		c, server, p := setUp(t)
+		kept := newPolicy(c, "kept", func(p *v1alpha1.QueuePolicy) { p.Spec.DeletionPolicy = v1alpha1.RetainOnDelete })
+		must(t, kube.Create(t.Context(), kept))
+		readyPolicy(t, kept)
+		edit(t, c, func() { c.Spec.Replicas = new(int32(0)) })
+		both := []*v1alpha1.QueuePolicy{p, kept} // what is temporary goes with Retain too
+		for _, p := range both {
+			policyIs(t, p, v1alpha1.ConditionReady, metav1.ConditionUnknown, v1alpha1.ReasonStopped)
+		}
+		server.ForgetRequests() // it would still answer
+		for _, p := range both {
+			must(t, kube.Delete(t.Context(), p))
+			policyIs(t, p, v1alpha1.ConditionDeletionBlocked, metav1.ConditionTrue, v1alpha1.ReasonPending)
+			if says := meta.FindStatusCondition(p.Status.Conditions, v1alpha1.ConditionDeletionBlocked).Message; !strings.Contains(says, "is stopped (replicas is 0)") {
+				t.Errorf("it says %q", says)
+			}
+			edit(t, p, func() { p.Annotations = map[string]string{v1alpha1.AnnotationOrphan: "true"} })
+			gonePolicy(t, p)
+		}
+		for _, request := range server.Requests() {
+			if strings.Contains(request.Path, "policies") {
+				t.Errorf("the broker was asked: %s %s", request.Method, request.Path)
+			}
+		}
 	})
 	t.Run("c: unreachable, released by annotation", func(t *testing.T) {
 		_, server, p := setUp(t)
