@@ -428,7 +428,7 @@ func TestDeletionPolicyDecidesWhoOwnsTheSecrets(t *testing.T) {
 	}
 }
 
-// What somebody changes by hand comes back.
+// B5: what somebody changes by hand comes back.
 func TestDriftOfObjectsIsRepaired(t *testing.T) {
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	startCluster(t, c, brokertest.V4)
@@ -441,6 +441,7 @@ func TestDriftOfObjectsIsRepaired(t *testing.T) {
 		}
 		return nil
 	})
+	eventually(t, "an event tells of nodes that go", func() error { return hasEvent(t, c.Namespace, c.Name, "NodeLeaves", "ScaleIn") })
 	must(t, kube.Delete(t.Context(), &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: desired.ConfigMapName(c.Name)}}))
 	eventually(t, "the ConfigMap is made again", func() error {
 		return get(t, c.Namespace, desired.ConfigMapName(c.Name), &corev1.ConfigMap{})
