@@ -22,6 +22,23 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 )
 
+// Passes come up to a tenth of the interval sooner or later, and no interval is too short for that.
+func TestJitter(t *testing.T) {
+	least, most := time.Minute, time.Minute
+	for range 1000 {
+		d := jitter(time.Minute)
+		least, most = min(least, d), max(most, d)
+	}
+	if least < 54*time.Second || least > 55*time.Second || most < 65*time.Second || most > 66*time.Second {
+		t.Errorf("a minute becomes %s to %s", least, most)
+	}
+	for _, d := range []time.Duration{0, time.Nanosecond} {
+		if got := jitter(d); got != d {
+			t.Errorf("%s becomes %s", d, got)
+		}
+	}
+}
+
 // Three pods that appear, become ready and go within a moment are one pass, and a pass that is asked for otherwise comes at once.
 func TestEventsInARowAreOnePass(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

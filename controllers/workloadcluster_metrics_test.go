@@ -59,6 +59,7 @@ func TestMetricsOfClusters(t *testing.T) {
 	want("the cluster is named with its class", "warren_workloadcluster_info", "class", map[string]float64{c.Spec.WorkloadClass: 1})
 	want("all nodes are ready", "warren_workloadcluster_nodes", "state", map[string]float64{"ready": 3, "wanted": 3})
 	want("no alarm", "warren_workloadcluster_nodes_with_alarm", "alarm", map[string]float64{"disk": 0, "memory": 0})
+	want("no certificate ends without TLS", "warren_workloadcluster_certificate_expiry_timestamp_seconds", "name", map[string]float64{})
 	want("no restart is pending", "warren_workloadcluster_nodes_pending_restart", "name", map[string]float64{c.Name: 0})
 	want("the cluster can spare each node", "warren_workloadcluster_nodes_quorum_critical", "name", map[string]float64{c.Name: 0})
 	if got := gaugesOf(t, "warren_workloadcluster_condition", c, "condition"); got[v1alpha1.ConditionReady] != 1 {
@@ -81,6 +82,11 @@ func TestMetricsOfClusters(t *testing.T) {
 	nodes[2].Running = true
 	server.SetNodes(nodes...)
 	want("three of three can spare one", "warren_workloadcluster_nodes_quorum_critical", "name", map[string]float64{c.Name: 0})
+	alarmed := nodesOf(c, []string{c.Name + "-0", c.Name + "-1", c.Name + "-2"})
+	alarmed[0].DiskAlarm, alarmed[1].DiskAlarm, alarmed[1].MemoryAlarm = new(true), new(true), new(true)
+	server.SetNodes(alarmed...)
+	want("nodes are counted for each alarm", "warren_workloadcluster_nodes_with_alarm", "alarm", map[string]float64{"disk": 2, "memory": 1})
+	server.SetNodes(nodes...)
 	server.SetStatistics(false)
 	want("an alarm that is not said has no gauge", "warren_workloadcluster_nodes_with_alarm", "alarm", map[string]float64{})
 	server.SetStatistics(true)

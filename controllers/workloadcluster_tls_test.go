@@ -89,6 +89,11 @@ func TestTLSFromTheFirstDayToTheNextCertificate(t *testing.T) {
 	eventually(t, "the cluster is ready", func() error { return ready(t, c) })
 	tlsIs(t, c, metav1.ConditionTrue, v1alpha1.ReasonAsExpected, func(is *v1alpha1.TLSStatus) bool { return is.InForce })
 	trusts(t, c, old.PEM)
+	parsed, err := x509.ParseCertificate(served.Raw)
+	must(t, err)
+	if got := gaugesOf(t, "warren_workloadcluster_certificate_expiry_timestamp_seconds", c, "name"); int64(got[c.Name]) != parsed.NotAfter.Unix() {
+		t.Errorf("the gauge is %v, and the certificate ends at %d", got, parsed.NotAfter.Unix())
+	}
 	var set appsv1.StatefulSet
 	must(t, get(t, namespace, "runtime", &set))
 
