@@ -34,7 +34,7 @@ func main() {
 	runs := flag.Int("runs", 3, "runs of each case")
 	seconds := flag.Int("seconds", 3, "measured seconds of each run")
 	version := flag.String("version", "4.3.6", "RabbitMQ for the real broker; empty for none")
-	limit := flag.Duration("limit", 10*time.Minute, "end after this time, without figures")
+	limit := flag.Duration("limit", 10*time.Minute, "end after this time, with the figures so far")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
@@ -132,14 +132,14 @@ func again(ctx context.Context, name, url string, runs, seconds int) (rows []fig
 	for _, scenario := range []string{"SmallConfirmed", "SteadyRate"} {
 		s, err := bench.Builtin(scenario)
 		if err != nil {
-			return nil, err
+			return rows, err
 		}
 		s.WarmUp, s.Duration, s.Runs = bench.Duration(2*time.Second), bench.Duration(time.Duration(3*seconds)*time.Second), 1
 		var rate, p99 figures.Series
 		for range runs {
 			run, err := runOnce(ctx, url, s)
 			if err != nil {
-				return nil, fmt.Errorf("%s on %s: %w", scenario, name, err)
+				return rows, fmt.Errorf("%s on %s: %w", scenario, name, err)
 			}
 			rate = append(rate, run.Figures.Throughput)
 			if q := run.Figures.Latency; q != nil && q.P99Seconds != nil {
@@ -152,6 +152,7 @@ func again(ctx context.Context, name, url string, runs, seconds int) (rows []fig
 	return rows, nil
 }
 
+// measure writes the figures of all cases, or of those before the one that fails.
 func measure(ctx context.Context, out string, runs, seconds int, version string) error {
 	url, stop, err := startNull()
 	if err != nil {
@@ -170,17 +171,14 @@ func measure(ctx context.Context, out string, runs, seconds int, version string)
 	var rows []figures.Row
 	for _, at := range targets {
 		measured, err := target(ctx, at.name, at.url, runs, seconds)
+		rows = append(rows, measured...)
+		if err == nil && at.url != url { // the null broker is nothing that users have
+			measured, err = again(ctx, at.name, at.url, runs, seconds)
+			rows = append(rows, measured...)
+		}
 		if err != nil {
-			return err
+			return errors.Join(err, figures.Write(os.Stdout, out, rows))
 		}
-		rows = append(rows, measured...)
-		if at.url == url { // nothing that users have
-			continue
-		}
-		if measured, err = again(ctx, at.name, at.url, runs, seconds); err != nil {
-			return err
-		}
-		rows = append(rows, measured...)
 	}
 	return figures.Write(os.Stdout, out, rows)
 }
@@ -191,7 +189,7 @@ func target(ctx context.Context, name, url string, runs, seconds int) ([]figures
 	for range runs {
 		perCore, err := amqpLoop(ctx, url, time.Duration(seconds)*time.Second)
 		if err != nil {
-			return nil, err
+			return rows, err
 		}
 		plain = append(plain, perCore)
 	}
@@ -205,7 +203,7 @@ func target(ctx context.Context, name, url string, runs, seconds int) ([]figures
 		for range runs {
 			run, err := runOnce(ctx, url, scenario("Generator", seconds, c.change))
 			if err != nil {
-				return nil, fmt.Errorf("%s on %s: %w", c.name, name, err)
+				return rows, fmt.Errorf("%s on %s: %w", c.name, name, err)
 			}
 			n := run.Figures.PublishedPerSecond
 			rate = append(rate, n)
@@ -223,7 +221,7 @@ func target(ctx context.Context, name, url string, runs, seconds int) ([]figures
 	for range runs {
 		run, err := runOnce(ctx, url, scenario("Paced", seconds, paced))
 		if err != nil {
-			return nil, err
+			return rows, err
 		}
 		late = append(late, 100*float64(run.Generator.LateSends)/float64(run.Generator.IntendedSends))
 		if q := run.Figures.Pacing; q != nil && q.P99Seconds != nil {
