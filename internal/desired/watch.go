@@ -23,9 +23,13 @@ const WatchFlag = "-warren"
 // its own new one, its entries may contradict theirs, and are sent for again and again; RabbitMQ then fails to enable its feature flags, at every start anew. Once they have
 // forgotten that member, the start goes on, and the node joins them. Nothing is lost by that: its own store knows of no other node.
 //
+// With Mnesia a node that has lost the others asks once whether it is in a minority. If the network is back by then, it never pauses, and serves a copy of its own for
+// ever (seen on 3.10.8). So a node ends when another one runs in a majority without it. What it alone confirms is lost, so this is looked for ten times as often.
+//
 // What collects a node's statistics can crash for good when nodes connect to one another anew (seen on 3.10); the node then says no figures and no
 // alarms until it is restarted. So it is started again.
-const watch = `End = fun(Why) ->
+const watch = `Every = %d,
+End = fun(Why) ->
   logger:error("~s: the node ends, and its container is started anew", [Why]),
   init:stop(1), timer:sleep(60000), erlang:halt(1)
 end,
@@ -42,8 +46,21 @@ Contradicts = fun() ->
     _ -> false
   end
 end,
+Outvoted = fun() ->
+  ready = rabbit_boot_state:get(),
+  {yes, {ok, pause_minority}} = {mnesia:system_info(is_running), application:get_env(rabbit, cluster_partition_handling)},
+  All = mnesia:system_info(db_nodes),
+  Apart = All -- mnesia:system_info(running_db_nodes),
+  Most = fun(Nodes) -> 2 * length(Nodes) > length(All) end,
+  Most(Apart) andalso lists:any(fun({ok, Side}) -> Most(Side) andalso Side -- Apart =:= []; (_) -> false end,
+    erpc:multicall([N || N <- nodes(), lists:member(N, Apart)], mnesia, system_info, [running_db_nodes], 5000))
+end,
+spawn(fun Sides() ->
+  timer:sleep(Every div 10),
+  case catch Outvoted() of true -> End("RabbitMQ runs in a minority and has not paused"); _ -> Sides() end
+end),
 Watch = fun Watch(Looks, Stands) ->
-  timer:sleep(%d),
+  timer:sleep(Every),
   Ready = (catch rabbit_boot_state:get()) =:= ready,
   Starting = fun(Ask) -> try not Ready andalso Ask() catch _:_ -> false end end,
   Hangs = case Starting(Waits) of true -> Looks + 1; _ -> 0 end,

@@ -18,29 +18,21 @@ func TestANodeWhoseNewStoreContradictsTheOldOneJoins(t *testing.T) {
 	t.Parallel()
 	nodes := threeNodes(t, "4.3.6")
 	lost := nodes[2]
-	eval := func(node *brokers.Broker, code string) string {
-		t.Helper()
-		out, err := node.Run("rabbitmqctl", "-q", "eval", code)
-		if err != nil {
-			t.Fatalf("%v: %s", err, out)
-		}
-		return strings.TrimSpace(string(out))
-	}
 	others := fmt.Sprintf("[list_to_atom(N ++ \"@localhost\") || N <- [%q, %q]]", nodes[0].Name, nodes[1].Name)
 
 	// Their leader is one of a later term than any that the lost node gets to by itself.
-	eval(nodes[0], `[begin
+	evaluate(t, nodes[0], `[begin
 		{ok, Members, Leader} = ra:members({rabbitmq_metadata, node()}),
 		ra:transfer_leadership(Leader, hd([M || {_, N} = M <- Members, M =/= Leader, lists:member(N, `+others+`)])), timer:sleep(500)
 	end || _ <- lists:seq(1, 5)].`)
 	_, err := lost.Run("rabbitmqctl", "-q", "stop_app")
 	must(t, err)
-	eval(lost, `[application:stop(A) || A <- [ra, khepri, osiris, mnesia]], Disk = rabbit_mnesia:dir(), ok = file:del_dir_r(Disk), ok = file:delete(Disk ++ "-feature_flags").`)
+	evaluate(t, lost, `[application:stop(A) || A <- [ra, khepri, osiris, mnesia]], Disk = rabbit_mnesia:dir(), ok = file:del_dir_r(Disk), ok = file:delete(Disk ++ "-feature_flags").`)
 	// The others do not reach it while it chooses itself, three times: that gives entries of three terms.
-	eval(lost, `[begin erlang:set_cookie(N, apart), erlang:disconnect_node(N) end || N <- `+others+`],
+	evaluate(t, lost, `[begin erlang:set_cookie(N, apart), erlang:disconnect_node(N) end || N <- `+others+`],
 		[begin application:stop(ra), application:stop(khepri), rabbit_khepri:setup() end || _ <- lists:seq(1, 3)], application:stop(ra), application:stop(khepri).`)
 	// They do once it leads the fourth, with what is written next, and only then RabbitMQ goes on with its start.
-	eval(lost, `spawn(fun() ->
+	evaluate(t, lost, `spawn(fun() ->
 		State = fun() -> catch maps:get(state, ra:key_metrics({rabbitmq_metadata, node()})) end,
 		Chosen = fun Chosen() -> State() =:= leader orelse begin erlang:yield(), Chosen() end end, Chosen(),
 		Starts = [P || P <- processes(), {_, Calls} <- [process_info(P, current_stacktrace)], lists:any(fun({M, _, _, _}) -> lists:member(M, [rabbit, rabbit_db, rabbit_khepri, khepri_cluster]) end, Calls)],
@@ -64,17 +56,27 @@ func TestANodeWhoseNewStoreContradictsTheOldOneJoins(t *testing.T) {
 	case <-time.After(20 * time.Second):
 	}
 	eventually(t, func() (bool, string) {
-		got := eval(lost, `O = {rabbitmq_metadata, node()}, #{state := S} = ra:key_metrics(O), {S =/= leader, element(2, ra:members({local, O})) =:= [O]}.`)
+		got := evaluate(t, lost, `O = {rabbitmq_metadata, node()}, #{state := S} = ra:key_metrics(O), {S =/= leader, element(2, ra:members({local, O})) =:= [O]}.`)
 		return got == "{true,true}", "its store does not follow another one that it does not know: " + got
 	})
-	eval(lost, desired.Watch(3*time.Second))
+	evaluate(t, lost, desired.Watch(3*time.Second))
 	select {
 	case err := <-started:
 		must(t, err)
 	case <-time.After(4 * time.Minute):
 		t.Fatal("the node does not start")
 	}
-	if got := eval(lost, "length(rabbit_nodes:list_running())."); got != "3" {
+	if got := evaluate(t, lost, "length(rabbit_nodes:list_running())."); got != "3" {
 		t.Errorf("%s nodes run as one cluster, want 3", got)
 	}
+}
+
+// evaluate Erlang in a node.
+func evaluate(t *testing.T, node *brokers.Broker, code string) string {
+	t.Helper()
+	out, err := node.Run("rabbitmqctl", "-q", "eval", code)
+	if err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	return strings.TrimSpace(string(out))
 }

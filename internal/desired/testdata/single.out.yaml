@@ -398,6 +398,7 @@ spec:
           echo "$(hostname -i | cut -d ' ' -f 1) $(hostname).dev-nodes.messaging" > /var/lib/rabbitmq/.hosts
           echo '{hosts_file, "/var/lib/rabbitmq/.hosts"}. {lookup, [file, native]}.' >> /var/lib/rabbitmq/.inetrc
           cat > /var/lib/rabbitmq/.watch.erl <<'END'
+          Every = 10000,
           End = fun(Why) ->
             logger:error("~s: the node ends, and its container is started anew", [Why]),
             init:stop(1), timer:sleep(60000), erlang:halt(1)
@@ -415,8 +416,21 @@ spec:
               _ -> false
             end
           end,
+          Outvoted = fun() ->
+            ready = rabbit_boot_state:get(),
+            {yes, {ok, pause_minority}} = {mnesia:system_info(is_running), application:get_env(rabbit, cluster_partition_handling)},
+            All = mnesia:system_info(db_nodes),
+            Apart = All -- mnesia:system_info(running_db_nodes),
+            Most = fun(Nodes) -> 2 * length(Nodes) > length(All) end,
+            Most(Apart) andalso lists:any(fun({ok, Side}) -> Most(Side) andalso Side -- Apart =:= []; (_) -> false end,
+              erpc:multicall([N || N <- nodes(), lists:member(N, Apart)], mnesia, system_info, [running_db_nodes], 5000))
+          end,
+          spawn(fun Sides() ->
+            timer:sleep(Every div 10),
+            case catch Outvoted() of true -> End("RabbitMQ runs in a minority and has not paused"); _ -> Sides() end
+          end),
           Watch = fun Watch(Looks, Stands) ->
-            timer:sleep(10000),
+            timer:sleep(Every),
             Ready = (catch rabbit_boot_state:get()) =:= ready,
             Starting = fun(Ask) -> try not Ready andalso Ask() catch _:_ -> false end end,
             Hangs = case Starting(Waits) of true -> Looks + 1; _ -> 0 end,
