@@ -146,11 +146,11 @@ func (r *WorkloadClusterReconciler) bringBack(ctx context.Context, c *v1alpha1.W
 
 // move members as the broker can: over its API, or by its command line.
 func (r *WorkloadClusterReconciler) move(ctx context.Context, c *v1alpha1.WorkloadCluster, seen observe.Cluster, answered status.Broker, next gate.ScaleDecision) (waits string, err error) {
+	var replicas []desired.Replica
+	for _, m := range next.Moves {
+		replicas = append(replicas, desired.Replica{VHost: m.VHost, Queue: m.Queue, Node: m.Node, Add: m.Add})
+	}
 	if next.Streams {
-		var replicas []desired.Replica
-		for _, m := range next.Moves {
-			replicas = append(replicas, desired.Replica{VHost: m.VHost, Stream: m.Queue, Node: m.Node, Add: m.Add})
-		}
 		return r.act(ctx, c, seen, desired.MoveReplicas(next.Through, replicas))
 	}
 	version, err := broker.ParseVersion(answered.Overview.RabbitMQVersion)
@@ -162,11 +162,7 @@ func (r *WorkloadClusterReconciler) move(ctx context.Context, c *v1alpha1.Worklo
 		return "", err
 	}
 	if !capabilities.GrowsOnRequest {
-		action := desired.Action{Name: "members"}
-		for _, m := range next.Moves {
-			action.Commands = append(action.Commands, desired.MemberCommand(next.Through, m.VHost, m.Queue, m.Node, m.Add))
-		}
-		return r.act(ctx, c, seen, action)
+		return r.act(ctx, c, seen, desired.MoveMembers(next.Through, replicas))
 	}
 	api, err := r.connect(c, seen)
 	if err != nil {

@@ -49,7 +49,7 @@ func ActionName(cluster string, action Action) string {
 	return cluster + "-" + action.Name + "-" + hex.EncodeToString(sum[:5])
 }
 
-// script quotes every word: names of queues may hold anything.
+// script quotes every word: names of users may hold anything.
 func (a Action) script() string {
 	var b strings.Builder
 	for _, command := range a.Commands {
@@ -205,10 +205,10 @@ esac`
 	return Action{Name: "leave", Commands: [][]string{{"/bin/sh", "-ec", script, node, through}}}
 }
 
-// Replica is a member of a stream that comes to a node or leaves it.
+// Replica is a member of a quorum queue or stream that comes to a node or leaves it.
 type Replica struct {
-	VHost, Stream, Node string
-	Add                 bool
+	VHost, Queue, Node string
+	Add                bool
 }
 
 // MoveReplicas adds members of streams, or removes them. RabbitMQ elects the next leader among a majority of those that are left, whether they have everything yet or
@@ -224,29 +224,31 @@ Remove = fun(Stream, V, Q, Node) ->
   case Have(Leader, Last, rabbit_amqqueue:get_quorum_nodes(Stream) -- [Node], 15) of
     true -> rabbit_stream_queue:delete_replica(V, Q, Node);
     false -> copying end end,
-Move = fun(V, Q, N, Add) ->
-  Node = binary_to_atom(N, utf8),
+Move = fun(V, Q, Node, Add) ->
   case rabbit_amqqueue:lookup(rabbit_misc:r(V, queue, Q)) of
     {ok, _} when Add -> rabbit_stream_queue:add_replica(V, Q, Node);
     {ok, Stream} -> Remove(Stream, V, Q, Node);
-    {error, not_found} -> ok end end,
-[{Q, Left} || {V, Q, N, Add} <- [%s], Left <- [catch Move(V, Q, N, Add)], Left =/= ok].`
-	var list []string
-	for _, r := range replicas {
-		list = append(list, fmt.Sprintf("{%s, %s, %s, %t}", erlangText(r.VHost), erlangText(r.Stream), erlangText(r.Node), r.Add))
-	}
-	return Action{Name: "replicas", Commands: [][]string{{"/bin/sh", "-ec",
-		`left=$(rabbitmqctl -q -n "$0" eval "$1"); if [ "$left" != "[]" ]; then echo "members of streams have yet to move: $left"; exit 1; fi`,
-		through, fmt.Sprintf(code, strings.Join(list, ", "))}}}
+    {error, not_found} -> ok end end`
+	return moving("replicas", through, code, replicas)
 }
 
-// MemberCommand adds a member of a quorum queue on node, or removes it.
-func MemberCommand(through, vhost, queue, node string, add bool) []string {
-	verb := "delete_member"
-	if add {
-		verb = "add_member"
+// MoveMembers adds members of quorum queues, or removes them, where the management API cannot. It calls what add_member and delete_member of the command line call: those
+// start an Erlang for each queue, and on a busy host eight of them take longer than a Job may.
+func MoveMembers(through string, members []Replica) Action {
+	const code = `Move = fun(V, Q, Node, true) -> rabbit_quorum_queue:add_member(V, Q, Node, 30000);
+  (V, Q, Node, false) -> rabbit_quorum_queue:delete_member(V, Q, Node) end`
+	return moving("members", through, code, members)
+}
+
+// moving calls the function Move, which code defines, for each member, and fails with those for which it does not answer ok.
+func moving(name, through, code string, members []Replica) Action {
+	var list []string
+	for _, m := range members {
+		list = append(list, fmt.Sprintf("{%s, %s, %s, %t}", erlangText(m.VHost), erlangText(m.Queue), erlangText(m.Node), m.Add))
 	}
-	return []string{"rabbitmq-queues", "-n", through, verb, "--vhost", vhost, queue, node}
+	return Action{Name: name, Commands: [][]string{{"/bin/sh", "-ec",
+		`left=$(rabbitmqctl -q -n "$0" eval "$1"); if [ "$left" != "[]" ]; then echo "members have yet to move: $left"; exit 1; fi`,
+		through, code + ",\n[{Q, Left} || {V, Q, N, Add} <- [" + strings.Join(list, ", ") + "], Left <- [catch Move(V, Q, binary_to_atom(N, utf8), Add)], Left =/= ok]."}}}
 }
 
 // Leader is a member of a quorum queue that is to lead it.

@@ -91,10 +91,10 @@ esac
 }
 
 // The kubelet replaces $(NAME) and $$ in a command before the shell sees its quotes.
-func TestNamesOfQueuesReachAJobAsTheyAre(t *testing.T) {
+func TestNamesReachAJobAsTheyAre(t *testing.T) {
 	c := read(t, "minimal")
-	job := ActionJob(c, set(t, Build(input(t, c))), Action{Commands: [][]string{MemberCommand("rabbit@a", "$(HOME)", "a$$b", "rabbit@b", true)}})
-	if script := job.Spec.Template.Spec.Containers[0].Command[2]; !strings.Contains(script, "'$$(HOME)' 'a$$$$b'") {
+	job := ActionJob(c, set(t, Build(input(t, c))), SetLogin("rabbit@a", "$(HOME)$$", "1"))
+	if script := job.Spec.Template.Spec.Containers[0].Command[2]; !strings.Contains(script, "'$$(HOME)$$$$'") {
 		t.Error(script)
 	}
 }

@@ -29,7 +29,7 @@ func TestStreamsStayWhenTheirNodesLeave(t *testing.T) {
 			declareStream(t, nodes[2], "wide", 3)
 			confirmed := map[string]*atomic.Int64{"alone": publish(t, stays, "alone"), "wide": publish(t, stays, "wide")}
 			move := func(stream string, node int, add bool) error {
-				return run(stays, desired.MoveReplicas(name(0), []desired.Replica{{VHost: "/", Stream: stream, Node: name(node), Add: add}}))
+				return run(stays, desired.MoveReplicas(name(0), []desired.Replica{{VHost: "/", Queue: stream, Node: name(node), Add: add}}))
 			}
 			moves := func(stream string, node int, add bool) {
 				t.Helper()
