@@ -129,20 +129,19 @@ func (r *WorkloadClusterReconciler) pass(reporting context.Context, cluster *v1a
 	}
 	runtime := r.Reader.Runtime(ctx, cluster, seen, answered)
 	answered = observe.WithRuntime(cluster, seen.Pods, answered, runtime)
-	held := problem != nil || cluster.Spec.Paused
-	stays := cluster.Spec.Paused || made.tls.CutOff(r.Now())
-	rollout, rollErr := r.roll(ctx, cluster, seen, answered, len(changed) > 0, held || stays || cluster.Spec.Stopped(), made.configuration.TakenBack)
-	scale, spreading, scaleErr := r.resize(ctx, cluster, seen, answered, rollout, stop, stays || holdsNodes(cluster, problem) || made.configuration.TakenBack || len(changed) > 0)
-	plugins, pluginErr := r.enablePlugins(ctx, cluster, seen, answered, made.configuration, rollout, held)
-	strays, uniteErr := r.unite(ctx, cluster, seen, answered, cluster.Spec.Paused || stop.Verb != gate.StopNone)
-	err = cmp.Or(err, rollErr, scaleErr, pluginErr, uniteErr, r.adoptVolumes(ctx, cluster, seen, held), r.recordVersions(ctx, cluster, seen, answered))
+	held := holdsOf(cluster, problem, made, stop, r.Now())
+	rollout, rollErr := r.roll(ctx, cluster, seen, answered, len(changed) > 0, held.pods, made.configuration.TakenBack)
+	scale, spreading, scaleErr := r.resize(ctx, cluster, seen, answered, rollout, stop, held.nodes)
+	plugins, pluginErr := r.enablePlugins(ctx, cluster, seen, answered, made.configuration, rollout, held.spec)
+	strays, uniteErr := r.unite(ctx, cluster, seen, answered, held.strays)
+	err = cmp.Or(err, rollErr, scaleErr, pluginErr, uniteErr, r.adoptVolumes(ctx, cluster, seen, held.spec), r.recordVersions(ctx, cluster, seen, answered))
 	flags := r.keepFlags(ctx, cluster, seen, answered, cluster.Spec.Paused)
-	defaults := r.keepDefaults(ctx, cluster, answered, held)
-	limits := r.keepLimits(ctx, cluster, seen, answered, held)
-	imported := r.keepDefinitions(ctx, cluster, answered, held)
+	defaults := r.keepDefaults(ctx, cluster, answered, held.spec)
+	limits := r.keepLimits(ctx, cluster, seen, answered, held.spec)
+	imported := r.keepDefinitions(ctx, cluster, answered, held.spec)
 	saved := r.keepBackups(ctx, cluster, answered, cluster.Spec.Paused)
 	search, searchErr := r.searchSchedulers(ctx, cluster, seen, answered, runtime, gate.Scene{
-		Held: held, Rollout: rollout, Scale: scale, Spreading: spreading, Stop: stop, Strays: strays,
+		Held: held.spec, Rollout: rollout, Scale: scale, Spreading: spreading, Stop: stop, Strays: strays,
 	})
 	err = cmp.Or(err, searchErr)
 	figures := observe.Tuning(cluster, seen.Pods, answered, runtime)
@@ -157,6 +156,22 @@ func (r *WorkloadClusterReconciler) pass(reporting context.Context, cluster *v1a
 	}, r.Now())
 	r.Metrics.show(cluster, desired.ClaimsOfNodes(whole, seen.Claims), seen, next)
 	return r.report(reporting, cluster, next, changed, err)
+}
+
+// holds say what a pass looks at and leaves as it is.
+type holds struct {
+	// spec: nothing of it is carried out. pods: none is replaced. nodes: none leaves, and no queue moves. strays: they go on serving.
+	spec, pods, nodes, strays bool
+}
+
+func holdsOf(c *v1alpha1.WorkloadCluster, problem *status.Problem, made made, stop gate.StopDecision, now time.Time) holds {
+	stays := c.Spec.Paused || made.tls.CutOff(now)
+	return holds{
+		spec:   c.Spec.Paused || problem != nil,
+		pods:   stays || problem != nil || c.Spec.Stopped(),
+		nodes:  stays || holdsNodes(c, problem) || made.configuration.TakenBack || len(made.changed) > 0,
+		strays: c.Spec.Paused || stop.Verb != gate.StopNone,
+	}
 }
 
 // +kubebuilder:rbac:groups=apps,resources=statefulsets,verbs=get;list;watch;create;patch;delete
