@@ -45,7 +45,7 @@ var ownedVariables = map[string]string{
 	"RABBITMQ_IO_THREAD_POOL_SIZE":        "does nothing since 3.8.10: remove it",
 	"RABBITMQ_HIPE_COMPILE":               "does nothing since Erlang 24: remove it",
 	"ERL_FLAGS":                           "would win over the flags that Warren sets: use erlang",
-	"ERL_AFLAGS":                          "would win over the flags that Warren sets: use erlang",
+	"ERL_AFLAGS":                          "is set by Warren: use erlang",
 	"ERL_ZFLAGS":                          "would win over the flags that Warren sets: use erlang",
 	"ERL_EPMD_":                           "would move a port: nodes find each other by it",
 	"K8S_":                                "is set by Warren, which forms the cluster",

@@ -61,12 +61,17 @@ func (d distribution) flags() string {
 	return ""
 }
 
-// variables by which each command speaks to the nodes. The node has flags of its own.
+// noBusyWait is what RabbitMQ sets for a node, but neither for its commands nor for the Erlangs that help it start. A scheduler that spins gives its CPU away at each
+// turn: with two busy processes for each CPU one rabbitmqctl took 19 to 27 seconds, and 3 with this.
+const noBusyWait = "+sbwt none +sbwtdcpu none +sbwtdio none"
+
+// variables by which each command runs, and speaks to the nodes. The node has flags of its own.
 func (d distribution) variables() []corev1.EnvVar {
+	env := []corev1.EnvVar{{Name: "ERL_AFLAGS", Value: noBusyWait}}
 	if flags := d.flags(); flags != "" {
-		return []corev1.EnvVar{{Name: envFlags, Value: flags}}
+		env = append(env, corev1.EnvVar{Name: envFlags, Value: flags})
 	}
-	return nil
+	return env
 }
 
 // resolver is what resolves of the spec needs in the environment.

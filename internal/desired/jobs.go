@@ -233,7 +233,7 @@ Move = fun(V, Q, Node, Add) ->
 }
 
 // MoveMembers adds members of quorum queues, or removes them, where the management API cannot. It calls what add_member and delete_member of the command line call: those
-// start an Erlang for each queue, and on a busy host eight of them take longer than a Job may.
+// start an Erlang for each queue, which takes seconds on a busy host.
 func MoveMembers(through string, members []Replica) Action {
 	const code = `Move = fun(V, Q, Node, true) -> rabbit_quorum_queue:add_member(V, Q, Node, 30000);
   (V, Q, Node, false) -> rabbit_quorum_queue:delete_member(V, Q, Node) end`

@@ -388,6 +388,8 @@ spec:
           value: /var/lib/rabbitmq/log
         - name: RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS
           value: +S 2:2 +stbt u -warren
+        - name: ERL_AFLAGS
+          value: +sbwt none +sbwtdcpu none +sbwtdio none
         image: rabbitmq:4.3-management
         lifecycle:
           preStop:

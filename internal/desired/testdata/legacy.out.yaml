@@ -382,6 +382,8 @@ spec:
           value: /var/lib/rabbitmq/log
         - name: RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS
           value: +S 4:4 +stbt u -warren
+        - name: ERL_AFLAGS
+          value: +sbwt none +sbwtdcpu none +sbwtdio none
         image: rabbitmq:3.10-management
         lifecycle:
           preStop:

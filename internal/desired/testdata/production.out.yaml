@@ -323,6 +323,8 @@ spec:
           value: /var/lib/rabbitmq/log
         - name: RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS
           value: +S 12:12 +stbt tnnps -warren
+        - name: ERL_AFLAGS
+          value: +sbwt none +sbwtdcpu none +sbwtdio none
         image: registry.corp.test:5000/mq/rabbitmq:4.2.3-management@sha256:0123456789abcdef
         lifecycle:
           preStop:

@@ -291,6 +291,8 @@ spec:
           value: /var/lib/rabbitmq/log
         - name: RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS
           value: +S 1:1 +stbt u -warren
+        - name: ERL_AFLAGS
+          value: +sbwt none +sbwtdcpu none +sbwtdio none
         image: rabbitmq:4.1.0-management
         lifecycle:
           preStop:

@@ -492,6 +492,8 @@ spec:
         - name: RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS
           value: +S 2:2 +stbt u -warren -proto_dist inet_tls -ssl_dist_optfile /var/lib/rabbitmq/.peers.config
             -kernel net_setuptime 15
+        - name: ERL_AFLAGS
+          value: +sbwt none +sbwtdcpu none +sbwtdio none
         - name: RABBITMQ_CTL_ERL_ARGS
           value: -proto_dist inet_tls -ssl_dist_optfile /var/lib/rabbitmq/.peers.config
             -kernel net_setuptime 15

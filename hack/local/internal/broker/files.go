@@ -109,7 +109,8 @@ func environment(rec record, built rabbit.Built) []string {
 		fmt.Sprintf("RABBITMQ_DIST_PORT=%d", rec.Ports.Dist),
 		fmt.Sprintf("ERL_EPMD_PORT=%d", rec.Ports.EPMD),
 		"ERL_EPMD_ADDRESS=127.0.0.1",
-		// The tests' machine is shared: no busy waiting of idle schedulers.
-		"RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS=+sbwt none +sbwtdcpu none +sbwtdio none -kernel inet_dist_use_interface {127,0,0,1}",
+		// The tests' machine is shared: no busy waiting of idle schedulers, in commands neither.
+		"ERL_AFLAGS=+sbwt none +sbwtdcpu none +sbwtdio none",
+		"RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS=-kernel inet_dist_use_interface {127,0,0,1}",
 	)
 }
