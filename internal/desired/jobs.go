@@ -175,7 +175,7 @@ func Forget(through, node string) Action {
 
 // Leave has a node leave its cluster while it runs, if no queue has come to it. Of two nodes the one that stays could not forget the other
 // afterwards: it has no majority, and up to 4.2 it would pause. What RabbitMQ coordinates streams with is a cluster of its own, from which no command
-// removes a node that runs, and which may take a node back until it has stopped.
+// removes a node that runs, and which may take a node back until it has stopped: so one command does both.
 func Leave(through, node string) Action {
 	const script = `if ! rabbitmqctl -q -n "$1" cluster_status | grep -qF "$0"; then exit 0; fi
 rabbitmqctl -q -n "$0" start_app
@@ -194,7 +194,7 @@ queues=$(rabbitmqctl -q -n "$0" eval 'length([Q || Q <- rabbit_amqqueue:list(), 
   ++ rabbit_amqqueue:list_local_quorum_queues() ++ rabbit_amqqueue:list_local_stream_queues()).')
 if [ "$queues" != 0 ]; then rabbitmq-upgrade -q -n "$0" revive; echo "it has $queues queues"; exit 0; fi
 if [ "$nodes" = "2 2" ]; then
-  rabbitmqctl -q -n "$0" eval "ra:leave_and_delete_server(coordination, {rabbit_stream_coordinator, '$1'}, {rabbit_stream_coordinator, node()})."
+  rabbitmqctl -q -n "$0" eval "ra:leave_and_delete_server(coordination, {rabbit_stream_coordinator, '$1'}, {rabbit_stream_coordinator, node()}), rabbit:stop()."
 fi
 rabbitmqctl -q -n "$0" stop_app
 nodes=$(coordinating "$1")
