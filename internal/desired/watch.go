@@ -26,6 +26,10 @@ const WatchFlag = "-warren"
 // With Mnesia a node that has lost the others asks once whether it is in a minority. If the network is back by then, it never pauses, and serves a copy of its own for
 // ever (seen on 3.10.8). So a node ends when another one runs in a majority without it. What it alone confirms is lost, so this is looked for ten times as often.
 //
+// Erlang gives up each silent connection at a time of its own, up to a quarter of its tick time apart. In between, a node that is cut off counts itself in a majority, and
+// its mirrored queues confirm what no mirror has (seen on 3.10.8). So one that has heard no majority for half the tick time ends its clients' connections, and gives up all
+// silent ones at once, upon which RabbitMQ pauses. Looks are counted, not seconds: a node that stood still itself has not listened.
+//
 // What collects a node's statistics can crash for good when nodes connect to one another anew (seen on 3.10); the node then says no figures and no
 // alarms until it is restarted. So it is started again.
 const watch = `Every = %d,
@@ -46,12 +50,33 @@ Contradicts = fun() ->
     _ -> false
   end
 end,
-Outvoted = fun() ->
+Voters = fun() ->
   ready = rabbit_boot_state:get(),
   {yes, {ok, pause_minority}} = {mnesia:system_info(is_running), application:get_env(rabbit, cluster_partition_handling)},
-  All = mnesia:system_info(db_nodes),
-  Apart = All -- mnesia:system_info(running_db_nodes),
-  Most = fun(Nodes) -> 2 * length(Nodes) > length(All) end,
+  mnesia:system_info(db_nodes)
+end,
+Most = fun(Nodes) -> 2 * length(Nodes) > length(Voters()) end,
+Isolated = fun(Heard) ->
+  Silent = [N || N <- Voters(), #{N := {_, Looks}} <- [Heard], Looks * (Every div 10) >= net_kernel:get_net_ticktime() * 500],
+  true = Silent =/= [] andalso not Most([N || N <- Voters() -- Silent, lists:member(N, [node() | nodes()])]),
+  logger:warning("~p are silent: the node is in a minority, and serves nobody", [Silent]),
+  Runs = whereis(rabbit_sup),
+  catch rabbit_maintenance:suspend_all_client_listeners(),
+  [exit(P, kill) || P <- rabbit_networking:local_connections() ++ rabbit_channel:list_local()],
+  [erlang:disconnect_node(N) || N <- Silent],
+  timer:sleep(6 * Every),
+  NeverPaused = is_process_alive(Runs) andalso rabbit_boot_state:get() =:= ready,
+  NeverPaused andalso not rabbit_maintenance:is_being_drained_local_read(node()) andalso rabbit_maintenance:resume_all_client_listeners()
+end,
+Listen = fun Listen(Before) ->
+  timer:sleep(Every div 10),
+  Heard = maps:from_list([{N, {In, case Before of #{N := {In, Looks}} -> Looks + 1; _ -> 0 end}} || N <- nodes(), {ok, In} <- [catch net_kernel:node_info(N, in)]]),
+  catch Isolated(Heard),
+  Listen(Heard)
+end,
+spawn(fun() -> Listen(#{}) end),
+Outvoted = fun() ->
+  Apart = Voters() -- mnesia:system_info(running_db_nodes),
   Most(Apart) andalso lists:any(fun({ok, Side}) -> Most(Side) andalso Side -- Apart =:= []; (_) -> false end,
     erpc:multicall([N || N <- nodes(), lists:member(N, Apart)], mnesia, system_info, [running_db_nodes], 5000))
 end,

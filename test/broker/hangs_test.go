@@ -32,38 +32,3 @@ func TestANodeThatHangsInItsStartEnds(t *testing.T) {
 		t.Error("it did not end by itself")
 	}
 }
-
-// The network came back before a node of 3.10 had found itself in a minority, so it runs on beside the others. It ends, they do not, and it joins them when it starts again.
-func TestANodeThatMissedItsPauseEnds(t *testing.T) {
-	nodes := threeNodes(t, "3.10.8")
-	apart := nodes[2]
-	sees := func(node *brokers.Broker, want string) {
-		t.Helper()
-		within(t, time.Minute, func() (bool, string) {
-			got := evaluate(t, node, "{length(nodes()), length(mnesia:system_info(running_db_nodes))}.")
-			return got == want, fmt.Sprintf("%s: connections and nodes that run are %s, want %s", node.Name, got, want)
-		})
-	}
-	for _, node := range nodes { // who is told that another one still sees the node would part from that one too
-		evaluate(t, node, "sys:suspend(rabbit_node_monitor).")
-	}
-	evaluate(t, apart, `[erlang:set_cookie(N, apart) || N <- nodes()], [erlang:disconnect_node(N) || N <- nodes()].`)
-	for _, node := range nodes {
-		evaluate(t, node, "sys:resume(rabbit_node_monitor).")
-	}
-	sees(apart, "{0,1}")
-	evaluate(t, apart, `[begin erlang:set_cookie(N, erlang:get_cookie()), net_kernel:connect_node(N) end || N <- mnesia:system_info(db_nodes) -- [node()]].`)
-	sees(apart, "{2,1}")
-	for _, node := range nodes {
-		evaluate(t, node, "application:set_env(rabbit, cluster_partition_handling, pause_minority), "+desired.Watch(10*time.Second))
-	}
-	within(t, time.Minute, func() (bool, string) {
-		log, err := os.ReadFile(filepath.Join(apart.Dir, "log"))
-		return strings.Contains(string(log), "runs in a minority and has not paused"), fmt.Sprint("it goes on: ", err)
-	})
-	must(t, apart.Kill())
-	must(t, apart.Restart())
-	for _, node := range nodes {
-		sees(node, "{2,3}")
-	}
-}

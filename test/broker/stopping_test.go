@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -63,15 +64,19 @@ func TestNodesSeeWhetherAllOfThemStop(t *testing.T) {
 	}
 }
 
+// clusters that were started, so that each has names of its own.
+var clusters atomic.Int32
+
 // threeNodes of one cluster.
 func threeNodes(t *testing.T, version string) (nodes []*brokers.Broker) {
 	t.Helper()
+	cluster := clusters.Add(1)
 	for i := range 3 {
 		arguments := []string{"--plugins", "rabbitmq_management"}
 		if i > 0 {
 			arguments = append(arguments, "--join", nodes[0].Name)
 		}
-		node, err := brokers.Start(version, fmt.Sprintf("stopping-%s-%d-%d", strings.ReplaceAll(version, ".", "-"), i, os.Getpid()), arguments...)
+		node, err := brokers.Start(version, fmt.Sprintf("three-%d-%d-%d", cluster, i, os.Getpid()), arguments...)
 		t.Cleanup(func() { _ = node.Stop() })
 		must(t, err)
 		nodes = append(nodes, node)

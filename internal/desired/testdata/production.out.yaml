@@ -454,12 +454,33 @@ spec:
               _ -> false
             end
           end,
-          Outvoted = fun() ->
+          Voters = fun() ->
             ready = rabbit_boot_state:get(),
             {yes, {ok, pause_minority}} = {mnesia:system_info(is_running), application:get_env(rabbit, cluster_partition_handling)},
-            All = mnesia:system_info(db_nodes),
-            Apart = All -- mnesia:system_info(running_db_nodes),
-            Most = fun(Nodes) -> 2 * length(Nodes) > length(All) end,
+            mnesia:system_info(db_nodes)
+          end,
+          Most = fun(Nodes) -> 2 * length(Nodes) > length(Voters()) end,
+          Isolated = fun(Heard) ->
+            Silent = [N || N <- Voters(), #{N := {_, Looks}} <- [Heard], Looks * (Every div 10) >= net_kernel:get_net_ticktime() * 500],
+            true = Silent =/= [] andalso not Most([N || N <- Voters() -- Silent, lists:member(N, [node() | nodes()])]),
+            logger:warning("~p are silent: the node is in a minority, and serves nobody", [Silent]),
+            Runs = whereis(rabbit_sup),
+            catch rabbit_maintenance:suspend_all_client_listeners(),
+            [exit(P, kill) || P <- rabbit_networking:local_connections() ++ rabbit_channel:list_local()],
+            [erlang:disconnect_node(N) || N <- Silent],
+            timer:sleep(6 * Every),
+            NeverPaused = is_process_alive(Runs) andalso rabbit_boot_state:get() =:= ready,
+            NeverPaused andalso not rabbit_maintenance:is_being_drained_local_read(node()) andalso rabbit_maintenance:resume_all_client_listeners()
+          end,
+          Listen = fun Listen(Before) ->
+            timer:sleep(Every div 10),
+            Heard = maps:from_list([{N, {In, case Before of #{N := {In, Looks}} -> Looks + 1; _ -> 0 end}} || N <- nodes(), {ok, In} <- [catch net_kernel:node_info(N, in)]]),
+            catch Isolated(Heard),
+            Listen(Heard)
+          end,
+          spawn(fun() -> Listen(#{}) end),
+          Outvoted = fun() ->
+            Apart = Voters() -- mnesia:system_info(running_db_nodes),
             Most(Apart) andalso lists:any(fun({ok, Side}) -> Most(Side) andalso Side -- Apart =:= []; (_) -> false end,
               erpc:multicall([N || N <- nodes(), lists:member(N, Apart)], mnesia, system_info, [running_db_nodes], 5000))
           end,
