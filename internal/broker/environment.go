@@ -35,6 +35,7 @@ var ownedVariables = map[string]string{
 	"RABBITMQ_MNESIA_":                    "is set by Warren: it is the volume",
 	"RABBITMQ_QUORUM_DIR":                 "is set by Warren: it is the volume",
 	"RABBITMQ_STREAM_DIR":                 "is set by Warren: it is the volume",
+	"RABBITMQ_KEEP_PID_FILE_ON_EXIT":      "is set by Warren, which stops nodes by that file",
 	"RABBITMQ_PID_FILE":                   "is set by Warren, which stops nodes by it",
 	"RABBITMQ_SCHEDULER_BIND_TYPE":        "is set by Warren: use erlang.bindType",
 	"RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS": "is set by Warren: use erlang",

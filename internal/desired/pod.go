@@ -136,6 +136,8 @@ func environment(in Input) []corev1.EnvVar {
 		{Name: "RABBITMQ_LOGS", Value: "-"},
 		// Versions before 4.0 open a log of upgrades besides; the image's own folder for it is read-only here.
 		{Name: "RABBITMQ_LOG_BASE", Value: homeFolder + "/log"},
+		// stopScript finds a node that hangs in its shutdown by this file, which RabbitMQ would remove first of all.
+		{Name: "RABBITMQ_KEEP_PID_FILE_ON_EXIT", Value: "true"},
 		// Later flags win over the image's own, so this variable adds and replaces nothing else.
 		{Name: "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS", Value: erlangFlags(in)},
 	}

@@ -15,7 +15,7 @@ import (
 
 // TestDeletionKeepsWhatItShouldAndNothingElse goes through the life of a cluster's data. It is deleted while Warren is away, and waits for nobody: its nodes
 // stop together. With Retain the volumes and the two Secrets stay, and a cluster of the same name has the messages and the password again
-// (D5); the QueuePolicy comes into force on the new cluster (E1). With Delete nothing is left, although one node hangs and ends only when it is killed.
+// (D5); the QueuePolicy comes into force on the new cluster (E1). With Delete nothing is left, although one node is frozen and one hangs in its shutdown: they end only when they are killed.
 func TestDeletionKeepsWhatItShouldAndNothingElse(t *testing.T) {
 	const messages = 100
 	var (
@@ -90,7 +90,8 @@ func TestDeletionKeepsWhatItShouldAndNothingElse(t *testing.T) {
 					}
 					return strings.Join(now.Finalizers, ", "), err
 				})
-				l.freeze(t, l.cluster+"-0")
+				l.shell(t, l.cluster+"-1", hangInShutdown)
+				l.shell(t, l.cluster+"-0", freeze)
 			})
 		}
 	})
@@ -126,11 +127,18 @@ func withoutWarren(t *testing.T, do func()) {
 	do()
 }
 
-// freeze stops the Erlang VM of a node where it is, as one that hangs while it shuts down.
-func (l *line) freeze(t *testing.T, pod string) {
+const (
+	// freeze stops the Erlang VM of a node where it is.
+	freeze = `kill -STOP "$(cat "/var/lib/rabbitmq/mnesia/$RABBITMQ_NODENAME.pid")"`
+	// hangInShutdown gives RabbitMQ a process that never ends, and that it waits for.
+	hangInShutdown = `rabbitmqctl -q eval 'Start = fun() -> {ok, spawn_link(fun() -> process_flag(trap_exit, true), timer:sleep(infinity) end)} end,
+{ok, _} = supervisor:start_child(rabbit_sup, {hangs, {erlang, apply, [Start, []]}, temporary, infinity, worker, []}).'`
+)
+
+// shell runs a script beside a node.
+func (l *line) shell(t *testing.T, pod, script string) {
 	t.Helper()
-	out, err := k.Exec(t.Context(), l.namespace, pod, "rabbitmq", "sh", "-c", `kill -STOP "$(cat "/var/lib/rabbitmq/mnesia/$RABBITMQ_NODENAME.pid")"`)
-	if err != nil {
+	if out, err := k.Exec(t.Context(), l.namespace, pod, "rabbitmq", "sh", "-c", script); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
 }

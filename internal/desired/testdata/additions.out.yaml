@@ -386,6 +386,8 @@ spec:
           value: '-'
         - name: RABBITMQ_LOG_BASE
           value: /var/lib/rabbitmq/log
+        - name: RABBITMQ_KEEP_PID_FILE_ON_EXIT
+          value: "true"
         - name: RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS
           value: +S 2:2 +stbt u -warren
         - name: ERL_AFLAGS

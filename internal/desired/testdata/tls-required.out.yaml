@@ -489,6 +489,8 @@ spec:
           value: '-'
         - name: RABBITMQ_LOG_BASE
           value: /var/lib/rabbitmq/log
+        - name: RABBITMQ_KEEP_PID_FILE_ON_EXIT
+          value: "true"
         - name: RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS
           value: +S 2:2 +stbt u -warren -proto_dist inet_tls -ssl_dist_optfile /var/lib/rabbitmq/.peers.config
             -kernel net_setuptime 15
