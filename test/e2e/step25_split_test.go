@@ -54,13 +54,16 @@ func TestSplitIsPlannedFromARunningCluster(t *testing.T) {
 	t.Cleanup(func() {
 		ctx := context.Background()
 		_ = k.Client.Delete(ctx, s)
-		_ = cluster.Wait(ctx, time.Minute, func(ctx context.Context) (string, error) {
+		err := cluster.Wait(ctx, 3*time.Minute, func(ctx context.Context) (string, error) {
 			err := k.Client.Get(ctx, client.ObjectKeyFromObject(s), &v1alpha1.ClusterSplit{})
 			if apierrors.IsNotFound(err) {
 				return "", nil
 			}
 			return "the ClusterSplit is still there", err
 		})
+		if err != nil {
+			t.Error(err)
+		}
 		// Applications may have mounted the routes, so Warren leaves them.
 		_ = k.Client.Delete(ctx, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: s.Namespace, Name: execution.RoutesName(s)}})
 		for _, name := range []string{work, priorities} {

@@ -26,7 +26,7 @@ func TestDeletionKeepsWhatItShouldAndNothingElse(t *testing.T) {
 	t.Run("filled", func(t *testing.T) {
 		eachLine(t, func(t *testing.T, l *line) {
 			rabbit, queue := l.rabbit(), l.prefix+"kept"
-			patch(t, l.namespace, l.cluster, `{"storage":{"deletionPolicy":"Retain"}}`)
+			object := l.onDeletion(t, "Retain")
 			waitCluster(t, l.namespace, l.cluster)
 			if err := rabbit.Declare(t.Context(), l.queueType, queue); err != nil {
 				t.Fatal(err)
@@ -37,17 +37,15 @@ func TestDeletionKeepsWhatItShouldAndNothingElse(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			var object *v1alpha1.WorkloadCluster
-			eventually(t, time.Minute, "nothing holds the cluster", func(ctx context.Context) (string, error) {
-				object, err = rabbit.Object(ctx)
-				return strings.Join(object.Finalizers, ", "), err
-			})
 			mu.Lock()
 			defer mu.Unlock()
 			before[l], logins[l] = object, password
 		})
 	})
 
+	for l := range before {
+		explainFailure(t, l.namespace)
+	}
 	withoutWarren(t, func() {
 		for l, object := range before {
 			l.formed = false
@@ -82,14 +80,7 @@ func TestDeletionKeepsWhatItShouldAndNothingElse(t *testing.T) {
 					t.Errorf("%d of %d messages of %s are there again", got, messages, queue)
 				}
 
-				patch(t, l.namespace, l.cluster, `{"storage":{"deletionPolicy":"Delete"}}`)
-				eventually(t, time.Minute, "its data belong to it, and nothing else holds it", func(ctx context.Context) (string, error) {
-					now, err := rabbit.Object(ctx)
-					if err == nil && !now.Status.OwnsData {
-						return "not yet", nil
-					}
-					return strings.Join(now.Finalizers, ", "), err
-				})
+				l.onDeletion(t, "Delete")
 				l.shell(t, l.cluster+"-1", hangInShutdown)
 				l.shell(t, l.cluster+"-0", freeze)
 			})
@@ -109,6 +100,19 @@ func TestDeletionKeepsWhatItShouldAndNothingElse(t *testing.T) {
 		}
 		deletePolicyObject(t, policy) // its cluster is gone, so there is nothing to wait for (E2)
 	}
+}
+
+// onDeletion sets the deletion policy, and waits until it needs Warren no more.
+func (l *line) onDeletion(t *testing.T, policy string) (object *v1alpha1.WorkloadCluster) {
+	t.Helper()
+	patch(t, l.namespace, l.cluster, `{"storage":{"deletionPolicy":%q}}`, policy)
+	eventually(t, time.Minute, policy+" is in force, and nothing holds the cluster", func(ctx context.Context) (_ string, err error) {
+		if object, err = l.rabbit().Object(ctx); err == nil && object.Status.OwnsData != (policy == "Delete") {
+			return "not yet", nil
+		}
+		return strings.Join(object.Finalizers, ", "), err
+	})
+	return object
 }
 
 // withoutWarren does something while no Warren runs.
