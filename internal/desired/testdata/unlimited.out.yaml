@@ -515,13 +515,15 @@ spec:
             Silent = [N || N <- Voters(), #{N := {_, Looks}} <- [Heard], Looks * (Every div 10) >= net_kernel:get_net_ticktime() * 500],
             true = Silent =/= [] andalso not Most([N || N <- Voters() -- Silent, lists:member(N, [node() | nodes()])]),
             logger:warning("~p are silent: the node is in a minority, and serves nobody", [Silent]),
-            Runs = whereis(rabbit_sup),
+            Runs = monitor(process, rabbit_sup),
             catch rabbit_maintenance:suspend_all_client_listeners(),
-            [exit(P, kill) || P <- rabbit_networking:local_connections() ++ rabbit_channel:list_local()],
+            catch [exit(P, kill) || P <- rabbit_networking:local_connections() ++ rabbit_channel:list_local()],
             [erlang:disconnect_node(N) || N <- Silent],
-            timer:sleep(6 * Every),
-            NeverPaused = is_process_alive(Runs) andalso rabbit_boot_state:get() =:= ready,
-            NeverPaused andalso not rabbit_maintenance:is_being_drained_local_read(node()) andalso rabbit_maintenance:resume_all_client_listeners()
+            receive {_, Runs, _, _, _} -> paused after 6 * Every ->
+              demonitor(Runs, [flush]),
+              {ready, false} = {rabbit_boot_state:get(), rabbit_maintenance:is_being_drained_local_read(node())},
+              rabbit_maintenance:resume_all_client_listeners()
+            end
           end,
           Listen = fun Listen(Before) ->
             timer:sleep(Every div 10),
