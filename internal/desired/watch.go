@@ -26,9 +26,10 @@ const WatchFlag = "-warren"
 // With Mnesia a node that has lost the others asks once whether it is in a minority. If the network is back by then, it never pauses, and serves a copy of its own for
 // ever (seen on 3.10.8). So a node ends when another one runs in a majority without it. What it alone confirms is lost, so this is looked for ten times as often.
 //
-// Erlang gives up each silent connection at a time of its own, up to a quarter of its tick time apart. In between, a node that is cut off counts itself in a majority, and
-// its mirrored queues confirm what no mirror has (seen on 3.10.8). So one that has heard no majority for half the tick time ends its clients' connections, and gives up all
-// silent ones at once, upon which RabbitMQ pauses; if it does not, clients are let in again. Looks are counted, not seconds: a node that stood still itself has not listened.
+// A node that is cut off harms its clients. With Khepri it stays ready, and its consumers get nothing for as long as the cut lasts (seen on 4.3.6). With Mnesia it pauses
+// too late: Erlang gives up its connections one by one, up to a quarter of the tick time apart, and in between mirrored queues confirm what no mirror has (seen on 3.10.8).
+// So one that has heard no majority for half the tick time ends its clients' connections, gives up all silent ones at once, and lets nobody in until RabbitMQ has paused or
+// a majority is back. Looks are counted, not seconds: a node that stood still itself has not listened.
 //
 // What collects a node's statistics can crash for good when nodes connect to one another anew (seen on 3.10); the node then says no figures and no
 // alarms until it is restarted. So it is started again.
@@ -50,25 +51,33 @@ Contradicts = fun() ->
     _ -> false
   end
 end,
+Khepri = fun() -> (catch rabbit_feature_flags:is_enabled(khepri_db, non_blocking)) =:= true end,
 Voters = fun() ->
   ready = rabbit_boot_state:get(),
-  {yes, {ok, pause_minority}} = {mnesia:system_info(is_running), application:get_env(rabbit, cluster_partition_handling)},
-  mnesia:system_info(db_nodes)
+  case {Khepri(), application:get_env(rabbit, cluster_partition_handling)} of
+    {true, _} -> rabbit_khepri:locally_known_nodes();
+    {false, {ok, pause_minority}} -> mnesia:system_info(db_nodes)
+  end
 end,
-Most = fun(Nodes) -> 2 * length(Nodes) > length(Voters()) end,
+Most = fun(Nodes) -> All = Voters(), 2 * length(All -- Nodes) < length(All) end,
+Fenced = fun Fenced(Runs, WasBack) ->
+  receive {_, Runs, _, _, _} -> paused after Every div 2 ->
+    Back = (catch Most([node() | nodes()])) =:= true,
+    case WasBack andalso Back andalso (catch rabbit_maintenance:is_being_drained_local_read(node()) orelse rabbit_maintenance:resume_all_client_listeners()) of
+      Done when Done =:= true; Done =:= ok -> demonitor(Runs, [flush]);
+      _ -> Fenced(Runs, Back)
+    end
+  end
+end,
 Isolated = fun(Heard) ->
-  Silent = [N || N <- Voters(), #{N := {_, Looks}} <- [Heard], Looks * (Every div 10) >= net_kernel:get_net_ticktime() * 500],
-  true = Silent =/= [] andalso not Most([N || N <- Voters() -- Silent, lists:member(N, [node() | nodes()])]),
+  [_ | _] = Silent = [N || {N, {_, Looks}} <- maps:to_list(Heard), Looks * (Every div 10) >= net_kernel:get_net_ticktime() * 500, lists:member(N, Voters())],
+  true = length(Voters()) > 2 andalso not Most([node() | nodes()] -- Silent),
   logger:warning("~p are silent: the node is in a minority, and serves nobody", [Silent]),
   Runs = monitor(process, rabbit_sup),
   catch rabbit_maintenance:suspend_all_client_listeners(),
-  catch [exit(P, kill) || P <- rabbit_networking:local_connections() ++ rabbit_channel:list_local()],
+  catch [exit(P, kill) || P <- rabbit_networking:local_connections() ++ rabbit_networking:local_non_amqp_connections() ++ rabbit_channel:list_local()],
   [erlang:disconnect_node(N) || N <- Silent],
-  receive {_, Runs, _, _, _} -> paused after 6 * Every ->
-    demonitor(Runs, [flush]),
-    {ready, false} = {rabbit_boot_state:get(), rabbit_maintenance:is_being_drained_local_read(node())},
-    rabbit_maintenance:resume_all_client_listeners()
-  end
+  Fenced(Runs, false)
 end,
 Listen = fun Listen(Before) ->
   timer:sleep(Every div 10),
@@ -78,6 +87,8 @@ Listen = fun Listen(Before) ->
 end,
 spawn(fun() -> Listen(#{}) end),
 Outvoted = fun() ->
+  ready = rabbit_boot_state:get(),
+  {false, yes} = {Khepri(), mnesia:system_info(is_running)},
   Apart = Voters() -- mnesia:system_info(running_db_nodes),
   Most(Apart) andalso lists:any(fun({ok, Side}) -> Most(Side) andalso Side -- Apart =:= []; (_) -> false end,
     erpc:multicall([N || N <- nodes(), lists:member(N, Apart)], mnesia, system_info, [running_db_nodes], 5000))

@@ -53,6 +53,33 @@ func TestANodeThatIsCutOffConfirmsNothing(t *testing.T) {
 	more(t, "mirrored", publish(t, leader, "mirrored"))
 }
 
+// A node of 4.3 that hears one of the others serves. One that hears neither sends its clients away, and takes none until one is back.
+func TestANodeThatIsCutOffKeepsNoClients(t *testing.T) {
+	t.Parallel()
+	nodes := threeNodes(t, "4.3.6")
+	channel := dial(t, nodes[0].AMQP, "/")
+	connects := func() (bool, string) {
+		connection, err := amqp.Dial(nodes[0].AMQP)
+		return err == nil && connection.Close() == nil, fmt.Sprint(err)
+	}
+	watched(t, nodes[0])
+
+	must(t, nodes[1].Pause())
+	time.Sleep(40 * time.Second) // more than half the tick time
+	if channel.IsClosed() {
+		t.Fatal("a node in a majority has sent its client away")
+	}
+	must(t, nodes[2].Pause())
+	within(t, time.Minute, func() (bool, string) { return channel.IsClosed(), "the client is still there" })
+	time.Sleep(15 * time.Second) // three looks for a majority
+	if connected, _ := connects(); connected {
+		t.Error("a node in a minority has taken a client")
+	}
+	must(t, nodes[2].Resume())
+	within(t, 2*time.Minute, connects)
+	must(t, nodes[1].Resume())
+}
+
 // The network came back before a node of 3.10 had found itself in a minority, so it runs on beside the others. It ends, they do not, and it joins them when it starts again.
 func TestANodeThatMissedItsPauseEnds(t *testing.T) {
 	t.Parallel()

@@ -420,25 +420,33 @@ spec:
               _ -> false
             end
           end,
+          Khepri = fun() -> (catch rabbit_feature_flags:is_enabled(khepri_db, non_blocking)) =:= true end,
           Voters = fun() ->
             ready = rabbit_boot_state:get(),
-            {yes, {ok, pause_minority}} = {mnesia:system_info(is_running), application:get_env(rabbit, cluster_partition_handling)},
-            mnesia:system_info(db_nodes)
+            case {Khepri(), application:get_env(rabbit, cluster_partition_handling)} of
+              {true, _} -> rabbit_khepri:locally_known_nodes();
+              {false, {ok, pause_minority}} -> mnesia:system_info(db_nodes)
+            end
           end,
-          Most = fun(Nodes) -> 2 * length(Nodes) > length(Voters()) end,
+          Most = fun(Nodes) -> All = Voters(), 2 * length(All -- Nodes) < length(All) end,
+          Fenced = fun Fenced(Runs, WasBack) ->
+            receive {_, Runs, _, _, _} -> paused after Every div 2 ->
+              Back = (catch Most([node() | nodes()])) =:= true,
+              case WasBack andalso Back andalso (catch rabbit_maintenance:is_being_drained_local_read(node()) orelse rabbit_maintenance:resume_all_client_listeners()) of
+                Done when Done =:= true; Done =:= ok -> demonitor(Runs, [flush]);
+                _ -> Fenced(Runs, Back)
+              end
+            end
+          end,
           Isolated = fun(Heard) ->
-            Silent = [N || N <- Voters(), #{N := {_, Looks}} <- [Heard], Looks * (Every div 10) >= net_kernel:get_net_ticktime() * 500],
-            true = Silent =/= [] andalso not Most([N || N <- Voters() -- Silent, lists:member(N, [node() | nodes()])]),
+            [_ | _] = Silent = [N || {N, {_, Looks}} <- maps:to_list(Heard), Looks * (Every div 10) >= net_kernel:get_net_ticktime() * 500, lists:member(N, Voters())],
+            true = length(Voters()) > 2 andalso not Most([node() | nodes()] -- Silent),
             logger:warning("~p are silent: the node is in a minority, and serves nobody", [Silent]),
             Runs = monitor(process, rabbit_sup),
             catch rabbit_maintenance:suspend_all_client_listeners(),
-            catch [exit(P, kill) || P <- rabbit_networking:local_connections() ++ rabbit_channel:list_local()],
+            catch [exit(P, kill) || P <- rabbit_networking:local_connections() ++ rabbit_networking:local_non_amqp_connections() ++ rabbit_channel:list_local()],
             [erlang:disconnect_node(N) || N <- Silent],
-            receive {_, Runs, _, _, _} -> paused after 6 * Every ->
-              demonitor(Runs, [flush]),
-              {ready, false} = {rabbit_boot_state:get(), rabbit_maintenance:is_being_drained_local_read(node())},
-              rabbit_maintenance:resume_all_client_listeners()
-            end
+            Fenced(Runs, false)
           end,
           Listen = fun Listen(Before) ->
             timer:sleep(Every div 10),
@@ -448,6 +456,8 @@ spec:
           end,
           spawn(fun() -> Listen(#{}) end),
           Outvoted = fun() ->
+            ready = rabbit_boot_state:get(),
+            {false, yes} = {Khepri(), mnesia:system_info(is_running)},
             Apart = Voters() -- mnesia:system_info(running_db_nodes),
             Most(Apart) andalso lists:any(fun({ok, Side}) -> Most(Side) andalso Side -- Apart =:= []; (_) -> false end,
               erpc:multicall([N || N <- nodes(), lists:member(N, Apart)], mnesia, system_info, [running_db_nodes], 5000))
