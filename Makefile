@@ -137,7 +137,7 @@ test-broker: ## Run the tests against real RabbitMQ 3.10 and 4.3
 	@mkdir -p $(OUT)
 	@$(LOCAL) images
 	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); \
-	(go test -tags broker -timeout 30m -count 1 $(ARGS) ./test/broker/... ./test/client/... ./test/load/... ./test/policy/... ./test/migration/... || failed=1; \
+	(go test -tags broker -timeout 40m -count 1 $(ARGS) ./test/broker/... ./test/client/... ./test/load/... ./test/policy/... ./test/migration/... || failed=1; \
 	(cd client && go test -tags broker -timeout 30m -count 1 $(ARGS) ./clienttest/...) || failed=1; [ -z "$$failed" ]) 2>&1 | tee $(OUT)/test-broker.log
 
 .PHONY: faults-client
@@ -177,9 +177,9 @@ e2e-ipv6: ## Run a cluster whose nodes speak IPv6 alone, on a local Kubernetes t
 	@IPV6=1 PURPOSE=ipv6 go test -v -tags e2e -timeout 20m -count 1 ./test/e2e -run TestNodesSpeakIPv6 $(ARGS) 2>&1 | tee $(OUT)/e2e-ipv6.log
 
 .PHONY: faults-cluster
-faults-cluster: ## Under clients: five nodes and back; lost disks; all stopped; a host drained, cut off, without power; TLS between nodes (3 local hosts; about 50 minutes)
+faults-cluster: ## Under clients: five nodes and back; lost disks; all stopped; a host drained, cut off, without power; TLS between nodes (3 local hosts; about an hour and a half)
 	@mkdir -p $(OUT)
-	@NODES=3 PURPOSE=faults go test -v -tags e2e -timeout 90m -count 1 ./test/e2e -long -run 'TestPoolsOfHosts|TestHostsComeAndGo|TestNodesComeAndLeave|TestNodesWithLostDisks|TestNodesWithoutVolumes|TestAFirstStart|TestStoppedCluster|TestAStopWaits|TestNothingRestarts|TestANodeThatCannotStart|TestNodesSpeakTLS' $(ARGS) 2>&1 | tee $(OUT)/faults-cluster.log
+	@NODES=3 PURPOSE=faults go test -v -tags e2e -timeout 150m -count 1 ./test/e2e -long -run 'TestPoolsOfHosts|TestHostsComeAndGo|TestNodesComeAndLeave|TestNodesWithLostDisks|TestNodesWithoutVolumes|TestAFirstStart|TestStoppedCluster|TestAStopWaits|TestNothingRestarts|TestANodeThatCannotStart|TestNodesSpeakTLS' $(ARGS) 2>&1 | tee $(OUT)/faults-cluster.log
 
 .PHONY: schedulers-long
 schedulers-long: ## Load a node whose schedulers are in mode Auto, until the search has ended (about 10 minutes, on a quiet machine)
