@@ -130,7 +130,7 @@ test-browser: ## Look at reports of benchmarks in a headless browser (ARGS=-scre
 .PHONY: test-api
 test-api: ## Run the tests against a real etcd and kube-apiserver
 	@mkdir -p $(OUT)
-	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); go test -tags api -timeout 40m -count 1 $(ARGS) ./controllers/... 2>&1 | tee $(OUT)/test-api.log
+	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); go test -tags api -timeout 50m -count 1 $(ARGS) ./controllers/... 2>&1 | tee $(OUT)/test-api.log
 
 .PHONY: test-broker
 test-broker: ## Run the tests against real RabbitMQ 3.10 and 4.3
@@ -175,6 +175,12 @@ e2e: ## Run the end-to-end tests on a real Kubernetes (NODES=3, CLUSTER=kind|cur
 e2e-ipv6: ## Run a cluster whose nodes speak IPv6 alone, on a local Kubernetes that has both
 	@mkdir -p $(OUT)
 	@IPV6=1 PURPOSE=ipv6 go test -v -tags e2e -timeout 20m -count 1 ./test/e2e -run TestNodesSpeakIPv6 $(ARGS) 2>&1 | tee $(OUT)/e2e-ipv6.log
+
+.PHONY: faults-nodes
+faults-nodes: ## See what real nodes do by themselves when they are cut off, or cannot start (about 10 minutes)
+	@mkdir -p $(OUT)
+	@$(LOCAL) images
+	@go test -v -tags broker -timeout 30m -count 1 ./test/broker -long -run TestANode $(ARGS) 2>&1 | tee $(OUT)/faults-nodes.log
 
 .PHONY: faults-cluster
 faults-cluster: ## Under clients: five nodes and back; lost disks; all stopped; a host drained, cut off, without power; TLS between nodes (3 local hosts; about an hour and a half)

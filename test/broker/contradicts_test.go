@@ -15,8 +15,7 @@ import (
 // A node has lost its disk, and chose itself as the leader of a new metadata store before the others reached it, who still have it as a member. Without what looks after it, its
 // start fails again and again: its entries are those of other terms than theirs.
 func TestANodeWhoseNewStoreContradictsTheOldOneJoins(t *testing.T) {
-	t.Parallel()
-	nodes := threeNodes(t, "4.3.6")
+	nodes := nodesForFaults(t, "4.3.6")
 	lost := nodes[2]
 	others := fmt.Sprintf("[list_to_atom(N ++ \"@localhost\") || N <- [%q, %q]]", nodes[0].Name, nodes[1].Name)
 

@@ -4,6 +4,7 @@ package broker_test
 
 import (
 	"context"
+	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -17,10 +18,21 @@ import (
 	"github.com/warren-mq/warren/test/brokers"
 )
 
+var long = flag.Bool("long", false, "run the tests of faults between nodes, which take minutes each")
+
+// nodesForFaults are three for a long test, which runs beside the others.
+func nodesForFaults(t *testing.T, version string) []*brokers.Broker {
+	t.Helper()
+	if !*long {
+		t.Skip("takes minutes: make faults-nodes")
+	}
+	t.Parallel()
+	return threeNodes(t, version)
+}
+
 // A node of 3.10 hears neither of the others, and Erlang would give up its queue's mirror first. It confirms nothing that it alone has, pauses, and serves again with them.
 func TestANodeThatIsCutOffConfirmsNothing(t *testing.T) {
-	t.Parallel()
-	nodes := threeNodes(t, "3.10.8")
+	nodes := nodesForFaults(t, "3.10.8")
 	leader, mirror, third := nodes[0], nodes[1], nodes[2]
 	_, err := leader.Run("rabbitmqctl", "set_policy", "two", "", fmt.Sprintf(`{"ha-mode":"nodes","ha-params":["%s@localhost","%s@localhost"]}`, leader.Name, mirror.Name))
 	must(t, err)
@@ -55,8 +67,7 @@ func TestANodeThatIsCutOffConfirmsNothing(t *testing.T) {
 
 // A node of 4.3 that hears one of the others serves. One that hears neither sends its clients away, and takes none until one is back.
 func TestANodeThatIsCutOffKeepsNoClients(t *testing.T) {
-	t.Parallel()
-	nodes := threeNodes(t, "4.3.6")
+	nodes := nodesForFaults(t, "4.3.6")
 	channel := dial(t, nodes[0].AMQP, "/")
 	connects := func() (bool, string) {
 		connection, err := amqp.Dial(nodes[0].AMQP)
@@ -82,8 +93,7 @@ func TestANodeThatIsCutOffKeepsNoClients(t *testing.T) {
 
 // The network came back before a node of 3.10 had found itself in a minority, so it runs on beside the others. It ends, they do not, and it joins them when it starts again.
 func TestANodeThatMissedItsPauseEnds(t *testing.T) {
-	t.Parallel()
-	nodes := threeNodes(t, "3.10.8")
+	nodes := nodesForFaults(t, "3.10.8")
 	apart := nodes[2]
 	for _, node := range nodes { // who is told that another one still sees the node would part from that one too
 		evaluate(t, node, "sys:suspend(rabbit_node_monitor).")
