@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 	"time"
 
@@ -26,9 +25,7 @@ func TestANodeThatHangsInItsStartEnds(t *testing.T) {
 	if err := node.Restart(); err == nil {
 		t.Error("the node started, and was not to")
 	}
-	log, err := os.ReadFile(filepath.Join(node.Dir, "log"))
-	must(t, err)
-	if !strings.Contains(string(log), "waits in vain for the names of other nodes") {
-		t.Error("it did not end by itself")
+	if ended, why := logged(node, "waits in vain for the names of other nodes"); !ended {
+		t.Error("it did not end by itself:", why)
 	}
 }

@@ -45,7 +45,7 @@ func TestANodeThatIsCutOffConfirmsNothing(t *testing.T) {
 	must(t, mirror.Pause())
 	confirmation, err := channel.PublishWithDeferredConfirm("", "mirrored", false, false, amqp.Publishing{DeliveryMode: amqp.Persistent})
 	must(t, err)
-	time.Sleep(15 * time.Second) // as far as the ticks of two connections can be apart
+	time.Sleep(15 * time.Second) // part of the fault: so far apart Erlang may give up two connections that were cut together
 	must(t, third.Pause())
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
@@ -76,13 +76,13 @@ func TestANodeThatIsCutOffKeepsNoClients(t *testing.T) {
 	watched(t, nodes[0])
 
 	must(t, nodes[1].Pause())
-	time.Sleep(40 * time.Second) // more than half the tick time
+	time.Sleep(40 * time.Second) // nothing is to happen, for longer than the 30 seconds of silence after which a node acts
 	if channel.IsClosed() {
 		t.Fatal("a node in a majority has sent its client away")
 	}
 	must(t, nodes[2].Pause())
 	within(t, time.Minute, func() (bool, string) { return channel.IsClosed(), "the client is still there" })
-	time.Sleep(15 * time.Second) // three looks for a majority
+	time.Sleep(15 * time.Second) // nothing is to happen, for longer than the two looks after which a node lets clients in again
 	if connected, _ := connects(); connected {
 		t.Error("a node in a minority has taken a client")
 	}
@@ -125,16 +125,19 @@ func watched(t *testing.T, node *brokers.Broker) {
 // sees waits until a node has so many connections, and knows so many nodes to run.
 func sees(t *testing.T, node *brokers.Broker, want string) {
 	t.Helper()
-	within(t, 2*time.Minute, func() (bool, string) {
+	within(t, time.Minute, func() (bool, string) {
 		got := evaluate(t, node, "{length(nodes()), length(mnesia:system_info(running_db_nodes))}.")
 		return got == want, fmt.Sprintf("%s: connections and nodes that run are %s, want %s", node.Name, got, want)
 	})
 }
 
+// logs waits until a node has logged a text.
 func logs(t *testing.T, node *brokers.Broker, text string) {
 	t.Helper()
-	within(t, time.Minute, func() (bool, string) {
-		log, err := os.ReadFile(filepath.Join(node.Dir, "log"))
-		return strings.Contains(string(log), text), fmt.Sprintf("%s has not logged %q: %v", node.Name, text, err)
-	})
+	within(t, time.Minute, func() (bool, string) { return logged(node, text) })
+}
+
+func logged(node *brokers.Broker, text string) (bool, string) {
+	log, err := os.ReadFile(filepath.Join(node.Dir, "log"))
+	return strings.Contains(string(log), text), fmt.Sprintf("%s has not logged %q: %v", node.Name, text, err)
 }
