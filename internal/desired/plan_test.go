@@ -200,7 +200,10 @@ func TestDriftIsPutBack(t *testing.T) {
 		{"B5: replicas scaled by hand", statefulSet, func(o Object) { n := int32(1); o.(*appsv1.StatefulSet).Spec.Replicas = &n }},
 		{"an image", statefulSet, func(o Object) { pod(o).Containers[0].Image = "other" }},
 		{"A1: a CPU limit taken off", statefulSet, func(o Object) { delete(pod(o).Containers[0].Resources.Limits, corev1.ResourceCPU) }},
-		{"A1: Erlang flags", statefulSet, func(o Object) { pod(o).Containers[0].Env[6].Value = "+S 36" }},
+		{"A1: Erlang flags", statefulSet, func(o Object) {
+			env := pod(o).Containers[0].Env
+			env[slices.IndexFunc(env, func(e corev1.EnvVar) bool { return e.Name == "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS" })].Value = "+S 36"
+		}},
 		{"an environment variable taken off", statefulSet, func(o Object) { pod(o).Containers[0].Env = pod(o).Containers[0].Env[1:] }},
 		{"another kind of volume", statefulSet, func(o Object) {
 			pod(o).Volumes[0].VolumeSource = corev1.VolumeSource{HostPath: &corev1.HostPathVolumeSource{Path: "/tmp"}}
