@@ -175,7 +175,7 @@ func Forget(through, node string) Action {
 
 // Leave has a node leave its cluster while it runs, if no queue has come to it. Of two nodes the one that stays could not forget the other
 // afterwards: it has no majority, and up to 4.2 it would pause. What RabbitMQ coordinates streams with is a cluster of its own, from which no command
-// removes a node that runs, and which may take a node back until it has stopped: so one command does both.
+// removes a node that runs, and which may take a node back until it has stopped: so one expression removes and stops it.
 func Leave(through, node string) Action {
 	const script = `if ! rabbitmqctl -q -n "$1" cluster_status | grep -qF "$0"; then exit 0; fi
 rabbitmqctl -q -n "$0" start_app

@@ -29,7 +29,8 @@ const WatchFlag = "-warren"
 // A node that is cut off harms its clients. With Khepri it stays ready, and its consumers get nothing for as long as the cut lasts (seen on 4.3.6). With Mnesia it pauses
 // too late: Erlang gives up its connections one by one, up to a quarter of the tick time apart, and in between mirrored queues confirm what no mirror has (seen on 3.10.8).
 // So one that has heard no majority for half the tick time ends its clients' connections, gives up all silent ones at once, and lets nobody in until RabbitMQ has paused or
-// a majority is back. Looks are counted, not seconds: a node that stood still itself has not listened.
+// a majority is back. Looks are counted, not seconds: a node that stood still itself has not listened. It takes two looks at a majority to let clients in, so that
+// a node that missed its pause has ended before.
 //
 // What collects a node's statistics can crash for good when nodes connect to one another anew (seen on 3.10); the node then says no figures and no
 // alarms until it is restarted. So it is started again.
