@@ -177,7 +177,7 @@ e2e-ipv6: ## Run a cluster whose nodes speak IPv6 alone, on a local Kubernetes t
 	@IPV6=1 PURPOSE=ipv6 go test -v -tags e2e -timeout 20m -count 1 ./test/e2e -run TestNodesSpeakIPv6 $(ARGS) 2>&1 | tee $(OUT)/e2e-ipv6.log
 
 .PHONY: faults-nodes
-faults-nodes: ## See what real nodes do by themselves when they are cut off, or cannot start (about 10 minutes)
+faults-nodes: ## See what real nodes do by themselves when they are cut off, or cannot start (about 5 minutes)
 	@mkdir -p $(OUT)
 	@$(LOCAL) images
 	@go test -v -tags broker -timeout 30m -count 1 ./test/broker -long -run TestANode $(ARGS) 2>&1 | tee $(OUT)/faults-nodes.log
