@@ -10,6 +10,8 @@ import (
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/warren-mq/warren/client/clienttest"
 )
 
 // mover does by hand what moves queues in order: it asks publishers to hold, brings messages over, and takes the marker away.
@@ -17,11 +19,12 @@ type mover struct {
 	*moving
 	connection *amqp.Connection
 	ch         *amqp.Channel
+	brought    map[string]int // by queue
 }
 
 func newMover(t *testing.T, queues ...string) *mover {
 	t.Helper()
-	m := &mover{moving: newMoving(t, queues...)}
+	m := &mover{moving: newMoving(t, queues...), brought: map[string]int{}}
 	connection, err := amqp.Dial(m.old.URL())
 	if err != nil {
 		t.Fatal(err)
@@ -64,16 +67,20 @@ func (m *mover) over() bool {
 	return ch.ExchangeDelete("m", true, false) == nil
 }
 
-// bring what is in a queue over.
+// left are the messages of an old queue that were not brought over.
+func (m *mover) left(queue string) []clienttest.Message {
+	q, _ := m.old.Queue(queue)
+	return q.Ready[m.brought[queue]:]
+}
+
+// bring what is in a queue over. It is counted and not purged: a publisher that is just coming back adds more meanwhile.
 func (m *mover) bring(queue string) {
 	m.t.Helper()
-	q, _ := m.old.Queue(queue)
-	if err := m.new.Publish(queue, q.Ready...); err != nil {
+	left := m.left(queue)
+	if err := m.new.Publish(queue, left...); err != nil {
 		m.t.Fatal(err)
 	}
-	if _, err := m.ch.QueuePurge(queue, false); err != nil {
-		m.t.Fatal(err)
-	}
+	m.brought[queue] += len(left)
 }
 
 // cut publishers off, and not the mover.
@@ -121,6 +128,9 @@ func TestAHandoverKeepsTheOrder(t *testing.T) {
 				}
 				async(t, p, to(queue, fmt.Sprint(sent[i])))
 			}
+			if err := p.Flush(soon(t)); err != nil {
+				t.Error(err)
+			}
 		})
 	}
 	m.old.WaitFor(t, "some on the old side", func() bool { ready, _ := m.old.Depth("worker.a"); return ready > 50 })
@@ -140,8 +150,7 @@ func TestAHandoverKeepsTheOrder(t *testing.T) {
 	stop.Store(true)
 	wg.Wait()
 	for i, queue := range queues {
-		m.new.WaitFor(t, "all of them", func() bool { ready, _ := m.new.Depth(queue); return ready >= sent[i] })
-		if left, _ := m.old.Depth(queue); left > 0 {
+		if left := len(m.left(queue)); left > 0 {
 			t.Errorf("%s: %d messages came to the old side after publishers had left it", queue, left)
 		}
 		if got := unique(bodies(m.new, queue)); !slices.Equal(got, numbers(sent[i])) {
