@@ -52,7 +52,7 @@ func (o Options) withDefaults() Options {
 		o.Restarts = 3
 	}
 	if o.Dial == nil {
-		o.Dial = (&net.Dialer{Timeout: 5 * time.Second, KeepAlive: 30 * time.Second}).DialContext
+		o.Dial = hedged((&net.Dialer{KeepAlive: 30 * time.Second}).DialContext)
 	}
 	if o.OnRequest == nil {
 		o.OnRequest = func(string, string) {}
