@@ -12,6 +12,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 
 	"github.com/warren-mq/warren/internal/broker"
 )
@@ -120,13 +121,31 @@ func (b *Broker) Run(command ...string) ([]byte, error) {
 	return out, nil
 }
 
+// program is hack/local, built once: go run would take half a second of CPU for each of hundreds of commands.
+var program = sync.OnceValues(func() (string, error) {
+	root, err := Root()
+	if err != nil {
+		return "", err
+	}
+	path := filepath.Join(root, "out", "local")
+	own := fmt.Sprintf("%s.%d", path, os.Getpid()) // the tests of another package may run it meanwhile
+	if out, err := exec.Command("go", "build", "-C", root, "-buildvcs=false", "-o", own, "./hack/local").CombinedOutput(); err != nil {
+		return "", fmt.Errorf("build hack/local: %w\n%s", err, out)
+	}
+	return path, os.Rename(own, path)
+})
+
 // local runs hack/local's command broker.
 func local(arguments ...string) ([]byte, error) {
 	root, err := Root()
 	if err != nil {
 		return nil, err
 	}
-	command := exec.Command("go", append([]string{"run", "./hack/local", "broker"}, arguments...)...)
+	path, err := program()
+	if err != nil {
+		return nil, err
+	}
+	command := exec.Command(path, append([]string{"broker"}, arguments...)...)
 	command.Dir = root
 	var complaints bytes.Buffer
 	command.Stderr = &complaints
