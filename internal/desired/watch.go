@@ -127,6 +127,16 @@ register(warren, spawn(fun() -> Watch(0, none) end)).`
 // Watch is the Erlang program that looks after a node from inside.
 func Watch(every time.Duration) string { return fmt.Sprintf(watch, every.Milliseconds()) }
 
+// cachePaths has Erlang remember what the folders of its code hold, from Erlang 26 on. RabbitMQ adds those of all plugins without that, just before it sets plugins_dir,
+// and each module is then looked for in each of them: a fifth of the CPU time of a start (4.3.6). The folders of plugins that are enabled it adds anew, and they are read anew.
+const cachePaths = `spawn(fun Cache() ->
+  case application:get_env(rabbit, plugins_dir) of
+    undefined -> timer:sleep(20), Cache();
+    _ -> erlang:function_exported(code, set_path, 2) andalso code:set_path(code:get_path(), cache)
+  end
+end).
+`
+
 // Watches continues a script that prepares a node's home folder. Erlang evaluates .erlang before anything else; what a flag such as -eval names waits until
 // RabbitMQ has started, which it may never do.
 func Watches(every time.Duration) string {
@@ -134,5 +144,5 @@ func Watches(every time.Duration) string {
 cat > %[1]s <<'END'
 %[2]s
 END
-echo '[file:eval("%[1]s") || {ok, _} <- [init:get_argument(%[3]s)]].' > %[4]s/.erlang`, watchFile, Watch(every), WatchFlag[1:], homeFolder)
+echo '[file:eval("%[1]s") || {ok, _} <- [init:get_argument(%[3]s)]].' > %[4]s/.erlang`, watchFile, cachePaths+Watch(every), WatchFlag[1:], homeFolder)
 }

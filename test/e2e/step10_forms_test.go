@@ -5,6 +5,7 @@ package e2e_test
 import (
 	"encoding/base64"
 	"encoding/json"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -146,6 +147,17 @@ func TestPodsAreRestricted(t *testing.T) {
 			if !strings.Contains(out, want) {
 				t.Errorf("no %q in %q", want, out)
 			}
+		}
+	})
+}
+
+// TestNodesRememberWhereTheirCodeIs: nothing but a slower start would tell that they do not. Erlang 25, which 3.10 has, cannot.
+func TestNodesRememberWhereTheirCodeIs(t *testing.T) {
+	const cached = `{_, _, _, Status} = sys:get_status(code_server), is_integer(proplists:get_value(filename:dirname(code:which(rabbit)), element(4, lists:last(Status)))).`
+	eachLine(t, func(t *testing.T, l *line) {
+		said, err := k.Exec(t.Context(), l.namespace, l.cluster+"-0", "rabbitmq", "rabbitmqctl", "-q", "eval", cached)
+		if want := strconv.FormatBool(l.version != "3.10"); err != nil || strings.TrimSpace(said) != want {
+			t.Errorf("cached: %s, %v; want %s", said, err, want)
 		}
 	})
 }

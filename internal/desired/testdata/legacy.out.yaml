@@ -493,6 +493,12 @@ spec:
           echo "$(hostname -i | cut -d ' ' -f 1) $(hostname).legacy-nodes.messaging" > /var/lib/rabbitmq/.hosts
           echo '{hosts_file, "/var/lib/rabbitmq/.hosts"}. {lookup, [file, native]}.' >> /var/lib/rabbitmq/.inetrc
           cat > /var/lib/rabbitmq/.watch.erl <<'END'
+          spawn(fun Cache() ->
+            case application:get_env(rabbit, plugins_dir) of
+              undefined -> timer:sleep(20), Cache();
+              _ -> erlang:function_exported(code, set_path, 2) andalso code:set_path(code:get_path(), cache)
+            end
+          end).
           Every = 10000,
           End = fun(Why) ->
             logger:error("~s: the node ends, and its container is started anew", [Why]),
