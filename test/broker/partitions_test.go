@@ -65,9 +65,15 @@ func TestANodeThatIsCutOffConfirmsNothing(t *testing.T) {
 	more(t, "mirrored", publish(t, leader, "mirrored"))
 }
 
-// A node of 4.3 that hears one of the others serves. One that hears neither sends its clients away, and takes none until one is back.
+// A node that hears one of the others serves. One that hears neither sends its clients away, and takes none until one is back.
 func TestANodeThatIsCutOffKeepsNoClients(t *testing.T) {
-	nodes := nodesForFaults(t, "4.3.6")
+	t.Parallel()
+	for _, version := range append(between(), "4.3.6") {
+		t.Run(version, func(t *testing.T) { keepsNoClients(t, nodesForFaults(t, version)) })
+	}
+}
+
+func keepsNoClients(t *testing.T, nodes []*brokers.Broker) {
 	channel := dial(t, nodes[0].AMQP, "/")
 	connects := func() (bool, string) {
 		connection, err := amqp.Dial(nodes[0].AMQP)
@@ -82,6 +88,7 @@ func TestANodeThatIsCutOffKeepsNoClients(t *testing.T) {
 	}
 	must(t, nodes[2].Pause())
 	within(t, time.Minute, func() (bool, string) { return channel.IsClosed(), "the client is still there" })
+	logs(t, nodes[0], "the node is in a minority, and serves nobody")
 	time.Sleep(15 * time.Second) // nothing is to happen, for longer than the two looks after which a node lets clients in again
 	if connected, _ := connects(); connected {
 		t.Error("a node in a minority has taken a client")

@@ -21,12 +21,10 @@ import (
 //
 // exec is put before rabbitmqctl commands; without it the case of switched-off statistics fails. The federation,
 // sharding and shovel plugins must be on. A broker that cannot be had is a failure, never a skip.
-//
-// WARREN_BETWEEN names further versions, as "3.12.13 4.2.5"; hack/local makes these with packages of conda-forge.
 func init() {
 	type line struct{ version, variable string }
 	lines := []line{{"3.10.8", "WARREN_BROKER_3_10"}, {"4.3.6", "WARREN_BROKER_4_3"}}
-	for version := range strings.FieldsSeq(os.Getenv("WARREN_BETWEEN")) {
+	for _, version := range between() {
 		lines = append(lines, line{version: version})
 	}
 	for _, line := range lines {
@@ -36,6 +34,9 @@ func init() {
 		}{"real-" + line.version, func(t *testing.T) *subject { return real(t, line.version, line.variable) }})
 	}
 }
+
+// between are further versions, which WARREN_BETWEEN names as "3.12.13 4.2.5"; hack/local makes these with packages of conda-forge.
+func between() []string { return strings.Fields(os.Getenv("WARREN_BETWEEN")) }
 
 // noPlugin is one that no image has.
 const noPlugin = "warren_no_plugin"

@@ -4,7 +4,6 @@ package broker_test
 
 import (
 	"fmt"
-	"os"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -19,7 +18,7 @@ import (
 // Streams move off two of three nodes while somebody publishes to them, and both nodes leave, the last of them while it runs. All that was confirmed is there, and the node that
 // stays takes messages and makes streams, also after it was started anew.
 func TestStreamsStayWhenTheirNodesLeave(t *testing.T) {
-	for _, line := range append([]string{"3.10.8", "4.3.6"}, strings.Fields(os.Getenv("WARREN_BETWEEN"))...) {
+	for _, line := range append([]string{"3.10.8", "4.3.6"}, between()...) {
 		t.Run(line, func(t *testing.T) {
 			t.Parallel()
 			nodes := threeNodes(t, line)

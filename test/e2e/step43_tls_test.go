@@ -141,7 +141,7 @@ func TestTLSAloneAndRenewed(t *testing.T) {
 	}
 }
 
-// TestNodesSpeakTLSToOneAnother: they form a cluster, show one another a renewed certificate without a restart, are replaced one at a time, and leave it, which
+// TestNodesSpeakTLSToOneAnother: they form a cluster, show one another a renewed certificate without a restart, notice silence, are replaced one at a time, and leave it, which
 // takes RabbitMQ's commands in their pods and in Jobs. Who has no certificate is not heard, with the right cookie or without.
 func TestNodesSpeakTLSToOneAnother(t *testing.T) {
 	if !*long {
@@ -192,6 +192,7 @@ func TestNodesSpeakTLSToOneAnother(t *testing.T) {
 			if !maps.Equal(uids(t, k.Rabbit(namespace, name)), before) {
 				t.Error("a pod was replaced for it")
 			}
+			noticesSilence(t, namespace, name)
 			pods := watchPods(t, k.Rabbit(namespace, name))
 			patch(t, namespace, name, `{"config":[{"key":"log.console.level","value":"warning"}]}`)
 			waitCluster(t, namespace, name)
@@ -205,6 +206,32 @@ func TestNodesSpeakTLSToOneAnother(t *testing.T) {
 			}
 		})
 	}
+}
+
+// noticesSilence freezes two of three nodes: the first one gives up serving, then and not before, and serves again with them.
+func noticesSilence(t *testing.T, namespace, name string) {
+	t.Helper()
+	gaveUp := func(ctx context.Context) (string, error) {
+		log, err := k.Kubectl(ctx, "logs", "-n", namespace, name+"-0", "-c", "rabbitmq")
+		if !strings.Contains(log, "the node is in a minority, and serves nobody") {
+			return "it has not logged so", err
+		}
+		return "", err
+	}
+	if not, err := gaveUp(t.Context()); not == "" || err != nil {
+		t.Fatalf("a node has given up while the others ran, or has no log: %v", err)
+	}
+	others := func(script string) {
+		shell(t, namespace, name+"-1", script)
+		shell(t, namespace, name+"-2", script)
+	}
+	others(freeze)
+	eventually(t, patience, "the node gives up serving", gaveUp)
+	if out, err := k.Kubectl(t.Context(), "wait", "-n", namespace, "pod/"+name+"-0", "workloadcluster/"+name, "--for", "condition=Ready=False", "--timeout", "2m"); err != nil {
+		t.Errorf("%v: %s", err, out)
+	}
+	others(thaw)
+	waitCluster(t, namespace, name)
 }
 
 // listensOnlyWithTLS asks the node for all its listeners: those between nodes and of the command line are other things.

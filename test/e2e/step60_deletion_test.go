@@ -81,15 +81,17 @@ func TestDeletionKeepsWhatItShouldAndNothingElse(t *testing.T) {
 				}
 
 				l.onDeletion(t, "Delete")
-				l.shell(t, l.cluster+"-1", hangInShutdown)
-				l.shell(t, l.cluster+"-0", freeze)
+				shell(t, l.namespace, l.cluster+"-1", hangInShutdown)
+				shell(t, l.namespace, l.cluster+"-0", freeze)
 			})
 		}
 	})
 
 	withoutWarren(t, func() {
-		for l, object := range before {
+		for _, object := range before {
 			deleteCluster(t, object)
+		}
+		for l := range before {
 			leaves(t, l.namespace, "")
 		}
 	})
@@ -132,17 +134,19 @@ func withoutWarren(t *testing.T, do func()) {
 }
 
 const (
-	// freeze stops the Erlang VM of a node where it is.
-	freeze = `kill -STOP "$(cat "/var/lib/rabbitmq/mnesia/$RABBITMQ_NODENAME.pid")"`
+	// freeze stops the Erlang VM of a node where it is, until thaw.
+	freeze    = "kill -STOP " + erlangPID
+	thaw      = "kill -CONT " + erlangPID
+	erlangPID = `"$(cat "/var/lib/rabbitmq/mnesia/$RABBITMQ_NODENAME.pid")"`
 	// hangInShutdown gives RabbitMQ a process that never ends, and that it waits for.
 	hangInShutdown = `rabbitmqctl -q eval 'Start = fun() -> {ok, spawn_link(fun() -> process_flag(trap_exit, true), timer:sleep(infinity) end)} end,
 {ok, _} = supervisor:start_child(rabbit_sup, {hangs, {erlang, apply, [Start, []]}, temporary, infinity, worker, []}).'`
 )
 
 // shell runs a script beside a node.
-func (l *line) shell(t *testing.T, pod, script string) {
+func shell(t *testing.T, namespace, pod, script string) {
 	t.Helper()
-	if out, err := k.Exec(t.Context(), l.namespace, pod, "rabbitmq", "sh", "-c", script); err != nil {
+	if out, err := k.Exec(t.Context(), namespace, pod, "rabbitmq", "sh", "-c", script); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
 }
