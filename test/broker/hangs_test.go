@@ -15,7 +15,7 @@ import (
 
 // A start of 3.10 that waits in vain for Erlang's global names is seen from its first moment on, and ends. The node is watched as in Warren's pods.
 func TestANodeThatHangsInItsStartEnds(t *testing.T) {
-	t.Parallel()
+	takesLong(t)
 	node, err := brokers.Start("3.10.8", fmt.Sprint("hangs-", os.Getpid()), "--plugins", "rabbitmq_management")
 	t.Cleanup(func() { _ = node.Stop() })
 	must(t, err)

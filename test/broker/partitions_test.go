@@ -20,13 +20,19 @@ import (
 
 var long = flag.Bool("long", false, "run the tests of faults between nodes, which take minutes each")
 
-// nodesForFaults are three for a long test, which runs beside the others.
-func nodesForFaults(t *testing.T, version string) []*brokers.Broker {
+// takesLong leaves a test to make faults-nodes, where it runs beside the others.
+func takesLong(t *testing.T) {
 	t.Helper()
 	if !*long {
 		t.Skip("takes minutes: make faults-nodes")
 	}
 	t.Parallel()
+}
+
+// nodesForFaults are three for a test that takes long.
+func nodesForFaults(t *testing.T, version string) []*brokers.Broker {
+	t.Helper()
+	takesLong(t)
 	return threeNodes(t, version)
 }
 

@@ -20,8 +20,7 @@ import (
 func TestStreamsStayWhenTheirNodesLeave(t *testing.T) {
 	for _, line := range append([]string{"3.10.8", "4.3.6"}, between()...) {
 		t.Run(line, func(t *testing.T) {
-			t.Parallel()
-			nodes := threeNodes(t, line)
+			nodes := nodesForFaults(t, line)
 			stays := nodes[0]
 			name := func(i int) string { return nodes[i].Name + "@localhost" }
 			declareStream(t, nodes[2], "alone", 1)

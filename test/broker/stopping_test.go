@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	amqp "github.com/rabbitmq/amqp091-go"
+
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/broker/management"
 	"github.com/warren-mq/warren/internal/desired"
@@ -57,9 +59,18 @@ func TestNodesSeeWhetherAllOfThemStop(t *testing.T) {
 			must(t, nodes[0].Restart())
 			second := stop(1)
 			says(second, "hand_over")
-			one, other := stop(0), stop(2)
-			says(one, "go")
-			says(other, "go")
+
+			// A queue of two members can spare neither, so the first node waits for the word of the last, however late that is asked.
+			_, err = dial(t, nodes[0].AMQP, "/").QueueDeclare("two", true, false, false, false, amqp.Table{
+				"x-queue-type": "quorum", "x-quorum-initial-group-size": 2, "x-queue-leader-locator": "client-local",
+			})
+			must(t, err)
+			first = stop(0)
+			within(t, time.Minute, func() (bool, string) {
+				return evaluate(t, nodes[0], "persistent_term:get(warren_stops, false).") == "true", "the first node was not asked yet"
+			})
+			says(stop(2), "go")
+			says(first, "go")
 		})
 	}
 }
