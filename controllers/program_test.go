@@ -260,6 +260,8 @@ func TestAWarrenForOneNamespaceNeedsARoleAlone(t *testing.T) {
 	l.create(t, "theirs", "WorkloadCluster")
 	player, err := l.Play(t.Context(), "ours")
 	must(t, err)
+	log, err := l.Audit.Now()
+	must(t, err)
 	program := l.start(t, operator.Settings{Namespace: "ours", Rules: role.Rules})
 	for kind := range samples {
 		l.create(t, "ours", kind)
@@ -283,7 +285,7 @@ func TestAWarrenForOneNamespaceNeedsARoleAlone(t *testing.T) {
 	must(t, l.Kube.Delete(t.Context(), stopping)) // has Warren ask whether the namespace goes
 	asked := func(r audit.Request) bool { return r.Resource == "namespaces" && r.Code == 200 }
 	eventually(t, "Warren has asked for its namespace", func() error {
-		requests, err := l.Audit.Requests(operator.User)
+		requests, err := log.Requests(operator.User)
 		if err == nil && !slices.ContainsFunc(requests, asked) {
 			err = fmt.Errorf("not among %d requests", len(requests))
 		}
@@ -291,7 +293,7 @@ func TestAWarrenForOneNamespaceNeedsARoleAlone(t *testing.T) {
 	})
 	program.Stop()
 	must(t, player.Stop())
-	requests, err := l.Audit.Requests(operator.User)
+	requests, err := log.Requests(operator.User)
 	must(t, err)
 	for _, request := range requests {
 		if request.Code == 403 {
