@@ -127,11 +127,11 @@ test-browser: ## Look at reports of benchmarks in a headless browser (ARGS=-scre
 	@mkdir -p $(OUT)
 	@export WARREN_BROWSER=$$($(LOCAL) browser); go test -tags browser -count 1 ./test/report/... $(ARGS) 2>&1 | tee $(OUT)/test-browser.log
 
-# The tests that need no tag are test-unit's. Collecting garbage less often saves the tests and the API server much CPU time.
+# The tests that need no tag are test-unit's.
 .PHONY: test-api
 test-api: ## Run the tests against a real etcd and kube-apiserver
 	@mkdir -p $(OUT)
-	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets) GOGC=400; units=$$(go test -list . ./controllers | grep ^Test | paste -sd '|' -); \
+	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); units=$$(go test -list . ./controllers | grep ^Test | paste -sd '|' -); \
 	go test -tags api -timeout 50m -count 1 -skip "^($$units)$$" $(ARGS) ./controllers/... 2>&1 | tee $(OUT)/test-api.log
 
 .PHONY: test-broker
