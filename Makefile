@@ -182,7 +182,7 @@ e2e-ipv6: ## Run a cluster whose nodes speak IPv6 alone, on a local Kubernetes t
 faults-nodes: ## See what real nodes do when they are cut off, cannot start, or leave with streams (about 10 minutes)
 	@mkdir -p $(OUT)
 	@$(LOCAL) images
-	@go test -v -tags broker -timeout 30m -count 1 ./test/broker -long -run 'TestANode|TestStreamsStay' $(ARGS) 2>&1 | tee $(OUT)/faults-nodes.log
+	@go test -v -tags broker -timeout 90m -count 1 ./test/broker -long -run 'TestANode|TestStreamsStay' $(ARGS) 2>&1 | tee $(OUT)/faults-nodes.log
 
 .PHONY: faults-cluster
 faults-cluster: ## Under clients: five nodes and back; lost disks; all stopped; a host drained, cut off, without power; TLS between nodes (3 local hosts; about an hour and a half)

@@ -73,7 +73,7 @@ func TestANodeThatIsCutOffConfirmsNothing(t *testing.T) {
 
 // A node that hears one of the others serves. One that hears neither sends its clients away, and takes none until one is back.
 func TestANodeThatIsCutOffKeepsNoClients(t *testing.T) {
-	t.Parallel()
+	takesLong(t)
 	for _, version := range append(between(), "4.3.6") {
 		t.Run(version, func(t *testing.T) { keepsNoClients(t, nodesForFaults(t, version)) })
 	}

@@ -18,6 +18,7 @@ import (
 // Streams move off two of three nodes while somebody publishes to them, and both nodes leave, the last of them while it runs. All that was confirmed is there, and the node that
 // stays takes messages and makes streams, also after it was started anew.
 func TestStreamsStayWhenTheirNodesLeave(t *testing.T) {
+	takesLong(t)
 	for _, line := range append([]string{"3.10.8", "4.3.6"}, between()...) {
 		t.Run(line, func(t *testing.T) {
 			nodes := nodesForFaults(t, line)
