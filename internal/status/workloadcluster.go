@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -224,24 +225,41 @@ func nodesReady(in Cluster) verdict {
 	}
 	ready := readyPods(in.Pods)
 	why, leaving := nextPod(next), in.Scale.Verb != "" && in.Scale.Verb != gate.ScaleRest
-	switch waiting, silent := waitingContainers(in.Pods), silentHosts(in.Pods); {
+	count := fmt.Sprintf("%d of %d nodes ready", ready, wanted)
+	switch faulty, silent := cmp.Or(waitingContainers(in.Pods), lapsedContainers(in.Pods)), silentHosts(in.Pods); {
 	case silent != "":
-		return no(v1alpha1.ReasonNodeDown, fmt.Sprintf("%d of %d nodes ready; %s", ready, wanted, silent)+why)
-	case ready < wanted && waiting != "":
-		return no(v1alpha1.ReasonNodeNotReady, fmt.Sprintf("%d of %d nodes ready; %s", ready, wanted, waiting)+why)
+		return no(v1alpha1.ReasonNodeDown, count+"; "+silent+why)
+	case ready < wanted && faulty != "":
+		return no(v1alpha1.ReasonNodeNotReady, count+"; "+faulty+why)
 	case in.Plugins.Missing != "":
-		return no(v1alpha1.ReasonPluginMissing, fmt.Sprintf("%d of %d nodes ready; %s, since its image does not have it: use one that does, or take it out of the spec", ready, wanted, in.Plugins.Missing))
-	case next.Rolling || unseen(in) && !leaving:
+		return no(v1alpha1.ReasonPluginMissing, count+"; "+in.Plugins.Missing+", since its image does not have it: use one that does, or take it out of the spec")
+	case next.Rolling:
 		return no(v1alpha1.ReasonRollingUpdate, fmt.Sprintf("%d of %d nodes have the latest revision, %d ready", next.Latest, wanted, ready)+why)
+	case unseen(in) && !leaving:
+		return no(v1alpha1.ReasonPending, count+"; Kubernetes has yet to see the changed StatefulSet")
 	case slices.ContainsFunc(in.Pods, stopping) && !leaving:
-		return no(v1alpha1.ReasonNodeStopping, fmt.Sprintf("%d of %d nodes ready", ready, wanted)+why)
+		return no(v1alpha1.ReasonNodeStopping, count+why)
 	case ready < wanted:
-		return no(v1alpha1.ReasonNodesStarting, fmt.Sprintf("%d of %d nodes ready", ready, wanted)+why)
+		return no(v1alpha1.ReasonNodesStarting, count+starting(in.Pods)+why)
 	}
 	return scaledIn(in, ready)
 }
 
-// unseen tells whether Kubernetes has yet to see the latest template.
+// starting names the pods that are behind the others. While all are, none is named: each pod that appears would be a write.
+func starting(pods []corev1.Pod) string {
+	var names []string
+	for _, pod := range pods {
+		if !podReady(pod) && !stopping(pod) {
+			names = append(names, pod.Name)
+		}
+	}
+	if len(names) == 0 || len(names) == len(pods) {
+		return ""
+	}
+	return "; not yet " + gate.List(names)
+}
+
+// unseen tells whether Kubernetes has yet to see the latest StatefulSet. Only then is it known whether pods have to restart for it.
 func unseen(in Cluster) bool {
 	status := in.StatefulSet.Status
 	return in.Outdated || status.ObservedGeneration < in.StatefulSet.Generation && status.UpdateRevision != ""
@@ -289,6 +307,25 @@ func waitingContainers(pods []corev1.Pod) string {
 		}
 	}
 	return ""
+}
+
+// lapsedContainers names the pods with a container that runs, has been ready, and is so no more: its node stands still, has paused in a minority, or was stopped or
+// drained by somebody. In a pod that only starts, readiness last changed before the container began.
+func lapsedContainers(pods []corev1.Pod) string {
+	var out []string
+	for _, pod := range pods {
+		i := slices.IndexFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == corev1.PodReady })
+		if i < 0 || stopping(pod) {
+			continue
+		}
+		since := pod.Status.Conditions[i].LastTransitionTime
+		for _, c := range pod.Status.ContainerStatuses {
+			if runs := c.State.Running; runs != nil && !c.Ready && c.Started != nil && *c.Started && since.After(runs.StartedAt.Time) {
+				out = append(out, fmt.Sprintf("pod %s: container %s runs, and has failed its readiness probe since %s", pod.Name, c.Name, since.UTC().Format(time.RFC3339)))
+			}
+		}
+	}
+	return strings.Join(out, "; ")
 }
 
 func brokerReachable(in Cluster, nodes []v1alpha1.NodeStatus) verdict {

@@ -96,6 +96,15 @@ func runs(i int) func(*Cluster) {
 	}
 }
 
+// fails: the container of a pod runs and is not ready, and the pod has not been since so long after the container began.
+func fails(i int, started bool, after time.Duration) func(*Cluster) {
+	return all(notReady(i), runs(i), func(in *Cluster) {
+		c := &in.Pods[i].Status.ContainerStatuses[0]
+		c.Name, c.Ready, c.Started, c.State.Running.StartedAt.Time = "rabbitmq", false, &started, noon.Add(-after)
+		in.Pods[i].Status.Conditions[1].LastTransitionTime.Time = noon
+	})
+}
+
 func problem(reason, message string) func(*Cluster) {
 	return func(in *Cluster) { in.Problem = &Problem{Reason: reason, Message: message} }
 }
@@ -170,8 +179,8 @@ func TestConditionsOfACluster(t *testing.T) {
 			in.Rollout = gate.Decision{Verb: gate.Wait, Latest: 1, Rolling: true, Unplugged: true}
 			in.Plugins.Missing = "node rabbit@c does not run own"
 		}, v1alpha1.ConditionNodesReady, no, v1alpha1.ReasonPluginMissing, "node rabbit@c does not run own, since its image does not have it"},
-		{"a template that has just been changed", func(in *Cluster) { in.Outdated = true }, v1alpha1.ConditionNodesReady, no, v1alpha1.ReasonRollingUpdate, ""},
-		{"a template that its controller has not seen", func(in *Cluster) { in.StatefulSet.Generation = 2 }, v1alpha1.ConditionNodesReady, no, v1alpha1.ReasonRollingUpdate, ""},
+		{"a StatefulSet that has just been changed may restart nothing", func(in *Cluster) { in.Outdated = true }, v1alpha1.ConditionNodesReady, no, v1alpha1.ReasonPending, "3 of 3"},
+		{"nor one that its controller has not seen", func(in *Cluster) { in.StatefulSet.Generation = 2 }, v1alpha1.ConditionNodesReady, no, v1alpha1.ReasonPending, "3 of 3"},
 		{"B1: the broken node speaks before the update that it holds up", all(notReady(2), waits(2, "CrashLoopBackOff", "back-off 5m0s"), func(in *Cluster) { in.Rollout = gate.Decision{Verb: gate.Wait, Rolling: true} }),
 			v1alpha1.ConditionNodesReady, no, v1alpha1.ReasonNodeNotReady, "pod runtime-2: CrashLoopBackOff: back-off 5m0s"},
 		{"B1: an image that does not exist, without a message", all(notReady(0), waits(0, "ImagePullBackOff", "")), v1alpha1.ConditionNodesReady, no, v1alpha1.ReasonNodeNotReady, "pod runtime-0: ImagePullBackOff"},
@@ -185,8 +194,15 @@ func TestConditionsOfACluster(t *testing.T) {
 		{"a host that is silent for so long that its pod is to go", all(notReady(1), runs(1), func(in *Cluster) {
 			in.Pods[1].DeletionTimestamp = &metav1.Time{Time: noon}
 		}), v1alpha1.ConditionNodesReady, no, v1alpha1.ReasonNodeDown, "when its Node object is removed"},
-		{"a pod that is not ready yet, on a host that speaks", all(notReady(1), runs(1), func(in *Cluster) { in.Pods[1].Status.ContainerStatuses[0].Ready = false }),
-			v1alpha1.ConditionNodesReady, no, v1alpha1.ReasonNodesStarting, "2 of 3"},
+		{"a pod that is not ready yet, on a host that speaks", fails(1, false, -time.Second), v1alpha1.ConditionNodesReady, no, v1alpha1.ReasonNodesStarting, "2 of 3 nodes ready; not yet runtime-1"},
+		{"one between its two probes", fails(1, true, -time.Second), v1alpha1.ConditionNodesReady, no, v1alpha1.ReasonNodesStarting, "not yet runtime-1"},
+		{"a container that began anew before the kubelet told of its end", fails(1, false, time.Second), v1alpha1.ConditionNodesReady, no, v1alpha1.ReasonNodesStarting, "not yet runtime-1"},
+		{"a node that has ceased to answer", fails(1, true, time.Hour), v1alpha1.ConditionNodesReady, no, v1alpha1.ReasonNodeNotReady,
+			"2 of 3 nodes ready; pod runtime-1: container rabbitmq runs, and has failed its readiness probe since 2026-11-30T12:00:00Z"},
+		{"it speaks before the update that it holds up", all(fails(1, true, time.Hour), func(in *Cluster) { in.Rollout = gate.Decision{Verb: gate.Wait, Rolling: true} }),
+			v1alpha1.ConditionNodesReady, no, v1alpha1.ReasonNodeNotReady, "pod runtime-1: container"},
+		{"a node that is drained since its pod goes", all(fails(1, true, time.Hour), func(in *Cluster) { in.Pods[1].DeletionTimestamp = &metav1.Time{Time: noon} }),
+			v1alpha1.ConditionNodesReady, no, v1alpha1.ReasonNodeStopping, "2 of 3"},
 		{"pods that the API server refuses", func(in *Cluster) {
 			in.Pods = in.Pods[:2]
 			in.Rollout = gate.Decision{Verb: gate.Wait, Latest: 2, Why: "2 of 3 pods exist: exceeded quota"}

@@ -15,7 +15,7 @@ import (
 )
 
 // TestAStopWaitsForTheQueuesThatNeedIt: somebody deletes a pod while another node is down. It does not stop before that is back, and the
-// status says after half a minute which queue holds it. Clients publish to that queue and consume from it all the while, and lose nothing.
+// status names the node that is down and, after half a minute, the queue that holds the pod. Clients publish to that queue and consume from it all the while, and lose nothing.
 func TestAStopWaitsForTheQueuesThatNeedIt(t *testing.T) {
 	if !*long {
 		t.Skip("takes many minutes: make faults-cluster")
@@ -44,6 +44,7 @@ func TestAStopWaitsForTheQueuesThatNeedIt(t *testing.T) {
 				}
 			}
 			control("stop_app")
+			waitSays(t, rabbit, v1alpha1.ConditionNodesReady, "False "+v1alpha1.ReasonNodeNotReady, "pod "+c.Name+"-2: container rabbitmq runs")
 			before := uids(t, rabbit)
 			if err := k.Client.Delete(t.Context(), &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: c.Name + "-1"}}); err != nil {
 				t.Fatal(err)
@@ -51,7 +52,7 @@ func TestAStopWaitsForTheQueuesThatNeedIt(t *testing.T) {
 			eventually(t, 3*time.Minute, "the status names the queue", func(ctx context.Context) (string, error) {
 				object, err := rabbit.Object(ctx)
 				said := condition(object, object.Status.Conditions, v1alpha1.ConditionNodesReady)
-				if !strings.HasPrefix(said, "False "+v1alpha1.ReasonNodeStopping) || !strings.Contains(said, "queues can do without its node: held") {
+				if !strings.HasPrefix(said, "False "+v1alpha1.ReasonNodeNotReady) || !strings.Contains(said, "pod "+c.Name+"-1: it has been stopping") || !strings.Contains(said, "queues can do without its node: held") {
 					return said, err
 				}
 				t.Log(said)
