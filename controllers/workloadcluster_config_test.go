@@ -215,6 +215,13 @@ func TestPluginsAreEnabledWhileNodesRun(t *testing.T) {
 	job := jobs(1)[0]
 	endJob(t, &job, batchv1.JobComplete)
 	done := job.Name
+	late := nodesOf(c, []string{"runtime-0", "runtime-1", "runtime-2"})
+	for i := range late {
+		late[i].EnabledPlugins = with
+	}
+	late[0].Applications = with // the others tell of it a moment later, and get no Job of their own
+	server.SetNodes(late...)
+	throughout(t, "one Job", func() error { jobs(1); return nil })
 	nodes(with, with)
 	eventually(t, "the cluster is ready", func() error { return ready(t, c) })
 	templateOf(t, c, func(revision string) bool { return revision == first })

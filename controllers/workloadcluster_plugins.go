@@ -33,7 +33,7 @@ func (r *WorkloadClusterReconciler) enablePlugins(ctx context.Context, c *v1alph
 	if rollout.Unplugged { // files of the others do not get further plugins, and are not to hold up a rolling update that waits for these
 		nodes = observe.NodesOf(c, seen.Pods, nodes, is.Revision)
 	}
-	verb, lack := gate.NextPlugins(plugins, nodes)
+	verb, ask := gate.NextPlugins(plugins, nodes)
 	if verb == gate.PluginsRest {
 		return status.Plugins{Missing: gate.FirstUnplugged(answered.Nodes)}, nil
 	}
@@ -48,7 +48,7 @@ func (r *WorkloadClusterReconciler) enablePlugins(ctx context.Context, c *v1alph
 	case verb == gate.PluginsUnknown:
 		out.Refused = "the nodes do not say which plugins they run"
 	default:
-		action := desired.EnablePlugins(lack, is)
+		action := desired.EnablePlugins(ask, is)
 		if out.Refused, err = r.couldNot(ctx, c, seen, action); err != nil || out.Refused != "" {
 			break
 		}

@@ -16,7 +16,7 @@ const (
 	PluginsRest PluginVerb = "rest"
 	// PluginsWait until the nodes have them in their files: a node enables what its file says, so that it has the same after a restart.
 	PluginsWait PluginVerb = "wait"
-	// PluginsEnable them in the nodes that do not run them.
+	// PluginsEnable them: some node does not run them.
 	PluginsEnable PluginVerb = "enable"
 	// PluginsUnknown: nodes do not say what they run.
 	PluginsUnknown PluginVerb = "unknown"
@@ -46,19 +46,17 @@ func FirstUnplugged(nodes []broker.Node) string {
 	return ""
 }
 
-// NextPlugins decides on plugins that nodes enable while they run, and names the nodes that do not run them. All nodes go together, so that
-// clients find the same behind the cluster's Service.
-func NextPlugins(plugins []string, nodes []broker.Node) (verb PluginVerb, lack []string) {
+// NextPlugins decides on plugins that nodes enable while they run, and names the nodes to ask. All nodes go together, so that clients find the same
+// behind the cluster's Service. Those that run them are asked too: nodes tell of it one after the other, and each shorter list would be another Job.
+func NextPlugins(plugins []string, nodes []broker.Node) (verb PluginVerb, ask []string) {
 	verb = PluginsRest
 	for _, node := range nodes {
 		has := func(names []string) bool {
 			return !slices.ContainsFunc(plugins, func(name string) bool { return !slices.Contains(names, name) })
 		}
-		if has(node.Applications) {
-			continue
-		}
-		lack = append(lack, node.Name)
+		ask = append(ask, node.Name)
 		switch {
+		case has(node.Applications):
 		case node.Running && node.Applications == nil:
 			verb = PluginsUnknown
 		case verb != PluginsUnknown && (!node.Running || !has(node.EnabledPlugins)):
@@ -67,5 +65,6 @@ func NextPlugins(plugins []string, nodes []broker.Node) (verb PluginVerb, lack [
 			verb = PluginsEnable
 		}
 	}
-	return verb, lack
+	slices.Sort(ask)
+	return verb, ask
 }

@@ -15,18 +15,17 @@ func TestNextPlugins(t *testing.T) {
 	for name, c := range map[string]struct {
 		nodes []broker.Node
 		verb  PluginVerb
-		lack  []string
 	}{
-		"all run it":                  {[]broker.Node{node("a", with, with), node("b", with, with)}, PluginsRest, nil},
-		"all have it in their files":  {[]broker.Node{node("a", with, without), node("b", with, without)}, PluginsEnable, []string{"a", "b"}},
-		"one was done before a crash": {[]broker.Node{node("a", with, with), node("b", with, without)}, PluginsEnable, []string{"b"}},
-		"a file is late":              {[]broker.Node{node("a", with, without), node("b", without, without)}, PluginsWait, []string{"a", "b"}},
-		"a node is away":              {[]broker.Node{node("a", with, without), {Name: "b"}}, PluginsWait, []string{"a", "b"}},
-		"a node has no statistics":    {[]broker.Node{node("a", with, without), node("b", nil, nil)}, PluginsUnknown, []string{"a", "b"}},
-		"and is not alone in that":    {[]broker.Node{node("a", nil, nil), node("b", without, without)}, PluginsUnknown, []string{"a", "b"}},
+		"all run it":                  {[]broker.Node{node("a", with, with), node("b", with, with)}, PluginsRest},
+		"all have it in their files":  {[]broker.Node{node("a", with, without), node("b", with, without)}, PluginsEnable},
+		"one was done before a crash": {[]broker.Node{node("b", with, without), node("a", with, with)}, PluginsEnable},
+		"a file is late":              {[]broker.Node{node("a", with, without), node("b", without, without)}, PluginsWait},
+		"a node is away":              {[]broker.Node{node("a", with, without), {Name: "b"}}, PluginsWait},
+		"a node has no statistics":    {[]broker.Node{node("a", with, without), node("b", nil, nil)}, PluginsUnknown},
+		"and is not alone in that":    {[]broker.Node{node("a", nil, nil), node("b", without, without)}, PluginsUnknown},
 	} {
-		if verb, lack := NextPlugins([]string{"mqtt"}, c.nodes); verb != c.verb || !slices.Equal(lack, c.lack) {
-			t.Errorf("%s: %s %v, want %s %v", name, verb, lack, c.verb, c.lack)
+		if verb, ask := NextPlugins([]string{"mqtt"}, c.nodes); verb != c.verb || !slices.Equal(ask, []string{"a", "b"}) {
+			t.Errorf("%s: %s %v, want %s and both nodes", name, verb, ask, c.verb)
 		}
 	}
 }

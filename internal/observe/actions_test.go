@@ -30,8 +30,8 @@ func TestPluginsInTheMiddleOfAnUpdate(t *testing.T) {
 	if verb, _ := gate.NextPlugins([]string{"rabbitmq_mqtt"}, nodes); verb != gate.PluginsWait {
 		t.Errorf("all nodes: %s, want %s", verb, gate.PluginsWait)
 	}
-	verb, lack := gate.NextPlugins([]string{"rabbitmq_mqtt"}, NodesOf(c, pods, nodes, "new"))
-	if verb != gate.PluginsEnable || !slices.Equal(lack, []string{nodes[2].Name}) {
-		t.Errorf("the new ones: %s in %v", verb, lack)
+	verb, ask := gate.NextPlugins([]string{"rabbitmq_mqtt"}, NodesOf(c, pods, nodes, "new"))
+	if verb != gate.PluginsEnable || !slices.Equal(ask, []string{nodes[2].Name}) {
+		t.Errorf("the new ones: %s in %v", verb, ask)
 	}
 }
