@@ -53,6 +53,8 @@ type Facts struct {
 	Settled bool
 	// Pods by index.
 	Pods []Pod
+	// Apart are the nodes that have formed clusters of their own. They are kept out of service by maintenance mode, which a restart would end.
+	Apart []string
 	// NotCreated says why the API server refuses pods that are missing; "" if nobody said so.
 	NotCreated string
 	// BrokerSilent says why nothing is known of the broker; "" if it answered.
@@ -66,14 +68,14 @@ type Facts struct {
 
 // Next decides on a rolling update. Pods go one at a time, those first whose nodes have an alarm, then from the highest index
 // down, each only when all others are back and no queue needs its node. One that cannot run and has not the latest template is
-// replaced without waiting for anything.
+// replaced without waiting for anything, unless it is kept out of service on purpose.
 func Next(f Facts) Decision {
 	d := Decision{Verb: Rest, Latest: latest(f.Pods)}
 	if !f.Settled {
 		return d.wait("", "Kubernetes has not seen the latest template yet")
 	}
 	d.Rolling = d.Latest < len(f.Pods)
-	if i := slices.IndexFunc(f.Pods, func(p Pod) bool { return !p.Latest && !p.Stopping && p.Broken != "" }); i >= 0 {
+	if i := slices.IndexFunc(f.Pods, f.replaceable); i >= 0 {
 		d.Verb, d.Pod = Replace, f.Pods[i].Name
 		d.Why = fmt.Sprintf("it cannot run (%s) and has not the latest template", f.Pods[i].Broken)
 		return d
@@ -87,7 +89,7 @@ func Next(f Facts) Decision {
 	if !d.Rolling {
 		return d
 	}
-	if pod, why := notBack(f.Pods); why != "" {
+	if pod, why := f.notBack(); why != "" {
 		return d.wait(pod, why)
 	}
 	if why := f.brokerNotWell(); why != "" {
@@ -104,6 +106,10 @@ func Next(f Facts) Decision {
 		return d
 	}
 	return f.askQueues(d, next)
+}
+
+func (f Facts) replaceable(p Pod) bool {
+	return !p.Latest && !p.Stopping && p.Broken != "" && !slices.Contains(f.Apart, p.Node)
 }
 
 func (f Facts) askQueues(d Decision, next Pod) Decision {
@@ -160,10 +166,12 @@ func (d Decision) wait(pod, why string) Decision {
 }
 
 // notBack is the first pod that is not ready. A new one that cannot run is what stops a rolling update.
-func notBack(pods []Pod) (pod, why string) {
-	for _, p := range pods {
+func (f Facts) notBack() (pod, why string) {
+	for _, p := range f.Pods {
 		switch {
 		case p.Ready:
+		case slices.Contains(f.Apart, p.Node):
+			return p.Name, "its node has a cluster of its own, to which a restart would bring clients again"
 		case p.Latest && p.Broken != "":
 			return p.Name, fmt.Sprintf("it has the latest template and cannot run (%s): the others keep theirs. Correct the spec; the pod is then replaced", p.Broken)
 		default:

@@ -61,6 +61,9 @@ func TestNext(t *testing.T) {
 			f.Pods[0].Ready, f.Pods[0].Broken, f.Pods[2].Ready, f.BrokerSilent = false, "CrashLoopBackOff", false, "no node is ready"
 		}, Replace, "runtime-0", "CrashLoopBackOff"},
 		{"B1: nor does it when a pod is missing", func(f *Facts) { f.Pods[0].Broken, f.Pods = "CrashLoopBackOff", f.Pods[:2] }, Replace, "runtime-0", ""},
+		{"B9: one that is kept out of service is not taken for one that cannot run", func(f *Facts) {
+			f.Pods[0].Ready, f.Pods[0].Broken, f.Apart = false, "not ready for more than 10 minutes", []string{"n0"}
+		}, Wait, "runtime-0", "a cluster of its own"},
 		{"one that stops already is not deleted again", func(f *Facts) { f.Pods[0].Broken, f.Pods[0].Stopping = "CrashLoopBackOff", true }, Wait, "runtime-0", "it stops"},
 		{"a pod that is missing", func(f *Facts) { f.Pods, f.NotCreated = f.Pods[:2], "exceeded quota" }, Wait, "", "2 of 3 pods exist: the API server refuses to create them: exceeded quota"},
 		{"a silent broker", func(f *Facts) { f.BrokerSilent = "timed out" }, Wait, "", "not known to be well: timed out"},

@@ -20,6 +20,11 @@ import (
 // the StatefulSet that was seen.
 func Rollout(c *v1alpha1.WorkloadCluster, seen Cluster, b status.Broker, outdated bool, now time.Time) gate.Facts {
 	out := gate.Facts{Wanted: int(c.Spec.Nodes()), Nodes: b.Nodes, BrokerSilent: silent(b)}
+	for _, node := range c.Status.Nodes {
+		if node.Apart != "" {
+			out.Apart = append(out.Apart, desired.NodeName(c.Namespace, c.Name, node.Name))
+		}
+	}
 	set := seen.StatefulSet
 	if set == nil {
 		return out

@@ -47,14 +47,8 @@ func ScaleIn(c *v1alpha1.WorkloadCluster, seen Cluster, b status.Broker, facts g
 			}
 		}
 	}
-	var apart []string
-	for _, node := range c.Status.Nodes {
-		if node.Apart != "" {
-			apart = append(apart, desired.NodeName(c.Namespace, c.Name, node.Name))
-		}
-	}
 	return gate.ScaleIn{
-		Have: have, Want: int(c.Spec.Nodes()), Rollout: rollout, Pods: facts.Pods, Apart: apart,
+		Have: have, Want: int(c.Spec.Nodes()), Rollout: rollout, Pods: facts.Pods, Apart: facts.Apart,
 		DryRun:       c.Spec.ScaleIn.Mode == v1alpha1.ScaleInDryRun,
 		DropEmpty:    c.Spec.ScaleIn.EmptyClassicQueues == v1alpha1.EmptyQueuesDelete,
 		Node:         func(i int) string { return desired.NodeName(c.Namespace, c.Name, desired.PodName(c.Name, i)) },
