@@ -502,6 +502,25 @@ func TestDeletionWithoutBroker(t *testing.T) {
 	})
 }
 
+// E2: policies of a broker that hangs do not take the workers. If each of them waited for it by itself, a deletion would be minutes behind.
+func TestADeletionIsServedWhileOthersFail(t *testing.T) {
+	namespace := newNamespace(t)
+	well, hung := newCluster(namespace, "well", "4.3"), newCluster(namespace, "hung", "4.3")
+	api := admin(t, startCluster(t, well, brokertest.V4))
+	p := newPolicy(well, "limits")
+	must(t, kube.Create(t.Context(), p))
+	readyPolicy(t, p)
+	startCluster(t, hung, brokertest.V4).Slow(time.Hour)
+	for i := range 500 {
+		must(t, kube.Create(t.Context(), newPolicy(hung, fmt.Sprint("p-", i), func(p *v1alpha1.QueuePolicy) { p.Spec.Pattern = fmt.Sprintf("^q%d$", i) })))
+	}
+	must(t, kube.Delete(t.Context(), p))
+	gonePolicy(t, p)
+	if find(t, api, "/", "limits") != nil {
+		t.Error("the broker still has the policy")
+	}
+}
+
 // A crash between the record of ownership and the write leaves nothing behind that nobody owns: the record comes first.
 func TestOwnershipIsRecordedBeforeTheFirstWrite(t *testing.T) {
 	c := newCluster(newNamespace(t), "runtime", "4.3")

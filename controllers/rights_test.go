@@ -80,7 +80,7 @@ func asWarren(environment *envtest.Environment) (*rest.Config, error) {
 	if err := errors.Join(kube.Create(context.Background(), role), kube.Create(context.Background(), binding)); err != nil {
 		return nil, err
 	}
-	user, err := environment.AddUser(envtest.User{Name: warrenUser}, nil)
+	user, err := environment.AddUser(envtest.User{Name: warrenUser}, &rest.Config{QPS: -1}) // as in a pod; else it is five requests a second
 	if err != nil {
 		return nil, err
 	}
