@@ -199,12 +199,30 @@ func TestNodesSpeakTLSToOneAnother(t *testing.T) {
 			if _, replaced := pods.seen(); len(replaced) != 3 {
 				t.Errorf("pods replaced: %v, want each once", replaced)
 			}
-			patch(t, namespace, name, `{"replicas":1}`)
-			waitCluster(t, namespace, name)
+			becomesOne(t, k.Rabbit(namespace, name))
 			if err := k.Client.Delete(t.Context(), c); err != nil {
 				t.Fatal(err)
 			}
 		})
+	}
+}
+
+// becomesOne has two of three nodes leave, under traffic through quorum queues of one member: as many as nodes, so that each has one to hand over or to keep.
+func becomesOne(t *testing.T, r *cluster.Rabbit) {
+	t.Helper()
+	var flows []*traffic
+	for i := range 3 {
+		name := fmt.Sprint("one.", i)
+		queue := map[string]any{"durable": true, "arguments": map[string]any{"x-queue-type": "quorum", "x-quorum-initial-group-size": 1}}
+		if err := r.Call(t.Context(), "PUT", "queues/%2F/"+name, queue, nil); err != nil {
+			t.Fatal(err)
+		}
+		flows = append(flows, startTraffic(t, r, name))
+	}
+	patch(t, r.Namespace, r.Name, `{"replicas":1}`)
+	waitCluster(t, r.Namespace, r.Name)
+	for _, flow := range flows {
+		flow.finish(t)
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 )
 
 // TestPoolsOfHosts: a host with the label and the taint of a pool takes the nodes that prefer it and those that require it. While it takes no
-// more pods, those that prefer it run elsewhere, and those that require it wait, with the label in the status (A6).
+// more pods, those that prefer it run elsewhere, and those that require it wait, with the label in the status (A6). Those that are there serve all the while.
 func TestPoolsOfHosts(t *testing.T) {
 	if !*long {
 		t.Skip("needs several hosts: make faults-cluster")
@@ -55,6 +55,14 @@ func TestPoolsOfHosts(t *testing.T) {
 	first, second := create("prefers", v1alpha1.PlacementPreferred), create("requires", v1alpha1.PlacementRequired)
 	placed(first, true)
 	placed(second, true)
+	var flows []*traffic
+	for _, c := range []*v1alpha1.WorkloadCluster{first, second} {
+		rabbit := k.Rabbit(namespace, c.Name)
+		if err := rabbit.Declare(t.Context(), "quorum", c.Name); err != nil {
+			t.Fatal(err)
+		}
+		flows = append(flows, startTraffic(t, rabbit, c.Name))
+	}
 	kubectl("cordon", host)
 	first, second = create("prefers-more", v1alpha1.PlacementPreferred), create("requires-more", v1alpha1.PlacementRequired)
 	placed(first, false)
@@ -68,4 +76,7 @@ func TestPoolsOfHosts(t *testing.T) {
 	})
 	kubectl("uncordon", host)
 	placed(second, true)
+	for _, flow := range flows {
+		flow.finish(t)
+	}
 }

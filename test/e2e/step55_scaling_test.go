@@ -10,6 +10,9 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/test/cluster"
 )
@@ -18,7 +21,7 @@ var long = flag.Bool("long", false, "also what takes many minutes: five nodes, a
 
 // TestNodesComeAndLeaveUnderTraffic: a cluster goes from three nodes to five and back while clients publish and consume. The nodes
 // that join get their share of the queues' members and leaders (B6). No confirmed message is lost, and nothing of the nodes that left is
-// left in the broker; a refusal and a dry run before it stop no pod (B5).
+// left, in the broker or of their volumes; refusals and a dry run before it stop no pod (B5).
 func TestNodesComeAndLeaveUnderTraffic(t *testing.T) {
 	if !*long {
 		t.Skip("takes many minutes: make faults-cluster")
@@ -66,7 +69,15 @@ func TestNodesComeAndLeaveUnderTraffic(t *testing.T) {
 			noPodStops(t, rabbit, func() {
 				patch(t, namespace, c.Name, `{"replicas":2}`)
 				waitSays(t, rabbit, v1alpha1.ConditionNodesReady, "False "+v1alpha1.ReasonScaleInRefused, "has 3 members and would have 2")
-				patch(t, namespace, c.Name, `{"replicas":3,"scaleIn":{"mode":"DryRun"}}`)
+				classicOn(t, rabbit, version, c.Name+"-4", "alone")
+				publish(t, rabbit, "alone", 5)
+				for _, change := range []string{`{"replicas":3}`, `{"scaleIn":{"mode":"DryRun"}}`} {
+					patch(t, namespace, c.Name, "%s", change)
+					waitSays(t, rabbit, v1alpha1.ConditionNodesReady, "False "+v1alpha1.ReasonScaleInRefused, "classic queue alone with 5 messages")
+				}
+				if err := rabbit.Call(t.Context(), "DELETE", "queues/%2F/alone", nil, nil); err != nil {
+					t.Fatal(err)
+				}
 				waitSays(t, rabbit, v1alpha1.ConditionNodesReady, "True", "a dry run for 3: nothing would be lost")
 			})
 			began = time.Now()
@@ -76,42 +87,59 @@ func TestNodesComeAndLeaveUnderTraffic(t *testing.T) {
 			for _, flow := range flows {
 				flow.finish(t)
 			}
-			eventually(t, time.Minute, "three nodes, and all members on them", func(ctx context.Context) (string, error) {
-				var nodes []struct{ Name string }
-				if err := rabbit.Call(ctx, "GET", "nodes", nil, &nodes); err != nil || len(nodes) != 3 {
-					return fmt.Sprintf("nodes: %v", nodes), err
-				}
-				var queues []struct {
-					Name, Type string
-					Members    []string
-				}
-				err := rabbit.Call(ctx, "GET", "queues", nil, &queues)
-				for _, q := range queues {
-					if q.Type != "classic" && len(q.Members) != 3 {
-						return fmt.Sprintf("queue %s has members %v", q.Name, q.Members), err
-					}
-				}
-				return "", err
-			})
+			eventually(t, 2*time.Minute, "three nodes, and all members on them", func(ctx context.Context) (string, error) { return onlyThree(ctx, rabbit) })
 		})
 	}
 }
 
-// mirroredFrom is a new classic queue with its leader in a pod, and two mirrors.
+// onlyThree says what is left of further nodes: a volume, a name in the broker, or a queue with another number of members.
+func onlyThree(ctx context.Context, r *cluster.Rabbit) (string, error) {
+	var claims corev1.PersistentVolumeClaimList
+	if err := k.Client.List(ctx, &claims, client.InNamespace(r.Namespace)); err != nil || len(claims.Items) != 3 {
+		return fmt.Sprintf("%d volume claims", len(claims.Items)), err
+	}
+	var nodes []struct{ Name string }
+	if err := r.Call(ctx, "GET", "nodes", nil, &nodes); err != nil || len(nodes) != 3 {
+		return fmt.Sprintf("nodes: %v", nodes), err
+	}
+	var queues []struct {
+		Name, Type string
+		Members    []string
+	}
+	err := r.Call(ctx, "GET", "queues", nil, &queues)
+	for _, q := range queues {
+		if q.Type != "classic" && len(q.Members) != 3 {
+			return fmt.Sprintf("queue %s has members %v", q.Name, q.Members), err
+		}
+	}
+	return "", err
+}
+
+// mirroredFrom is a new classic queue of 3.10 with its leader in a pod, and two mirrors.
 func mirroredFrom(t *testing.T, r *cluster.Rabbit, pod string) string {
 	t.Helper()
 	const name = "mirrored"
-	node := fmt.Sprintf("rabbit@%s.%s-nodes.%s", pod, r.Name, r.Namespace)
 	policy := map[string]any{"pattern": name, "definition": map[string]any{"ha-mode": "exactly", "ha-params": 3, "ha-sync-mode": "automatic"}}
-	queue := map[string]any{"durable": true, "node": node, "arguments": map[string]any{"x-queue-master-locator": "client-local"}}
-	if err := errors.Join(r.Call(t.Context(), "PUT", "policies/%2F/"+name, policy, nil), r.Call(t.Context(), "PUT", "queues/%2F/"+name, queue, nil)); err != nil {
+	if err := r.Call(t.Context(), "PUT", "policies/%2F/"+name, policy, nil); err != nil {
 		t.Fatal(err)
 	}
-	var made struct{ Node string }
-	if err := r.Call(t.Context(), "GET", "queues/%2F/"+name, nil, &made); err != nil || made.Node != node {
-		t.Fatalf("its leader is on %q: %v", made.Node, err)
-	}
+	classicOn(t, r, "3.10", pod, name)
 	return name
+}
+
+// classicOn declares a classic queue in a pod.
+func classicOn(t *testing.T, r *cluster.Rabbit, version, pod, name string) {
+	t.Helper()
+	node, locator := fmt.Sprintf("rabbit@%s.%s-nodes.%s", pod, r.Name, r.Namespace), "x-queue-leader-locator"
+	if version == "3.10" {
+		locator = "x-queue-master-locator"
+	}
+	queue := map[string]any{"durable": true, "node": node, "arguments": map[string]any{locator: "client-local"}}
+	var made struct{ Node string }
+	err := errors.Join(r.Call(t.Context(), "PUT", "queues/%2F/"+name, queue, nil), r.Call(t.Context(), "GET", "queues/%2F/"+name, nil, &made))
+	if err != nil || made.Node != node {
+		t.Fatalf("queue %s is on %q: %v", name, made.Node, err)
+	}
 }
 
 // shares says which of the nodes has fewer members or leaders of quorum queues than it should: ten queues have thirty members.

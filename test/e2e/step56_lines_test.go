@@ -157,6 +157,15 @@ func (u *upgrades) to(version string) {
 		}
 		return readiness(object, object.Status.Conditions), err
 	})
+	var flags []struct{ Name, State, Stability string }
+	if err := u.rabbit.Call(u.Context(), "GET", "feature-flags", nil, &flags); err != nil || len(flags) == 0 {
+		u.Fatalf("%d feature flags: %v", len(flags), err)
+	}
+	for _, flag := range flags {
+		if flag.Stability != "experimental" && flag.State != "enabled" {
+			u.Errorf("%s: the broker says %+v", version, flag)
+		}
+	}
 	text := fmt.Sprintf("three nodes of %s after %.0f s; longest time without a confirm:", version, time.Since(began).Seconds())
 	for _, flow := range u.flows {
 		text += fmt.Sprintf(" %s %.1f s", flow.queue, flow.longestPause().Seconds())

@@ -14,7 +14,7 @@ import (
 )
 
 // TestNothingRestartsBeforeItMay goes through all that holds a change, under traffic: a pause, a pod without a place, and an update of another Warren that waits
-// for approval. Then the cluster is deleted while Warren is away, and comes back on claims that have lost their labels, as restored ones have.
+// for approval, or for its window. Then the cluster is deleted while Warren is away, and comes back on claims that have lost their labels, as restored ones have.
 func TestNothingRestartsBeforeItMay(t *testing.T) {
 	if !*long {
 		t.Skip("takes minutes, and stops Warren: make faults-cluster")
@@ -42,8 +42,16 @@ func TestNothingRestartsBeforeItMay(t *testing.T) {
 
 	pausedAndWithoutPlace(t, rabbit, flow)
 	t.Logf("paused, and a pod without a place: longest time without a confirm %.1f s", flow.longestPause().Seconds())
-	approved(t, rabbit, flow)
+	heldUntil(t, rabbit, flow, "40", func() {
+		update := kubectlIn(t, namespace, "get", "wlc/"+c.Name, "-o", "jsonpath={.status.pendingUpdate}")
+		kubectlIn(t, namespace, "annotate", "wlc/"+c.Name, v1alpha1.AnnotationApproveUpdate+"="+update)
+	})
 	t.Logf("an update that was approved: longest time without a confirm %.1f s", flow.longestPause().Seconds())
+	heldUntil(t, rabbit, flow, "30", func() {
+		opens := time.Now().UTC().Add(time.Minute)
+		patch(t, namespace, c.Name, `{"update":{"window":{"cron":"%d %d * * *","duration":"1h"}}}`, opens.Minute(), opens.Hour())
+	})
+	t.Logf("an update in its window: longest time without a confirm %.1f s", flow.longestPause().Seconds())
 
 	withoutWarren(t, func() {
 		deleteCluster(t, c)
@@ -78,23 +86,22 @@ func pausedAndWithoutPlace(t *testing.T, r *cluster.Rabbit, flow *traffic) {
 	}
 }
 
-// approved: Warren finds a StatefulSet that another build has made of the same spec in another way. A new password does not let the update go, the annotation does.
-func approved(t *testing.T, r *cluster.Rabbit, flow *traffic) {
+// heldUntil: Warren finds a StatefulSet that another build has made of the same spec with another heartbeat. A new password does not let the update go, release does.
+func heldUntil(t *testing.T, r *cluster.Rabbit, flow *traffic, heartbeat string, release func()) {
 	noPodStops(t, r, func() {
 		withoutWarren(t, func() {
 			set := "statefulset/" + r.Name
 			rendering := kubectlIn(t, r.Namespace, "get", set, "-o", fmt.Sprintf("go-template={{index .metadata.annotations %q}}", v1alpha1.AnnotationRendering))
 			kubectlIn(t, r.Namespace, "annotate", set, "--overwrite", v1alpha1.AnnotationRendering+"=before-"+rendering)
-			kubectlIn(t, r.Namespace, "patch", "configmap/lines", "-p", `{"data":{"heartbeat":"40"}}`)
+			kubectlIn(t, r.Namespace, "patch", "configmap/lines", "-p", fmt.Sprintf(`{"data":{"heartbeat":%q}}`, heartbeat))
 			flow.flows(t)
 		})
-		patch(t, r.Namespace, r.Name, `{"admin":{"rotation":"1"}}`)
+		patch(t, r.Namespace, r.Name, `{"admin":{"rotation":%q}}`, heartbeat)
 		waitSays(t, r, v1alpha1.ConditionCredentialsInForce, "True", "")
 		waitSays(t, r, v1alpha1.ConditionUpdatePending, "True "+v1alpha1.ReasonWaitingForApproval, "")
 	})
 	pods := watchPods(t, r)
-	update := kubectlIn(t, r.Namespace, "get", "wlc/"+r.Name, "-o", "jsonpath={.status.pendingUpdate}")
-	kubectlIn(t, r.Namespace, "annotate", "wlc/"+r.Name, v1alpha1.AnnotationApproveUpdate+"="+update)
+	release()
 	pods.begin(t)
 	waitCluster(t, r.Namespace, r.Name)
 	pods.oneByOne(t)
