@@ -57,8 +57,11 @@ func TestNodesSeeWhetherAllOfThemStop(t *testing.T) {
 			says(first, "hand_over")
 
 			must(t, nodes[0].Restart())
-			second := stop(1)
-			says(second, "hand_over")
+			asked := time.Now()
+			says(stop(1), "hand_over")
+			if waited := time.Since(asked); waited < 2*time.Second { // it counts three whole seconds; a slow machine only adds to them
+				t.Errorf("after %s it has not waited to hear whether the others stop too", waited)
+			}
 
 			// A queue of two members can spare neither, so the first node waits for the word of the last, however late that is asked.
 			_, err = dial(t, nodes[0].AMQP, "/").QueueDeclare("two", true, false, false, false, amqp.Table{
