@@ -102,7 +102,7 @@ func readiness(ctx context.Context, report *figures.Report, times int) (err erro
 	if k, err = start(ctx, k); err != nil {
 		return err
 	}
-	var all figures.Series
+	var all, ratios figures.Series
 	parts := [stages]figures.Series{}
 	for i := range times {
 		f, err := form(ctx, k, fmt.Sprintf("ready-%d", i+1))
@@ -114,9 +114,10 @@ func readiness(ctx context.Context, report *figures.Report, times int) (err erro
 			parts[s] = append(parts[s], (at - before).Seconds())
 			before = at
 		}
-		all = append(all, before.Seconds())
+		all, ratios = append(all, before.Seconds()), append(ratios, before.Seconds()/parts[podsReady][i])
 	}
 	report.AddSeries("apply -> 3 nodes Ready", all, "s", figures.AtMost(readyGoal), fmt.Sprintf("median of %d, one after the other, RabbitMQ 4.3 with the image on the host", times))
+	report.AddSeries("apply -> Ready / RabbitMQ's own start", ratios, "x", figures.Goal{}, "what Kubernetes and Warren add to it")
 	for s, part := range parts {
 		report.AddSeries("of it: "+stageNames[s], part, "s", figures.Goal{}, "")
 	}
