@@ -34,13 +34,17 @@ func BootFailure(pod *corev1.Pod, container string, now time.Time) string {
 // logPrefix is what RabbitMQ puts before each line of a log.
 var logPrefix = regexp.MustCompile(`^\d{4}-\d\d-\d\d [0-9:.+-]+(?: [0-9:+-]+)? \[(\w+)\] <[0-9.]+> ?`)
 
-const saidMost = 600
+const (
+	saidMost   = 600
+	bootFailed = "BOOT FAILED"
+)
 
 // Said is why a node did not start, in its own words: the errors before it says that it failed, or else what it says then. Each
 // of hidden is left out of it.
 func Said(log string, hidden ...string) string {
 	var errors, failure []string
-	failed := false
+	// A node says that it failed in its log and on standard error, and there it may overtake the errors before it.
+	failed, logged := false, strings.Contains(log, "> "+bootFailed)
 	for line := range strings.Lines(log) {
 		text, level := strings.TrimSpace(line), ""
 		if found := logPrefix.FindStringSubmatch(text); found != nil {
@@ -48,8 +52,8 @@ func Said(log string, hidden ...string) string {
 		}
 		text = strings.TrimPrefix(text, "- ")
 		switch {
-		case text == "BOOT FAILED":
-			failed = true
+		case text == bootFailed:
+			failed = failed || level != "" || !logged
 		case text == "" || strings.Trim(text, "=") == "":
 		case failed && strings.HasPrefix(text, "Error during startup"):
 			failure = append(failure, text)

@@ -61,6 +61,10 @@ Kernel pid terminated (application_controller)
 	if got, want := Said(conversion), `Error preparing configuration in phase transform_datatypes:; Error transforming datatype for: max_channels_per_connection; "abc" cannot be converted to a(n) integer`; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
+	const last = "2026-12-01 05:14:30.429351"
+	if got := Said(strings.Replace(conversion, last, "\nBOOT FAILED\n===========\nError during startup: {error,failed_to_prepare_configuration}\n"+last, 1)); got != Said(conversion) {
+		t.Errorf("standard error has overtaken the log: %q", got)
+	}
 	if got := Said(conversion, "abc"); strings.Contains(got, "abc") || !strings.Contains(got, `"***" cannot`) {
 		t.Errorf("a secret is shown: %q", got)
 	}
