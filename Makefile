@@ -185,7 +185,7 @@ faults-nodes: ## See what real nodes do when they are cut off, cannot start, or 
 	@go test -v -tags broker -timeout 90m -count 1 ./test/broker -long -run 'TestANode|TestStreamsStay' $(ARGS) 2>&1 | tee $(OUT)/faults-nodes.log
 
 .PHONY: faults-cluster
-faults-cluster: ## Under clients: five nodes and back; lost disks; all stopped; a host drained, cut off, without power; TLS between nodes (3 local hosts; about an hour and a half)
+faults-cluster: ## Under clients: five nodes and back; lost disks; all stopped; a host drained, cut off, without power; TLS between nodes (3 local hosts; 50 to 90 minutes)
 	@mkdir -p $(OUT)
 	@NODES=3 PURPOSE=faults go test -v -tags e2e -timeout 150m -count 1 ./test/e2e -long -run 'TestPoolsOfHosts|TestHostsComeAndGo|TestNodesComeAndLeave|TestNodesWithLostDisks|TestNodesWithoutVolumes|TestAFirstStart|TestStoppedCluster|TestAStopWaits|TestNothingRestarts|TestANodeThatCannotStart|TestNodesSpeakTLS' $(ARGS) 2>&1 | tee $(OUT)/faults-cluster.log
 
