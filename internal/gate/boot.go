@@ -64,7 +64,11 @@ func Said(log string, hidden ...string) string {
 	if len(errors) == 0 {
 		errors = failure
 	}
-	out := strings.Join(slices.Compact(errors), "; ")
+	return quotable(strings.Join(slices.Compact(errors), "; "), hidden)
+}
+
+// quotable is a text without what is hidden, and short enough for a condition.
+func quotable(out string, hidden []string) string {
 	for _, secret := range hidden {
 		if secret != "" {
 			out = strings.ReplaceAll(out, secret, "***")
