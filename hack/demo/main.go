@@ -54,7 +54,7 @@ func run(ctx context.Context, args []string) error {
 
 func up(ctx context.Context, options cluster.Options) error {
 	if options.Kind == "local" {
-		progress.Say("The first run on a machine builds Kubernetes and the RabbitMQ images: about 25 minutes on two cores.")
+		progress.Say("The first run on a machine builds Kubernetes and the RabbitMQ images: about half an hour on two cores.")
 		progress.Say("They stay in a cache outside this checkout; later runs take a minute or two.")
 	}
 	c, err := cluster.Start(ctx, options)
