@@ -244,6 +244,37 @@ func TestPluginsAreEnabledWhileNodesRun(t *testing.T) {
 	goes(t, c, "runtime-2", before)
 }
 
+// Plugins that are asked for just after a node became ready are not taken for enabled, though no Job is made yet.
+func TestPluginsWaitForANodeThatHasJustStarted(t *testing.T) {
+	c := newCluster(newNamespace(t), "runtime", "4.3")
+	server := startCluster(t, c, brokertest.V4)
+	pod := &corev1.Pod{}
+	must(t, get(t, c.Namespace, "runtime-1", pod))
+	for i := range pod.Status.Conditions {
+		pod.Status.Conditions[i].LastTransitionTime.Time = time.Now().Add(time.Hour) // just now, however long this takes
+	}
+	must(t, kube.Status().Update(t.Context(), pod))
+	nodes := nodesOf(c, []string{"runtime-0", "runtime-1", "runtime-2"})
+	edit(t, c, func() { c.Spec.Plugins = []string{"rabbitmq_mqtt"} })
+	waits := func(text string) {
+		t.Helper()
+		eventually(t, text, func() error {
+			setSeen(t, c)
+			must(t, get(t, c.Namespace, c.Name, c))
+			if said := nodesReadySays(c); !strings.HasPrefix(said, v1alpha1.ReasonEnablingPlugins) || !strings.Contains(said, text) {
+				return errors.New(said)
+			}
+			return nil
+		})
+	}
+	waits("their files do not have it yet")
+	for i := range nodes {
+		nodes[i].EnabledPlugins = c.Spec.Plugins
+	}
+	server.SetNodes(nodes...)
+	waits("has only just become ready")
+}
+
 // A kubelet shows a pod its changed files within a minute or two, and at once when the pod has changed.
 func TestPodsAreShownFurtherPluginsAtOnce(t *testing.T) {
 	c := newCluster(newNamespace(t), "runtime", "4.3")

@@ -26,40 +26,46 @@ func (r *WorkloadClusterReconciler) enablePlugins(ctx context.Context, c *v1alph
 	if rollout.Verb != gate.Rest && !rollout.Unplugged || !answered.Asked || answered.Err != nil {
 		return status.Plugins{}, nil
 	}
-	if observe.ReadyFor(seen.Pods, r.Now()) < pluginPatience { // a node that has just started has its plugins, and does not say so yet
-		return status.Plugins{}, nil
-	}
-	nodes := answered.Nodes
+	// A node that has just started may have its plugins, and not say so yet: that is waited for, and no reason for a Job or a restart.
+	nodes, early := answered.Nodes, observe.ReadyFor(seen.Pods, r.Now()) < pluginPatience
 	if rollout.Unplugged { // files of the others do not get further plugins, and are not to hold up a rolling update that waits for these
 		nodes = observe.NodesOf(c, seen.Pods, nodes, is.Revision)
 	}
 	verb, ask := gate.NextPlugins(plugins, nodes)
-	if verb == gate.PluginsRest {
-		return status.Plugins{Missing: gate.FirstUnplugged(answered.Nodes)}, nil
-	}
 	out := status.Plugins{Waits: "nodes enable " + strings.Join(plugins, ", ")}
 	var err error
 	switch {
+	case verb == gate.PluginsRest && early:
+		out = status.Plugins{}
+	case verb == gate.PluginsRest:
+		out = status.Plugins{Missing: gate.FirstUnplugged(answered.Nodes)}
 	case held:
 		out.Waits += ": nothing is changed now"
 	case verb == gate.PluginsWait:
 		out.Waits += ": their files do not have it yet"
 		err = r.Writer.Edits(ctx, desired.HurryPlugins(seen.Pods, is))
+	case early:
+		out.Waits += ": one of them has only just become ready"
 	case verb == gate.PluginsUnknown:
 		out.Refused = "the nodes do not say which plugins they run"
 	default:
-		action := desired.EnablePlugins(ask, is)
-		if out.Refused, err = r.couldNot(ctx, c, seen, action); err != nil || out.Refused != "" {
-			break
-		}
-		var waits string
-		waits, err = r.act(ctx, c, seen, action)
-		out.Waits += ": " + waits
+		out, err = r.askToEnable(ctx, c, seen, desired.EnablePlugins(ask, is), out)
 	}
 	if out.Refused != "" {
 		r.Events.Eventf(c, nil, corev1.EventTypeWarning, "PluginsNeedRestart", "EnablePlugins", "%s",
 			note("running nodes could not enable "+strings.Join(plugins, ", ")+", and restart for it, one at a time: "+out.Refused))
 	}
+	return out, err
+}
+
+// askToEnable has the Job made unless it has been of no use, and adds to out what became of it.
+func (r *WorkloadClusterReconciler) askToEnable(ctx context.Context, c *v1alpha1.WorkloadCluster, seen observe.Cluster, action desired.Action, out status.Plugins) (status.Plugins, error) {
+	var err error
+	if out.Refused, err = r.couldNot(ctx, c, seen, action); err != nil || out.Refused != "" {
+		return out, err
+	}
+	waits, err := r.act(ctx, c, seen, action)
+	out.Waits += ": " + waits
 	return out, err
 }
 
