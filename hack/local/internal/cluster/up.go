@@ -80,11 +80,23 @@ func prepare(builder tools.Builder, withImages bool) ([]images.Archive, error) {
 	if err := host.Ensure(host.ForCluster); err != nil {
 		return nil, err
 	}
+	// Building an image mostly waits for downloads and the disk, so it runs beside the compiler.
+	built := make(chan error, 1)
+	go func() { built <- buildPrograms(builder) }()
+	archives, err := buildImages(builder, withImages)
+	return archives, errors.Join(err, <-built)
+}
+
+func buildPrograms(builder tools.Builder) error {
 	for _, program := range []string{"kube-apiserver", "containerd", "containerd-shim-runc-v2", "ctr", "etcd", "coredns", "kube-router", "localvolumes"} {
 		if _, err := builder.Path(program); err != nil {
-			return nil, err
+			return err
 		}
 	}
+	return nil
+}
+
+func buildImages(builder tools.Builder, withImages bool) ([]images.Archive, error) {
 	if withImages {
 		return images.Ensure(builder)
 	}

@@ -18,6 +18,7 @@ import (
 type Builder struct {
 	Module string // folder of the tools module
 	Cache  string // folder of the cache
+	Conda  string // path of micromamba; empty builds every tool from Go modules
 }
 
 // NewBuilder finds the tools module from the working folder upwards, and the cache.
@@ -30,7 +31,7 @@ func NewBuilder() (Builder, error) {
 	if err != nil {
 		return Builder{}, err
 	}
-	return Builder{Module: filepath.Join(root, "hack", "tools"), Cache: dir}, nil
+	return Builder{Module: filepath.Join(root, "hack", "tools"), Cache: dir, Conda: installer()}, nil
 }
 
 // Checkout is the root of the checkout that the working folder is in.
@@ -51,6 +52,9 @@ func Checkout() (string, error) {
 
 // Dir builds the tool if its content is not in the cache, and returns the folder with its programs.
 func (b Builder) Dir(tool Tool) (string, error) {
+	if b.Conda != "" && tool.Conda != nil {
+		return b.prebuilt(tool)
+	}
 	key, err := b.key(tool)
 	if err != nil {
 		return "", err

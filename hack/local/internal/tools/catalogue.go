@@ -1,4 +1,5 @@
-// Package tools builds the programs of the tools module (hack/tools), each once per content.
+// Package tools provides the programs that tests and releases need, each once per content: prebuilt from conda-forge where that is
+// possible, otherwise built from the tools module (hack/tools).
 package tools
 
 import (
@@ -10,6 +11,9 @@ import (
 // Kubernetes is the version that the tools module pins; the programs report it.
 const Kubernetes = "v1.37.2"
 
+// prebuiltKubernetes is the version of conda-forge's packages.
+const prebuiltKubernetes = "1.34.3"
+
 // Tool is one program of the tools module.
 type Tool struct {
 	Name    string   // name of the program
@@ -18,6 +22,7 @@ type Tool struct {
 	LDFlags string   // for the linker
 	Links   []string // further names under which the program acts as something else
 	Takes   string   // how long the first build takes on two cores
+	Conda   []string // pinned conda-forge packages that contain the program, or all of its Links
 }
 
 // catalogue lists all tools by name. The flags of "kube" decide whether Go's build cache is warm: keep them.
@@ -27,6 +32,9 @@ var catalogue = map[string]Tool{
 		LDFlags: kubeFlags(),
 		Links:   []string{"kube-apiserver", "kube-controller-manager", "kube-proxy", "kube-scheduler", "kubectl", "kubelet"},
 		Takes:   "about 15 minutes on two cores",
+		Conda: []string{
+			"kubernetes-server=" + prebuiltKubernetes, "kubernetes-node=" + prebuiltKubernetes, "kubernetes-client=" + prebuiltKubernetes,
+		},
 	},
 	"etcd":                    {Package: "go.etcd.io/etcd/server/v3", Takes: "about 1 minute"},
 	"containerd":              {Package: "github.com/containerd/containerd/v2/cmd/containerd", Takes: "about 2 minutes"},
@@ -35,9 +43,11 @@ var catalogue = map[string]Tool{
 	"coredns":                 {Package: "./coredns", Takes: "about 1 minute"},
 	"kube-router":             {Module: "kube-router", Package: "./", Takes: "under 1 minute"},
 	"localvolumes":            {Package: "./localvolumes", Takes: "under 1 minute"},
-	"helm":                    {Package: "helm.sh/helm/v4/cmd/helm", Takes: "about 2 minutes"},
 	"controller-gen":          {Package: "sigs.k8s.io/controller-tools/cmd/controller-gen", Takes: "under 1 minute"},
-	"golangci-lint":           {Package: "github.com/golangci/golangci-lint/v2/cmd/golangci-lint", Takes: "about 5 minutes"},
+	"helm":                    {Package: "helm.sh/helm/v4/cmd/helm", Takes: "about 2 minutes", Conda: []string{"kubernetes-helm=4.2.0"}},
+	"golangci-lint": {
+		Package: "github.com/golangci/golangci-lint/v2/cmd/golangci-lint", Takes: "about 5 minutes", Conda: []string{"golangci-lint=2.12.2"},
+	},
 }
 
 // kubeFlags are the linker flags that make Kubernetes report its version.
