@@ -29,6 +29,12 @@ RACED := $(if $(RACE),,$(if $(DETECTOR),./internal/broker/...))
 # ARGS are further arguments of go test.
 ARGS ?=
 
+# Every task compiles with the same flags, so that Go's build cache holds the Kubernetes libraries once for all of them.
+export CGO_ENABLED := 0
+export GOFLAGS := $(sort $(shell go env GOFLAGS) -trimpath -gcflags=all=-dwarf=false)
+# go test for a race detector flag, which needs cgo.
+TEST = $(if $(1),CGO_ENABLED=1 )go test $(1)
+
 LOCAL := go run ./hack/local
 TOOL = $$($(LOCAL) tools --path $(1))
 # MODULES that have unit tests of their own: the program, the client library, and what adapts it to other libraries.
@@ -61,6 +67,10 @@ generate: ## Generate deep copies, CRDs, RBAC, and their copies in the chart
 	$(call TOOL,controller-gen) rbac:roleName=warren paths=./controllers/... output:rbac:dir=config/rbac
 	charts/sync
 
+.PHONY: pin-client
+pin-client: ## Require the last commit of client/ (or ARGS=vX.Y.Z) in the modules that import it
+	@hack/pin-client $(ARGS)
+
 .PHONY: clean
 clean: ## Remove what was built in this checkout; caches outside it stay
 	rm -rf bin $(OUT)
@@ -91,7 +101,7 @@ verify-generate: ## See that generated files are up to date
 
 .PHONY: verify-tidy
 verify-tidy: ## See that go.mod and go.sum are tidy
-	@for module in $(MODULES); do echo "go mod tidy -diff ($$module)"; (cd $$module && go mod tidy -diff); done
+	@for module in $(MODULES); do echo "go mod tidy -diff ($$module)"; hack/from-checkout go -C $$module mod tidy -diff; done
 
 .PHONY: verify-text
 verify-text: ## See that no file holds a path of a machine, a private address or an unfinished note
@@ -118,9 +128,9 @@ test: ## Run every test: unit, browser, API server, broker, end to end
 .PHONY: test-unit
 test-unit: ## Run the tests that need nothing
 	@mkdir -p $(OUT)
-	@(go test $(RACE) $(ARGS) ./... || failed=1; \
-	for module in $(CLIENT_MODULES); do (cd $$module && go test $(or $(RACE),$(DETECTOR)) $(ARGS) ./...) || failed=1; done; \
-	if [ -n "$(RACED)" ]; then go test -race $(ARGS) $(RACED) || failed=1; fi; [ -z "$$failed" ]) 2>&1 | tee $(OUT)/test-unit.log
+	@($(call TEST,$(RACE)) $(ARGS) ./... || failed=1; \
+	for module in $(CLIENT_MODULES); do (cd $$module && $(call TEST,$(or $(RACE),$(DETECTOR))) $(ARGS) ./...) || failed=1; done; \
+	if [ -n "$(RACED)" ]; then $(call TEST,-race) $(ARGS) $(RACED) || failed=1; fi; [ -z "$$failed" ]) 2>&1 | tee $(OUT)/test-unit.log
 
 .PHONY: test-browser
 test-browser: ## Look at reports of benchmarks in a headless browser (ARGS=-screenshots writes out/report/*.png)
@@ -146,7 +156,7 @@ test-broker: ## Run the tests against real RabbitMQ 3.10 and 4.3
 faults-client: ## Publish and consume more than a million messages through every fault (ARGS="-messages 1200000 -rounds 1")
 	@mkdir -p $(OUT)
 	@$(LOCAL) images
-	@go test $(DETECTOR) -tags broker -timeout 60m -count 1 ./test/client -long -report $(CURDIR)/$(OUT)/faults-client.json $(ARGS) 2>&1 | tee $(OUT)/faults-client.log
+	@$(call TEST,$(DETECTOR)) -tags broker -timeout 60m -count 1 ./test/client -long -report $(CURDIR)/$(OUT)/faults-client.json $(ARGS) 2>&1 | tee $(OUT)/faults-client.log
 
 .PHONY: load-long
 load-long: ## Run every built-in scenario, 5,000 connections and the counter-experiments on real brokers (ARGS="-run TestTheMatrix")

@@ -2,12 +2,10 @@ module github.com/warren-mq/warren/client/warrenprom
 
 go 1.26.0
 
-replace github.com/warren-mq/warren/client => ../
-
 require (
 	github.com/prometheus/client_golang v1.25.0
 	github.com/prometheus/common v0.72.0
-	github.com/warren-mq/warren/client v0.0.0
+	github.com/warren-mq/warren/client v0.0.0-20261225102427-4f32d854c8a3
 )
 
 require (
