@@ -1,5 +1,5 @@
 // Command demo shows Warren at work: it starts a Kubernetes, installs Warren with its chart, applies config/samples/demo,
-// and prints what the running nodes and brokers themselves say. See docs/development/testing.md.
+// splits one cluster into two under traffic, and prints what the nodes, brokers and clients report. See docs/development/testing.md.
 package main
 
 import (
@@ -16,7 +16,7 @@ import (
 
 const usage = `Usage: go run ./hack/demo up | status | down
 
-up      start a Kubernetes, install Warren, apply config/samples/demo, wait, and show what is true; safe to repeat
+up      start a Kubernetes, install Warren, apply config/samples/demo, split a cluster under traffic, and show the results; safe to repeat
 status  show what is true of a demo that runs
 down    remove all of it
 
@@ -54,8 +54,8 @@ func run(ctx context.Context, args []string) error {
 
 func up(ctx context.Context, options cluster.Options) error {
 	if options.Kind == "local" {
-		progress.Say("The first run on a machine builds Kubernetes and the RabbitMQ images: about half an hour on two cores.")
-		progress.Say("They stay in a cache outside this checkout; later runs take a minute or two.")
+		progress.Say("The first run builds the RabbitMQ images, and without micromamba also Kubernetes; the README has the times.")
+		progress.Say("They stay in a cache outside this checkout, so later runs are faster.")
 	}
 	c, err := cluster.Start(ctx, options)
 	if err != nil {
@@ -64,7 +64,11 @@ func up(ctx context.Context, options cluster.Options) error {
 	if err := prepare(ctx, c); err != nil {
 		return err
 	}
-	return show(ctx, c)
+	moved, err := split(ctx, c)
+	if err != nil {
+		return err
+	}
+	return show(ctx, c, moved)
 }
 
 func status(ctx context.Context, options cluster.Options) error {
@@ -75,7 +79,7 @@ func status(ctx context.Context, options cluster.Options) error {
 	if err := c.Connect(ctx); err != nil {
 		return err
 	}
-	return show(ctx, c)
+	return show(ctx, c, nil)
 }
 
 func down(ctx context.Context, options cluster.Options) error {

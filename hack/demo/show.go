@@ -122,7 +122,7 @@ func replicated(q cluster.Queue, r v1alpha1.ReplicationSpec) bool {
 }
 
 // show prints what is true, and fails if anything is not as it should be.
-func show(ctx context.Context, c *cluster.Cluster) error {
+func show(ctx context.Context, c *cluster.Cluster, moved []movedQueue) error {
 	var facts facts
 	err := progress.Step("ask the running nodes", func() (err error) {
 		facts, err = gather(ctx, c)
@@ -132,11 +132,12 @@ func show(ctx context.Context, c *cluster.Cluster) error {
 		return err
 	}
 	facts.print(os.Stdout)
-	kinds, err := c.Kubectl(ctx, "get", "workloadclusters,queuepolicies", "--namespace", namespace)
+	kinds, err := c.Kubectl(ctx, "get", "workloadclusters,queuepolicies,clustersplits", "--namespace", namespace)
 	if err != nil {
 		return err
 	}
-	fmt.Printf("\n$ kubectl get wlc,qpol -n %s\n%s", namespace, kinds)
+	fmt.Printf("\n$ kubectl get wlc,qpol,csplit -n %s\n%s", namespace, kinds)
+	printMoved(os.Stdout, moved)
 	if err := facts.check(); err != nil {
 		return err
 	}
@@ -219,7 +220,7 @@ func next(c *cluster.Cluster) {
 All of it is true. What to try next:
 
   export KUBECONFIG=%s
-  kubectl get wlc,qpol -n demo --watch
+  kubectl get wlc,qpol,csplit,qmig -n demo
   kubectl describe wlc runtime -n demo                                # conditions, tuning with reasons, events
   kubectl patch wlc runtime -n demo --type merge -p '{"spec":{"resources":{"limits":{"cpu":"2"}}}}'   # one node at a time
   kubectl exec -n demo legacy-0 -- rabbitmqctl clear_policy payments-ha      # it comes back within seconds

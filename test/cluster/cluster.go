@@ -48,12 +48,15 @@ type Options struct {
 	Purpose string
 	// IPv6 gives a new local Kubernetes IPv6 addresses as well.
 	IPv6 bool
+	// Released is a commit of the checkout. Start then installs its chart and program instead of the checkout's own.
+	Released string
 }
 
 // FromEnvironment reads CLUSTER and NODES, as the Makefile sets them, and PURPOSE, with which two runs of one checkout have
 // a cluster each.
 func FromEnvironment(purpose string) Options {
 	o := Options{Kind: os.Getenv("CLUSTER"), Nodes: os.Getenv("NODES"), Purpose: os.Getenv("PURPOSE"), IPv6: os.Getenv("IPV6") == "1"}
+	o.Released = os.Getenv("RELEASED")
 	if o.Kind == "" {
 		o.Kind = "local"
 	}
@@ -115,6 +118,9 @@ func Start(ctx context.Context, o Options) (*Cluster, error) {
 	}
 	if err := c.Connect(ctx); err != nil {
 		return nil, err
+	}
+	if o.Released != "" {
+		return c, c.installReleased(ctx)
 	}
 	return c, c.Install(ctx)
 }

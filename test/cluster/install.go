@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/warren-mq/warren/hack/progress"
@@ -21,6 +23,11 @@ func (c *Cluster) buildWarren(ctx context.Context) (string, error) {
 // Image builds a static program of the checkout, puts an image of it on the nodes, and answers the image's name. Its tag follows from the program's bytes:
 // the same program is not rolled out again, another one is.
 func (c *Cluster) Image(ctx context.Context, name, folder string) (image string, err error) {
+	return c.imageOf(ctx, c.Root, name, folder)
+}
+
+// imageOf is Image for the source tree at root, with additional environment variables for the compiler.
+func (c *Cluster) imageOf(ctx context.Context, root, name, folder string, env ...string) (image string, err error) {
 	if c.Kind == "current" {
 		return "", fmt.Errorf("CLUSTER=current: an image of %s cannot be put there", folder)
 	}
@@ -30,7 +37,7 @@ func (c *Cluster) Image(ctx context.Context, name, folder string) (image string,
 	}
 	err = progress.Step("build "+name, func() error {
 		command := exec.CommandContext(ctx, "go", "build", "-trimpath", "-buildvcs=false", "-ldflags", "-s -w", "-o", program, folder)
-		command.Dir, command.Env, command.Stderr = c.Root, append(os.Environ(), "CGO_ENABLED=0", "GOOS=linux"), os.Stderr
+		command.Dir, command.Env, command.Stderr = root, slices.Concat(os.Environ(), env, []string{"CGO_ENABLED=0", "GOOS=linux"}), os.Stderr
 		return command.Run()
 	})
 	if err != nil {
@@ -72,7 +79,35 @@ func (c *Cluster) Install(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	args := []string{"upgrade", "--install", Release, "charts/warren", "--namespace", Namespace, "--create-namespace",
+	return c.install(ctx, "charts/warren", images)
+}
+
+// installReleased installs the chart and the program of the commit Released.
+func (c *Cluster) installReleased(ctx context.Context) error {
+	images, err := c.backend.images(ctx)
+	if err != nil {
+		return err
+	}
+	root, err := os.MkdirTemp("", "warren-released-")
+	if err != nil {
+		return err
+	}
+	defer func() { _ = os.RemoveAll(root) }()
+	archive := filepath.Join(root, "source.tar")
+	if _, err := c.run(ctx, "git", "archive", "--output", archive, c.Released); err != nil {
+		return err
+	}
+	if _, err := c.run(ctx, "tar", "-xf", archive, "-C", root); err != nil {
+		return err
+	}
+	if images.warren, err = c.imageOf(ctx, root, "warren-released", ".", "GOFLAGS="); err != nil {
+		return err
+	}
+	return c.install(ctx, filepath.Join(root, "charts", "warren"), images)
+}
+
+func (c *Cluster) install(ctx context.Context, chart string, images images) error {
+	args := []string{"upgrade", "--install", Release, chart, "--namespace", Namespace, "--create-namespace",
 		"--set", "pollInterval=" + PollInterval.String(), "--set", "benchmark.brokerCgroups=true", "--wait", "--timeout", "3m"}
 	if images.warren != "" {
 		repository, tag := splitImage(images.warren)

@@ -92,7 +92,7 @@ func TestTLSOnAClusterInUse(t *testing.T) {
 		if missing, err := serves(t.Context(), rabbit, own); missing != "" || err != nil {
 			t.Errorf("%s %v", missing, err)
 		}
-		t.Logf("longest pause of clients without TLS: %s", traffic.longestPause().Round(time.Millisecond))
+		t.Logf("longest pause of clients without TLS: %s", traffic.LongestPause().Round(time.Millisecond))
 		traffic.finish(t)
 		if err := rabbit.Call(t.Context(), http.MethodDelete, "queues/%2F/"+queue, nil, nil); err != nil {
 			t.Error(err)

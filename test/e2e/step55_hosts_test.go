@@ -72,7 +72,7 @@ func TestHostsComeAndGo(t *testing.T) {
 			})
 			t.Logf("all well again %.0f s after it began", time.Since(began).Seconds())
 			for _, l := range lines {
-				t.Logf("%s: longest time without a confirm %.1f s, with the leader on the host %.1f s", l.version, flows[l].longestPause().Seconds(), led[l].longestPause().Seconds())
+				t.Logf("%s: longest time without a confirm %.1f s, with the leader on the host %.1f s", l.version, flows[l].LongestPause().Seconds(), led[l].LongestPause().Seconds())
 				led[l].finish(t)
 			}
 		})

@@ -59,7 +59,7 @@ func TestNodesComeAndLeaveUnderTraffic(t *testing.T) {
 				return shares(ctx, rabbit, 5)
 			})
 			t.Logf("all of them have their share after %.0f s; longest time without a confirm %.1f s and %.1f s",
-				time.Since(began).Seconds(), a.longestPause().Seconds(), b.longestPause().Seconds())
+				time.Since(began).Seconds(), a.LongestPause().Seconds(), b.LongestPause().Seconds())
 			flows := []*traffic{a, b}
 			if version == "3.10" { // which has mirrors, and does not say where members of streams are
 				flows = append(flows, startTraffic(t, rabbit, mirroredFrom(t, rabbit, c.Name+"-4")))

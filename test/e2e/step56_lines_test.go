@@ -133,14 +133,14 @@ func (u *upgrades) replaceMirrors(flow *traffic) {
 		err := k.Client.Get(ctx, client.ObjectKeyFromObject(m), m)
 		return readiness(m, m.Status.Conditions), err
 	})
-	u.Logf("%s is a quorum queue; longest time without a confirm %.1f s, %d messages came again", flow.queue, flow.longestPause().Seconds(), flow.forgetUnmarked())
+	u.Logf("%s is a quorum queue; longest time without a confirm %.1f s, %d messages came again", flow.Queue, flow.LongestPause().Seconds(), flow.ForgetUnmarked())
 }
 
 // to another line, and sees that the nodes went one at a time.
 func (u *upgrades) to(version string) {
 	u.Helper()
 	for _, flow := range u.flows {
-		flow.longestPause()
+		flow.LongestPause()
 	}
 	pods, began := watchPods(u.T, u.rabbit), time.Now()
 	patch(u.T, u.rabbit.Namespace, u.rabbit.Name, `{"version":%q}`, version)
@@ -168,7 +168,7 @@ func (u *upgrades) to(version string) {
 	}
 	text := fmt.Sprintf("three nodes of %s after %.0f s; longest time without a confirm:", version, time.Since(began).Seconds())
 	for _, flow := range u.flows {
-		text += fmt.Sprintf(" %s %.1f s", flow.queue, flow.longestPause().Seconds())
+		text += fmt.Sprintf(" %s %.1f s", flow.Queue, flow.LongestPause().Seconds())
 	}
 	u.Log(text)
 	pods.oneByOne(u.T)

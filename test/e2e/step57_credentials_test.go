@@ -93,7 +93,7 @@ func TestCredentialsFollowTheirSecret(t *testing.T) {
 			if after := uids(t, rabbit); !maps.Equal(before, after) {
 				t.Errorf("pods were %v and are %v", before, after)
 			}
-			t.Logf("longest time without a confirm while credentials changed: %.1f s", traffic.longestPause().Seconds())
+			t.Logf("longest time without a confirm while credentials changed: %.1f s", traffic.LongestPause().Seconds())
 			if _, err := k.Kubectl(t.Context(), "delete", "pod", "-n", namespace, c.Name+"-0"); err != nil {
 				t.Fatal(err)
 			}

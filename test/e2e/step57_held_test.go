@@ -41,17 +41,17 @@ func TestNothingRestartsBeforeItMay(t *testing.T) {
 	flow := startTraffic(t, rabbit, "live")
 
 	pausedAndWithoutPlace(t, rabbit, flow)
-	t.Logf("paused, and a pod without a place: longest time without a confirm %.1f s", flow.longestPause().Seconds())
+	t.Logf("paused, and a pod without a place: longest time without a confirm %.1f s", flow.LongestPause().Seconds())
 	heldUntil(t, rabbit, flow, "40", func() {
 		update := kubectlIn(t, namespace, "get", "wlc/"+c.Name, "-o", "jsonpath={.status.pendingUpdate}")
 		kubectlIn(t, namespace, "annotate", "wlc/"+c.Name, v1alpha1.AnnotationApproveUpdate+"="+update)
 	})
-	t.Logf("an update that was approved: longest time without a confirm %.1f s", flow.longestPause().Seconds())
+	t.Logf("an update that was approved: longest time without a confirm %.1f s", flow.LongestPause().Seconds())
 	heldUntil(t, rabbit, flow, "30", func() {
 		opens := time.Now().UTC().Add(time.Minute)
 		patch(t, namespace, c.Name, `{"update":{"window":{"cron":"%d %d * * *","duration":"1h"}}}`, opens.Minute(), opens.Hour())
 	})
-	t.Logf("an update in its window: longest time without a confirm %.1f s", flow.longestPause().Seconds())
+	t.Logf("an update in its window: longest time without a confirm %.1f s", flow.LongestPause().Seconds())
 
 	withoutWarren(t, func() {
 		deleteCluster(t, c)
