@@ -1,19 +1,21 @@
-# The image that `make image` writes without Docker, for those who build with Docker:
-#   docker build --build-arg VERSION=$(git describe --tags --always) -t warren-mq/warren:0.1.0 .
-FROM golang:1.26 AS build
+# Warren's image, for amd64 and arm64. `make verify-image` runs the build stage without Docker.
+#   docker buildx build --platform linux/amd64,linux/arm64 --build-arg VERSION=0.1.0 -t warren-mq/warren:0.1.0 .
+FROM --platform=$BUILDPLATFORM golang:1.26 AS build
 WORKDIR /src
-COPY go.mod go.sum ./
-COPY client/go.mod client/
+COPY go.work go.mod go.sum ./
+COPY client client
 RUN go mod download
 COPY *.go ./
 COPY api api
+COPY config/crd config/crd
 COPY controllers controllers
 COPY internal internal
+ARG TARGETARCH
 ARG VERSION=dev
-RUN CGO_ENABLED=0 go build -trimpath -buildvcs=false -ldflags "-s -w -X main.version=${VERSION}" -o /warren .
+RUN CGO_ENABLED=0 GOOS=linux GOARCH=${TARGETARCH} go build -trimpath -buildvcs=false -ldflags "-s -w -X main.version=${VERSION}" -o warren .
 
 FROM scratch
 COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/ca-certificates.crt
-COPY --from=build /warren /warren
+COPY --from=build /src/warren /warren
 USER 65532:65532
 ENTRYPOINT ["/warren"]

@@ -33,6 +33,6 @@ func pluginCommand() *cobra.Command {
 		},
 		Now: time.Now,
 	})
-	command.Version = version
+	command.Version = programVersion()
 	return command
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"runtime/debug"
 	"syscall"
 
 	"github.com/spf13/cobra"
@@ -15,6 +16,14 @@ import (
 
 // version is set by the build.
 var version = "dev"
+
+// programVersion is version, or the module's version for a program that go install built.
+func programVersion() string {
+	if info, ok := debug.ReadBuildInfo(); ok && version == "dev" && info.Main.Sum != "" {
+		return info.Main.Version
+	}
+	return version
+}
 
 func main() {
 	program, args := programFor(os.Args[0], os.Args[1:])
@@ -41,7 +50,7 @@ func rootCommand() *cobra.Command {
 Under the name kubectl-warren this program is a plugin of kubectl, which looks after clusters.`,
 		SilenceUsage:  true,
 		SilenceErrors: true,
-		Version:       version,
+		Version:       programVersion(),
 	}
 	root.AddCommand(managerCommand(), benchCommand(), planCommand(), detachCommand())
 	return root

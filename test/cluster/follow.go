@@ -55,7 +55,8 @@ func (c *Cluster) route(ctx context.Context, key client.ObjectKey, queue string)
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
 	file := filepath.Join(dir, "routes.json")
-	if err := os.WriteFile(file, []byte(routes.Data["routes.json"]), 0o600); err != nil {
+	// A ClusterSplit keeps the file in binaryData, a QueueMigration in data.
+	if err := os.WriteFile(file, append(routes.BinaryData["routes.json"], routes.Data["routes.json"]...), 0o600); err != nil {
 		return warren.RouteInfo{}, err
 	}
 	router, err := warren.FromEnv(warren.Environ([]string{"RMQ_ROUTES_FILE=" + file}))

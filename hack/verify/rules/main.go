@@ -182,7 +182,7 @@ func copyModule() (string, error) {
 			return "", errors.Join(err, os.RemoveAll(to))
 		}
 	}
-	alone := exec.Command("go", "mod", "edit", "-dropreplace="+module+"/client", "-droprequire="+module+"/client")
+	alone := exec.Command("go", "mod", "edit", "-droprequire="+module+"/client")
 	alone.Dir = to
 	if output, err := alone.CombinedOutput(); err != nil {
 		return "", errors.Join(fmt.Errorf("go mod edit: %w: %s", err, output), os.RemoveAll(to))

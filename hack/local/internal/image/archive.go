@@ -4,6 +4,7 @@ package image
 
 import (
 	"archive/tar"
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
@@ -28,6 +29,8 @@ type Config struct {
 	ExposedPorts map[string]struct{} `json:"ExposedPorts,omitempty"`
 	Volumes      map[string]struct{} `json:"Volumes,omitempty"`
 	Labels       map[string]string   `json:"Labels,omitempty"`
+	// Architecture is that of the image's programs, by Go's name; empty for this machine's.
+	Architecture string `json:"-"`
 }
 
 // manifestEntry is one image of manifest.json.
@@ -113,7 +116,7 @@ func writeArchive(path string, tags []string, config Config, layerFile, digest s
 // describe renders the configuration and the manifest of an image.
 func describe(tags []string, config Config, digest string) (name string, manifest, configBytes []byte, err error) {
 	configBytes, err = json.Marshal(document{
-		Architecture: runtime.GOARCH,
+		Architecture: cmp.Or(config.Architecture, runtime.GOARCH),
 		OS:           "linux",
 		Created:      epoch,
 		Config:       config,

@@ -18,7 +18,8 @@ const caBundle = "/etc/ssl/certs/ca-certificates.crt"
 // Binary writes an image with one static program as its entrypoint and, if this machine has one, a
 // bundle of certificate authorities.
 func Binary(program, tag, path string) error {
-	if err := static(program); err != nil {
+	architecture, err := static(program)
+	if err != nil {
 		return err
 	}
 	name := filepath.Base(program)
@@ -28,6 +29,8 @@ func Binary(program, tag, path string) error {
 		Env:        []string{"PATH=/", "HOME=/home/nonroot", "SSL_CERT_FILE=" + caBundle},
 		Entrypoint: []string{"/" + name},
 		WorkingDir: "/",
+
+		Architecture: architecture,
 	}
 	return Write(path, []string{tag}, config, func(out *tar.Writer) error {
 		return errors.Join(
@@ -61,17 +64,18 @@ func dir(out *tar.Writer, name string, mode int64, owner int) error {
 	return out.WriteHeader(&tar.Header{Typeflag: tar.TypeDir, Name: name, Mode: mode, Uid: owner, Gid: owner, ModTime: epoch})
 }
 
-// static refuses a program that needs a dynamic linker: it could not start in an image without one.
-func static(program string) error {
+// static refuses a program that needs a dynamic linker: it could not start in an image without one. It returns the program's
+// architecture if that is one of a release.
+func static(program string) (architecture string, err error) {
 	file, err := elf.Open(program)
 	if err != nil {
-		return fmt.Errorf("%s is no Linux program: %w", program, err)
+		return "", fmt.Errorf("%s is no Linux program: %w", program, err)
 	}
 	defer func() { _ = file.Close() }()
 	for _, header := range file.Progs {
 		if header.Type == elf.PT_INTERP {
-			return fmt.Errorf("%s is linked dynamically: build it with CGO_ENABLED=0", program)
+			return "", fmt.Errorf("%s is linked dynamically: build it with CGO_ENABLED=0", program)
 		}
 	}
-	return nil
+	return map[elf.Machine]string{elf.EM_X86_64: "amd64", elf.EM_AARCH64: "arm64"}[file.Machine], nil
 }

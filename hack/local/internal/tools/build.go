@@ -55,6 +55,13 @@ func (b Builder) Dir(tool Tool) (string, error) {
 	if b.Conda != "" && tool.Conda != nil {
 		return b.prebuilt(tool)
 	}
+	if tool.Package == "" {
+		path, err := exec.LookPath(tool.Name)
+		if err != nil {
+			return "", fmt.Errorf("%s is not in PATH: install it, or install micromamba, which gets it from conda-forge", tool.Name)
+		}
+		return filepath.Dir(path), nil
+	}
 	key, err := b.key(tool)
 	if err != nil {
 		return "", err

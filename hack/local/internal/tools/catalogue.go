@@ -18,7 +18,7 @@ const prebuiltKubernetes = "1.34.3"
 type Tool struct {
 	Name    string   // name of the program
 	Module  string   // folder of a module of its own inside of the tools module, for what needs other versions
-	Package string   // what to build, from the folder of the module
+	Package string   // what to build, from the folder of the module; empty for a tool that is only used prebuilt
 	LDFlags string   // for the linker
 	Links   []string // further names under which the program acts as something else
 	Takes   string   // how long the first build takes on two cores
@@ -45,6 +45,8 @@ var catalogue = map[string]Tool{
 	"localvolumes":            {Package: "./localvolumes", Takes: "under 1 minute"},
 	"controller-gen":          {Package: "sigs.k8s.io/controller-tools/cmd/controller-gen", Takes: "under 1 minute"},
 	"helm":                    {Package: "helm.sh/helm/v4/cmd/helm", Takes: "about 2 minutes", Conda: []string{"kubernetes-helm=4.2.0"}},
+	"goreleaser":              {Conda: []string{"goreleaser=2.11.2"}},
+	"syft":                    {Conda: []string{"syft=1.44.0"}},
 	"golangci-lint": {
 		Package: "github.com/golangci/golangci-lint/v2/cmd/golangci-lint", Takes: "about 5 minutes", Conda: []string{"golangci-lint=2.12.2"},
 	},
@@ -87,7 +89,7 @@ func Find(program string) (Tool, error) {
 // All returns every tool, the longest build first.
 func All() []Tool {
 	order := []string{"kube", "containerd", "containerd-shim-runc-v2", "ctr", "etcd", "coredns", "kube-router", "localvolumes",
-		"controller-gen", "helm", "golangci-lint"}
+		"controller-gen", "helm", "golangci-lint", "goreleaser", "syft"}
 	all := make([]Tool, 0, len(order))
 	for _, name := range order {
 		tool := catalogue[name]
