@@ -26,6 +26,8 @@ BIN ?= $(HOME)/.local/bin
 RACE ?=
 DETECTOR := $(if $(shell command -v cc),-race)
 RACED := $(if $(RACE),,$(if $(DETECTOR),./internal/broker/...))
+# RELEASED is the commit that test-upgrade starts from.
+RELEASED := a881408
 # ARGS are further arguments of go test.
 ARGS ?=
 
@@ -40,7 +42,7 @@ TOOL = $$($(LOCAL) tools --path $(1))
 # MODULES that have unit tests of their own: the program, the client library, and what adapts it to other libraries.
 CLIENT_MODULES := $(patsubst %/go.mod,%,$(wildcard client/go.mod client/*/go.mod))
 MODULES := . $(CLIENT_MODULES)
-TAGS := api browser broker e2e
+TAGS := api,browser,broker,e2e
 OUT := out
 
 ##@ Build
@@ -60,6 +62,10 @@ image: build ## Write the image of bin/warren to out/warren.tar (docker-archive)
 	@mkdir -p $(OUT)
 	$(LOCAL) image --binary bin/warren --tag $(IMAGE) -o $(OUT)/warren.tar
 
+.PHONY: dist
+dist: ## Write the files of a release into dist/ (VERSION=0.1.0)
+	@hack/dist $(VERSION)
+
 .PHONY: generate
 generate: ## Generate deep copies, CRDs, RBAC, and their copies in the chart
 	$(call TOOL,controller-gen) object:headerFile=hack/boilerplate.go.txt paths=./api/...
@@ -73,12 +79,12 @@ pin-client: ## Require the last commit of client/ (or ARGS=vX.Y.Z) in the module
 
 .PHONY: clean
 clean: ## Remove what was built in this checkout; caches outside it stay
-	rm -rf bin $(OUT)
+	rm -rf bin dist $(OUT)
 
 ##@ Check
 
 .PHONY: verify
-verify: verify-generate verify-tidy verify-text vet lint verify-rules verify-chart verify-manifests ## Check all that needs no cluster: generated files, format, lint, chart, samples
+verify: verify-generate verify-tidy verify-text vet lint verify-rules verify-chart verify-manifests verify-image verify-modules ## Check all that needs no cluster: generated files, format, lint, chart, samples, installation
 	@echo "verify: all is well"
 
 .PHONY: lint
@@ -119,11 +125,23 @@ verify-chart: ## Lint the chart and render it with many values
 verify-manifests: ## Have a real API server check the samples, the kustomize default and the chart's output
 	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets) HELM=$(call TOOL,helm); go run ./hack/verify/manifests
 
+.PHONY: verify-image
+verify-image: ## Build the program from exactly the files that the Dockerfile copies, for amd64 and arm64
+	@hack/verify/image amd64 arm64
+
+.PHONY: verify-modules
+verify-modules: ## Run go install and go get on the last commit, outside the checkout
+	@hack/verify/modules
+
 ##@ Test
 
 .PHONY: test
-test: ## Run every test: unit, browser, API server, broker, end to end
-	@hack/verify/suites test-unit test-browser test-api+test-broker e2e
+test: ## Run the gate: verify, unit and API-server tests, the broker contract, one end-to-end path; stops at the first failed stage
+	@hack/verify/suites verify test-unit test-api test-contract test-smoke
+
+.PHONY: test-all
+test-all: ## Run the gate's checks and all other tests but the long ones; continues after a failure (about 90 minutes)
+	@hack/verify/suites --keep-going verify test-unit test-browser test-api test-broker e2e test-upgrade
 
 .PHONY: test-unit
 test-unit: ## Run the tests that need nothing
@@ -151,6 +169,22 @@ test-broker: ## Run the tests against real RabbitMQ 3.10 and 4.3
 	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); \
 	(go test -tags broker -timeout 40m -count 1 $(ARGS) ./test/broker/... ./test/client/... ./test/load/... ./test/policy/... ./test/migration/... || failed=1; \
 	(cd client && go test -tags broker -timeout 30m -count 1 $(ARGS) ./clienttest/...) || failed=1; [ -z "$$failed" ]) 2>&1 | tee $(OUT)/test-broker.log
+
+.PHONY: test-contract
+test-contract: ## Run the broker contract against real RabbitMQ 3.10 and 4.3
+	@mkdir -p $(OUT)
+	@$(LOCAL) images
+	@go test -tags broker -timeout 20m -count 1 -run '^TestContract$$' $(ARGS) ./test/broker 2>&1 | tee $(OUT)/test-contract.log
+
+.PHONY: test-smoke
+test-smoke: ## Install the chart on a real Kubernetes, form three nodes, apply a policy, then roll and move a queue under traffic
+	@mkdir -p $(OUT)
+	@go test -v -tags e2e -timeout 30m -count 1 -run '^TestInstallRollAndMove$$' $(ARGS) ./test/e2e 2>&1 | tee $(OUT)/test-smoke.log
+
+.PHONY: test-upgrade
+test-upgrade: ## Install the released Warren (RELEASED), and upgrade it to the checkout while a queue moves
+	@mkdir -p $(OUT)
+	@RELEASED=$(RELEASED) PURPOSE=released go test -v -tags e2e -timeout 40m -count 1 -run '^TestUpgradeOfWarren$$' $(ARGS) ./test/e2e 2>&1 | tee $(OUT)/test-upgrade.log
 
 .PHONY: faults-client
 faults-client: ## Publish and consume more than a million messages through every fault (ARGS="-messages 1200000 -rounds 1")
@@ -244,7 +278,7 @@ bench-migration: ## Measure how fast Warren moves queues between two real Rabbit
 ##@ Demo
 
 .PHONY: demo
-demo: ## Start a Kubernetes, install Warren with its chart, apply samples, show what is true (NODES=3, CLUSTER=kind|current)
+demo: ## Start a Kubernetes, install Warren with its chart, apply samples, split a cluster under traffic (NODES=3, CLUSTER=kind|current)
 	@go run ./hack/demo up
 
 .PHONY: demo-down
@@ -259,4 +293,4 @@ help: ## Show this
 		/^##@ / {printf "\n%s\n", substr($$0, 5)} \
 		/^[a-z0-9-]+:.*## / {printf "  %-18s %s\n", $$1, $$2}' $(firstword $(MAKEFILE_LIST))
 	@echo
-	@echo "Variables: NODES, CLUSTER (demo, e2e), ARGS (of go test, as ARGS='-run TestPlan -v'), RACE, VERSION, IMAGE, BIN."
+	@echo "Variables: NODES, CLUSTER (demo, e2e), ARGS (of go test, as ARGS='-run TestPlan -v'), RACE, RELEASED, VERSION, IMAGE, BIN."

@@ -16,6 +16,7 @@ type part struct {
 func TestContract(t *testing.T) {
 	for _, one := range subjects {
 		t.Run(one.name, func(t *testing.T) {
+			t.Parallel() // each subject has a broker of its own
 			s := one.start(t)
 			for _, part := range append([]part{
 				{"policies", testPolicies},
