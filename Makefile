@@ -155,12 +155,14 @@ test-browser: ## Look at reports of benchmarks in a headless browser (ARGS=-scre
 	@mkdir -p $(OUT)
 	@export WARREN_BROWSER=$$($(LOCAL) browser); go test -tags browser -count 1 ./test/report/... $(ARGS) 2>&1 | tee $(OUT)/test-browser.log
 
-# The tests that need no tag are test-unit's.
+# The tests that need no tag are test-unit's. The others mostly wait, so many run at once; GOGC trades memory for the CPU time of
+# the tests and of their API servers.
 .PHONY: test-api
 test-api: ## Run the tests against a real etcd and kube-apiserver
 	@mkdir -p $(OUT)
-	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); units=$$(go test -list . ./controllers | grep ^Test | paste -sd '|' -); \
-	go test -tags api -timeout 50m -count 1 -skip "^($$units)$$" $(ARGS) ./controllers/... 2>&1 | tee $(OUT)/test-api.log
+	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets) GOGC=$${GOGC:-300}; \
+	units=$$(grep -L '^//go:build' controllers/*_test.go | xargs sed -n 's/^func \(Test[A-Za-z0-9_]*\)(.*/\1/p' | paste -sd '|' -); \
+	go test -tags api -vet off -timeout 30m -parallel 16 -count 1 -skip "^($$units)$$" $(ARGS) ./controllers/... 2>&1 | tee $(OUT)/test-api.log
 
 .PHONY: test-broker
 test-broker: ## Run the tests against real RabbitMQ 3.10 and 4.3

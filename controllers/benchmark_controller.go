@@ -399,7 +399,7 @@ func (r *BenchmarkReconciler) SetupWithManager(manager ctrl.Manager) error {
 		Watches(&v1alpha1.Benchmark{}, handler.EnqueueRequestsFromMapFunc(r.othersOf), builder.WithPredicates(runEnded)).
 		Watches(&v1alpha1.WorkloadCluster{}, handler.EnqueueRequestsFromMapFunc(r.benchmarksOf), builder.WithPredicates(readinessMoved)).
 		WithOptions(r.controllerOptions()).
-		Complete(queued{r})
+		Complete(queued{r.wrapped(r)})
 }
 
 // runEnded lets through what may let another Benchmark of the same cluster start.

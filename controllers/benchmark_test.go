@@ -273,7 +273,9 @@ func benchmarkIs(t *testing.T, b *v1alpha1.Benchmark, condition string, status m
 // A first run is the baseline, an equal one passes, a slower one is a regression of which the channel, the events and the
 // metrics know; of all three nothing but results is left, and when nothing is due nothing is written.
 func TestBenchmarkFindsARegression(t *testing.T) {
-	c := newCluster(newNamespace(t), "runtime", "4.3")
+	t.Parallel()
+	namespace, now := newNamespaceWithClock(t)
+	c := newCluster(namespace, "runtime", "4.3")
 	server := startCluster(t, c, brokertest.V4)
 	guest := admin(t, server).(broker.Guest)
 	alike := plan.TenantName(strings.Repeat("0", 32))
@@ -329,18 +331,18 @@ func TestBenchmarkFindsARegression(t *testing.T) {
 		t.Errorf("the channel was told %q of runs that are well", posts)
 	}
 
+	atSomePoint := watchFor[*v1alpha1.Benchmark](t, b.Namespace, &v1alpha1.BenchmarkList{})
 	again("third")
 	g.perSecond = 700
 	g.finish(3, v1alpha1.VerdictRegressed)
 	benchmarkIs(t, b, v1alpha1.ConditionRegressed, metav1.ConditionTrue, v1alpha1.ReasonOutsideGate)
-	eventually(t, "the first attempt to tell the channel fails", func() error {
-		must(t, get(t, b.Namespace, b.Name, b))
+	atSomePoint("the first attempt to tell the channel fails", func(b *v1alpha1.Benchmark) error {
 		if n := b.Status.LastRun.Notification; n == nil || n.Attempts != 1 || n.Sent || n.Message == "" {
 			return fmt.Errorf("%+v", n)
 		}
 		return nil
 	})
-	now.advance(t, 11*time.Second)
+	now.advance(11 * time.Second)
 	eventually(t, "the second one does not", func() error {
 		if posts := channel.of(address); len(posts) != 1 || !strings.Contains(posts[0], "throughput -3") {
 			return fmt.Errorf("posts %q", posts)
@@ -748,6 +750,7 @@ func TestBenchmarkDeletedInTheMiddle(t *testing.T) {
 		Spec:       *made.Spec.Template.Spec.DeepCopy(),
 	}
 	must(t, kube.Create(t.Context(), pod))
+	awaitInformer(t, pod, true)
 	must(t, kube.Delete(t.Context(), b))
 	throughout(t, "it stays while a pod runs, which could make anew what is removed", func() error {
 		return get(t, b.Namespace, b.Name, b)
@@ -838,10 +841,10 @@ func TestBenchmarkInHandsOfPeople(t *testing.T) {
 	again("garbled")
 	g.finish(3, v1alpha1.VerdictBaseline)
 	g.perSecond = 100
+	atSomePoint := watchFor[*v1alpha1.Benchmark](t, b.Namespace, &v1alpha1.BenchmarkList{})
 	again("worse")
 	g.finish(4, v1alpha1.VerdictRegressed)
-	eventually(t, "the channel's Secret is not there, which is said", func() error {
-		must(t, get(t, b.Namespace, b.Name, b))
+	atSomePoint("the channel's Secret is not there, which is said", func(b *v1alpha1.Benchmark) error {
 		if n := b.Status.LastRun.Notification; n == nil || n.Attempts != 1 || n.Sent || n.Message != "Secret absent with the key url does not exist" {
 			return fmt.Errorf("%+v", n)
 		}
@@ -886,7 +889,9 @@ func TestTwoBenchmarksOneCluster(t *testing.T) {
 
 // A change of the cluster starts a run once it has settled, and so does the clock; both once.
 func TestBenchmarkTriggers(t *testing.T) {
-	c := newCluster(newNamespace(t), "runtime", "4.3")
+	t.Parallel()
+	namespace, now := newNamespaceWithClock(t)
+	c := newCluster(namespace, "runtime", "4.3")
 	server := startCluster(t, c, brokertest.V4)
 	b := newBenchmark(c, "triggers", func(b *v1alpha1.Benchmark) {
 		b.Spec.Trigger = v1alpha1.BenchmarkTrigger{OnChange: true, Cron: "0 4 * * SUN"}
@@ -897,7 +902,7 @@ func TestBenchmarkTriggers(t *testing.T) {
 
 	must(t, kube.Create(t.Context(), newPolicy(c, "limits")))
 	benchmarkIs(t, b, v1alpha1.ConditionRunning, metav1.ConditionFalse, v1alpha1.ReasonChangeSettling)
-	now.advance(t, time.Minute+time.Second)
+	now.advance(time.Minute + time.Second)
 	g.finish(2, v1alpha1.VerdictPassed)
 	if last := b.Status.LastRun; last.Trigger != v1alpha1.TriggerChange || !strings.Contains(last.Reason, "policy.limits: none → ") {
 		t.Errorf("run %+v", last)
@@ -905,7 +910,7 @@ func TestBenchmarkTriggers(t *testing.T) {
 	if b.Status.NextRun == nil || b.Status.NextRun.UTC().Weekday() != time.Sunday || b.Status.NextRun.UTC().Hour() != 4 {
 		t.Fatalf("next run at %v", b.Status.NextRun)
 	}
-	now.advance(t, time.Until(b.Status.NextRun.Time)+time.Minute)
+	now.advance(time.Until(b.Status.NextRun.Time) + time.Minute)
 	g.finish(3, v1alpha1.VerdictPassed)
 	if last := b.Status.LastRun; last.Trigger != v1alpha1.TriggerSchedule {
 		t.Errorf("run %+v", last)

@@ -229,7 +229,7 @@ func (r *ClusterSplitReconciler) SetupWithManager(manager ctrl.Manager) error {
 		Watches(&corev1.ConfigMap{}, handler.EnqueueRequestsFromMapFunc(r.splitOf), builder.WithPredicates(predicate.ResourceVersionChangedPredicate{})).
 		Watches(&v1alpha1.WorkloadCluster{}, handler.EnqueueRequestsFromMapFunc(r.splitsOf), builder.WithPredicates(predicate.Or(readinessMoved, grantsMoved))).
 		WithOptions(r.controllerOptions()).
-		Complete(queued{r})
+		Complete(queued{r.wrapped(r)})
 }
 
 // splitOf is the one whose migration told applications something.

@@ -72,6 +72,7 @@ func migrationsOf(t *testing.T, s *v1alpha1.ClusterSplit) string {
 // A plan from its approval to the end: the cluster of a template is made, targets get what their queues need before any begins, and queues move. Another queue
 // on the source stops that until the new plan is approved. Deleting the split leaves nothing on the brokers but queues, and those of a class go back.
 func TestASplitIsCarriedOut(t *testing.T) {
+	t.Parallel()
 	namespace := newNamespace(t)
 	old := outside(t, namespace, "outside", brokertest.V3)
 	must(t, kube.Create(t.Context(), connectionSecret(namespace, "outside."+namespace+".svc:15671", "secret")))

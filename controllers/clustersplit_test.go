@@ -46,6 +46,7 @@ func newSplit(namespace string, edit ...func(*v1alpha1.ClusterSplit)) *v1alpha1.
 }
 
 func TestClusterSplitSchema(t *testing.T) {
+	t.Parallel()
 	namespace := newNamespace(t)
 	for _, c := range []refusal[*v1alpha1.ClusterSplit]{
 		{"plain", func(*v1alpha1.ClusterSplit) {}, ""},
@@ -143,6 +144,7 @@ func planIn(t *testing.T, s *v1alpha1.ClusterSplit) (*split.Plan, error) {
 // A plan from the first look to one that nothing is in the way of. The old cluster is only read, and nothing is written while nothing
 // changes but messages.
 func TestASplitIsPlanned(t *testing.T) {
+	t.Parallel()
 	namespace := newNamespace(t)
 	old := outside(t, namespace, "outside", brokertest.V3)
 	for _, name := range []string{"runtime.a", "runtime.b", "mail"} {
@@ -210,8 +212,10 @@ func TestASplitIsPlanned(t *testing.T) {
 
 // What the user may not see is not taken for absent.
 func TestASplitWithoutPermissions(t *testing.T) {
+	t.Parallel()
 	for _, version := range []string{brokertest.V3, brokertest.V4} {
 		t.Run(version, func(t *testing.T) {
+			t.Parallel()
 			namespace := newNamespace(t)
 			old := outside(t, namespace, "outside", version)
 			old.AddQueue(broker.Queue{VHost: "secret", Name: "runtime.a", Durable: true})
@@ -234,6 +238,7 @@ func TestASplitWithoutPermissions(t *testing.T) {
 
 // F3: a cluster that is reached by another address is still the same.
 func TestASplitOntoItself(t *testing.T) {
+	t.Parallel()
 	namespace := newNamespace(t)
 	server := startCluster(t, newCluster(namespace, "runtime", "4.3"), brokertest.V4)
 	withShovel(t, server)

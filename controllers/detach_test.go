@@ -43,12 +43,16 @@ func uninstaller(t *testing.T) client.Client {
 	config.Impersonate = rest.ImpersonationConfig{UserName: name, Groups: []string{"system:authenticated"}}
 	api, err := client.New(config, client.Options{Scheme: kube.Scheme()})
 	must(t, err)
+	eventually(t, "the authorizer has the role and its binding", func() error {
+		return api.List(t.Context(), &v1alpha1.ClusterSplitList{}, client.Limit(1))
+	})
 	return api
 }
 
 // When Warren has gone for good, whatever it held can be deleted. What others hold stays so, and so does a cluster whose volumes would go although
 // its spec keeps them.
 func TestNothingWaitsForAWarrenThatIsGone(t *testing.T) {
+	t.Parallel()
 	namespace := newNamespace(t)
 	writes.refuse("patch", "anything", namespace) // Warren is gone
 	meta := func(name string, finalizers ...string) metav1.ObjectMeta {

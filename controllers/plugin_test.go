@@ -20,13 +20,14 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
+	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker/brokertest"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/plugin"
 )
 
-// kubectlWarren calls the plugin as a person does whose kubeconfig names a namespace.
-func kubectlWarren(t *testing.T, namespace string, args ...string) (string, error) {
+// kubeconfigFor writes a kubeconfig whose context names a namespace, and returns its path.
+func kubeconfigFor(t *testing.T, namespace string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "kubeconfig")
 	must(t, clientcmd.WriteToFile(clientcmdapi.Config{
@@ -35,8 +36,20 @@ func kubectlWarren(t *testing.T, namespace string, args ...string) (string, erro
 		Contexts:       map[string]*clientcmdapi.Context{"c": {Cluster: "c", AuthInfo: "c", Namespace: namespace}},
 		CurrentContext: "c",
 	}, path))
-	t.Setenv("KUBECONFIG", path)
+	return path
+}
+
+// kubectlWarren calls the plugin as a person does whose kubeconfig names a namespace.
+func kubectlWarren(t *testing.T, namespace string, args ...string) (string, error) {
+	t.Helper()
+	return callPlugin(t, kubeconfigFor(t, namespace), args...)
+}
+
+// callPlugin sets --kubeconfig, because parallel tests share the environment.
+func callPlugin(t *testing.T, kubeconfig string, args ...string) (string, error) {
+	t.Helper()
 	command := plugin.Command(plugin.Options{NewScheme: func() (*runtime.Scheme, error) { return kube.Scheme(), nil }, Now: time.Now})
+	must(t, command.PersistentFlags().Set("kubeconfig", kubeconfig))
 	var out bytes.Buffer
 	command.SetOut(&out)
 	command.SetArgs(args)
@@ -60,8 +73,19 @@ func pluginRefuses(t *testing.T, namespace, want string, args ...string) {
 	}
 }
 
+// Not parallel: it sets an environment variable.
+func TestThePluginReadsKUBECONFIG(t *testing.T) {
+	c := newCluster(newNamespace(t), "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) { c.Spec.Paused = true })
+	must(t, kube.Create(t.Context(), c))
+	t.Setenv("KUBECONFIG", kubeconfigFor(t, c.Namespace))
+	if out, err := callPlugin(t, "", "__complete", "status", ""); err != nil || !strings.Contains(out, "runtime\n") {
+		t.Errorf("the plugin does not find the cluster in the namespace of KUBECONFIG: %v\n%s", err, out)
+	}
+}
+
 // TestThePluginOfKubectl: what people ask of a cluster, and what they order, through Warren itself.
 func TestThePluginOfKubectl(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	startCluster(t, c, brokertest.V4)
 
@@ -103,6 +127,7 @@ func TestThePluginOfKubectl(t *testing.T) {
 
 // TestTheArchiveForOthersHasNoPassword: debug collects what can be had, says what cannot, and leaves out what nobody else may know.
 func TestTheArchiveForOthersHasNoPassword(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	startCluster(t, c, brokertest.V4)
 	var admin corev1.Secret

@@ -16,8 +16,9 @@ import (
 
 // A Warren that may list nothing is healthy and not ready, and becomes ready with its rights.
 func TestWarrenIsReadyWhenItSeesItsObjects(t *testing.T) {
+	t.Parallel()
 	l := sharedLab(t)
-	const namespace = "probes"
+	const namespace, user = "probes", "warren-without-permissions" // another test checks that no request of operator.User is forbidden
 	l.namespace(t, namespace)
 	free, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
@@ -38,12 +39,14 @@ func TestWarrenIsReadyWhenItSeesItsObjects(t *testing.T) {
 		})
 	}
 
-	l.start(t, operator.Settings{Namespace: namespace, Rules: []rbacv1.PolicyRule{}, Arguments: []string{"--health-probe-bind-address", address}})
+	l.start(t, operator.Settings{
+		Namespace: namespace, User: user, Rules: []rbacv1.PolicyRule{}, Arguments: []string{"--health-probe-bind-address", address},
+	})
 	answers("/readyz", http.StatusInternalServerError)
 	answers("/healthz", http.StatusOK)
 
 	role, err := roleOfWarren()
 	must(t, err)
-	must(t, l.Kube.Update(t.Context(), &rbacv1.Role{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: operator.User}, Rules: role.Rules}))
+	must(t, l.Kube.Update(t.Context(), &rbacv1.Role{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: user}, Rules: role.Rules}))
 	answers("/readyz", http.StatusOK)
 }

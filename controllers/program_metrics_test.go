@@ -27,6 +27,7 @@ func (l lab) token(t *testing.T, namespace, name string) string {
 
 // With --metrics-secure the program tells its metrics to those alone whose token may get them, by HTTPS and without a certificate of anybody.
 func TestMetricsAreForThoseWhoMayReadThem(t *testing.T) {
+	t.Parallel()
 	l := sharedLab(t)
 	const namespace = "secure-metrics"
 	l.namespace(t, namespace)

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -42,16 +43,34 @@ var samples = map[string]struct{ plural, file string }{
 // lab has Warren's own program and an API server of its own.
 type lab struct{ *operator.Lab }
 
-// shared by the tests that need one, which run one after the other. TestMain closes it.
-var shared *operator.Lab
+var (
+	// shared is started by the first test that needs it. TestMain closes it.
+	shared     *operator.Lab
+	openShared = sync.OnceValue(func() (err error) {
+		shared, err = operator.NewLab()
+		return err
+	})
+	// definitionsInUse guards the CustomResourceDefinitions of the shared lab.
+	definitionsInUse sync.RWMutex
+)
 
+// sharedLab is for a test that stays in namespaces of its own.
 func sharedLab(t *testing.T) lab {
 	t.Helper()
-	if shared == nil {
-		var err error
-		shared, err = operator.NewLab()
-		must(t, err)
-	}
+	return lockedLab(t, definitionsInUse.RLocker())
+}
+
+// exclusiveLab is for a test that changes CustomResourceDefinitions: no other test uses the lab meanwhile.
+func exclusiveLab(t *testing.T) lab {
+	t.Helper()
+	return lockedLab(t, &definitionsInUse)
+}
+
+func lockedLab(t *testing.T, lock sync.Locker) lab {
+	t.Helper()
+	must(t, openShared())
+	lock.Lock()
+	t.Cleanup(lock.Unlock)
 	return lab{shared}
 }
 
@@ -157,7 +176,8 @@ func (l lab) lookedAfter(t *testing.T, namespace, kind string) error {
 // TestAMissingDefinitionStopsNobodyElse: while one CustomResourceDefinition is missing, Warren looks after the objects of the other Kinds, says
 // what is missing, and looks after the rest as soon as it is there (E8).
 func TestAMissingDefinitionStopsNobodyElse(t *testing.T) {
-	l := sharedLab(t)
+	t.Parallel()
+	l := exclusiveLab(t)
 	for missing, waiting := range map[string][]string{
 		"WorkloadCluster": {"WorkloadCluster", "QueuePolicy", "QueueMigration", "ClusterSplit", "Benchmark"},
 		"QueuePolicy":     {"QueuePolicy", "ClusterSplit"},
@@ -215,7 +235,8 @@ func TestAMissingDefinitionStopsNobodyElse(t *testing.T) {
 
 // TestAnOldDefinitionIsNamed: the API server drops fields that its CustomResourceDefinition does not have, and says nothing. Warren does (E8).
 func TestAnOldDefinitionIsNamed(t *testing.T) {
-	l := sharedLab(t)
+	t.Parallel()
+	l := exclusiveLab(t)
 	l.undefine(t, "QueuePolicy")
 	defer func() {
 		l.undefine(t, "QueuePolicy")
@@ -252,6 +273,7 @@ func TestAnOldDefinitionIsNamed(t *testing.T) {
 
 // TestAWarrenForOneNamespaceNeedsARoleAlone: with --namespaces Warren asks for nothing that a Role in these namespaces cannot give, and leaves the others alone.
 func TestAWarrenForOneNamespaceNeedsARoleAlone(t *testing.T) {
+	t.Parallel()
 	l := sharedLab(t)
 	role, err := roleOfWarren()
 	must(t, err)
@@ -283,7 +305,7 @@ func TestAWarrenForOneNamespaceNeedsARoleAlone(t *testing.T) {
 	stopping.Finalizers = []string{"rabbitmq.warren.dev/held-by-a-test"}
 	must(t, l.Kube.Update(t.Context(), stopping))
 	must(t, l.Kube.Delete(t.Context(), stopping)) // has Warren ask whether the namespace goes
-	asked := func(r audit.Request) bool { return r.Resource == "namespaces" && r.Code == 200 }
+	asked := func(r audit.Request) bool { return r.Resource == "namespaces" && r.Name == "ours" && r.Code == 200 }
 	eventually(t, "Warren has asked for its namespace", func() error {
 		requests, err := log.Requests(operator.User)
 		if err == nil && !slices.ContainsFunc(requests, asked) {
@@ -310,6 +332,7 @@ func TestAWarrenForOneNamespaceNeedsARoleAlone(t *testing.T) {
 // TestOneOfTwoWarrensWorks: of two replicas one leads. When it is killed, or cut off for longer than its lease, the other goes on where it was, nothing is done
 // twice, and one that comes back ends without another word, but for the event that it has stopped.
 func TestOneOfTwoWarrensWorks(t *testing.T) {
+	t.Parallel()
 	const policies = 20
 	l := sharedLab(t)
 	server := brokertest.New(t, brokertest.V4)

@@ -316,5 +316,5 @@ func migrationProblem(err error) *status.Problem {
 func (r *QueueMigrationReconciler) SetupWithManager(manager ctrl.Manager) error {
 	specOrAnnotations := predicate.Or(predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{})
 	return ctrl.NewControllerManagedBy(manager).For(&v1alpha1.QueueMigration{}, builder.WithPredicates(specOrAnnotations)).
-		WithOptions(r.controllerOptions()).Complete(queued{r})
+		WithOptions(r.controllerOptions()).Complete(queued{r.wrapped(r)})
 }

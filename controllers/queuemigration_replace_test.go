@@ -32,6 +32,7 @@ func limitOf(t *testing.T, api broker.Client, vhost string) *int {
 // Without a target a queue becomes a quorum queue where it is, with its arguments and bindings, after somebody has approved what applications will notice. The vhost is
 // closed when their connections are, and has its own limit again afterwards.
 func TestQueuesBecomeQuorumQueuesWhereTheyAre(t *testing.T) {
+	t.Parallel()
 	namespace := newNamespace(t)
 	there := outside(t, namespace, "old", brokertest.V3)
 	secret := connectionSecret(namespace, "old."+namespace+".svc:15671", "secret")
@@ -81,6 +82,7 @@ func TestQueuesBecomeQuorumQueuesWhereTheyAre(t *testing.T) {
 // A queue that gets dead letters by the default exchange has to wait for them. When Warren died while the vhost was closed, and the queue gone, the next one makes it anew and opens
 // the vhost. Whoever deletes the object keeps all queues, and nothing of Warren.
 func TestAVhostThatWasLeftClosedIsOpened(t *testing.T) {
+	t.Parallel()
 	namespace := newNamespace(t)
 	there := outside(t, namespace, "old", brokertest.V4)
 	secret := connectionSecret(namespace, "old."+namespace+".svc:15671", "secret")

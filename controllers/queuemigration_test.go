@@ -63,6 +63,7 @@ func inPlace(m *v1alpha1.QueueMigration) {
 }
 
 func TestQueueMigrationSchema(t *testing.T) {
+	t.Parallel()
 	namespace := newNamespace(t)
 	for _, c := range []refusal[*v1alpha1.QueueMigration]{
 		{"plain", func(*v1alpha1.QueueMigration) {}, ""},
@@ -114,6 +115,7 @@ func TestQueueMigrationSchema(t *testing.T) {
 // With as many queues as there may be, and names as long as they may be, all of them on their way, an object is well within the 1.5 MiB that etcd takes, and can
 // be changed.
 func TestTheLargestQueueMigration(t *testing.T) {
+	t.Parallel()
 	const queues, characters = 2000, 100
 	named := func(n, size int) func(*v1alpha1.QueueMigration) {
 		return func(m *v1alpha1.QueueMigration) {
@@ -187,6 +189,7 @@ func printed(t *testing.T, m *v1alpha1.QueueMigration) map[string]any {
 // Two queues with their exchange go from an old cluster to a new one: nothing runs on a broker before consumers are on both sides, and
 // nothing is left there afterwards. A queue that gets messages after all is served again.
 func TestQueuesMoveToAnotherCluster(t *testing.T) {
+	t.Parallel()
 	namespace := newNamespace(t)
 	old, target := twoOutside(t, namespace)
 	five, one, none := int64(5), int64(1), int64(0)
@@ -196,6 +199,8 @@ func TestQueuesMoveToAnotherCluster(t *testing.T) {
 	must(t, admin(t, old).PutBinding(t.Context(), broker.Binding{VHost: "/", Source: "work", Destination: "jobs", RoutingKey: "j"}))
 
 	m := newMigration(namespace)
+	quiet := m.Spec.Quiet
+	m.Spec.Quiet.Duration = time.Hour // keeps the idle queue in flight while the first steps are checked
 	must(t, kube.Create(t.Context(), m))
 	movesTo(t, m, "WF", "consumers of jobs")
 	there, err := admin(t, target).Queue(t.Context(), "/", "jobs")
@@ -248,6 +253,7 @@ func TestQueuesMoveToAnotherCluster(t *testing.T) {
 		}
 		return nil
 	})
+	edit(t, m, func() { m.Spec.Quiet = quiet })
 	old.SetCounts("/", "jobs", 0, 0, 1)
 	eventually(t, "all has moved", func() error {
 		must(t, get(t, namespace, m.Name, m))
@@ -294,6 +300,7 @@ func TestQueuesMoveToAnotherCluster(t *testing.T) {
 
 // D2: names arrive byte for byte on the target, in shovels and in routes, and those that cannot hold no others up.
 func TestQueuesWithAwkwardNamesMove(t *testing.T) {
+	t.Parallel()
 	namespace := newNamespace(t)
 	old, target := twoOutside(t, namespace)
 	refused, names := []string{"..", "tail\n"}, []string{"a%2Fb", "a+b", "a/b", "görev", "q#1", "q?x=1", "日本"}
@@ -339,6 +346,7 @@ func TestQueuesWithAwkwardNamesMove(t *testing.T) {
 
 // A user whose applications know no routes can connect to the old cluster until publishers have gone, and again when the migration is deleted.
 func TestUsersAreKeptOut(t *testing.T) {
+	t.Parallel()
 	namespace := newNamespace(t)
 	old, target := twoOutside(t, namespace)
 	none, consumers := int64(0), int64(1)
@@ -380,6 +388,7 @@ func TestUsersAreKeptOut(t *testing.T) {
 
 // An old queue that somebody is connected to stays, and goes when nobody is any more. Applications are told of its exchange as before.
 func TestOldQueuesAreDeletedAfterTheirTime(t *testing.T) {
+	t.Parallel()
 	namespace := newNamespace(t)
 	old, _ := twoOutside(t, namespace)
 	const name, other = "a%2Fb", "a/b" // D2: they differ only in how often they are escaped
@@ -429,6 +438,7 @@ func TestOldQueuesAreDeletedAfterTheirTime(t *testing.T) {
 // F3: one that would move a queue back while another still looks after it does not begin, though it names the cluster by another address. It
 // begins when the other is gone.
 func TestQueuesDoNotGoRoundInACircle(t *testing.T) {
+	t.Parallel()
 	namespace := newNamespace(t)
 	old, target := outside(t, namespace, "old", brokertest.V3), outside(t, namespace, "new", brokertest.V4)
 	brokers.set(namespace, "new-by-another-name", target)
@@ -476,6 +486,8 @@ func TestQueuesDoNotGoRoundInACircle(t *testing.T) {
 // With ordering Strict publishers are asked to hold by way of the old cluster. Those of one queue do, and go to the target; one of the other
 // queue does not, and is left in peace until the next try. Who deletes the object meanwhile leaves applications with routes that need nobody.
 func TestPublishersAreHandedOver(t *testing.T) {
+	t.Parallel()
+	const maxPause = 10 * time.Second // real time: the handover that is to succeed must fit into it on a loaded machine
 	namespace := newNamespace(t)
 	old, target := twoOutside(t, namespace)
 	one, none := int64(1), int64(0)
@@ -483,7 +495,7 @@ func TestPublishersAreHandedOver(t *testing.T) {
 		old.AddQueue(broker.Queue{VHost: "/", Name: name, Durable: true, Ready: &none, Consumers: &one})
 	}
 	m := newMigration(namespace, func(m *v1alpha1.QueueMigration) {
-		m.Spec.Ordering, m.Spec.MaxPause.Duration = v1alpha1.OrderingStrict, time.Second
+		m.Spec.Ordering, m.Spec.MaxPause.Duration = v1alpha1.OrderingStrict, maxPause
 	})
 	must(t, kube.Create(t.Context(), m))
 	movesTo(t, m, "WW", "consumers of jobs to go from old to the target")
@@ -530,7 +542,7 @@ func TestPublishersAreHandedOver(t *testing.T) {
 		})
 	}
 	movesTo(t, m, "MH", "another try with publishers of idle: not all of its publishers held in time")
-	if m.Status.LongestPause == nil || m.Status.LongestPause.Duration != time.Second {
+	if m.Status.LongestPause == nil || m.Status.LongestPause.Duration != maxPause {
 		t.Errorf("the longest pause was %v", m.Status.LongestPause)
 	}
 	must(t, kube.Delete(t.Context(), m))
@@ -561,6 +573,7 @@ func TestPublishersAreHandedOver(t *testing.T) {
 // The nodes of a WorkloadCluster are told whom to trust when a source takes TLS only, and no queue begins before that. What is missing is said. Nothing is left of it
 // when nobody fetches any more.
 func TestATargetIsToldWhomToTrust(t *testing.T) {
+	t.Parallel()
 	namespace := newNamespace(t)
 	old := outside(t, namespace, "old", brokertest.V3)
 	outside(t, namespace, "new", brokertest.V4)

@@ -314,7 +314,7 @@ func (r *QueuePolicyReconciler) SetupWithManager(manager ctrl.Manager) error {
 		Watches(&v1alpha1.QueuePolicy{}, handler.EnqueueRequestsFromMapFunc(r.rivalsOf), builder.WithPredicates(ownershipMoved)).
 		Watches(&v1alpha1.WorkloadCluster{}, handler.EnqueueRequestsFromMapFunc(r.policiesOf), builder.WithPredicates(predicate.Or(readinessMoved, grantsMoved))).
 		WithOptions(r.controllerOptions()).
-		Complete(queued{r})
+		Complete(queued{r.wrapped(r)})
 }
 
 // ownershipMoved lets through what may make another QueuePolicy the owner of the same broker policy.

@@ -63,7 +63,9 @@ func recorded(p *v1alpha1.QueuePolicy) string {
 
 // C13: what was made for dead messages goes when deadLetter changes or is taken out, but for what holds messages or is used.
 func TestDeadLettersOfBeforeGo(t *testing.T) {
-	c := newCluster(newNamespace(t), "runtime", "4.3")
+	t.Parallel()
+	namespace, now := newNamespaceWithClock(t)
+	c := newCluster(namespace, "runtime", "4.3")
 	server := startCluster(t, c, brokertest.V4)
 	api := admin(t, server)
 	declare(t, api, "/", "orders.1", broker.Quorum)
@@ -77,7 +79,7 @@ func TestDeadLettersOfBeforeGo(t *testing.T) {
 	holds := `dlx.a>dead.a (the dead-letter queue "dead.a" stays, since it holds messages; the dead-letter exchange "dlx.a" stays, since "dead.a" is bound to it) dlx.b>dead.b`
 	recordIs(t, p, holds)
 	readyPolicy(t, p)
-	now.advance(t, time.Minute)
+	now.advance(time.Minute)
 	eventually(t, "an event says what stays", func() error { return hasEvent(t, c.Namespace, p.Name, "DeadLettersKept", "TidyDeadLetters") })
 	throughout(t, "messages stay", func() error {
 		if got := server.Ready("/", "dead.a"); got != 3 {
@@ -91,18 +93,18 @@ func TestDeadLettersOfBeforeGo(t *testing.T) {
 	}
 
 	must(t, api.DeleteQueue(t.Context(), "/", "dead.a")) // somebody has looked at them
-	now.advance(t, time.Minute)
+	now.advance(time.Minute)
 	waysAre(t, server, "dlx.b dead.b dlx.b>dead.b")
 	recordIs(t, p, "dlx.b>dead.b")
 
 	server.AddQueue(broker.Queue{VHost: "/", Name: "dead.theirs", Durable: true})
 	edit(t, p, func() { deadLetters("dlx.b", "dead.theirs")(p) })
 	recordIs(t, p, "dlx.b>dead.b dlx.b>dead.theirs")
-	now.advance(t, time.Minute)
+	now.advance(time.Minute)
 	waysAre(t, server, "dlx.b dead.theirs dlx.b>dead.theirs")
 	edit(t, p, func() { p.Spec.DeadLetter = nil })
 	recordIs(t, p, "dlx.b>dead.theirs")
-	now.advance(t, time.Minute)
+	now.advance(time.Minute)
 	waysAre(t, server, "dead.theirs")
 	recordIs(t, p, "")
 }
@@ -123,6 +125,7 @@ func recordIs(t *testing.T, p *v1alpha1.QueuePolicy, want string) {
 
 // A deletion takes along what is left of before, but for messages.
 func TestDeletionTakesDeadLettersOfBefore(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	server := startCluster(t, c, brokertest.V4)
 	p := newPolicy(c, "orders", quorum, deadLetters("dlx", "dead.a"))

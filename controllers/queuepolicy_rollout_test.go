@@ -82,6 +82,7 @@ func doneEverywhere(t *testing.T, server *brokertest.Server, p *v1alpha1.QueuePo
 
 // C11: batch after batch, gated on the broker; writes that fail on the way are repeated; nothing temporary stays.
 func TestAStagedRolloutReachesEveryQueue(t *testing.T) {
+	t.Parallel()
 	c, server := mirroredFleet(t, 30)
 	p := newPolicy(c, "mirrors", haTwo, inBatches(12, 2))
 	must(t, kube.Create(t.Context(), p))
@@ -123,6 +124,7 @@ func TestAStagedRolloutReachesEveryQueue(t *testing.T) {
 }
 
 func TestWavesFollowOneAnother(t *testing.T) {
+	t.Parallel()
 	c, server := mirroredFleet(t, 4)
 	server.AddQueue(broker.Queue{VHost: "/", Name: "payments", Durable: true})
 	first := newPolicy(c, "first", haTwo, inBatches(10, 1))
@@ -146,6 +148,7 @@ func TestWavesFollowOneAnother(t *testing.T) {
 }
 
 func TestAPausedRolloutStandsStill(t *testing.T) {
+	t.Parallel()
 	c, server := mirroredFleet(t, 12)
 	p := newPolicy(c, "mirrors", haTwo, inBatches(4, 0))
 	must(t, kube.Create(t.Context(), p))
@@ -159,6 +162,7 @@ func TestAPausedRolloutStandsStill(t *testing.T) {
 }
 
 func TestAnAlarmStopsARollout(t *testing.T) {
+	t.Parallel()
 	c, server := mirroredFleet(t, 12)
 	p := newPolicy(c, "mirrors", haTwo, inBatches(4, 0))
 	must(t, kube.Create(t.Context(), p))
@@ -179,6 +183,7 @@ func TestAnAlarmStopsARollout(t *testing.T) {
 }
 
 func TestARolloutIsRolledBack(t *testing.T) {
+	t.Parallel()
 	c, server := mirroredFleet(t, 10)
 	server.SetSynchronised(true)
 	p := newPolicy(c, "mirrors", haTwo, inBatches(4, 0))
@@ -203,6 +208,7 @@ func TestARolloutIsRolledBack(t *testing.T) {
 
 // Deletion in the middle takes everything of the rollout away and nothing else.
 func TestDeletionInARolloutLeavesNothing(t *testing.T) {
+	t.Parallel()
 	c, server := mirroredFleet(t, 10)
 	foreign := broker.Policy{VHost: "/", Name: "mirrors~0123456789ab-1", Pattern: "^unrelated", Definition: map[string]any{"max-length": int64(5)}}
 	server.SetPolicy(foreign)
@@ -219,6 +225,7 @@ func TestDeletionInARolloutLeavesNothing(t *testing.T) {
 
 // F0 of limits: on a classic queue that holds messages, a limit follows its overflow, without a rollout too.
 func TestALimitIsWrittenAfterItsOverflow(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	server := startCluster(t, c, brokertest.V4)
 	ready := int64(900)
@@ -228,8 +235,14 @@ func TestALimitIsWrittenAfterItsOverflow(t *testing.T) {
 		p.Spec.Definition, p.Spec.Limits = nil, &v1alpha1.QueueLimits{MaxLength: &length}
 	})
 	server.ForgetRequests()
+	atSomePoint := watchFor[*v1alpha1.QueuePolicy](t, p.Namespace, &v1alpha1.QueuePolicyList{})
 	must(t, kube.Create(t.Context(), p))
-	rolloutIs(t, p, "first of two steps")
+	atSomePoint("the rollout is at the first of two steps", func(p *v1alpha1.QueuePolicy) error {
+		if p.Status.Rollout != "first of two steps" {
+			return fmt.Errorf("it is %q", p.Status.Rollout)
+		}
+		return nil
+	})
 	readyPolicy(t, p)
 	writes := 0
 	for _, r := range server.Requests() {

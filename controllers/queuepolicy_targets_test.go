@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -29,6 +30,7 @@ func selecting(s v1alpha1.ClusterSelector) func(*v1alpha1.QueuePolicy) {
 // A selector's clusters come and go: each has the policy, one that is silent keeps no other from it, and one that does not
 // match any more loses it.
 func TestSelectedClustersHaveThePolicy(t *testing.T) {
+	t.Parallel()
 	namespace := newNamespace(t)
 	labelled := func(c *v1alpha1.WorkloadCluster) { c.Labels = map[string]string{"fleet": "one"} }
 	first, second := newCluster(namespace, "first", "4.3", labelled), newCluster(namespace, "second", "4.3", labelled)
@@ -64,6 +66,7 @@ func TestSelectedClustersHaveThePolicy(t *testing.T) {
 
 // A cluster lets in policies of other namespaces only by name, and those that it lets in no more have to go.
 func TestPoliciesOfOtherNamespacesNeedAGrant(t *testing.T) {
+	t.Parallel()
 	home, guest := newNamespace(t), newNamespace(t)
 	c := newCluster(home, "runtime", "4.3")
 	server := startCluster(t, c, brokertest.V4)
@@ -93,6 +96,7 @@ func connectionSecret(namespace, host, password string) *corev1.Secret {
 
 // D4: a RabbitMQ that Warren does not run; a changed password is read again when the broker refuses the old one.
 func TestConnectionSecret(t *testing.T) {
+	t.Parallel()
 	namespace := newNamespace(t)
 	server := brokertest.New(t, brokertest.V4)
 	server.SetCredentials("warren", "first")
@@ -136,6 +140,7 @@ func bySecret(p *v1alpha1.QueuePolicy) {
 // A Secret that names another RabbitMQ: what Warren made in the former one stays there, and an event says what to do. The
 // rollout of before was the former one's: it begins anew, and never goes to all queues at once.
 func TestASecretThatNamesAnotherBroker(t *testing.T) {
+	t.Parallel()
 	namespace := newNamespace(t)
 	former, next := outside(t, namespace, "former", brokertest.V3), outside(t, namespace, "next", brokertest.V3)
 	for _, server := range []*brokertest.Server{former, next} {
@@ -185,6 +190,7 @@ func TestASecretThatNamesAnotherBroker(t *testing.T) {
 
 // Waves hold for a RabbitMQ that Warren does not run as well, and one that is rolled back is not done.
 func TestWavesOfAConnectionSecret(t *testing.T) {
+	t.Parallel()
 	namespace := newNamespace(t)
 	server := outside(t, namespace, "outside", brokertest.V3)
 	for _, queue := range []string{"orders.1", "payments.1"} {
@@ -213,6 +219,7 @@ func TestWavesOfAConnectionSecret(t *testing.T) {
 
 // C4: of two policies of equal priority on one queue the newer is not applied, both say so, and the status names a queue.
 func TestEqualPriorityOnOneQueue(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	server := startCluster(t, c, brokertest.V4)
 	declare(t, admin(t, server), "/", "orders.eu.1", broker.Quorum)
@@ -245,6 +252,7 @@ func TestEqualPriorityOnOneQueue(t *testing.T) {
 
 // A paused policy is not written, not even back after a drift, and still reports.
 func TestPausedPolicyIsNotWritten(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	server := startCluster(t, c, brokertest.V4)
 	p := newPolicy(c, "limits", func(p *v1alpha1.QueuePolicy) { p.Spec.Paused = true })
@@ -269,6 +277,7 @@ func TestPausedPolicyIsNotWritten(t *testing.T) {
 
 // Hard limits are an operator policy of the same name, that goes with the object; one that somebody else made is a conflict.
 func TestHardLimitsAreAnOperatorPolicy(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	server := startCluster(t, c, brokertest.V4)
 	api := admin(t, server)
@@ -292,6 +301,7 @@ var labelPatch = client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"lab
 
 // E1, E6: the event of a correction comes at once, and the correction writes the policy once.
 func TestDriftIsToldOnceAndCorrectedOnce(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	server := startCluster(t, c, brokertest.V4)
 	p := newPolicy(c, "limits")
@@ -325,6 +335,7 @@ func TestDriftIsToldOnceAndCorrectedOnce(t *testing.T) {
 
 // G1: however many policies a vhost has, a poll costs two bulk reads of it, and none of single queues.
 func TestPoliciesOfAVHostShareTheirReads(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	server := startCluster(t, c, brokertest.V4)
 	var all []*v1alpha1.QueuePolicy
@@ -336,6 +347,7 @@ func TestPoliciesOfAVHostShareTheirReads(t *testing.T) {
 	for _, p := range all {
 		readyPolicy(t, p)
 	}
+	began := time.Now()
 	server.ForgetRequests()
 	reads := func() (policies int) {
 		for _, request := range server.Requests() {
@@ -349,8 +361,8 @@ func TestPoliciesOfAVHostShareTheirReads(t *testing.T) {
 		return policies
 	}
 	throughout(t, "reads are shared", func() error { return nil })
-	if n := reads(); n == 0 || n > 8 { // four polls
-		t.Errorf("the policies of the vhost were read %d times in four polls by twelve QueuePolicies", n)
+	if n, polls := reads(), int(time.Since(began)/pollInterval); n == 0 || n > 2*polls {
+		t.Errorf("the policies of the vhost were read %d times in %d polls by twelve QueuePolicies", n, polls)
 	}
 	if server.Writes() > 0 {
 		t.Errorf("%d writes", server.Writes())
@@ -359,6 +371,7 @@ func TestPoliciesOfAVHostShareTheirReads(t *testing.T) {
 
 // The sums of the metrics follow, and an object that is gone is in none of them.
 func TestMetricsOfPolicies(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "legacy", "3.10")
 	startCluster(t, c, brokertest.V3)
 	p := newPolicy(c, "mirrored", haTwo)

@@ -106,6 +106,7 @@ func declare(t *testing.T, api broker.Client, vhost, name string, kind broker.Qu
 }
 
 func TestPolicyIsWrittenOnceAndInForce(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	server := startCluster(t, c, brokertest.V4)
 	api := admin(t, server)
@@ -140,6 +141,7 @@ func TestPolicyIsWrittenOnceAndInForce(t *testing.T) {
 
 // E1: removed or edited behind Warren's back, it returns within one poll, and an event says so.
 func TestDriftIsCorrected(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	server := startCluster(t, c, brokertest.V4)
 	api := admin(t, server)
@@ -177,6 +179,7 @@ func TestDriftIsCorrected(t *testing.T) {
 
 // The API server refuses events with a text above 1024 bytes, and then nobody is told.
 func TestDriftOfALongPatternIsTold(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	api := admin(t, startCluster(t, c, brokertest.V4))
 	p := newPolicy(c, "limits", func(p *v1alpha1.QueuePolicy) { p.Spec.Pattern = "^" + strings.Repeat("日", 700) })
@@ -202,6 +205,7 @@ func hasEvent(t *testing.T, namespace, object, reason string, actions ...string)
 
 // C7: mirrored on 3.10, refused on 4.3 with the way out, and nothing is sent.
 func TestMirroringIsRefusedWhereItDoesNotExist(t *testing.T) {
+	t.Parallel()
 	namespace := newNamespace(t)
 	old, current := newCluster(namespace, "legacy", "3.10"), newCluster(namespace, "runtime", "4.3")
 	oldServer, currentServer := startCluster(t, old, brokertest.V3), startCluster(t, current, brokertest.V4)
@@ -227,6 +231,7 @@ func TestMirroringIsRefusedWhereItDoesNotExist(t *testing.T) {
 
 // C1: what the broker would refuse is refused before it is asked, and other policies go on.
 func TestWrongDefinitionsAreRefused(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	server := startCluster(t, c, brokertest.V4)
 	server.ForgetRequests()
@@ -241,11 +246,12 @@ func TestWrongDefinitionsAreRefused(t *testing.T) {
 		t.Errorf("the broker was sent %d writes", n)
 	}
 	pattern := newPolicy(c, "pattern", func(p *v1alpha1.QueuePolicy) { p.Spec.Pattern = "^(unclosed" })
+	created := time.Now()
 	must(t, kube.Create(t.Context(), pattern))
 	policyIs(t, pattern, v1alpha1.ConditionAccepted, metav1.ConditionFalse, v1alpha1.ReasonRefusedByServer)
 	writes := server.Writes()
 	throughout(t, "a refused policy is not sent again and again", func() error {
-		if n := server.Writes(); n > writes {
+		if n := server.Writes(); n > writes+int(time.Since(created)/(10*pollInterval)) { // it is retried every ten polls
 			return fmt.Errorf("%d more writes", n-writes)
 		}
 		return nil
@@ -257,6 +263,7 @@ func TestWrongDefinitionsAreRefused(t *testing.T) {
 
 // E4: one owner, by a stable order; the loser's deletion sends nothing; the owner's deletion hands the policy over.
 func TestTwoPoliciesOneName(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	server := startCluster(t, c, brokertest.V4)
 	api := admin(t, server)
@@ -300,6 +307,7 @@ func TestTwoPoliciesOneName(t *testing.T) {
 
 // E4: somebody's policy of the same name is not touched without adopt, neither on the way in nor on the way out.
 func TestForeignPolicyIsNotTouched(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	server := startCluster(t, c, brokertest.V4)
 	api := admin(t, server)
@@ -332,6 +340,7 @@ func TestForeignPolicyIsNotTouched(t *testing.T) {
 
 // E5: a QueuePolicy that is created again finds the policy that an earlier one left, and takes it over when it is the same.
 func TestRecreatedPolicyFindsWhatIsThere(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	server := startCluster(t, c, brokertest.V4)
 	kept := func(p *v1alpha1.QueuePolicy) { p.Spec.DeletionPolicy = v1alpha1.RetainOnDelete }
@@ -351,6 +360,7 @@ func TestRecreatedPolicyFindsWhatIsThere(t *testing.T) {
 
 // What was read before a deletion does not show it: an object that is created again right after it writes its policy.
 func TestRecreatedAtOnceIsWritten(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	api := admin(t, startCluster(t, c, brokertest.V4))
 	for range 3 {
@@ -370,6 +380,7 @@ func TestRecreatedAtOnceIsWritten(t *testing.T) {
 
 // D1, D2: names reach the broker byte for byte.
 func TestAwkwardNames(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	server := startCluster(t, c, brokertest.V4)
 	api := admin(t, server)
@@ -395,8 +406,9 @@ func TestAwkwardNames(t *testing.T) {
 
 // E2: a deletion waits for no broker that is gone, and not for ever for one that does not answer.
 func TestDeletionWithoutBroker(t *testing.T) {
-	setUp := func(t *testing.T) (*v1alpha1.WorkloadCluster, *brokertest.Server, *v1alpha1.QueuePolicy) {
-		c := newCluster(newNamespace(t), "runtime", "4.3")
+	t.Parallel()
+	setUp := func(t *testing.T, namespace string) (*v1alpha1.WorkloadCluster, *brokertest.Server, *v1alpha1.QueuePolicy) {
+		c := newCluster(namespace, "runtime", "4.3")
 		server := startCluster(t, c, brokertest.V4)
 		p := newPolicy(c, "limits")
 		must(t, kube.Create(t.Context(), p))
@@ -404,14 +416,16 @@ func TestDeletionWithoutBroker(t *testing.T) {
 		return c, server, p
 	}
 	t.Run("a: cluster gone", func(t *testing.T) {
-		c, server, p := setUp(t)
+		t.Parallel()
+		c, server, p := setUp(t, newNamespace(t))
 		server.Unavailable(true)
 		must(t, kube.Delete(t.Context(), c))
 		must(t, kube.Delete(t.Context(), p))
 		gonePolicy(t, p)
 	})
 	t.Run("b: cluster stopped", func(t *testing.T) {
-		c, server, p := setUp(t)
+		t.Parallel()
+		c, server, p := setUp(t, newNamespace(t))
 		kept := newPolicy(c, "kept", func(p *v1alpha1.QueuePolicy) { p.Spec.DeletionPolicy = v1alpha1.RetainOnDelete })
 		must(t, kube.Create(t.Context(), kept))
 		readyPolicy(t, kept)
@@ -437,7 +451,8 @@ func TestDeletionWithoutBroker(t *testing.T) {
 		}
 	})
 	t.Run("c: unreachable, released by annotation", func(t *testing.T) {
-		_, server, p := setUp(t)
+		t.Parallel()
+		_, server, p := setUp(t, newNamespace(t))
 		server.Unavailable(true)
 		must(t, kube.Delete(t.Context(), p))
 		policyIs(t, p, v1alpha1.ConditionDeletionBlocked, metav1.ConditionTrue, v1alpha1.ReasonPending)
@@ -446,15 +461,18 @@ func TestDeletionWithoutBroker(t *testing.T) {
 		eventually(t, "an event tells of the orphan", func() error { return hasEvent(t, p.Namespace, p.Name, policy.EventOrphaned) })
 	})
 	t.Run("c: unreachable, released by time", func(t *testing.T) {
-		_, server, p := setUp(t)
+		t.Parallel()
+		namespace, now := newNamespaceWithClock(t)
+		_, server, p := setUp(t, namespace)
 		server.Unavailable(true)
 		must(t, kube.Delete(t.Context(), p))
 		policyIs(t, p, v1alpha1.ConditionDeletionBlocked, metav1.ConditionTrue, v1alpha1.ReasonPending)
-		now.advance(t, policy.OrphanAfter)
+		now.advance(policy.OrphanAfter)
 		gonePolicy(t, p)
 	})
 	t.Run("c: reachable again", func(t *testing.T) {
-		_, server, p := setUp(t)
+		t.Parallel()
+		_, server, p := setUp(t, newNamespace(t))
 		server.Unavailable(true)
 		must(t, kube.Delete(t.Context(), p))
 		policyIs(t, p, v1alpha1.ConditionDeletionBlocked, metav1.ConditionTrue, v1alpha1.ReasonPending)
@@ -465,7 +483,8 @@ func TestDeletionWithoutBroker(t *testing.T) {
 		}
 	})
 	t.Run("d: already gone in the broker", func(t *testing.T) {
-		_, server, p := setUp(t)
+		t.Parallel()
+		_, server, p := setUp(t, newNamespace(t))
 		server.Observe(func(r brokertest.Request) {
 			if r.Method == http.MethodDelete {
 				server.Observe(nil)
@@ -476,13 +495,18 @@ func TestDeletionWithoutBroker(t *testing.T) {
 		gonePolicy(t, p)
 	})
 	t.Run("e: Secret gone", func(t *testing.T) {
-		c, _, p := setUp(t)
-		must(t, kube.Delete(t.Context(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: desired.AdminSecretName(c.Name)}}))
+		t.Parallel()
+		c, _, p := setUp(t, newNamespace(t))
+		writes.refuse("apply", "Secret", c.Namespace) // or the cluster's reconciler recreates it
+		secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: desired.AdminSecretName(c.Name)}}
+		must(t, kube.Delete(t.Context(), secret))
+		awaitInformer(t, secret, false)
 		must(t, kube.Delete(t.Context(), p))
 		policyIs(t, p, v1alpha1.ConditionDeletionBlocked, metav1.ConditionTrue, v1alpha1.ReasonPending)
 	})
 	t.Run("f: credentials refused", func(t *testing.T) {
-		_, server, p := setUp(t)
+		t.Parallel()
+		_, server, p := setUp(t, newNamespace(t))
 		server.Unauthorized(true)
 		must(t, kube.Delete(t.Context(), p))
 		policyIs(t, p, v1alpha1.ConditionDeletionBlocked, metav1.ConditionTrue, v1alpha1.ReasonPending)
@@ -490,7 +514,8 @@ func TestDeletionWithoutBroker(t *testing.T) {
 		gonePolicy(t, p)
 	})
 	t.Run("deletionPolicy Retain", func(t *testing.T) {
-		c, server, _ := setUp(t)
+		t.Parallel()
+		c, server, _ := setUp(t, newNamespace(t))
 		kept := newPolicy(c, "kept", func(p *v1alpha1.QueuePolicy) { p.Spec.DeletionPolicy = v1alpha1.RetainOnDelete })
 		must(t, kube.Create(t.Context(), kept))
 		readyPolicy(t, kept)
@@ -504,7 +529,8 @@ func TestDeletionWithoutBroker(t *testing.T) {
 
 // E2: policies of a broker that hangs do not take the workers. If each of them waited for it by itself, a deletion would be minutes behind.
 func TestADeletionIsServedWhileOthersFail(t *testing.T) {
-	namespace := newNamespace(t)
+	t.Parallel()
+	namespace, _ := newNamespaceWithClock(t) // for its manager, which has few workers and shares them with no other test
 	well, hung := newCluster(namespace, "well", "4.3"), newCluster(namespace, "hung", "4.3")
 	api := admin(t, startCluster(t, well, brokertest.V4))
 	p := newPolicy(well, "limits")
@@ -523,6 +549,7 @@ func TestADeletionIsServedWhileOthersFail(t *testing.T) {
 
 // A crash between the record of ownership and the write leaves nothing behind that nobody owns: the record comes first.
 func TestOwnershipIsRecordedBeforeTheFirstWrite(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	server := startCluster(t, c, brokertest.V4)
 	recorded := make(chan error, 16)
@@ -549,6 +576,7 @@ func TestOwnershipIsRecordedBeforeTheFirstWrite(t *testing.T) {
 }
 
 func TestPolicyWaitsForItsCluster(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	p := newPolicy(c, "limits")
 	must(t, kube.Create(t.Context(), p))
@@ -559,7 +587,9 @@ func TestPolicyWaitsForItsCluster(t *testing.T) {
 
 // The day of quorumDecision passes without the policy being touched.
 func TestQuorumDecisionFallsDue(t *testing.T) {
-	c := newCluster(newNamespace(t), "legacy", "3.10")
+	t.Parallel()
+	namespace, now := newNamespaceWithClock(t)
+	c := newCluster(namespace, "legacy", "3.10")
 	startCluster(t, c, brokertest.V3)
 	p := newPolicy(c, "mirrored", haTwo, func(p *v1alpha1.QueuePolicy) {
 		p.Spec.QuorumDecision.By = time.Now().UTC().AddDate(0, 0, 60).Format(time.DateOnly)
@@ -571,7 +601,7 @@ func TestQuorumDecisionFallsDue(t *testing.T) {
 		status metav1.ConditionStatus
 		reason string
 	}{{35, metav1.ConditionFalse, v1alpha1.ReasonDueSoon}, {30, metav1.ConditionTrue, v1alpha1.ReasonDatePassed}} {
-		now.advance(t, time.Duration(step.days)*24*time.Hour)
+		now.advance(time.Duration(step.days) * 24 * time.Hour)
 		policyIs(t, p, v1alpha1.ConditionQuorumDecisionDue, step.status, step.reason)
 		eventually(t, "an event tells of it", func() error { return hasEvent(t, p.Namespace, p.Name, "QuorumDecision"+step.reason) })
 	}

@@ -46,6 +46,7 @@ func schedulersOf(s v1alpha1.SchedulersSpec) func(*v1alpha1.WorkloadCluster) {
 }
 
 func TestWorkloadClusterSchema(t *testing.T) {
+	t.Parallel()
 	namespace := newNamespace(t)
 	two := int32(2)
 	for _, c := range []refusal[*v1alpha1.WorkloadCluster]{
@@ -148,6 +149,7 @@ func TestWorkloadClusterSchema(t *testing.T) {
 }
 
 func TestWorkloadClusterAdditions(t *testing.T) {
+	t.Parallel()
 	namespace := newNamespace(t)
 	sidecar := v1alpha1.ExtraContainer{Name: "exporter", Image: "exporter:2"}
 	empty := &corev1.EmptyDirVolumeSource{}
@@ -243,6 +245,7 @@ func balanced(c *v1alpha1.WorkloadCluster) {
 }
 
 func TestWorkloadClusterTransitions(t *testing.T) {
+	t.Parallel()
 	namespace := newNamespace(t)
 	made := newCluster(namespace, "transitions", "4.2.5", func(c *v1alpha1.WorkloadCluster) {
 		balanced(c)
@@ -279,6 +282,7 @@ func TestWorkloadClusterTransitions(t *testing.T) {
 }
 
 func TestQueuePolicySchema(t *testing.T) {
+	t.Parallel()
 	namespace := newNamespace(t)
 	cluster := &v1alpha1.WorkloadCluster{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "runtime"}}
 	three := int32(3)
@@ -343,6 +347,7 @@ func TestQueuePolicySchema(t *testing.T) {
 
 // Defaults are visible in the stored object.
 func TestDefaultsAreStored(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "defaults", "4.3")
 	must(t, kube.Create(t.Context(), c, client.DryRunAll))
 	s := c.Spec

@@ -31,6 +31,14 @@ func (o Options) controllerOptions() controller.Options {
 	}
 }
 
+// wrapped applies Wrap, if it is set.
+func (o Options) wrapped(r reconcile.Reconciler) reconcile.Reconciler {
+	if o.Wrap == nil {
+		return r
+	}
+	return o.Wrap(r)
+}
+
 // jitter spreads passes over a fifth of the interval, so that objects that started together do not stay together.
 func jitter(d time.Duration) time.Duration {
 	return d - d/10 + rand.N(d/5+1)

@@ -34,17 +34,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 	"sigs.k8s.io/controller-runtime/pkg/log/zap"
-	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/controllers"
-	"github.com/warren-mq/warren/internal/apply"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/broker/brokertest"
-	"github.com/warren-mq/warren/internal/broker/management"
 	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/observe"
-	"github.com/warren-mq/warren/internal/stored"
 	"github.com/warren-mq/warren/internal/tuning"
 	"github.com/warren-mq/warren/test/audit"
 	"github.com/warren-mq/warren/test/operator"
@@ -56,15 +50,14 @@ const (
 )
 
 var (
-	kube      client.Client
+	kube      client.WithWatch
 	superuser *rest.Config
 	brokers   = fakeNetwork{servers: map[string]*brokertest.Server{}}
-	writes    = writeLog{byNamespace: map[string][]string{}, refused: map[string]string{}}
-	now       = clock{}
+	writes    = writeLog{byNamespace: map[string]*namespaceWrites{}, refused: map[string]string{}}
 )
 
-// TestMain runs every test of this package against one real API server and one manager. What no API server does (the
-// StatefulSet controller, the kubelet) the tests do themselves.
+// TestMain runs the tests of this package in parallel against one real API server. They share one manager, except those that
+// need their own clock. What no API server does (the StatefulSet controller, the kubelet) the tests do themselves.
 func TestMain(m *testing.M) {
 	code, err := run(m)
 	if err != nil {
@@ -118,12 +111,15 @@ func run(m *testing.M) (int, error) {
 	if err != nil {
 		return 1, err
 	}
+	environment.ControlPlane.GetAPIServer().Configure().
+		Set("service-cluster-ip-range", "10.96.0.0/16"). // no garbage collector deletes the Services of finished tests
+		Set("enable-priority-and-fairness", "false")
 	config, err := environment.Start()
 	if err != nil {
 		return 1, fmt.Errorf("start the API server (KUBEBUILDER_ASSETS names its folder): %w", err)
 	}
 	defer func() { _ = environment.Stop() }()
-	if kube, err = client.New(config, client.Options{Scheme: scheme}); err != nil {
+	if kube, err = client.NewWithWatch(config, client.Options{Scheme: scheme}); err != nil {
 		return 1, err
 	}
 	if err := installGuard(context.Background()); err != nil {
@@ -133,76 +129,15 @@ func run(m *testing.M) (int, error) {
 	if config, err = asWarren(environment); err != nil {
 		return 1, err
 	}
-	manager, err := ctrl.NewManager(config, ctrl.Options{Scheme: scheme, Cache: controllers.CacheOptions(nil), Metrics: metricsserver.Options{BindAddress: "0"}})
+	if managers, err = newManagerFactory(config); err != nil {
+		return 1, err
+	}
+	stop, err := managers.start(nil, time.Now, sharedWorkers)
 	if err != nil {
 		return 1, err
 	}
-	writer, err := client.NewWithWatch(config, client.Options{Scheme: scheme})
-	if err != nil {
-		return 1, err
-	}
-	connector := brokertest.Network(brokers.route, management.Options{CallTimeout: 2 * time.Second})
-	logs, err := observe.LogsFrom(config)
-	if err != nil {
-		return 1, err
-	}
-	definition, err := os.ReadFile(filepath.Join("..", "config", "crd", "rabbitmq.warren.dev_workloadclusters.yaml"))
-	if err != nil {
-		return 1, err
-	}
-	clusterSchema, err := stored.SchemaOf(definition)
-	if err != nil {
-		return 1, err
-	}
-	options := controllers.Options{
-		Reader: observe.Reader{
-			Cached: manager.GetClient(), Direct: manager.GetAPIReader(), Connector: connector, Snapshots: observe.NewSnapshots(now.get, pollInterval), Logs: logs,
-			ClusterSchema: clusterSchema,
-		},
-		Writer:        apply.Writer{Client: writes.watch(writer)},
-		Connector:     connector,
-		Events:        manager.GetEventRecorder("warren"),
-		Now:           now.get,
-		PollInterval:  pollInterval,
-		Concurrency:   4,
-		ImageTemplate: "rabbitmq:{version}",
-		Build:         "suite",
-		Manager:       desired.Manager{Namespace: "warren-system", Labels: map[string]string{"app.kubernetes.io/name": "warren"}},
-	}
-	clusters, err := controllers.NewClusterMetrics(metricsOfTest)
-	if err != nil {
-		return 1, err
-	}
-	if err := (&controllers.WorkloadClusterReconciler{Options: options, Metrics: clusters, PassTimeout: 20 * time.Second}).SetupWithManager(manager); err != nil {
-		return 1, err
-	}
-	sums, err := controllers.NewPolicyMetrics(metricsOfTest)
-	if err != nil {
-		return 1, err
-	}
-	if err := (&controllers.QueuePolicyReconciler{Options: options, Metrics: sums}).SetupWithManager(manager); err != nil {
-		return 1, err
-	}
-	if err := (&controllers.ClusterSplitReconciler{Options: options}).SetupWithManager(manager); err != nil {
-		return 1, err
-	}
-	if err := (&controllers.QueueMigrationReconciler{Options: options}).SetupWithManager(manager); err != nil {
-		return 1, err
-	}
-	gauges, err := controllers.NewBenchmarkMetrics(metricsOfTest)
-	if err != nil {
-		return 1, err
-	}
-	benchmarks := &controllers.BenchmarkReconciler{Options: options, Image: "warren:test", Channel: &channel, Metrics: gauges}
-	if err := benchmarks.SetupWithManager(manager); err != nil {
-		return 1, err
-	}
-	ctx, stop := context.WithCancel(context.Background())
-	ended := make(chan error, 1)
-	go func() { ended <- manager.Start(ctx) }()
 	code := m.Run()
-	stop()
-	err = <-ended
+	err = stop()
 	if shared != nil {
 		err = errors.Join(err, shared.Close())
 	}
@@ -210,29 +145,6 @@ func run(m *testing.M) (int, error) {
 		return code, err
 	}
 	return code, superfluous(log)
-}
-
-// clock is the time that the reconcilers see: the real one, moved by what a test adds.
-type clock struct {
-	mu    sync.Mutex
-	ahead time.Duration
-}
-
-func (c *clock) get() time.Time {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return time.Now().Add(c.ahead)
-}
-
-func (c *clock) advance(t *testing.T, d time.Duration) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.ahead += d
-	t.Cleanup(func() {
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		c.ahead -= d
-	})
 }
 
 // fakeNetwork finds the fake broker of a cluster by the host names that Warren builds.
@@ -265,7 +177,7 @@ func (n *fakeNetwork) set(namespace, cluster string, server *brokertest.Server) 
 // writeLog remembers every write that the reconcilers send, whether it changes anything or not.
 type writeLog struct {
 	mu          sync.Mutex
-	byNamespace map[string][]string
+	byNamespace map[string]*namespaceWrites
 	refused     map[string]string // by namespace
 }
 
@@ -304,78 +216,100 @@ func (l *writeLog) may(verb string, object client.Object) error {
 	return nil
 }
 
-func (l *writeLog) add(verb string, object interface{ GetNamespace() string }) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.byNamespace[object.GetNamespace()] = append(l.byNamespace[object.GetNamespace()], fmt.Sprintf("%s %T", verb, object))
+// namespaceWrites are the writes to one namespace.
+type namespaceWrites struct {
+	inFlight sync.RWMutex // shared by writes until they are logged
+	sent     []string     // guarded by writeLog.mu
 }
 
-func (l *writeLog) of(namespace string) []string {
+func (l *writeLog) in(namespace string) *namespaceWrites {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return slices.Clone(l.byNamespace[namespace])
+	if l.byNamespace[namespace] == nil {
+		l.byNamespace[namespace] = &namespaceWrites{}
+	}
+	return l.byNamespace[namespace]
+}
+
+// send does a write unless the test has refused it, and logs it either way. A conflict is not logged: it repeats an earlier write
+// that the informer has not delivered yet, which on a loaded machine can take longer than a poll.
+func (l *writeLog) send(verb string, object interface{ GetNamespace() string }, err error, write func() error) error {
+	log := l.in(object.GetNamespace())
+	log.inFlight.RLock()
+	defer log.inFlight.RUnlock()
+	if err == nil {
+		err = write()
+	}
+	if !apierrors.IsConflict(err) {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		log.sent = append(log.sent, fmt.Sprintf("%s %T", verb, object))
+	}
+	return err
+}
+
+// of lists the writes to a namespace. It waits for those in flight, whose effect the caller may have seen already.
+func (l *writeLog) of(namespace string) []string {
+	log := l.in(namespace)
+	log.inFlight.Lock()
+	defer log.inFlight.Unlock()
+	return slices.Clone(log.sent)
 }
 
 func (l *writeLog) watch(c client.WithWatch) client.Client {
 	return interceptor.NewClient(c, interceptor.Funcs{
 		Apply: func(ctx context.Context, c client.WithWatch, object runtime.ApplyConfiguration, options ...client.ApplyOption) error {
-			l.add("apply", object.(interface{ GetNamespace() string }))
-			if err := l.mayApply(object.(interface{ GetNamespace() string })); err != nil {
-				return err
-			}
-			return c.Apply(ctx, object, options...)
+			named := object.(interface{ GetNamespace() string })
+			return l.send("apply", named, l.mayApply(named), func() error { return c.Apply(ctx, object, options...) })
 		},
 		Create: func(ctx context.Context, c client.WithWatch, object client.Object, options ...client.CreateOption) error {
-			l.add("create", object)
-			if err := l.may("create", object); err != nil {
-				return err
-			}
-			return c.Create(ctx, object, options...)
+			return l.send("create", object, l.may("create", object), func() error { return c.Create(ctx, object, options...) })
 		},
 		Patch: func(ctx context.Context, c client.WithWatch, object client.Object, patch client.Patch, options ...client.PatchOption) error {
-			l.add("patch", object)
-			if err := l.may("patch", object); err != nil {
-				return err
-			}
-			return c.Patch(ctx, object, patch, options...)
+			return l.send("patch", object, l.may("patch", object), func() error { return c.Patch(ctx, object, patch, options...) })
 		},
 		Delete: func(ctx context.Context, c client.WithWatch, object client.Object, options ...client.DeleteOption) error {
-			l.add("delete", object)
-			return c.Delete(ctx, object, options...)
+			return l.send("delete", object, nil, func() error { return c.Delete(ctx, object, options...) })
 		},
 		SubResourcePatch: func(ctx context.Context, c client.Client, name string, object client.Object, patch client.Patch, options ...client.SubResourcePatchOption) error {
-			l.add("patch "+name, object)
-			if err := l.may("patch", object); err != nil {
-				return err
-			}
-			return c.SubResource(name).Patch(ctx, object, patch, options...)
+			return l.send("patch "+name, object, l.may("patch", object), func() error {
+				return c.SubResource(name).Patch(ctx, object, patch, options...)
+			})
 		},
 	})
+}
+
+func createNamespace(t *testing.T) string {
+	t.Helper()
+	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "test-"}}
+	must(t, kube.Create(t.Context(), namespace))
+	reconciles.follow(t, namespace.Name)
+	return namespace.Name
 }
 
 // newNamespace makes a namespace of the test's own. What the test leaves in it is gone afterwards: Warren would go on to ask its brokers, which do not answer any
 // more, and have less and less time for the tests that follow.
 func newNamespace(t *testing.T) string {
 	t.Helper()
-	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "test-"}}
-	must(t, kube.Create(t.Context(), namespace))
+	namespace := createNamespace(t)
 	t.Cleanup(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), patience)
 		defer cancel()
 		for _, list := range []client.ObjectList{
 			&v1alpha1.ClusterSplitList{}, &v1alpha1.QueueMigrationList{}, &v1alpha1.QueuePolicyList{}, &v1alpha1.BenchmarkList{}, &v1alpha1.WorkloadClusterList{},
 		} {
-			must(t, kube.List(ctx, list, client.InNamespace(namespace.Name)))
+			must(t, kube.List(ctx, list, client.InNamespace(namespace)))
 			must(t, meta.EachListItem(list, func(item runtime.Object) error {
 				object := item.(client.Object)
-				if err := client.IgnoreNotFound(kube.Delete(ctx, object)); err != nil {
+				orphan := client.PropagationPolicy(metav1.DeletePropagationOrphan) // the data guard admits this in any state
+				if err := client.IgnoreNotFound(kube.Delete(ctx, object, orphan)); err != nil {
 					return err
 				}
 				return client.IgnoreNotFound(kube.Patch(ctx, object, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`))))
 			}))
 		}
 	})
-	return namespace.Name
+	return namespace
 }
 
 // newCluster is a WorkloadCluster as small as it can be written, changed by edit.
@@ -416,30 +350,24 @@ func playKubelet(t *testing.T, c *v1alpha1.WorkloadCluster, server *brokertest.S
 	set := &appsv1.StatefulSet{}
 	eventually(t, "the StatefulSet exists", func() error { return get(t, c.Namespace, c.Name, set) })
 	must(t, get(t, c.Namespace, c.Name, c))
-	settings := tuning.Decide(c.Spec)
-	var nodes []broker.Node
+	var pods []string
 	for i := range c.Spec.Nodes() {
-		pod := podOf(set, fmt.Sprintf("%s-%d", c.Name, i))
-		createPod(t, pod)
-		node := brokertest.Node(desired.NodeName(c.Namespace, c.Name, pod.Name))
-		node.MemoryLimit, node.DiskFreeLimit = settings.MemoryHighWatermark, settings.DiskFreeLimit
-		nodes = append(nodes, node)
+		pods = append(pods, desired.PodName(c.Name, int(i)))
 	}
-	must(t, retry.RetryOnConflict(retry.DefaultBackoff, func() error {
-		if err := get(t, c.Namespace, c.Name, set); err != nil {
-			return err
-		}
+	server.SetNodes(nodesOf(c, pods)...) // first: the operator asks the broker as soon as a pod is ready
+	if schedulers := tuning.Decide(c.Spec).Schedulers; schedulers != nil {
+		n := int(*schedulers)
+		server.SetRuntime(broker.Runtime{Schedulers: &n, SchedulersOnline: &n})
+	}
+	for _, name := range pods {
+		createPod(t, podOf(set, name))
+	}
+	editStatus(t, set, func() {
 		set.Status = appsv1.StatefulSetStatus{
 			ObservedGeneration: set.Generation, Replicas: c.Spec.Nodes(), ReadyReplicas: c.Spec.Nodes(),
 			UpdatedReplicas: c.Spec.Nodes(), CurrentRevision: firstRevision, UpdateRevision: firstRevision,
 		}
-		return kube.Status().Update(t.Context(), set)
-	}))
-	server.SetNodes(nodes...)
-	if settings.Schedulers != nil {
-		n := int(*settings.Schedulers)
-		server.SetRuntime(broker.Runtime{Schedulers: &n, SchedulersOnline: &n})
-	}
+	})
 }
 
 // setSeen plays the StatefulSet's controller, which has carried out what the StatefulSet says.
@@ -462,7 +390,7 @@ func createPod(t *testing.T, pod *corev1.Pod) {
 	t.Helper()
 	status := pod.Status
 	must(t, kube.Create(t.Context(), pod))
-	pod.Status = status
+	pod.Status, pod.ResourceVersion = status, "" // unconditional: the operator may have annotated the pod already
 	must(t, kube.Status().Update(t.Context(), pod))
 }
 
@@ -482,39 +410,90 @@ func get(t *testing.T, namespace, name string, into client.Object) error {
 	return kube.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: name}, into)
 }
 
+// onConflict retries a write for longer than the operator's longest burst of writes to one object.
+var onConflict = wait.Backoff{Steps: 30, Duration: 20 * time.Millisecond, Jitter: 1}
+
 // edit changes an object as a person would who tries again when somebody else was faster.
 func edit(t *testing.T, object client.Object, change func()) {
 	t.Helper()
-	must(t, retry.RetryOnConflict(retry.DefaultBackoff, func() error {
+	update(t, object, change, func() error { return kube.Update(t.Context(), object) })
+}
+
+// editStatus is edit for the status subresource.
+func editStatus(t *testing.T, object client.Object, change func()) {
+	t.Helper()
+	update(t, object, change, func() error { return kube.Status().Update(t.Context(), object) })
+}
+
+func update(t *testing.T, object client.Object, change func(), write func() error) {
+	t.Helper()
+	must(t, retry.RetryOnConflict(onConflict, func() error {
 		if err := get(t, object.GetNamespace(), object.GetName(), object); err != nil {
 			return err
 		}
 		change()
-		return kube.Update(t.Context(), object)
+		return write()
 	}))
 }
+
+// checkInterval is the pause between two checks. Most checks ask the API server, and the suite is bound by the CPU.
+const checkInterval = 200 * time.Millisecond
 
 // eventually repeats a check until it holds.
 func eventually(t *testing.T, what string, check func() error) {
 	t.Helper()
-	var last error
-	err := wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, patience, true, func(context.Context) (bool, error) {
-		last = check()
-		return last == nil, nil
-	})
-	if err != nil {
-		t.Fatalf("not within %s: %s: %v", patience, what, last)
+	deadline := time.Now().Add(patience)
+	for err := check(); err != nil; err = check() {
+		if time.Now().After(deadline) {
+			t.Fatalf("not within %s: %s: %v", patience, what, err)
+		}
+		time.Sleep(checkInterval)
 	}
 }
 
-// throughout repeats a check for as long as several polls take and wants it to hold each time.
+// watchFor is eventually for a state that passes by itself, which polling can miss. It watches the only object of a Kind in a namespace
+// from now on; the function that it returns waits until some version of it has passed a check.
+func watchFor[T client.Object](t *testing.T, namespace string, kind client.ObjectList) func(what string, check func(T) error) {
+	t.Helper()
+	versions, err := kube.Watch(t.Context(), kind, client.InNamespace(namespace))
+	must(t, err)
+	t.Cleanup(versions.Stop)
+	return func(what string, check func(T) error) {
+		t.Helper()
+		last, timeout := errors.New("no version of the object"), time.After(patience)
+		for last != nil {
+			select {
+			case event := <-versions.ResultChan():
+				object, ok := event.Object.(T)
+				if !ok {
+					t.Fatalf("%s: the watch ended: %v", what, event.Object)
+				}
+				last = check(object)
+			case <-timeout:
+				t.Fatalf("not within %s: %s: %v", patience, what, last)
+			}
+		}
+	}
+}
+
+// throughout repeats a check and wants it to hold each time: for four polls, and on a loaded machine until the objects of the test
+// have been reconciled as often as on an idle one.
 func throughout(t *testing.T, what string, check func() error) {
 	t.Helper()
-	err := wait.PollUntilContextTimeout(t.Context(), 100*time.Millisecond, 4*pollInterval, true, func(context.Context) (bool, error) {
-		return false, check()
-	})
-	if err != nil && !wait.Interrupted(err) {
-		t.Fatalf("%s: %v", what, err)
+	const span = 4 * pollInterval
+	began, lagging := time.Now(), reconciles.lagging(t, span)
+	for {
+		behind, elapsed := lagging(), time.Since(began)
+		if err := check(); err != nil {
+			t.Fatalf("%s: %v", what, err)
+		}
+		if elapsed >= span && len(behind) == 0 {
+			return
+		}
+		if elapsed > patience {
+			t.Fatalf("%s: not reconciled often enough within %s: %v", what, patience, behind)
+		}
+		time.Sleep(checkInterval)
 	}
 }
 

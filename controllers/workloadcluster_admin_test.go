@@ -57,6 +57,7 @@ func settled(t *testing.T, c *v1alpha1.WorkloadCluster, server *brokertest.Serve
 // D4, D5: wherever Warren is killed while it changes the password, broker and Secret find together again, and no pod restarts. A
 // QueuePolicy that comes in the worst moment, between the two, is applied.
 func TestPasswordRotationWhereverWarrenIsKilled(t *testing.T) {
+	t.Parallel()
 	isLogin := func(r brokertest.Request) bool {
 		return r.Method == http.MethodPut && strings.HasPrefix(r.Path, "/api/users/")
 	}
@@ -136,6 +137,7 @@ func TestPasswordRotationWhereverWarrenIsKilled(t *testing.T) {
 // An administrator of somebody else's Secret: nothing is made before it is there, each change of it comes to the broker, and it is
 // never written.
 func TestAdminOfAnotherSecret(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) {
 		c.Spec.Admin = &v1alpha1.AdminSpec{SecretRef: &v1alpha1.LocalSecretReference{Name: "vault"}}
 	})
@@ -187,6 +189,7 @@ func TestAdminOfAnotherSecret(t *testing.T) {
 
 // D5: when the broker refuses what the Secret has, a Job sets it through a node. The password is in no argument.
 func TestALostPasswordIsSetThroughANode(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	server := startCluster(t, c, brokertest.V4)
 	secret, username, password := adminOf(t, c)

@@ -42,7 +42,9 @@ func backupsAre(t *testing.T, c *v1alpha1.WorkloadCluster, want int) []corev1.Se
 
 // Definitions are saved by the clock when they have changed, and another cluster gets all of them back.
 func TestDefinitionsAreSavedAndComeBack(t *testing.T) {
-	c := newCluster(newNamespace(t), "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) {
+	t.Parallel()
+	namespace, now := newNamespaceWithClock(t)
+	c := newCluster(namespace, "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) {
 		c.Spec.DefinitionsBackup = v1alpha1.DefinitionsBackupSpec{Cron: "0 2 * * *", Keep: 2}
 	})
 	must(t, kube.Create(t.Context(), c))
@@ -58,7 +60,7 @@ func TestDefinitionsAreSavedAndComeBack(t *testing.T) {
 	}
 
 	checked := c.Status.DefinitionsBackup.CheckedAt
-	now.advance(t, 24*time.Hour)
+	now.advance(24 * time.Hour)
 	eventually(t, "the broker was asked again", func() error {
 		must(t, get(t, c.Namespace, c.Name, c))
 		if !checked.Before(c.Status.DefinitionsBackup.CheckedAt) {
@@ -71,7 +73,7 @@ func TestDefinitionsAreSavedAndComeBack(t *testing.T) {
 	}
 	for i := range 2 {
 		server.AddQueue(broker.Queue{VHost: "orders", Name: fmt.Sprint("more-", i), Type: broker.Quorum, Durable: true})
-		now.advance(t, 24*time.Hour)
+		now.advance(24 * time.Hour)
 		backupsAre(t, c, 2)
 	}
 	eventually(t, "the oldest is gone", func() error {
@@ -99,6 +101,7 @@ func TestDefinitionsAreSavedAndComeBack(t *testing.T) {
 
 // Before the nodes get another line the definitions are saved, and the upgrade waits for that.
 func TestDefinitionsAreSavedBeforeAnUpgrade(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.2.9")
 	must(t, kube.Create(t.Context(), c))
 	server := brokertest.New(t, brokertest.V4)

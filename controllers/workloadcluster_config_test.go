@@ -137,6 +137,7 @@ func TestAPluginThatTheImageDoesNotHaveEndsTheUpdate(t *testing.T) {
 }
 
 func TestConfigurationSchema(t *testing.T) {
+	t.Parallel()
 	namespace := newNamespace(t)
 	line := func(value string) func(*v1alpha1.WorkloadCluster) {
 		return func(c *v1alpha1.WorkloadCluster) { c.Spec.Config = []v1alpha1.ConfigLine{{Key: "k", Value: value}} }
@@ -246,6 +247,7 @@ func TestPluginsAreEnabledWhileNodesRun(t *testing.T) {
 
 // Plugins that are asked for just after a node became ready are not taken for enabled, though no Job is made yet.
 func TestPluginsWaitForANodeThatHasJustStarted(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	server := startCluster(t, c, brokertest.V4)
 	pod := &corev1.Pod{}
@@ -277,6 +279,7 @@ func TestPluginsWaitForANodeThatHasJustStarted(t *testing.T) {
 
 // A kubelet shows a pod its changed files within a minute or two, and at once when the pod has changed.
 func TestPodsAreShownFurtherPluginsAtOnce(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	startCluster(t, c, brokertest.V4)
 	edit(t, c, func() { c.Spec.Plugins = append(c.Spec.Plugins, "rabbitmq_shovel") })

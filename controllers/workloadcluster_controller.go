@@ -52,6 +52,8 @@ type Options struct {
 	Build string
 	// Manager is what Warren knows of its own pod.
 	Manager desired.Manager
+	// Wrap is middleware around each reconciler; it may be nil.
+	Wrap func(reconcile.Reconciler) reconcile.Reconciler
 }
 
 // WorkloadClusterReconciler keeps RabbitMQ clusters as their specs say.
@@ -317,7 +319,7 @@ func (r *WorkloadClusterReconciler) SetupWithManager(manager ctrl.Manager) error
 	gone := handler.Funcs{DeleteFunc: func(_ context.Context, e event.DeleteEvent, _ workqueue.TypedRateLimitingInterface[reconcile.Request]) {
 		r.Connector.Forget(string(e.Object.GetUID()))
 	}}
-	return controller.Watches(&v1alpha1.WorkloadCluster{}, gone).WithOptions(options).Complete(queued{r})
+	return controller.Watches(&v1alpha1.WorkloadCluster{}, gone).WithOptions(options).Complete(queued{r.wrapped(r)})
 }
 
 // clusterOf asks for the cluster that an object belongs to.

@@ -19,6 +19,7 @@ import (
 )
 
 func TestDefaultsAreInForceFromTheFirstDay(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) {
 		c.Spec.Defaults = &v1alpha1.ClusterDefaults{QueueType: v1alpha1.DefaultQuorum, DeadLetter: &v1alpha1.DefaultDeadLetter{}}
 	})
@@ -80,6 +81,7 @@ func TestDefaultsAreInForceFromTheFirstDay(t *testing.T) {
 }
 
 func TestDefaultQueueTypeNeedsABrokerThatHasOne(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "legacy", "3.10", func(c *v1alpha1.WorkloadCluster) {
 		c.Spec.Defaults = &v1alpha1.ClusterDefaults{QueueType: v1alpha1.DefaultQuorum}
 	})
@@ -92,6 +94,7 @@ func TestDefaultQueueTypeNeedsABrokerThatHasOne(t *testing.T) {
 
 // A vhost that comes later gets the defaults then, and nobody makes it.
 func TestDefaultsOfAVHostThatComes(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) {
 		c.Spec.Defaults = &v1alpha1.ClusterDefaults{VHosts: []string{"/", "orders"}, QueueType: v1alpha1.DefaultQuorum}
 	})

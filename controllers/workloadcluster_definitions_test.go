@@ -54,6 +54,7 @@ func definitionsSay(t *testing.T, c *v1alpha1.WorkloadCluster, status metav1.Con
 }
 
 func TestDefinitionsAreKeptTrue(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) {
 		c.Spec.DefinitionsFrom = &v1alpha1.DefinitionsSource{SecretRef: &v1alpha1.LocalReference{Name: "old"}}
 	})

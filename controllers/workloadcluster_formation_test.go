@@ -21,6 +21,7 @@ import (
 // A node that forms a cluster of its own behind the same Service is found by its own word, also while the spec is refused. A Job has it join the others if it holds nothing;
 // else it is kept out of service, and the status says what somebody has to decide, for as long as it is so.
 func TestANodeWithAClusterOfItsOwn(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) { c.Spec.Replicas = new(int32(3)) })
 	server := startCluster(t, c, brokertest.V4)
 	edit(t, c, func() { c.Spec.Version = "4.2" })

@@ -15,6 +15,7 @@ import (
 )
 
 func TestLimitsAreKept(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) {
 		c.Spec.Limits = &v1alpha1.LimitsSpec{
 			VHosts: []v1alpha1.VHostLimits{{Name: "/", MaxConnections: ptr(int32(100)), MaxQueues: ptr(int32(50))}},

@@ -45,6 +45,7 @@ func labelOf(m *dto.Metric, name string) string {
 
 // The gauges follow the cluster, what the broker does not say has none, and a cluster that is gone is in none of them.
 func TestMetricsOfClusters(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	server := startCluster(t, c, brokertest.V4)
 	want := func(what, metric, by string, value map[string]float64) {
@@ -101,6 +102,7 @@ func TestMetricsOfClusters(t *testing.T) {
 
 // A cluster is Ready as soon as its nodes say that they are as tuned, before the management API has collected its first figures.
 func TestReadyByTheNodesOwnFigures(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	must(t, kube.Create(t.Context(), c))
 	server := brokertest.New(t, brokertest.V4)

@@ -24,6 +24,7 @@ func listed(from ...v1alpha1.NetworkPeer) v1alpha1.NetworkAccess {
 }
 
 func TestWorkloadClusterNetworkSchema(t *testing.T) {
+	t.Parallel()
 	namespace := newNamespace(t)
 	all := &metav1.LabelSelector{}
 	range10 := &v1alpha1.NetworkAddresses{CIDR: "10.0.0.0/8", Except: []string{"10.1.0.0/16"}}
@@ -63,6 +64,7 @@ func TestWorkloadClusterNetworkSchema(t *testing.T) {
 }
 
 func TestIPFamiliesStay(t *testing.T) {
+	t.Parallel()
 	v4, v6 := corev1.IPv4Protocol, corev1.IPv6Protocol
 	namespace := newNamespace(t)
 	for i, c := range []struct {
@@ -89,6 +91,7 @@ func TestIPFamiliesStay(t *testing.T) {
 
 // The NetworkPolicy is there from the first day, follows the spec without a restart, and goes on request.
 func TestNetworkPolicyFollowsTheSpec(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	startCluster(t, c, brokertest.V4)
 	policy, set := &networkingv1.NetworkPolicy{}, &appsv1.StatefulSet{}
@@ -121,7 +124,8 @@ func TestNetworkPolicyFollowsTheSpec(t *testing.T) {
 
 // What the spec says of the load balancer is what Kubernetes has, and a port of the hosts is kept when it is no more asked for.
 func TestTheServiceOfALoadBalancer(t *testing.T) {
-	const port = 31672
+	t.Parallel()
+	const port = 30072 // in the static band, from which the Services of other tests get no port
 	c := newCluster(newNamespace(t), "runtime", "4.3", balanced, func(c *v1alpha1.WorkloadCluster) {
 		c.Spec.Service.NodePorts = []v1alpha1.NodePort{{Name: "amqp", NodePort: port}}
 	})

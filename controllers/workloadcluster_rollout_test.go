@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -29,11 +30,12 @@ import (
 func allow(t *testing.T, c *v1alpha1.WorkloadCluster, n int32) {
 	t.Helper()
 	budget := &policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: c.Name}}
-	must(t, get(t, c.Namespace, c.Name, budget))
-	budget.Status = policyv1.PodDisruptionBudgetStatus{
-		ObservedGeneration: budget.Generation, DisruptionsAllowed: n, CurrentHealthy: c.Spec.Nodes(), DesiredHealthy: c.Spec.Nodes() - n, ExpectedPods: c.Spec.Nodes(),
-	}
-	must(t, kube.Status().Update(t.Context(), budget))
+	editStatus(t, budget, func() {
+		budget.Status = policyv1.PodDisruptionBudgetStatus{
+			ObservedGeneration: budget.Generation, DisruptionsAllowed: n,
+			CurrentHealthy: c.Spec.Nodes(), DesiredHealthy: c.Spec.Nodes() - n, ExpectedPods: c.Spec.Nodes(),
+		}
+	})
 }
 
 // seen plays the StatefulSet's controller: it has seen the template that is stored, as revision.
@@ -79,11 +81,27 @@ func goes(t *testing.T, c *v1alpha1.WorkloadCluster, pod string, before map[stri
 	t.Helper()
 	eventually(t, "pod "+pod+" goes", func() error {
 		if podUIDs(t, c)[pod] == before[pod] {
+			mendEviction(t, c, pod)
 			must(t, get(t, c.Namespace, c.Name, c))
 			return fmt.Errorf("it is there; %s", nodesReadySays(c))
 		}
 		return nil
 	})
+}
+
+// mendEviction plays the kubelet and the controller of disruption budgets after an eviction that timed out halfway, which leaves the
+// pod terminating, or the budget charged for a pod that stays.
+func mendEviction(t *testing.T, c *v1alpha1.WorkloadCluster, pod string) {
+	t.Helper()
+	if p := (&corev1.Pod{}); get(t, c.Namespace, pod, p) == nil && !p.DeletionTimestamp.IsZero() {
+		must(t, client.IgnoreNotFound(kube.Delete(t.Context(), p, client.GracePeriodSeconds(0))))
+		return
+	}
+	budget := &policyv1.PodDisruptionBudget{}
+	must(t, get(t, c.Namespace, c.Name, budget))
+	if charged, has := budget.Status.DisruptedPods[pod]; has && time.Since(charged.Time) > 10*time.Second {
+		allow(t, c, budget.Status.DisruptionsAllowed+1)
+	}
 }
 
 func nodesReadySays(c *v1alpha1.WorkloadCluster) string {
@@ -119,6 +137,7 @@ func stay(t *testing.T, c *v1alpha1.WorkloadCluster, want map[string]types.UID) 
 
 // A rolling update goes one pod at a time, and only while budgets, the broker's nodes and its queues can spare it.
 func TestPodsGoOneAtATimeWhenTheBrokerCanSpareThem(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	server := startCluster(t, c, brokertest.V4)
 	before := podUIDs(t, c)
@@ -152,6 +171,7 @@ func TestPodsGoOneAtATimeWhenTheBrokerCanSpareThem(t *testing.T) {
 
 // B1: a template that cannot run costs one pod; the corrected one replaces it without asking anybody.
 func TestABrokenPodIsReplacedByTheCorrectedTemplate(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	startCluster(t, c, brokertest.V4)
 	before := podUIDs(t, c)
@@ -178,12 +198,14 @@ func TestABrokenPodIsReplacedByTheCorrectedTemplate(t *testing.T) {
 
 // While a cluster is paused no pod goes, not even a broken one.
 func TestAPausedClusterRollsNothing(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	startCluster(t, c, brokertest.V4)
 	before := podUIDs(t, c)
 	allow(t, c, 1)
 	setCPU(t, c, "4")
 	edit(t, c, func() { c.Spec.Paused = true })
+	reconciledSays(t, c, "True Paused") // the StatefulSet has another informer, which may be faster
 	seen(t, c, "two")
 	says(t, c, v1alpha1.ReasonRollingUpdate, "nothing is changed now")
 	stay(t, c, before)
@@ -193,6 +215,7 @@ func TestAPausedClusterRollsNothing(t *testing.T) {
 
 // Pods that the API server refuses to create are explained in the words of the StatefulSet's controller.
 func TestPodsThatCannotBeCreatedAreExplained(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	must(t, kube.Create(t.Context(), c))
 	set := &appsv1.StatefulSet{}
@@ -209,6 +232,7 @@ func TestPodsThatCannotBeCreatedAreExplained(t *testing.T) {
 
 // A StatefulSet that Kubernetes rolled by itself until now is taken over as it is.
 func TestAStatefulSetOfAnOlderWarrenIsTakenOver(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	startCluster(t, c, brokertest.V4)
 	set, zero := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: c.Name}}, int32(0)
@@ -233,6 +257,7 @@ func clusterPods(c *v1alpha1.WorkloadCluster) []client.ListOption {
 
 // A6: a pod whose new template fits no host keeps its place until one fits: by its labels, and by where its volume is.
 func TestAPodStaysThatWouldFindNoPlace(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	startCluster(t, c, brokertest.V4)
 	before := podUIDs(t, c)
@@ -272,6 +297,7 @@ func TestAPodStaysThatWouldFindNoPlace(t *testing.T) {
 
 // B8: beside a budget that somebody made for the same pods Kubernetes evicts none of them, which the status says before and while it matters.
 func TestASecondBudgetIsReported(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	startCluster(t, c, brokertest.V4)
 	before := podUIDs(t, c)

@@ -102,6 +102,7 @@ func streamMoves(t *testing.T, c *v1alpha1.WorkloadCluster, server *brokertest.S
 // Nodes leave one by one: members of quorum queues and streams move first, then the node stops, then the others forget it; volumes go when
 // that is asked for, and at the end only.
 func TestScaleIn(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) {
 		c.Spec.Replicas, c.Spec.ScaleIn.Mode, c.Spec.ScaleIn.Volumes = new(int32(5)), v1alpha1.ScaleInDryRun, v1alpha1.DeleteOnDelete
 	})
@@ -156,6 +157,7 @@ func TestScaleIn(t *testing.T) {
 
 // What would be lost keeps all nodes: the verdict says what it is.
 func TestScaleInIsRefused(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) { c.Spec.Replicas = new(int32(4)) })
 	server := startCluster(t, c, brokertest.V4)
 	node := desired.NodeName(c.Namespace, c.Name, "runtime-3")

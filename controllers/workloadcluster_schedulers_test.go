@@ -40,7 +40,9 @@ func turnsOf(numbers, messages [2]int) string {
 
 // The whole way: begin with the CPUs, compare, keep what is better, take back what is not, and rest; no pod restarts for any of it.
 func TestSchedulersAreSearchedOnRunningNodes(t *testing.T) {
-	c := newCluster(newNamespace(t), "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) {
+	t.Parallel()
+	namespace, now := newNamespaceWithClock(t)
+	c := newCluster(namespace, "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) {
 		c.Spec.Erlang.Schedulers = v1alpha1.SchedulersSpec{Mode: v1alpha1.SchedulersAuto}
 	})
 	server := startCluster(t, c, brokertest.V4)
@@ -70,7 +72,7 @@ func TestSchedulersAreSearchedOnRunningNodes(t *testing.T) {
 		})
 		return made
 	}
-	now.advance(t, 3*time.Minute) // nodes that have just started say nothing
+	now.advance(3 * time.Minute) // nodes that have just started say nothing
 	answers(t, job("compare"), turnsOf([2]int{2, 4}, [2]int{10_000, 15_000}))
 	setting := job("schedulers")
 	if err := ready(t, c); err != nil {
@@ -79,7 +81,7 @@ func TestSchedulersAreSearchedOnRunningNodes(t *testing.T) {
 	online = 4
 	underLoad(server, 4, online, 2)
 	endJob(t, &setting, batchv1.JobComplete)
-	now.advance(t, time.Minute)
+	now.advance(time.Minute)
 	answers(t, job("compare"), turnsOf([2]int{4, 3}, [2]int{15_000, 12_000}))
 	eventually(t, "the search ends", func() error {
 		underLoad(server, 4, online, 2)
@@ -132,11 +134,13 @@ func answers(t *testing.T, made batchv1.Job, text string) {
 }
 
 func TestAnIdleClusterInAutoIsLeftAlone(t *testing.T) {
-	c := newCluster(newNamespace(t), "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) {
+	t.Parallel()
+	namespace, now := newNamespaceWithClock(t)
+	c := newCluster(namespace, "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) {
 		c.Spec.Erlang.Schedulers = v1alpha1.SchedulersSpec{Mode: v1alpha1.SchedulersAuto, Min: ptr(int32(1)), Max: ptr(int32(8))}
 	})
 	startCluster(t, c, brokertest.V4)
-	now.advance(t, 3*time.Minute)
+	now.advance(3 * time.Minute)
 	waits := func(why string) {
 		t.Helper()
 		eventually(t, "the search waits for "+why, func() error {

@@ -76,6 +76,7 @@ func TestLinesOfASecretStayInSecrets(t *testing.T) {
 }
 
 func TestConfigSourceSchema(t *testing.T) {
+	t.Parallel()
 	namespace := newNamespace(t)
 	ref := &v1alpha1.LocalReference{Name: "a"}
 	for _, c := range []refusal[*v1alpha1.WorkloadCluster]{

@@ -40,7 +40,9 @@ func joins(t *testing.T, c *v1alpha1.WorkloadCluster, server *brokertest.Server,
 // Nodes that join get their share: members of quorum queues come first, at most eight at a time, then leaders, by a Job. What is left is
 // in the status, and Ready stays True.
 func TestQueuesSpreadOverNewNodes(t *testing.T) {
-	c := newCluster(newNamespace(t), "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) { c.Spec.Replicas = new(int32(3)) })
+	t.Parallel()
+	namespace, now := newNamespaceWithClock(t)
+	c := newCluster(namespace, "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) { c.Spec.Replicas = new(int32(3)) })
 	server := startCluster(t, c, brokertest.V4)
 	node := func(i int) string { return desired.NodeName(c.Namespace, c.Name, desired.PodName(c.Name, i)) }
 	const queues = 10
@@ -63,7 +65,7 @@ func TestQueuesSpreadOverNewNodes(t *testing.T) {
 	api, err := server.Connector().Connect(broker.Target{Key: t.Name(), URL: server.URL()})
 	must(t, err)
 	eventually(t, "the new nodes have their share", func() error {
-		now.advance(t, 5*time.Second)
+		now.advance(5 * time.Second)
 		listed, err := api.Queues(t.Context(), "/")
 		must(t, err)
 		load := broker.LoadOf(listed)
@@ -92,7 +94,7 @@ func TestQueuesSpreadOverNewNodes(t *testing.T) {
 	}
 	must(t, kube.Status().Update(t.Context(), &mover))
 	eventually(t, "leaders that do not move are not asked for again", func() error {
-		now.advance(t, 5*time.Second)
+		now.advance(5 * time.Second)
 		if err := ready(t, c); err != nil {
 			return err
 		}
@@ -105,14 +107,16 @@ func TestQueuesSpreadOverNewNodes(t *testing.T) {
 
 // B6: a queue that was declared while only one node was there gets the members that it misses, without anybody asking.
 func TestMissingMembersAreAdded(t *testing.T) {
-	c := newCluster(newNamespace(t), "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) { c.Spec.Replicas = new(int32(3)) })
+	t.Parallel()
+	namespace, now := newNamespaceWithClock(t)
+	c := newCluster(namespace, "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) { c.Spec.Replicas = new(int32(3)) })
 	server := startCluster(t, c, brokertest.V4)
 	first := desired.NodeName(c.Namespace, c.Name, desired.PodName(c.Name, 0))
 	server.AddQueue(broker.Queue{VHost: "/", Name: "early", Type: broker.Quorum, Durable: true, Members: []string{first}})
 	api, err := server.Connector().Connect(broker.Target{Key: t.Name(), URL: server.URL()})
 	must(t, err)
 	eventually(t, "the queue has three members", func() error {
-		now.advance(t, 5*time.Second)
+		now.advance(5 * time.Second)
 		queue, err := api.Queue(t.Context(), "/", "early")
 		must(t, err)
 		if len(queue.Members) != 3 {
@@ -122,7 +126,7 @@ func TestMissingMembersAreAdded(t *testing.T) {
 		return nil
 	})
 	eventually(t, "that is all", func() error {
-		now.advance(t, 5*time.Second)
+		now.advance(5 * time.Second)
 		if err := ready(t, c); err != nil {
 			return err
 		}

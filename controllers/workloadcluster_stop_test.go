@@ -42,6 +42,7 @@ func removePods(t *testing.T, c *v1alpha1.WorkloadCluster) {
 
 // B5: with replicas 0 all nodes stop together, which is said and is no error; whatever number is wanted then, as many come back as there were.
 func TestStoppedClusterComesBackAsItWas(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	server := startCluster(t, c, brokertest.V4)
 	p := newPolicy(c, "orders")
@@ -100,6 +101,7 @@ func TestStoppedClusterComesBackAsItWas(t *testing.T) {
 
 // The pods of a namespace that is deleted as a whole are stopped before Kubernetes comes to them.
 func TestPodsGoWithTheirNamespace(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	startCluster(t, c, brokertest.V4)
 	must(t, kube.Delete(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: c.Namespace}}))

@@ -52,11 +52,13 @@ func names(m map[string]string) []string {
 }
 
 func TestClusterConsistsOf(t *testing.T) {
+	t.Parallel()
 	for version, extra := range map[string][]string{
 		brokertest.V4: nil,
 		brokertest.V3: {"Role runtime-rabbitmq", "RoleBinding runtime-rabbitmq"},
 	} {
 		t.Run(version, func(t *testing.T) {
+			t.Parallel()
 			c := newCluster(newNamespace(t), "runtime", version)
 			startCluster(t, c, version)
 			want := append([]string{
@@ -82,6 +84,7 @@ func TestClusterConsistsOf(t *testing.T) {
 // E6 and the figure "0 writes in steady state": nothing moves while nothing changes, and a second apply by another
 // field manager meets no conflict.
 func TestSteadyStateWritesNothing(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	server := startCluster(t, c, brokertest.V4)
 	before, cluster := children(t, c), c.ResourceVersion
@@ -123,6 +126,7 @@ func TestSteadyStateWritesNothing(t *testing.T) {
 
 // A1: limit and schedulers change together, in one revision.
 func TestCPULimitAndSchedulersChangeInOneRevision(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) {
 		c.Spec.Resources.Limits.CPU = resource.MustParse("4")
 	})
@@ -163,6 +167,7 @@ func flags(set *appsv1.StatefulSet) string {
 
 // What users add is applied as a real API server takes it, and is at rest then.
 func TestAdditionsAreAppliedOnce(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "edge", "4.3")
 	text, err := os.ReadFile("../internal/desired/testdata/additions.in.yaml")
 	must(t, err)
@@ -191,6 +196,7 @@ func TestAdditionsAreAppliedOnce(t *testing.T) {
 
 // A6: the scheduler's reason is in the status, and goes away by itself.
 func TestUnschedulablePodIsExplained(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) {
 		c.Spec.Scheduling.DedicatedNodes = &v1alpha1.DedicatedNodes{
 			Mode: v1alpha1.PlacementRequired, Label: v1alpha1.NodeLabel{Key: "pool", Value: "runtime"},
@@ -226,6 +232,7 @@ func readyAgain(t *testing.T, c *v1alpha1.WorkloadCluster) error { return ready(
 
 // Nothing is half applied when a name belongs to somebody else.
 func TestNameOfAnotherOwnerIsNotTaken(t *testing.T) {
+	t.Parallel()
 	namespace := newNamespace(t)
 	theirs := &corev1.Service{
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "runtime"},
@@ -254,6 +261,7 @@ func TestNameOfAnotherOwnerIsNotTaken(t *testing.T) {
 
 // B11, D5: secrets are made once; nodes that depend on a lost one are not touched.
 func TestSecretsAreMadeOnceAndNeverReplaced(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	startCluster(t, c, brokertest.V4)
 	set, cookie := &appsv1.StatefulSet{}, &corev1.Secret{}
@@ -297,6 +305,7 @@ func TestSecretsAreMadeOnceAndNeverReplaced(t *testing.T) {
 
 // What the broker does not say is reported as such, and an alarm is not hidden by ready pods.
 func TestBrokerFactsAreInTheStatus(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	server := startCluster(t, c, brokertest.V4)
 	is := func(condition string, status metav1.ConditionStatus, reason string) {
@@ -329,6 +338,7 @@ func TestBrokerFactsAreInTheStatus(t *testing.T) {
 }
 
 func TestPausedClusterIsLeftAlone(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	startCluster(t, c, brokertest.V4)
 	edit(t, c, func() {
@@ -351,6 +361,7 @@ func TestPausedClusterIsLeftAlone(t *testing.T) {
 
 // A cluster waits for Warren only until what becomes of its data is settled. From then on the API server alone sees to it that none go that its spec keeps.
 func TestDataThatAreToStay(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	startCluster(t, c, brokertest.V4)
 	playVolumes(t, c, newClass(t, true))
@@ -399,6 +410,7 @@ func TestDataThatAreToStay(t *testing.T) {
 
 // Secrets that kept volumes depend on have no owner; with deletionPolicy Delete they go with the cluster.
 func TestDeletionPolicyDecidesWhoOwnsTheSecrets(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	startCluster(t, c, brokertest.V4)
 	secret := &corev1.Secret{}
@@ -430,6 +442,7 @@ func TestDeletionPolicyDecidesWhoOwnsTheSecrets(t *testing.T) {
 
 // B5: what somebody changes by hand comes back.
 func TestDriftOfObjectsIsRepaired(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	startCluster(t, c, brokertest.V4)
 	set, five := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: c.Name}}, int32(5)
@@ -458,6 +471,7 @@ func gone(t *testing.T, object client.Object) error {
 // E5: volumes that the spec says are to stay, stay, even if it said otherwise until just before the deletion and Warren
 // has not carried that out (as here, where it is paused).
 func TestRetainedAtTheLastMoment(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) {
 		c.Spec.Storage.DeletionPolicy = v1alpha1.DeleteOnDelete
 	})
@@ -497,6 +511,7 @@ func TestRetainedAtTheLastMoment(t *testing.T) {
 
 // A cluster that is created again at once finds the objects of the one before, which nobody has to remove.
 func TestCreatedAgainAtOnce(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) {
 		c.Spec.Storage.DeletionPolicy = v1alpha1.DeleteOnDelete
 	})
@@ -542,6 +557,7 @@ func TestCreatedAgainAtOnce(t *testing.T) {
 
 // A label that the objects inherit follows that of the cluster, and goes with it. No pod restarts.
 func TestObjectsInheritLabels(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) {
 		c.Labels = map[string]string{"team": "shop", "other": "x"}
 		c.Spec.Inherit.Labels = []string{"team"}

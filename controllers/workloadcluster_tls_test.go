@@ -145,6 +145,7 @@ func TestTLSFromTheFirstDayToTheNextCertificate(t *testing.T) {
 }
 
 func TestTLSSchema(t *testing.T) {
+	t.Parallel()
 	namespace := newNamespace(t)
 	for _, c := range []refusal[*v1alpha1.WorkloadCluster]{
 		{"a Secret", withTLS, ""},

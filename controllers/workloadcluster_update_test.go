@@ -18,6 +18,7 @@ import (
 
 // What only another version of Warren changes in the pods waits, the cluster stays Ready, and an approval lets it go on.
 func TestAnUpgradeOfWarrenWaitsForApproval(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	startCluster(t, c, brokertest.V4)
 	set := &appsv1.StatefulSet{}
@@ -34,8 +35,7 @@ func TestAnUpgradeOfWarrenWaitsForApproval(t *testing.T) {
 		return kube.Update(t.Context(), set)
 	}))
 	held := set.Generation
-	set.Status.ObservedGeneration = held // as the StatefulSet's controller does
-	must(t, kube.Status().Update(t.Context(), set))
+	editStatus(t, set, func() { set.Status.ObservedGeneration = held }) // as the StatefulSet's controller does
 	eventually(t, "the update waits", func() error {
 		must(t, get(t, c.Namespace, c.Name, c))
 		return conditionIs(c.Status.Conditions, v1alpha1.ConditionUpdatePending, metav1.ConditionTrue, v1alpha1.ReasonWaitingForApproval)
@@ -72,6 +72,7 @@ func TestAnUpgradeOfWarrenWaitsForApproval(t *testing.T) {
 
 // A changed spec is carried out at once, with what waited: one rollout.
 func TestAnEditCarriesOutWhatWaits(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	startCluster(t, c, brokertest.V4)
 	set := &appsv1.StatefulSet{}

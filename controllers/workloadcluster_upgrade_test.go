@@ -77,6 +77,7 @@ func aheadIs(t *testing.T, c *v1alpha1.WorkloadCluster, to string, inTheWay ...s
 // A cluster goes one step of the way that RabbitMQ allows; before it nothing may be in the way, and its feature flags are enabled. A
 // refusal names what is in the way, and changes nothing.
 func TestUpgrade(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.2.9", func(c *v1alpha1.WorkloadCluster) { c.Spec.Update.FeatureFlags = v1alpha1.FeatureFlagsKeep })
 	must(t, kube.Create(t.Context(), c))
 	server := brokertest.New(t, brokertest.V4)
@@ -94,9 +95,12 @@ func TestUpgrade(t *testing.T) {
 		}
 		return nil
 	})
-	if err := ready(t, c); err != nil {
-		t.Errorf("a disabled feature flag makes the cluster unready: %v", err)
-	}
+	eventually(t, "the cluster is ready although a feature flag is disabled", func() error {
+		if err := ready(t, c); err != nil {
+			return err
+		}
+		return conditionIs(c.Status.Conditions, v1alpha1.ConditionFeatureFlagsEnabled, metav1.ConditionFalse, v1alpha1.ReasonFlagsDisabled)
+	})
 
 	aheadIs(t, c, "4.3", "queue_master_locator", "khepri_db")
 	if got := c.Status.DeprecatedFeaturesUsed; len(got) != 1 || got[0] != "queue_master_locator" {
@@ -140,6 +144,7 @@ func TestUpgrade(t *testing.T) {
 
 // Kept volumes of another version are found before a node would start on them.
 func TestKeptVolumesOfAnotherVersion(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) { c.Spec.Paused = true })
 	must(t, kube.Create(t.Context(), c))
 	claim := makeClaim(t, c, 1)

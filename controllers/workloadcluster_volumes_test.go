@@ -42,9 +42,7 @@ func playVolumes(t *testing.T, c *v1alpha1.WorkloadCluster, class string) {
 		}
 		claim.Spec.StorageClassName, claim.Spec.VolumeName = &class, fmt.Sprintf("volume-%s-%d", c.Namespace, i)
 		must(t, kube.Create(t.Context(), claim))
-		claim.Status.Phase = corev1.ClaimBound
-		claim.Status.Capacity = claim.Spec.Resources.Requests
-		must(t, kube.Status().Update(t.Context(), claim))
+		editStatus(t, claim, func() { claim.Status.Phase, claim.Status.Capacity = corev1.ClaimBound, claim.Spec.Resources.Requests })
 	}
 }
 
@@ -60,8 +58,7 @@ func playResize(t *testing.T, c *v1alpha1.WorkloadCluster) {
 	t.Helper()
 	for i := range c.Spec.Nodes() {
 		claim := claimOf(t, c, i)
-		claim.Status.Capacity = claim.Spec.Resources.Requests
-		must(t, kube.Status().Update(t.Context(), claim))
+		editStatus(t, claim, func() { claim.Status.Capacity = claim.Spec.Resources.Requests })
 	}
 }
 
@@ -111,18 +108,19 @@ func uidsOfPods(t *testing.T, c *v1alpha1.WorkloadCluster) (out []types.UID) {
 // settleSet says what the StatefulSet controller says of a set that was made anew around its pods.
 func settleSet(t *testing.T, c *v1alpha1.WorkloadCluster) {
 	t.Helper()
-	set := &appsv1.StatefulSet{}
-	must(t, get(t, c.Namespace, c.Name, set))
-	set.Status = appsv1.StatefulSetStatus{
-		ObservedGeneration: set.Generation, Replicas: c.Spec.Nodes(), ReadyReplicas: c.Spec.Nodes(),
-		UpdatedReplicas: c.Spec.Nodes(), CurrentRevision: "one", UpdateRevision: "one",
-	}
-	must(t, kube.Status().Update(t.Context(), set))
+	set := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: c.Name}}
+	editStatus(t, set, func() {
+		set.Status = appsv1.StatefulSetStatus{
+			ObservedGeneration: set.Generation, Replicas: c.Spec.Nodes(), ReadyReplicas: c.Spec.Nodes(),
+			UpdatedReplicas: c.Spec.Nodes(), CurrentRevision: "one", UpdateRevision: "one",
+		}
+	})
 }
 
 // B2: volumes grow; the StatefulSet, whose claim template nobody can change, is made anew around its pods; Warren cannot
 // write for a while between the two.
 func TestVolumesGrow(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	startCluster(t, c, brokertest.V4)
 	class := newClass(t, true)
@@ -170,8 +168,7 @@ func TestVolumesGrow(t *testing.T) {
 
 	t.Run("one that somebody grew by hand stays larger", func(t *testing.T) {
 		claim := claimOf(t, c, 1)
-		claim.Spec.Resources.Requests[corev1.ResourceStorage] = resource.MustParse("30Gi")
-		must(t, kube.Update(t.Context(), claim))
+		edit(t, claim, func() { claim.Spec.Resources.Requests[corev1.ResourceStorage] = resource.MustParse("30Gi") })
 		playResize(t, c)
 		eventually(t, "it is shown", func() error {
 			must(t, get(t, c.Namespace, c.Name, c))
@@ -215,8 +212,10 @@ func TestVolumesGrow(t *testing.T) {
 
 // While the StatefulSet is made anew, its pods and volumes belong to nobody. A cluster that is deleted then takes along what its spec says.
 func TestDeletedWhileTheStatefulSetIsMadeAnew(t *testing.T) {
+	t.Parallel()
 	for policy, early := range map[v1alpha1.DeletionPolicy]bool{v1alpha1.RetainOnDelete: false, v1alpha1.DeleteOnDelete: true} {
 		t.Run(string(policy), func(t *testing.T) {
+			t.Parallel()
 			c := newCluster(newNamespace(t), "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) { c.Spec.Storage.DeletionPolicy = policy })
 			startCluster(t, c, brokertest.V4)
 			playVolumes(t, c, newClass(t, true))
@@ -254,6 +253,7 @@ func TestDeletedWhileTheStatefulSetIsMadeAnew(t *testing.T) {
 
 // A storage class that lets no volume grow leaves the cluster as it is.
 func TestVolumesThatCannotGrow(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	startCluster(t, c, brokertest.V4)
 	playVolumes(t, c, newClass(t, false))
@@ -283,6 +283,7 @@ func TestVolumesThatCannotGrow(t *testing.T) {
 
 // B4: the class that the volumes have may be written down; any other is refused with what to do instead.
 func TestStorageClassCanOnlyBecomeWhatTheVolumesHave(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	startCluster(t, c, brokertest.V4)
 	class := newClass(t, true)
@@ -317,6 +318,7 @@ func TestStorageClassCanOnlyBecomeWhatTheVolumesHave(t *testing.T) {
 
 // Without volumes nothing outlives the cluster, and nothing of it waits for Warren when it is deleted.
 func TestAClusterWithoutVolumes(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "scratch", "4.3", func(c *v1alpha1.WorkloadCluster) { c.Spec.Storage.Ephemeral = true })
 	startCluster(t, c, brokertest.V4)
 	eventually(t, "the cluster is ready", func() error { return ready(t, c) })
@@ -338,6 +340,7 @@ func TestAClusterWithoutVolumes(t *testing.T) {
 
 // A claim that somebody made for a node is the cluster's once the pod has it, and keeps its own labels.
 func TestAClaimOfSomebodyElseIsAdopted(t *testing.T) {
+	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	startCluster(t, c, brokertest.V4)
 	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "data-runtime-1", Labels: map[string]string{"restored": "yes"}}}

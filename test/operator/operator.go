@@ -16,16 +16,19 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 
 	"github.com/go-logr/logr"
 	"github.com/prometheus/common/expfmt"
 	"github.com/prometheus/common/model"
+	authorizationv1 "k8s.io/api/authorization/v1"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/wait"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -54,6 +57,7 @@ type Lab struct {
 
 	dir, binary string
 	environment *envtest.Environment
+	admitting   sync.Mutex // envtest's CA is not safe for concurrent use
 }
 
 // NewLab builds the program of this checkout and starts an API server. KUBEBUILDER_ASSETS names the folder of its programs.
@@ -125,7 +129,7 @@ func (l *Lab) Secret(ctx context.Context, namespace, name string, at broker.Targ
 }
 
 func goBuild(root, into string) error {
-	command := exec.Command("go", "build", "-trimpath", "-o", into, ".")
+	command := exec.Command("go", "build", "-trimpath", "-ldflags=-s -w", "-o", into, ".")
 	command.Dir, command.Env = root, append(os.Environ(), "CGO_ENABLED=0")
 	if out, err := command.CombinedOutput(); err != nil {
 		return fmt.Errorf("go build: %w: %s", err, out)
@@ -203,6 +207,8 @@ func (l *Lab) StartWith(s Settings) (*Operator, error) {
 
 // admit a user to the API server, and answer the file with which he comes in. With rules he may do what they say in one namespace.
 func (l *Lab) admit(name, namespace string, rules []rbacv1.PolicyRule) (kubeconfig string, err error) {
+	l.admitting.Lock()
+	defer l.admitting.Unlock()
 	kubeconfig = filepath.Join(l.dir, namespace+"-"+name+".kubeconfig")
 	if _, err := os.Stat(kubeconfig); err == nil { // it was started there before
 		return kubeconfig, nil
@@ -227,10 +233,22 @@ func (l *Lab) admit(name, namespace string, rules []rbacv1.PolicyRule) (kubeconf
 func (l *Lab) grant(user, namespace string, rules []rbacv1.PolicyRule) error {
 	at := metav1.ObjectMeta{Namespace: namespace, Name: user}
 	ctx := context.Background()
-	return errors.Join(l.Kube.Create(ctx, &rbacv1.Role{ObjectMeta: at, Rules: rules}), l.Kube.Create(ctx, &rbacv1.RoleBinding{
+	err := errors.Join(l.Kube.Create(ctx, &rbacv1.Role{ObjectMeta: at, Rules: rules}), l.Kube.Create(ctx, &rbacv1.RoleBinding{
 		ObjectMeta: at, RoleRef: rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: user},
 		Subjects: []rbacv1.Subject{{Kind: rbacv1.UserKind, APIGroup: rbacv1.GroupName, Name: user}},
 	}))
+	if err != nil || len(rules) == 0 {
+		return err
+	}
+	first := &authorizationv1.ResourceAttributes{
+		Namespace: namespace, Group: rules[0].APIGroups[0], Resource: rules[0].Resources[0], Verb: rules[0].Verbs[0],
+	}
+	// The authorizer learns of Roles through an informer.
+	return wait.PollUntilContextTimeout(ctx, 100*time.Millisecond, time.Minute, true, func(ctx context.Context) (bool, error) {
+		review := &authorizationv1.SubjectAccessReview{Spec: authorizationv1.SubjectAccessReviewSpec{User: user, ResourceAttributes: first}}
+		err := l.Kube.Create(ctx, review)
+		return review.Status.Allowed, err
+	})
 }
 
 // Stop asks the program to end, and waits until it has.
