@@ -21,6 +21,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/discovery"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/leaderelection"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/healthz"
@@ -36,6 +37,7 @@ import (
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/notify"
 	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/undecodable"
 )
 
 // managerFlags are the flags of the manager command.
@@ -244,9 +246,19 @@ func newManager(f managerFlags) (ctrl.Manager, error) {
 	if err != nil {
 		return nil, err
 	}
+	skipped, err := controllers.NewUndecodable(metrics.Registry)
+	if err != nil {
+		return nil, err
+	}
+	transport, err := rest.TransportFor(rest.AddUserAgent(rest.CopyConfig(config), "cache"))
+	if err != nil {
+		return nil, err
+	}
+	caches := controllers.CacheOptions(f.namespaces)
+	caches.HTTPClient = &http.Client{Transport: undecodable.Transport{Next: transport, Scheme: scheme, Report: skipped.Report}}
 	manager, err := ctrl.NewManager(config, ctrl.Options{
 		Scheme:                        scheme,
-		Cache:                         controllers.CacheOptions(f.namespaces),
+		Cache:                         caches,
 		Metrics:                       f.metricsOptions(),
 		PprofBindAddress:              f.profilesAddress(),
 		HealthProbeBindAddress:        f.probeAddress,
@@ -261,6 +273,7 @@ func newManager(f managerFlags) (ctrl.Manager, error) {
 	if err != nil {
 		return nil, err
 	}
+	skipped.Events = manager.GetEventRecorder("warren")
 	if err := manager.AddHealthzCheck("ping", healthz.Ping); err != nil {
 		return nil, err
 	}

@@ -51,6 +51,9 @@ func registered(t *testing.T) map[string]bool {
 	if _, err := NewBenchmarkMetrics(r); err != nil {
 		t.Fatal(err)
 	}
+	if _, err := NewUndecodable(r); err != nil {
+		t.Fatal(err)
+	}
 	if err := r.Register(newWatched()); err != nil {
 		t.Fatal(err)
 	}
@@ -144,7 +147,7 @@ func TestMetricsAreThoseOfTheDocumentation(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, name := range regexp.MustCompile(`warren_(workloadcluster|queuepolicy|queuemigration|benchmark|broker|kind)_[a-z0-9_]+`).FindAllString(string(text), -1) {
+		for _, name := range regexp.MustCompile(`warren_(workloadcluster|queuepolicy|queuemigration|benchmark|broker|kind|object)_[a-z0-9_]+`).FindAllString(string(text), -1) {
 			documented[name] = true
 		}
 	}

@@ -61,6 +61,13 @@
   annotations:
     summary: Nobody looks after the Kind {{ $labels.kind }}
     description: A CustomResourceDefinition is missing, which Warren's log names. Install those of its version, with the chart or from config/crd.
+- alert: WarrenCannotDecodeObject
+  expr: max by (kind, namespace, name) (warren_object_undecodable) == 1
+  for: 5m
+  labels: {severity: warning}
+  annotations:
+    summary: "{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} is not reconciled"
+    description: The stored object has a value that the operator cannot decode. Its Undecodable event and the operator's log name the value; correct it.
 - alert: WarrenDoesNotWork
   expr: absent(leader_election_master_status{name="warren.rabbitmq.warren.dev"} == 1)
   for: 10m
