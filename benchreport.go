@@ -94,8 +94,11 @@ func readResultFile(path string) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
-	if text, err = io.ReadAll(io.LimitReader(unpacked, mostResultBytes)); err != nil {
+	if text, err = io.ReadAll(io.LimitReader(unpacked, mostResultBytes+1)); err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	if len(text) > mostResultBytes {
+		return nil, fmt.Errorf("%s unpacks to more than %d MiB", path, mostResultBytes>>20)
 	}
 	return text, nil
 }

@@ -97,7 +97,7 @@ func planOf(in io.Reader, f planFlags) (*split.Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	has, err := definitions.Parse(text)
+	has, err := definitions.ParseFile(text)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", f.definitions, err)
 	}

@@ -205,7 +205,7 @@ func (s *SeqSet) UnmarshalJSON(text []byte) error {
 	if err != nil {
 		return fmt.Errorf("a set of sequence numbers: %w", err)
 	}
-	for {
+	for range maxPages + 1 {
 		var key uint64
 		if err := binary.Read(z, binary.LittleEndian, &key); errors.Is(err, io.EOF) {
 			return nil
@@ -218,4 +218,5 @@ func (s *SeqSet) UnmarshalJSON(text []byte) error {
 		}
 		s.merge(&one)
 	}
+	return fmt.Errorf("a set of sequence numbers has more than %d pages", maxPages)
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/warren-mq/warren/internal/broker"
@@ -19,7 +20,16 @@ const most = 64 << 20
 // Parse reads an export of a whole broker (GET /api/definitions, rabbitmqctl export_definitions), as it is or packed by gzip. No error
 // holds anything of a value.
 func Parse(text []byte) (Document, error) {
-	text, err := unpacked(text)
+	return parse(text, broker.JSONLimits{Bytes: most, Elements: broker.MaxElements})
+}
+
+// ParseFile is Parse for a command on the user's own machine, whose memory nobody shares: only the length is limited, to 1 GiB.
+func ParseFile(text []byte) (Document, error) {
+	return parse(text, broker.JSONLimits{Bytes: 1 << 30, Elements: math.MaxInt / 8})
+}
+
+func parse(text []byte, limits broker.JSONLimits) (Document, error) {
+	text, err := unpacked(text, limits)
 	if err != nil {
 		return Document{}, err
 	}
@@ -38,21 +48,40 @@ func Parse(text []byte) (Document, error) {
 	return w.document(), nil
 }
 
-func unpacked(text []byte) ([]byte, error) {
+// unpacked checks the limits before it allocates anything.
+func unpacked(text []byte, limits broker.JSONLimits) ([]byte, error) {
 	if !bytes.HasPrefix(text, []byte{0x1f, 0x8b}) {
+		if _, err := limits.Check(bytes.NewReader(text)); err != nil {
+			return nil, fmt.Errorf("the definitions are %w", err)
+		}
 		return text, nil
 	}
-	reader, err := gzip.NewReader(bytes.NewReader(text))
-	if err == nil {
-		text, err = io.ReadAll(io.LimitReader(reader, most+1))
-	}
+	text, err := Gunzip(text, limits)
 	switch {
+	case errors.Is(err, broker.ErrTooLarge):
+		return nil, fmt.Errorf("the definitions are %w", err)
 	case err != nil:
 		return nil, fmt.Errorf("this looks packed by gzip and cannot be unpacked: %w", err)
-	case len(text) > most:
-		return nil, fmt.Errorf("the definitions are longer than %d MiB", most>>20)
 	}
 	return text, nil
+}
+
+// Gunzip decompresses a JSON document that is within the limits. It reads twice, so that a rejection allocates nothing.
+func Gunzip(packed []byte, limits broker.JSONLimits) ([]byte, error) {
+	reader, err := gzip.NewReader(bytes.NewReader(packed))
+	if err != nil {
+		return nil, err
+	}
+	length, err := limits.Check(reader)
+	if err != nil {
+		return nil, err
+	}
+	if err := reader.Reset(bytes.NewReader(packed)); err != nil {
+		return nil, err
+	}
+	text := make([]byte, length)
+	_, err = io.ReadFull(reader, text)
+	return text, err
 }
 
 // sentence says where JSON is wrong, and not what stands there.
@@ -256,6 +285,7 @@ func (w wire) document() Document {
 	if d.Version == "" {
 		d.Version = w.LaterVersion
 	}
+	d.Queues, d.Bindings = slices.Grow(d.Queues, len(w.Queues)), slices.Grow(d.Bindings, len(w.Bindings))
 	for _, u := range w.Users {
 		d.Users = append(d.Users, User{Name: u.Name, Hash: u.Hash, Algorithm: u.Algorithm, Password: u.Password, Tags: u.Tags, Limits: u.Limits})
 	}

@@ -11,6 +11,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/definitions"
 	"github.com/warren-mq/warren/internal/desired"
 )
 
@@ -19,6 +21,9 @@ const KeyPlan = "plan.json.gz"
 
 // mostBytes of one ConfigMap: the API server takes 1 MiB in all.
 const mostBytes = 900 << 10
+
+// planLimits bound what the ConfigMaps of a plan unpack to: any user of the namespace may edit them.
+var planLimits = broker.JSONLimits{Bytes: 128 << 20, Elements: 800_000}
 
 // Which plan ConfigMaps hold, as the value of their label.
 const (
@@ -44,6 +49,9 @@ func Pages(s *v1alpha1.ClusterSplit, which string, p *Plan) ([]desired.Object, e
 	if err != nil {
 		return nil, err
 	}
+	if _, err := planLimits.Check(bytes.NewReader(text)); err != nil {
+		return nil, fmt.Errorf("the plan is %w: split fewer vhosts at a time", err)
+	}
 	parts, err := pack(text, mostBytes)
 	if err != nil {
 		return nil, err
@@ -67,12 +75,12 @@ func Pages(s *v1alpha1.ClusterSplit, which string, p *Plan) ([]desired.Object, e
 
 // Unpack a plan from its pages, in their order.
 func Unpack(pages [][]byte) (*Plan, error) {
-	r, err := gzip.NewReader(bytes.NewReader(slices.Concat(pages...)))
+	text, err := definitions.Gunzip(slices.Concat(pages...), planLimits)
 	if err != nil {
 		return nil, err
 	}
 	var out Plan
-	return &out, json.NewDecoder(r).Decode(&out)
+	return &out, json.Unmarshal(text, &out)
 }
 
 // As is the plan that goes on under the hash by which it was approved.

@@ -6,9 +6,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 
 	"github.com/warren-mq/warren/internal/bench"
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/definitions"
 )
 
 // Part is what one pod measured of one run of a scenario.
@@ -70,7 +71,7 @@ func (m Measured) Encode() (data map[string]string, binary map[string][]byte, er
 }
 
 // mostUnpacked bounds what a result may unpack to: whoever may write the ConfigMap is not trusted with the operator's memory.
-const mostUnpacked = 64 << 20
+var mostUnpacked = broker.JSONLimits{Bytes: 64 << 20, Elements: 800_000}
 
 // DecodeMeasured reads what the first pod handed back of a scenario; nothing when it did not come so far.
 func DecodeMeasured(s bench.Scenario, data map[string]string, binary map[string][]byte) Measured {
@@ -146,7 +147,7 @@ func EncodeResult(r bench.Result) (data map[string]string, binary map[string][]b
 }
 
 // mostWhole bounds what a pod reads of what pods wrote.
-const mostWhole = 1 << 30
+var mostWhole = broker.JSONLimits{Bytes: 1 << 30, Elements: 1 << 27}
 
 // EncodePart writes a part for the first pod.
 func EncodePart(p Part) ([]byte, error) { return pack(p) }
@@ -182,12 +183,8 @@ func pack(v any) ([]byte, error) {
 	return out.Bytes(), nil
 }
 
-func unpack(packed []byte, into any, most int64) error {
-	r, err := gzip.NewReader(bytes.NewReader(packed))
-	if err != nil {
-		return err
-	}
-	text, err := io.ReadAll(io.LimitReader(r, most))
+func unpack(packed []byte, into any, limits broker.JSONLimits) error {
+	text, err := definitions.Gunzip(packed, limits)
 	if err != nil {
 		return err
 	}

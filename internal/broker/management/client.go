@@ -91,6 +91,10 @@ func (c *client) get(ctx context.Context, op string, p path, query url.Values, o
 // decode keeps numbers as they were written. An answer of another shape came from something else than the broker,
 // or from another object than the one asked about.
 func decode(op string, body []byte, out any) error {
+	limits := broker.JSONLimits{Bytes: int64(len(body)), Elements: broker.MaxElements} // exchange has limited the length
+	if _, err := limits.Check(bytes.NewReader(body)); err != nil {
+		return &broker.Error{Kind: broker.Unavailable, Op: op, Reason: "the answer is " + err.Error(), Err: err}
+	}
 	decoder := json.NewDecoder(bytes.NewReader(body))
 	decoder.UseNumber()
 	if err := decoder.Decode(out); err != nil {

@@ -18,6 +18,12 @@ type pageReply struct {
 	TotalCount *int          `json:"total_count"`
 }
 
+// maxListed is the limit of queues in one vhost.
+const maxListed = 250_000
+
+// maxPages is the limit of pages in one listing.
+func (c *client) maxPages() int { return maxListed/c.options.PageSize + 1 }
+
 // errChanged: the listing changed while it was read, so its pages do not fit together.
 var errChanged = errors.New("the listing changed while it was read")
 
@@ -57,7 +63,6 @@ func (c *client) pages(ctx context.Context, op, vhost string, query url.Values) 
 		}
 		if number == 1 {
 			total, count = *page.TotalCount, *page.PageCount
-			items = make([]queueReply, 0, total)
 		}
 		if *page.TotalCount != total {
 			return nil, 0, errChanged
@@ -91,6 +96,10 @@ func (c *client) page(ctx context.Context, op, vhost string, query url.Values, n
 	case page.Items == nil || page.PageCount == nil || page.TotalCount == nil:
 		return page, &broker.Error{Kind: broker.Unavailable, Op: op,
 			Reason: "the answer is not a page of a list: path escaping broken by a proxy?"}
+	case *page.TotalCount < 0 || *page.TotalCount > maxListed || *page.PageCount > c.maxPages() || len(*page.Items) > maxPageSize:
+		return page, &broker.Error{Kind: broker.Unavailable, Op: op, Err: broker.ErrTooLarge, Reason: fmt.Sprintf(
+			"the broker reports %d queues on %d pages, %d on this one; the limit is %d queues in a vhost, %d on a page",
+			*page.TotalCount, *page.PageCount, len(*page.Items), maxListed, maxPageSize)}
 	}
 	return page, checkVHost(op, vhost, *page.Items)
 }

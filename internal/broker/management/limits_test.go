@@ -1,0 +1,31 @@
+package management_test
+
+import (
+	"errors"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/broker/management"
+)
+
+func TestSizesThatABrokerReportsAreLimited(t *testing.T) {
+	items := func(n int) string { return `"items":[` + strings.Repeat("{},", n) + "{}]" }
+	for name, page := range map[string]string{
+		"a huge total":     `{"items":[],"page_count":1,"total_count":1000000000000}`,
+		"a negative total": `{"items":[],"page_count":1,"total_count":-1}`,
+		"endless pages":    `{"items":[],"page_count":1000000000,"total_count":1}`,
+		"a long page":      `{"page_count":1,"total_count":1,` + items(500) + `}`,
+		"empty objects":    `{"page_count":1,"total_count":1,` + items(5_000_000) + `}`,
+	} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, page) }))
+		_, err := clientAt(t, server.URL, management.Options{}).Queues(t.Context(), "/", broker.WithoutCounts)
+		server.Close()
+		if !errors.Is(err, broker.ErrTooLarge) {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
