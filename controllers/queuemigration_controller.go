@@ -65,7 +65,14 @@ func (r *QueueMigrationReconciler) Reconcile(ctx context.Context, request ctrl.R
 	outcome := status.Migration{Object: &m}
 	decision, err := r.pass(ctx, &m, &outcome)
 	if err != nil {
+		cleanup := r.revoke(ctx, &m)
+		if errors.Is(cleanup, errReturning) { // it has written the status
+			return ctrl.Result{RequeueAfter: jitter(min(migrationLook, r.PollInterval))}, nil
+		}
 		outcome.Problem = migrationProblem(err)
+		if cleanup != nil {
+			outcome.Problem.Message += "; " + cleanup.Error()
+		}
 	} else {
 		outcome.Decision = &decision
 	}

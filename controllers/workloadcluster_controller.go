@@ -271,10 +271,13 @@ func planProblem(plan desired.Plan) *status.Problem {
 
 // report writes the status, then says in events what happened, and comes back in time for the next look.
 func (r *WorkloadClusterReconciler) report(ctx context.Context, c *v1alpha1.WorkloadCluster, next v1alpha1.WorkloadClusterStatus, changed []string, failure error) (ctrl.Result, error) {
-	before := c.Status.Conditions
+	before, edited := c.Status.Conditions, c.Status.ObservedGeneration != c.Generation
 	written, err := r.Writer.ClusterStatus(ctx, c, next)
 	if err != nil {
 		return afterWrite(err)
+	}
+	if edited {
+		r.warnOfDeprecations(c)
 	}
 	if len(changed) > 0 {
 		r.Events.Eventf(c, nil, corev1.EventTypeNormal, "Applied", "Apply", "%s", note("applied "+strings.Join(changed, ", ")))
@@ -293,6 +296,12 @@ func (r *WorkloadClusterReconciler) report(ctx context.Context, c *v1alpha1.Work
 		return ctrl.Result{RequeueAfter: jitter(r.PollInterval)}, nil
 	}
 	return ctrl.Result{RequeueAfter: jitter(min(r.PollInterval, unreadyInterval))}, nil
+}
+
+func (r *WorkloadClusterReconciler) warnOfDeprecations(c *v1alpha1.WorkloadCluster) {
+	if len(c.Spec.PolicyNamespaces) > 0 {
+		r.Events.Eventf(c, nil, corev1.EventTypeWarning, "DeprecatedField", "Validate", "%s", status.PolicyNamespacesWarning)
+	}
 }
 
 // unreadyInterval is how soon a cluster that is not ready, whose queues move, or whose tuning has come a step further, is looked at again.

@@ -116,7 +116,7 @@ type SplitMigration struct {
 //
 // +kubebuilder:validation:XValidation:rule="has(self.clusterRef) != has(self.connectionSecretRef)",message="name one of clusterRef and connectionSecretRef"
 type SplitSource struct {
-	// ClusterRef names a WorkloadCluster. One in another namespace must list this one in its policyNamespaces.
+	// ClusterRef names a WorkloadCluster. One in another namespace must list this one in its access.migrationNamespaces.
 	// +optional
 	ClusterRef *PolicyClusterReference `json:"clusterRef,omitempty"`
 
@@ -191,7 +191,7 @@ type SplitClass struct {
 //
 // +kubebuilder:validation:XValidation:rule="has(self.clusterRef) != has(self.template)",message="name one of clusterRef and template"
 type SplitTarget struct {
-	// ClusterRef names a WorkloadCluster. One in another namespace must list this one in its policyNamespaces.
+	// ClusterRef names a WorkloadCluster. One in another namespace must list this one in its access.migrationNamespaces.
 	// +optional
 	ClusterRef *PolicyClusterReference `json:"clusterRef,omitempty"`
 

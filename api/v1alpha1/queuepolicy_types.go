@@ -14,7 +14,7 @@ import (
 // +kubebuilder:validation:XValidation:rule="self.replication.mode != 'None' || has(self.definition) || has(self.limits) || has(self.deadLetter) || has(self.delayedRetry) || has(self.queueVersion) || has(self.hardLimits)",message="replication mode None needs something to set: limits, deadLetter, delayedRetry, queueVersion, hardLimits or a definition; a policy cannot be empty"
 // +kubebuilder:validation:XValidation:rule="!has(self.rollout) || self.priority < 2147483647",message="a staged rollout needs a priority below 2147483647: its temporary policies stand above it"
 type QueuePolicySpec struct {
-	// ClusterRef names one WorkloadCluster. One in another namespace must list this one in its policyNamespaces.
+	// ClusterRef names one WorkloadCluster. One in another namespace must list this one in its access.policyNamespaces.
 	// +optional
 	ClusterRef *PolicyClusterReference `json:"clusterRef,omitempty"`
 
@@ -166,7 +166,7 @@ type ClusterSelector struct {
 	MatchLabels map[string]string `json:"matchLabels,omitempty"`
 
 	// Namespaces to look in; that of the QueuePolicy if unset. In another one only clusters count that list the
-	// QueuePolicy's namespace in their policyNamespaces.
+	// QueuePolicy's namespace in their access.policyNamespaces.
 	// +kubebuilder:validation:MaxItems=16
 	// +kubebuilder:validation:items:MaxLength=63
 	// +listType=set

@@ -195,8 +195,12 @@ type WorkloadClusterSpec struct {
 	// +optional
 	DefinitionsBackup DefinitionsBackupSpec `json:"definitionsBackup,omitzero"`
 
-	// PolicyNamespaces are further namespaces whose QueuePolicies may name or select this cluster; "*" means all. Those of its
-	// own namespace always may.
+	// Access grants other namespaces the use of this cluster.
+	// +optional
+	Access AccessSpec `json:"access,omitzero"`
+
+	// PolicyNamespaces is deprecated: use access. It grants both access.policyNamespaces and access.migrationNamespaces, so a namespace
+	// that it lists can take the messages of any queue. "*" means all.
 	// +kubebuilder:validation:MaxItems=64
 	// +kubebuilder:validation:items:MinLength=1
 	// +kubebuilder:validation:items:MaxLength=63

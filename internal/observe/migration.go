@@ -32,6 +32,9 @@ func (r Reader) Ends(ctx context.Context, m *v1alpha1.QueueMigration) (source, t
 	if err != nil {
 		return source, target, err
 	}
+	if !m.DeletionTimestamp.IsZero() {
+		clusters, _ = withRevokedGrants(m, clusters)
+	}
 	source, err = r.end(ctx, m, m.Spec.Source, "source", clusters)
 	if m.Spec.InPlace() {
 		return source, source, err

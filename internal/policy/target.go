@@ -50,7 +50,7 @@ func Targets(p *v1alpha1.QueuePolicy, clusters []*v1alpha1.WorkloadCluster) ([]T
 }
 
 func named(p *v1alpha1.QueuePolicy, clusters []*v1alpha1.WorkloadCluster) Target {
-	return Named(p.Namespace, *p.Spec.ClusterRef, clusters)
+	return granted(p.Namespace, *p.Spec.ClusterRef, clusters, "policyNamespaces", (*v1alpha1.WorkloadCluster).GrantsPolicies)
 }
 
 // From is the broker cluster that an object in a namespace names as a source or a target.
@@ -61,8 +61,15 @@ func From(namespace string, ref v1alpha1.SplitSource, clusters []*v1alpha1.Workl
 	return Named(namespace, *ref.ClusterRef, clusters)
 }
 
-// Named is the WorkloadCluster that an object in a namespace names, out of all. One in another namespace has to grant it.
+// Named is the WorkloadCluster that a migration or a split in a namespace names, out of all. One in another namespace has to grant it.
 func Named(from string, ref v1alpha1.PolicyClusterReference, clusters []*v1alpha1.WorkloadCluster) Target {
+	return granted(from, ref, clusters, "migrationNamespaces", (*v1alpha1.WorkloadCluster).GrantsMigrations)
+}
+
+// granted finds a cluster whose field of spec.access grants the namespace.
+func granted(from string, ref v1alpha1.PolicyClusterReference, clusters []*v1alpha1.WorkloadCluster,
+	field string, grants func(*v1alpha1.WorkloadCluster, string) bool,
+) Target {
 	namespace, name := cmp.Or(ref.Namespace, from), ref.Name
 	out := Target{Key: ClusterKey(namespace, name)}
 	for _, c := range clusters {
@@ -75,7 +82,7 @@ func Named(from string, ref v1alpha1.PolicyClusterReference, clusters []*v1alpha
 	if namespace == from {
 		out.Message = fmt.Sprintf("WorkloadCluster %s does not exist in this namespace, or is being deleted", name)
 	} else { // not more: what is in other namespaces is not everybody's business
-		out.Message = fmt.Sprintf("WorkloadCluster %s does not exist in namespace %s, or does not list namespace %s in spec.policyNamespaces", name, namespace, from)
+		out.Message = fmt.Sprintf("WorkloadCluster %s does not exist in namespace %s, or does not list namespace %s in spec.access.%s", name, namespace, from, field)
 	}
 	return out
 }
@@ -105,7 +112,7 @@ func refOf(p *v1alpha1.QueuePolicy) (namespace, name string) {
 
 // IsFor tells whether p is for the WorkloadCluster c, which lives and lets it.
 func IsFor(p *v1alpha1.QueuePolicy, c *v1alpha1.WorkloadCluster) bool {
-	if !c.DeletionTimestamp.IsZero() || !grants(c, p.Namespace) {
+	if !c.DeletionTimestamp.IsZero() || !c.GrantsPolicies(p.Namespace) {
 		return false
 	}
 	switch {
@@ -116,11 +123,6 @@ func IsFor(p *v1alpha1.QueuePolicy, c *v1alpha1.WorkloadCluster) bool {
 		return selects(p, *p.Spec.ClusterSelector, c)
 	}
 	return false
-}
-
-// grants tells whether QueuePolicies of a namespace may be in the cluster.
-func grants(c *v1alpha1.WorkloadCluster, namespace string) bool {
-	return c.Namespace == namespace || slices.Contains(c.Spec.PolicyNamespaces, namespace) || slices.Contains(c.Spec.PolicyNamespaces, "*")
 }
 
 func selects(p *v1alpha1.QueuePolicy, s v1alpha1.ClusterSelector, c *v1alpha1.WorkloadCluster) bool {

@@ -192,6 +192,10 @@ func defaultsInForce(in Cluster) verdict {
 	return yes(v1alpha1.ReasonAsExpected, "the broker has what spec.defaults says")
 }
 
+// PolicyNamespacesWarning is for a cluster that uses the deprecated field.
+const PolicyNamespacesWarning = "spec.policyNamespaces is deprecated, and also lets these namespaces move messages out of this cluster: " +
+	"use spec.access.policyNamespaces and spec.access.migrationNamespaces"
+
 func reconciled(in Cluster, c *v1alpha1.ConfigurationStatus) verdict {
 	switch {
 	case in.Problem != nil:
@@ -200,6 +204,8 @@ func reconciled(in Cluster, c *v1alpha1.ConfigurationStatus) verdict {
 		return takenBack(c.TakenBack)
 	case in.Object.Spec.Paused:
 		return yes(v1alpha1.ReasonPaused, "paused: changes of the spec wait until spec.paused is false")
+	case len(in.Object.Spec.PolicyNamespaces) > 0:
+		return yes(v1alpha1.ReasonAsExpected, "every object of the cluster is as the spec says; "+PolicyNamespacesWarning)
 	}
 	return yes(v1alpha1.ReasonAsExpected, "every object of the cluster is as the spec says")
 }

@@ -1,0 +1,59 @@
+package controllers
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/migration"
+	"github.com/warren-mq/warren/internal/observe"
+)
+
+// revoke removes the shovels and logins of a migration whose grant was revoked: they would keep taking messages without the operator.
+func (r *QueueMigrationReconciler) revoke(ctx context.Context, m *v1alpha1.QueueMigration) error {
+	if revoked, err := r.Reader.Revoked(ctx, m); err != nil || !revoked {
+		return err
+	}
+	leaving := m.DeepCopy() // only a migration that leaves reaches a cluster without a grant
+	leaving.DeletionTimestamp = new(metav1.NewTime(r.Now()))
+	if m.Spec.InPlace() { // its shovels stay within the cluster, and must first return the messages to their queues
+		return r.leave(ctx, leaving)
+	}
+	source, target, err := r.Reader.Ends(ctx, leaving)
+	// The tenant may control one end, and keep it from answering: that must not delay the other.
+	err = errors.Join(err, removeAccess(ctx, m, source), removeAccess(ctx, m, target))
+	if err == nil && len(m.Spec.FencedUsers) > 0 {
+		err = r.leave(ctx, leaving)
+	}
+	if err != nil {
+		return fmt.Errorf("the grant was revoked, and the cleanup is not complete: %w", err)
+	}
+	return nil
+}
+
+// removeAccess deletes the shovels and users of a migration on one cluster. Deleting a user closes its connections.
+func removeAccess(ctx context.Context, m *v1alpha1.QueueMigration, end observe.End) error {
+	if end.Client == nil {
+		return nil
+	}
+	prefix := migration.Prefix(string(m.UID))
+	shovels, shovelErr := end.Shovels(ctx)
+	users, userErr := end.Client.(broker.Guest).Users(ctx)
+	failures := []error{shovelErr, userErr}
+	for _, s := range shovels {
+		if strings.HasPrefix(s.Name, prefix) {
+			failures = append(failures, unlessGone(end.Client.(broker.Fetcher).DeleteShovel(ctx, s.VHost, s.Name)))
+		}
+	}
+	for _, user := range users {
+		if strings.HasPrefix(user.Name, prefix) {
+			failures = append(failures, unlessGone(end.Client.(broker.Guest).DeleteUser(ctx, user.Name)))
+		}
+	}
+	return errors.Join(failures...)
+}
