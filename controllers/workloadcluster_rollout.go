@@ -22,6 +22,7 @@ import (
 // roll decides what may happen next to the pods, and does it unless held. outdated says that this pass changed what it saw; with a
 // configuration that was taken back no pod goes but one that cannot run.
 func (r *WorkloadClusterReconciler) roll(ctx context.Context, c *v1alpha1.WorkloadCluster, seen observe.Cluster, answered status.Broker, outdated, held, takenBack bool) (gate.Decision, error) {
+	seen, answered = r.Reader.ThroughUnready(ctx, c, seen, answered)
 	facts := observe.Rollout(c, seen, answered, outdated, r.Now())
 	if len(facts.Pods) < facts.Wanted && facts.Settled { // before that nobody tried to make them
 		refused, err := r.Reader.NotCreated(ctx, seen.StatefulSet)
@@ -54,19 +55,21 @@ func (r *WorkloadClusterReconciler) carryOut(ctx context.Context, c *v1alpha1.Wo
 		return next, nil
 	}
 	pod := &seen.Pods[i]
+	if next.Serves {
+		homeless, err := r.Reader.Homeless(ctx, seen, pod)
+		if homeless {
+			next.Verb, next.Why = gate.Wait, "no host of this Kubernetes is one that spec.scheduling asks for now, and has its volume: it would find no place, and keeps the one that it has"
+		}
+		if homeless || err != nil {
+			return next, err
+		}
+	}
 	if next.Verb == gate.Replace {
 		if err := r.Writer.Replace(ctx, pod); err != nil {
 			return next, err
 		}
 		r.Events.Eventf(c, pod, corev1.EventTypeNormal, "PodReplaced", "Replace", "%s", note("replaced pod "+pod.Name+": "+next.Why))
 		return next, nil
-	}
-	homeless, err := r.Reader.Homeless(ctx, seen, pod)
-	if homeless {
-		next.Verb, next.Why = gate.Wait, "no host of this Kubernetes is one that spec.scheduling asks for now, and has its volume: it would find no place, and keeps the one that it has"
-	}
-	if homeless || err != nil {
-		return next, err
 	}
 	refused, err := r.Writer.Evict(ctx, pod)
 	switch {

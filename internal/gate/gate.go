@@ -24,7 +24,7 @@ const (
 	AskQueues Verb = "ask"
 	// Evict a pod that may go now.
 	Evict Verb = "evict"
-	// Replace a pod that cannot run, without asking the others.
+	// Replace a pod that is not ready: a disruption budget counts it as gone already, and may never allow its eviction.
 	Replace Verb = "replace"
 )
 
@@ -41,6 +41,8 @@ type Decision struct {
 	Rolling bool
 	// Holds are the queues that need the node of Pod.
 	Holds []string
+	// Serves: the pod that is to go has a node that serves, and has passed the gate.
+	Serves bool
 	// Unplugged: the others wait for a node that does not run all its plugins.
 	Unplugged bool
 }
@@ -68,7 +70,8 @@ type Facts struct {
 
 // Next decides on a rolling update. Pods go one at a time, those first whose nodes have an alarm, then from the highest index
 // down, each only when all others are back and no queue needs its node. One that cannot run and has not the latest template is
-// replaced without waiting for anything, unless it is kept out of service on purpose.
+// replaced without waiting for anything, unless it is kept out of service on purpose. One that is not ready while its node serves,
+// as at the connection limit, goes before the ready ones and under the same conditions.
 func Next(f Facts) Decision {
 	d := Decision{Verb: Rest, Latest: latest(f.Pods)}
 	if !f.Settled {
@@ -102,14 +105,32 @@ func Next(f Facts) Decision {
 	next := f.candidate()
 	d.Pod = next.Name
 	if len(f.Pods) == 1 {
-		d.Verb, d.Why = Evict, "the only node restarts, and clients wait for it"
+		d.Verb, d.Serves, d.Why = next.removal(), true, "the only node restarts, and clients wait for it"
 		return d
 	}
 	return f.askQueues(d, next)
 }
 
 func (f Facts) replaceable(p Pod) bool {
-	return !p.Latest && !p.Stopping && p.Broken != "" && !slices.Contains(f.Apart, p.Node)
+	return !p.Latest && !p.Stopping && p.Broken != "" && !slices.Contains(f.Apart, p.Node) && !f.mayServe(p)
+}
+
+// mayServe tells whether the node of a pod may have clients, whatever the pod's readiness. Only a node that is ready is believed when it
+// reports another as down: any other may itself be cut off.
+func (f Facts) mayServe(p Pod) bool {
+	i := slices.IndexFunc(f.Nodes, func(n broker.Node) bool { return n.Name == p.Node && n.Running })
+	if i >= 0 {
+		drained := f.Nodes[i].BeingDrained
+		return p.Runs && (drained == nil || !*drained)
+	}
+	return p.Started && (f.BrokerSilent != "" || !slices.ContainsFunc(f.Pods, func(p Pod) bool { return p.Ready }))
+}
+
+func (p Pod) removal() Verb {
+	if p.Ready {
+		return Evict
+	}
+	return Replace
 }
 
 func (f Facts) askQueues(d Decision, next Pod) Decision {
@@ -123,7 +144,7 @@ func (f Facts) askQueues(d Decision, next Pod) Decision {
 	if d.Holds = Needing(next.Node, f.Queues); len(d.Holds) > 0 {
 		return d.wait(next.Name, "queues need its node: "+List(d.Holds))
 	}
-	d.Verb, d.Why = Evict, "all nodes are well and no queue needs its node"
+	d.Verb, d.Serves, d.Why = next.removal(), true, "all nodes are well and no queue needs its node"
 	return d
 }
 
@@ -172,6 +193,7 @@ func (f Facts) notBack() (pod, why string) {
 		case p.Ready:
 		case slices.Contains(f.Apart, p.Node):
 			return p.Name, "its node has a cluster of its own, to which a restart would bring clients again"
+		case !p.Latest && p.Broken != "" && f.mayServe(p): // it will not become ready, so the state of its node decides
 		case p.Latest && p.Broken != "":
 			return p.Name, fmt.Sprintf("it has the latest template and cannot run (%s): the others keep theirs. Correct the spec; the pod is then replaced", p.Broken)
 		default:
@@ -224,8 +246,13 @@ func alarmed(node broker.Node) bool {
 	return node.MemoryAlarm != nil && *node.MemoryAlarm || node.DiskAlarm != nil && *node.DiskAlarm
 }
 
-// candidate is the pod that goes next: one whose node has an alarm, else the one with the highest index.
+// candidate is the pod that goes next: one that is not ready, else one whose node has an alarm, else the one with the highest index.
 func (f Facts) candidate() Pod {
+	for _, pod := range slices.Backward(f.Pods) {
+		if !pod.Latest && !pod.Ready {
+			return pod
+		}
+	}
 	var next Pod
 	for _, pod := range f.Pods {
 		if pod.Latest {

@@ -22,13 +22,15 @@ type Pod struct {
 	StoppingSeconds int
 	// Broken says why it cannot become ready by itself; "" if it may.
 	Broken string
+	// Runs: the container of RabbitMQ runs. Started: it has also passed its startup probe, whatever the readiness of the pod.
+	Runs, Started bool
 }
 
 // PodOf reads a pod. node is the name of its broker's node, revision that of the wanted template.
 func PodOf(pod *corev1.Pod, node, revision string, now time.Time) Pod {
 	out := Pod{
 		Name: pod.Name, Node: node, Latest: pod.Labels[appsv1.ControllerRevisionHashLabelKey] == revision,
-		Ready: Ready(pod), Stopping: !pod.DeletionTimestamp.IsZero(),
+		Ready: Ready(pod), Stopping: !pod.DeletionTimestamp.IsZero(), Runs: running(pod) != nil, Started: Started(pod),
 	}
 	if out.Stopping {
 		asked := pod.DeletionTimestamp.Time
@@ -48,6 +50,25 @@ func Ready(pod *corev1.Pod) bool {
 	return pod.DeletionTimestamp.IsZero() && slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
 		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
 	})
+}
+
+// rabbitContainer runs RabbitMQ.
+const rabbitContainer = "rabbitmq"
+
+// Started tells whether RabbitMQ has passed its startup probe in a container that still runs.
+func Started(pod *corev1.Pod) bool {
+	c := running(pod)
+	return c != nil && c.Started != nil && *c.Started
+}
+
+// running is the status of RabbitMQ's container; nil unless it runs.
+func running(pod *corev1.Pod) *corev1.ContainerStatus {
+	for i, c := range pod.Status.ContainerStatuses {
+		if c.Name == rabbitContainer && c.State.Running != nil && pod.Status.Phase == corev1.PodRunning {
+			return &pod.Status.ContainerStatuses[i]
+		}
+	}
+	return nil
 }
 
 // waits of containers that do not end by themselves while the template stays.

@@ -63,6 +63,9 @@ type Cluster struct {
 	Live map[desired.Key]desired.Object
 	// Absent are those that the API server itself does not have.
 	Absent map[desired.Key]bool
+
+	// through is the pod whose management API lists the queues; "" is the client Service.
+	through string
 }
 
 // Cluster reads what Kubernetes has of c.
@@ -407,6 +410,10 @@ func (r Reader) Broker(ctx context.Context, c *v1alpha1.WorkloadCluster, seen Cl
 	if err != nil || !slices.ContainsFunc(seen.Pods, ready) {
 		return status.Broker{}
 	}
+	return r.brokerAt(ctx, target)
+}
+
+func (r Reader) brokerAt(ctx context.Context, target broker.Target) status.Broker {
 	out := status.Broker{Asked: true}
 	api, err := r.Connector.Connect(target)
 	if err != nil {

@@ -3,6 +3,7 @@ package observe
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -38,9 +39,35 @@ func Rollout(c *v1alpha1.WorkloadCluster, seen Cluster, b status.Broker, outdate
 	return out
 }
 
+// ThroughUnready asks a node directly when no pod is ready, so that the client Service leads nowhere, and a pod has an outdated template.
+// Otherwise it returns its arguments.
+func (r Reader) ThroughUnready(ctx context.Context, c *v1alpha1.WorkloadCluster, seen Cluster, b status.Broker) (Cluster, status.Broker) {
+	if b.Asked || seen.StatefulSet == nil {
+		return seen, b
+	}
+	i := slices.IndexFunc(seen.Pods, func(p corev1.Pod) bool {
+		outdated := p.Labels[appsv1.ControllerRevisionHashLabelKey] != seen.StatefulSet.Status.UpdateRevision
+		return outdated && p.DeletionTimestamp.IsZero() && gate.Started(&p)
+	})
+	if i < 0 {
+		return seen, b
+	}
+	target, err := nodeTarget(c, seen, seen.Pods[i].Name)
+	if err != nil {
+		return seen, b
+	}
+	defer r.Connector.Forget(target.Key)
+	seen.through = seen.Pods[i].Name
+	return seen, r.brokerAt(ctx, target)
+}
+
 // Queues are all queues of the cluster. Their messages are counted when asked for, and where mirrors may be out of step.
 func (r Reader) Queues(ctx context.Context, c *v1alpha1.WorkloadCluster, seen Cluster, b status.Broker, counted bool) ([]broker.Queue, error) {
 	target, err := Target(c, seen.Identity.Admin)
+	if seen.through != "" {
+		target, err = nodeTarget(c, seen, seen.through)
+		defer r.Connector.Forget(target.Key)
+	}
 	if err != nil {
 		return nil, err
 	}
