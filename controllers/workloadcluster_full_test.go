@@ -3,6 +3,7 @@
 package controllers_test
 
 import (
+	"errors"
 	"testing"
 	"time"
 
@@ -10,6 +11,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/broker/brokertest"
 )
 
@@ -38,4 +41,21 @@ func TestUnreadyNodesThatServeAreReplacedOneAtATime(t *testing.T) {
 		pod.Labels[appsv1.ControllerRevisionHashLabelKey] = "two"
 		createPod(t, pod)
 	}
+}
+
+func TestAFullNodeIsReportedAndStaysReady(t *testing.T) {
+	t.Parallel()
+	c := newCluster(newNamespace(t), "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) {
+		c.Spec.Connections = &v1alpha1.ConnectionsSpec{MaxPerNode: new(int32(20))}
+	})
+	server := startCluster(t, c, brokertest.V4)
+	must(t, conditionIs(c.Status.Conditions, v1alpha1.ConditionConnectionsAvailable, metav1.ConditionUnknown, v1alpha1.ReasonUnknown))
+	reports := func(open int64, status metav1.ConditionStatus, reason string) {
+		server.SetRuntime(broker.Runtime{Schedulers: new(2), SchedulersOnline: new(2), Connections: &open})
+		eventually(t, reason, func() error {
+			return errors.Join(ready(t, c), conditionIs(c.Status.Conditions, v1alpha1.ConditionConnectionsAvailable, status, reason))
+		})
+	}
+	reports(20, metav1.ConditionFalse, v1alpha1.ReasonConnectionLimitReached)
+	reports(19, metav1.ConditionTrue, v1alpha1.ReasonAsExpected)
 }

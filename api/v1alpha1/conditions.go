@@ -14,6 +14,9 @@ const (
 	ConditionBrokerReachable = "BrokerReachable"
 	// ConditionAlarmsClear: no node has a memory or disk alarm, so publishers are not blocked.
 	ConditionAlarmsClear = "AlarmsClear"
+	// ConditionConnectionsAvailable: no node has reached connections.maxPerNode. It is there only with that, and does not make the cluster
+	// unready.
+	ConditionConnectionsAvailable = "ConnectionsAvailable"
 	// ConditionTuned: the running nodes have every value of status.tuning.
 	ConditionTuned = "Tuned"
 	// ConditionVolumesReady: every node's volume has at least the size that the spec says.
@@ -119,6 +122,8 @@ const (
 	ReasonNoLimit         = "NoLimit"
 	ReasonAlarm           = "Alarm"
 	ReasonWaitingForNode  = "WaitingForNodes"
+	// ReasonConnectionLimitReached: a node has as many connections as it may have, and rejects new ones.
+	ReasonConnectionLimitReached = "ConnectionLimitReached"
 	// ReasonNotFound: the broker has no such vhost or user.
 	ReasonNotFound = "NotFound"
 	// ReasonGrowing: volumes are on their way to the size that the spec says.

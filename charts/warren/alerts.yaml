@@ -13,6 +13,13 @@
   annotations:
     summary: RabbitMQ {{ $labels.namespace }}/{{ $labels.name }} is not ready
     description: The conditions of the WorkloadCluster say what is in the way and what to do.
+- alert: RabbitMQConnectionLimitReached
+  expr: max by (namespace, name) (warren_workloadcluster_condition{condition="ConnectionsAvailable",status="False"}) == 1
+  for: 2m
+  labels: {severity: critical}
+  annotations:
+    summary: A node of RabbitMQ {{ $labels.namespace }}/{{ $labels.name }} rejects new connections
+    description: It has reached connections.maxPerNode; the condition ConnectionsAvailable names it. Raise the limit, add nodes, or find the client that leaks connections.
 - alert: RabbitMQCannotSpareANode
   expr: warren_workloadcluster_nodes_quorum_critical > 0 and on (namespace, name) warren_workloadcluster_nodes{state="wanted"} > 2
   for: 15m

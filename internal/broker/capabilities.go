@@ -20,6 +20,9 @@ type Capabilities struct {
 	LeaderLocatorConfig ConfigLine
 	// AnonymousReadyProbe: GET /api/health/checks/ready-to-serve-clients answers without credentials (4.1.1).
 	AnonymousReadyProbe bool
+	// AcceptsWhenFull: at connection_max a node accepts TCP connections and rejects them in AMQP; before, they queue until the listen
+	// backlog is full (3.11.12).
+	AcceptsWhenFull bool
 	// AnonymousLogin: clients without credentials are let in as the user that anonymous_login_user names, by default guest (4.0).
 	AnonymousLogin bool
 	// MembershipReconciliation: the broker grows quorum queues to a target by itself (3.13).
@@ -74,6 +77,7 @@ func CapabilitiesOf(v Version) (Capabilities, error) {
 		PeerDiscoveryNeedsAPI:    !v.atLeast(4, 1, 0),
 		PartitionHandling:        !v.atLeast(4, 3, 0),
 		AnonymousReadyProbe:      v.atLeast(4, 1, 1),
+		AcceptsWhenFull:          v.atLeast(3, 11, 12),
 		AnonymousLogin:           v.atLeast(4, 0, 0),
 		MembershipReconciliation: v.atLeast(3, 13, 0),
 		UnlimitedDelivery:        v.atLeast(4, 0, 0),

@@ -2,14 +2,12 @@ package desired
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/intstr"
 )
 
 const (
@@ -186,28 +184,3 @@ func resources(in Input) corev1.ResourceRequirements {
 	return r
 }
 
-// readiness asks the broker where it can answer without credentials, and else whether it listens: it does so only
-// after it has joined its cluster, and stops when it is drained.
-func readiness(in Input) *corev1.Probe {
-	probe := &corev1.Probe{PeriodSeconds: 3, TimeoutSeconds: 3, FailureThreshold: 3, SuccessThreshold: 1}
-	amqp, management, scheme := "amqp", "management", corev1.URISchemeHTTP
-	if !in.ways().plain {
-		amqp, management, scheme = "amqps", "management-tls", corev1.URISchemeHTTPS
-	}
-	if !in.Capabilities.AnonymousReadyProbe {
-		probe.ProbeHandler = corev1.ProbeHandler{TCPSocket: &corev1.TCPSocketAction{Port: intstr.FromString(amqp)}}
-		return probe
-	}
-	probe.ProbeHandler = corev1.ProbeHandler{HTTPGet: &corev1.HTTPGetAction{
-		Path: "/api/health/checks/ready-to-serve-clients", Port: intstr.FromString(management), Scheme: scheme,
-	}}
-	return probe
-}
-
-// startup asks the same every second until the first yes, so that a node serves as soon as it can. It never gives up: a node that repairs its
-// store must not be killed for the time that it takes.
-func startup(in Input) *corev1.Probe {
-	probe := readiness(in)
-	probe.PeriodSeconds, probe.FailureThreshold = 1, math.MaxInt32
-	return probe
-}

@@ -158,6 +158,7 @@ func ForCluster(in Cluster, now time.Time) v1alpha1.WorkloadClusterStatus {
 	}
 	setTLS(s, in, out.TLS, now)
 	s.backup(in)
+	s.connections(in)
 	counts := s.definitions(in)
 	s.summarize(ready(in, out), append([]string{
 		v1alpha1.ConditionReconciled, v1alpha1.ConditionSchedulable, v1alpha1.ConditionNodesReady,

@@ -142,6 +142,7 @@ func (s *Server) serveMetrics(w http.ResponseWriter, r *http.Request) {
 	series(w, "rabbitmq_disk_space_available_limit_bytes", runtime.DiskFreeLimit)
 	series(w, "rabbitmq_alarms_memory_used_watermark", oneIf(runtime.MemoryAlarm))
 	series(w, "rabbitmq_alarms_free_disk_space_watermark", oneIf(runtime.DiskAlarm))
+	series(w, "rabbitmq_connections", runtime.Connections)
 	cpu, wall := "erlang_vm_statistics_runtime_seconds_total", "erlang_vm_statistics_wallclock_time_seconds_total"
 	if s.caps.MirroredQueues {
 		cpu, wall = "erlang_vm_statistics_runtime_milliseconds", "erlang_vm_statistics_wallclock_time_milliseconds"

@@ -87,6 +87,7 @@ func parseRuntime(op string, body []byte) (broker.Runtime, error) {
 		DiskFreeLimit:    whole[int64](families["rabbitmq_disk_space_available_limit_bytes"]),
 		MemoryAlarm:      flag(families["rabbitmq_alarms_memory_used_watermark"]),
 		DiskAlarm:        flag(families["rabbitmq_alarms_free_disk_space_watermark"]),
+		Connections:      whole[int64](families["rabbitmq_connections"]),
 		CPUTime:          cmp.Or(whole[int64](families["erlang_vm_statistics_runtime_milliseconds"]), whole[int64](families["erlang_vm_statistics_runtime_seconds_total"])),
 		WallTime:         cmp.Or(whole[int64](families["erlang_vm_statistics_wallclock_time_milliseconds"]), whole[int64](families["erlang_vm_statistics_wallclock_time_seconds_total"])),
 	}, nil
