@@ -153,7 +153,7 @@ func (r *WorkloadClusterReconciler) pass(reporting context.Context, cluster *v1a
 		StatefulSet: seen.StatefulSet, Outdated: slices.Contains(changed, "StatefulSet "+desired.StatefulSetName(cluster.Name)), Pods: seen.Pods, Claims: seen.Claims, Budgets: seen.Budgets, Growth: volumes.Growth.Waiting, Update: made.update, Broker: answered, Runtime: runtime,
 		Configuration: made.configuration, Plugins: plugins, BootFailure: r.Reader.BootFailure(ctx, cluster, seen, made.configuration, r.Now()),
 		Rollout: rollout, Scale: scale, Spreading: spreading, Stop: stop, HaveNodes: observe.HaveNodes(cluster, seen), Defaults: defaults, Definitions: imported, Flags: flags, TLS: made.tls, Admin: admin, Limits: limits, Search: search,
-		Backups: seen.Backups, Backup: saved,
+		Backups: seen.Backups, Backup: saved, OfAnotherBuild: desired.OfAnotherBuild(seen.StatefulSet, r.Build),
 		Ahead: r.lookAhead(ctx, cluster, seen, answered), Critical: r.Reader.QuorumCritical(ctx, cluster, seen, answered),
 	}, r.Now())
 	r.Metrics.show(cluster, desired.ClaimsOfNodes(whole, seen.Claims), seen, next)

@@ -486,7 +486,7 @@ type MemorySpec struct {
 // DiskSpec tunes the disk alarm.
 type DiskSpec struct {
 	// FreeLimit is the free space below which publishers are blocked. The default is a tenth of the volume, at least
-	// 512Mi, at most half of the volume.
+	// 512Mi and twice the Raft write-ahead log, at most half of the volume.
 	// +optional
 	FreeLimit *resource.Quantity `json:"freeLimit,omitempty"`
 }

@@ -507,6 +507,7 @@ var knownConfig = map[string]string{
 	"log.console":                                "3.10",
 	"vm_memory_high_watermark.absolute":          "3.10",
 	"disk_free_limit.absolute":                   "3.10",
+	"raft.wal_max_size_bytes":                    "3.10",
 	"default_user":                               "3.10",
 	"default_pass":                               "3.10",
 	"anonymous_login_user":                       "4.0",

@@ -164,6 +164,9 @@ func config(in Input) []broker.ConfigLine {
 	if n := in.Tuning.DiskFreeLimit; n != nil {
 		lines = append(lines, broker.ConfigLine{Key: "disk_free_limit.absolute", Value: strconv.FormatInt(*n, 10)})
 	}
+	if n := in.Tuning.WALSize; n != nil {
+		lines = append(lines, broker.ConfigLine{Key: tuning.KeyWALSize, Value: strconv.FormatInt(*n, 10)})
+	}
 	return withAddresses(in, slices.Concat(lines, in.Tuning.Lines, in.TLS.lines(in.Cluster.Spec, c)))
 }
 

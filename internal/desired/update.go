@@ -42,6 +42,15 @@ func renderingOf(set *appsv1.StatefulSet) (r rendering, ok bool) {
 	return rendering{build: parts[0], generation: parts[1], spec: parts[2], template: parts[3]}, true
 }
 
+// OfAnotherBuild tells whether another build of the operator rendered the StatefulSet.
+func OfAnotherBuild(set *appsv1.StatefulSet, build string) bool {
+	if set == nil {
+		return false
+	}
+	was, known := renderingOf(set)
+	return known && was.build != build
+}
+
 // withSpec is the change by which the StatefulSet of r has another digest of the spec; none if it has that.
 func (r rendering) withSpec(spec string, set *appsv1.StatefulSet) []Edit {
 	if r.spec == spec {

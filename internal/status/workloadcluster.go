@@ -41,6 +41,8 @@ type Cluster struct {
 	Growth string
 	// Update that waits.
 	Update desired.Update
+	// OfAnotherBuild: another build of the operator rendered the StatefulSet. No update is planned for a paused cluster.
+	OfAnotherBuild bool
 	Broker Broker
 	// Configuration that the nodes are to have, and the node that does not come up with it.
 	Configuration desired.Configuration
@@ -430,7 +432,7 @@ func untuned(in Cluster) (wrong, silent []string) {
 func tuned(in Cluster) verdict {
 	wrong, silent := untuned(in)
 	switch {
-	case len(wrong) > 0 && in.Update.Pending != "":
+	case len(wrong) > 0 && (in.Update.Pending != "" || (in.Object.Spec.Paused && in.OfAnotherBuild)):
 		return yes(v1alpha1.ConditionUpdatePending, "the nodes have the values of before the update that waits: "+strings.Join(wrong, "; "))
 	case len(wrong) > 0:
 		return no(v1alpha1.ReasonNotInForce, strings.Join(wrong, "; "))

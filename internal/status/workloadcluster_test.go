@@ -454,3 +454,24 @@ func TestWhatComesNextStays(t *testing.T) {
 		t.Errorf("much in the way: %+v, %d features", got, len(used))
 	}
 }
+
+// A new operator may choose another disk limit. The nodes keep theirs until they may restart, which makes no cluster unready.
+func TestValuesThatOnlyANewOperatorChoosesLeaveAClusterTuned(t *testing.T) {
+	for name, c := range map[string]struct {
+		edit func(*Cluster)
+		want metav1.ConditionStatus
+	}{
+		"the update waits":         {func(in *Cluster) { in.Update.Pending, in.OfAnotherBuild = "abc", true }, metav1.ConditionTrue},
+		"paused since before":      {func(in *Cluster) { in.Object.Spec.Paused, in.OfAnotherBuild = true, true }, metav1.ConditionTrue},
+		"paused with this version": {func(in *Cluster) { in.Object.Spec.Paused = true }, metav1.ConditionFalse},
+	} {
+		in := healthy(c.edit)
+		in.Checks = append(in.Checks, tuning.Check{Value: tuning.Value{Name: tuning.DiskAlarm}, InForce: metav1.ConditionFalse})
+		conditions := ForCluster(in, noon).Conditions
+		for _, kind := range []string{v1alpha1.ConditionTuned, v1alpha1.ConditionReady} {
+			if got := meta.FindStatusCondition(conditions, kind); got.Status != c.want {
+				t.Errorf("%s: %+v", name, got)
+			}
+		}
+	}
+}

@@ -23,6 +23,7 @@ const (
 	MemoryHeadroom = "memoryHeadroom"
 	MemoryAlarm    = "memoryHighWatermark"
 	DiskAlarm      = "diskFreeLimit"
+	WALSize        = "raftWALSize"
 
 	Connections      = "connectionsPerNode"
 	Channels         = "channelsPerConnection"
@@ -62,6 +63,9 @@ type Settings struct {
 	// MemoryHighWatermark and DiskFreeLimit in bytes.
 	MemoryHighWatermark, DiskFreeLimit *int64
 
+	// WALSize is the size in bytes at which the write-ahead log of quorum queues is flushed.
+	WALSize *int64
+
 	// Lines of rabbitmq.conf that limit connections.
 	Lines []broker.ConfigLine
 
@@ -82,7 +86,7 @@ func Decide(spec v1alpha1.WorkloadClusterSpec) Settings {
 	s.decideCPU(spec)
 	s.decideBinding(spec)
 	s.decideMemory(spec)
-	s.decideDisk(spec)
+	s.decideDisk(spec, s.decideWAL(spec))
 	s.decideConnections(spec.Connections)
 	slices.SortFunc(s.Values, func(a, b Value) int { return strings.Compare(a.Name, b.Name) })
 	return s
@@ -202,7 +206,7 @@ func (s *Settings) decideMemory(spec v1alpha1.WorkloadClusterSpec) {
 		fmt.Sprintf("bytes: memory.highWatermark %g of the limit %d less the headroom %d", fraction, limit.Value(), headroom))
 }
 
-func (s *Settings) decideDisk(spec v1alpha1.WorkloadClusterSpec) {
+func (s *Settings) decideDisk(spec v1alpha1.WorkloadClusterSpec, wal int64) {
 	if spec.Storage.Ephemeral {
 		s.Warnings = append(s.Warnings, "no volumes: a node loses its data whenever its pod goes, and all is lost when all pods do")
 	}
@@ -213,10 +217,10 @@ func (s *Settings) decideDisk(spec v1alpha1.WorkloadClusterSpec) {
 		return
 	}
 	size := spec.Storage.Size.Value()
-	bytes := min(max(size/diskFreeDivisor, diskFreeLeast), size/2)
+	bytes := min(max(size/diskFreeDivisor, diskFreeLeast, walsOnDisk*wal), size/2)
 	s.DiskFreeLimit = &bytes
 	s.choose(DiskAlarm, strconv.FormatInt(bytes, 10),
-		fmt.Sprintf("bytes: a tenth of the volume of %d, at least 512Mi and at most half of it", size))
+		fmt.Sprintf("bytes: a tenth of the volume of %d, at least 512Mi and twice the Raft WAL of %d, and at most half of the volume", size, wal))
 }
 
 // decideConnections has keys that every version knows: later names of two of them are aliases.

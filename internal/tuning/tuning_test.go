@@ -262,7 +262,8 @@ func TestTheDiskAlarmFollowsTheVolume(t *testing.T) {
 		want             int64
 	}{
 		{"A5: a tenth", "100Gi", "", 10 * gi},
-		{"A5: at least 512Mi", "4Gi", "", 512 * mebi},
+		{"A5: at least 512Mi", "1Gi", "", 512 * mebi},
+		{"at least twice the WAL", "4Gi", "", 1030792150},
 		{"A5: at most half of the volume", "512Mi", "", 256 * mebi},
 		{"A5: a tiny volume", "1Ki", "", kibi / 2},
 		{"A5: 100Ti", "100Ti", "", 10995116277760},
