@@ -79,6 +79,13 @@ func (r *WorkloadClusterReconciler) finalize(ctx context.Context, c *v1alpha1.Wo
 		return ctrl.Result{}, nil
 	}
 	if !slices.Contains(c.Finalizers, metav1.FinalizerOrphanDependents) {
+		seen, err := r.Reader.Cluster(ctx, c)
+		if err == nil { // before the StatefulSet is told to take its claims along
+			err = r.adoptVolumes(ctx, c, seen, true)
+		}
+		if err != nil {
+			return afterWrite(err)
+		}
 		for _, unsettled := range []func(context.Context, *v1alpha1.WorkloadCluster) ([]desired.Edit, string, error){r.Reader.Ownerless, r.Reader.Unsettled} {
 			edits, waits, err := unsettled(ctx, c)
 			if err == nil {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
@@ -15,16 +16,25 @@ import (
 
 // +kubebuilder:rbac:groups="",resources=persistentvolumeclaims,verbs=get;list;watch;patch
 
-// adoptVolumes that were there before their pods, as those restored from snapshots, unless held.
+// adoptVolumes that were there before their pods, as those restored from snapshots, unless held. Those that may hold the data of another
+// node are protected from deletion, held or not.
 func (r *WorkloadClusterReconciler) adoptVolumes(ctx context.Context, c *v1alpha1.WorkloadCluster, seen observe.Cluster, held bool) error {
-	if held {
-		return nil
-	}
 	claims, err := r.Reader.UnseenClaims(ctx, c, seen)
 	if err != nil {
 		return err
 	}
-	return r.Writer.Edits(ctx, desired.Adopt(c, claims))
+	if err := r.Writer.Edits(ctx, desired.PlanClaims(c, seen.Pods, append(claims, seen.Claims...), !held)); err != nil {
+		return err
+	}
+	for _, pod := range seen.Pods {
+		name, check := desired.ClaimOfPod(pod.Name), desired.DataCheckOf(pod)
+		unprotected := func(claim corev1.PersistentVolumeClaim) bool { return claim.Name == name && !desired.Protected(&claim) }
+		if check.Foreign != "" && slices.ContainsFunc(seen.Claims, unprotected) {
+			r.Events.Eventf(c, nil, corev1.EventTypeWarning, v1alpha1.ReasonForeignData, "Protect", "%s", note(
+				"PersistentVolumeClaim "+name+" holds the data of another node in the directory "+check.Foreign+", and is never deleted"))
+		}
+	}
+	return nil
 }
 
 // growVolumes takes the next step of a growth, after all else is as the spec says. The StatefulSet goes last, when every

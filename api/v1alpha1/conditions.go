@@ -107,6 +107,8 @@ const (
 	ReasonScalingIn      = "ScalingIn"
 	ReasonScaleInRefused = "ScaleInRefused"
 	ReasonVolumeInTheWay = "VolumeInTheWay"
+	// ReasonForeignData: a volume holds the data of a RabbitMQ node with another name.
+	ReasonForeignData = "ForeignData"
 	// ReasonBudgetsCollide: all is well, but two disruption budgets select the pods, so that Kubernetes evicts none.
 	ReasonBudgetsCollide = "BudgetsCollide"
 	// ReasonSpreadingQueues: all is well, and quorum queues get members and leaders on nodes that have few of them.

@@ -44,7 +44,7 @@ func podTemplate(in Input) corev1.PodTemplateSpec {
 			ImagePullSecrets:              c.Spec.Pod.ImagePullSecrets,
 			TopologySpreadConstraints:     spread(c),
 			SecurityContext:               podSecurity(),
-			InitContainers:                append([]corev1.Container{cookieContainer(in)}, extraContainers(c.Spec.Pod.InitContainers)...),
+			InitContainers:                append([]corev1.Container{withDataCheck(in, cookieContainer(in))}, extraContainers(c.Spec.Pod.InitContainers)...),
 			Containers:                    append([]corev1.Container{rabbitContainer(in)}, extraContainers(c.Spec.Pod.Containers)...),
 			Volumes:                       append(volumes(in), extraVolumes(c.Spec.Pod.Volumes)...),
 		},

@@ -2,7 +2,6 @@ package desired
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -184,17 +183,6 @@ func ClaimsOfNodes(c *v1alpha1.WorkloadCluster, claims []corev1.PersistentVolume
 		wanted[ClaimName(c.Name, i)] = true
 	}
 	return slices.DeleteFunc(slices.Clone(claims), func(claim corev1.PersistentVolumeClaim) bool { return !wanted[claim.Name] })
-}
-
-// Adopt are the changes by which claims that somebody else made for the nodes become the cluster's, as if its StatefulSet had made them.
-func Adopt(c *v1alpha1.WorkloadCluster, claims []corev1.PersistentVolumeClaim) (edits []Edit) {
-	for i := range claims {
-		after := claims[i].DeepCopy()
-		if after.Labels = with(after.Labels, claimLabels(c)); !maps.Equal(after.Labels, claims[i].Labels) {
-			edits = append(edits, Edit{Before: &claims[i], After: after})
-		}
-	}
-	return edits
 }
 
 // ClaimName is the name of a node's volume claim.

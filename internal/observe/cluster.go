@@ -249,10 +249,12 @@ func (r Reader) dependents(ctx context.Context, c *v1alpha1.WorkloadCluster, see
 }
 
 // UnseenClaims are those that pods have got a host with, and that the informers do not have: a StatefulSet takes a claim of the right name as it is, without labels.
+// Of a cluster that is being deleted, pods without a host count too.
 func (r Reader) UnseenClaims(ctx context.Context, c *v1alpha1.WorkloadCluster, seen Cluster) (out []corev1.PersistentVolumeClaim, err error) {
 	for _, pod := range seen.Pods {
 		name := desired.ClaimOfPod(pod.Name)
-		if c.Spec.Storage.Ephemeral || pod.Spec.NodeName == "" || slices.ContainsFunc(seen.Claims, func(claim corev1.PersistentVolumeClaim) bool { return claim.Name == name }) {
+		early := pod.Spec.NodeName == "" && c.DeletionTimestamp.IsZero() // the scheduler may be writing to the claim
+		if c.Spec.Storage.Ephemeral || early || slices.ContainsFunc(seen.Claims, func(claim corev1.PersistentVolumeClaim) bool { return claim.Name == name }) {
 			continue
 		}
 		var claim corev1.PersistentVolumeClaim

@@ -42,7 +42,7 @@ func ScaleIn(c *v1alpha1.WorkloadCluster, seen Cluster, b status.Broker, facts g
 	var volumes []string
 	if begun && c.Spec.ScaleIn.Volumes == v1alpha1.DeleteOnDelete {
 		for _, claim := range LeftVolumes(c, seen, b, have, int(recorded.From)) {
-			if claim.DeletionTimestamp.IsZero() {
+			if claim.DeletionTimestamp.IsZero() && !desired.Protected(&claim) {
 				volumes = append(volumes, claim.Name)
 			}
 		}

@@ -232,6 +232,9 @@ func nodesReady(in Cluster) verdict {
 	if set == nil {
 		return no(v1alpha1.ReasonNodesStarting, "the nodes are not created yet")
 	}
+	if why := foreignData(in.Pods); why != "" {
+		return no(v1alpha1.ReasonForeignData, why)
+	}
 	ready := readyPods(in.Pods)
 	why, leaving := nextPod(next), in.Scale.Verb != "" && in.Scale.Verb != gate.ScaleRest
 	count := fmt.Sprintf("%d of %d nodes ready", ready, wanted)
