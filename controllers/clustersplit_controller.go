@@ -70,11 +70,7 @@ func (r *ClusterSplitReconciler) Reconcile(ctx context.Context, request ctrl.Req
 	outcome := status.Split{Object: &s}
 	var err error
 	if !r.Now().Before(is.due) {
-		if !r.planning.TryLock() {
-			return ctrl.Result{RequeueAfter: jitter(time.Second)}, nil
-		}
 		is, err = r.look(ctx, &s, &outcome)
-		r.planning.Unlock()
 	} else {
 		err = r.follow(ctx, &s, &is)
 	}
@@ -134,7 +130,7 @@ func (r *ClusterSplitReconciler) look(ctx context.Context, s *v1alpha1.ClusterSp
 	}
 	split.Remember(in.Classes, s.Status.Plan)
 	in.Begun = execution.Begun(migrations)
-	plan := split.Make(in)
+	plan := r.makePlan(in)
 	outcome.Plan = plan
 	var approval execution.Approval
 	if s.Spec.ApprovedPlan != "" {
@@ -164,6 +160,13 @@ func (r *ClusterSplitReconciler) look(ctx context.Context, s *v1alpha1.ClusterSp
 		is.due = r.Now().Add(planPolls * r.PollInterval)
 	}
 	return is, nil
+}
+
+// makePlan computes one plan at a time. No broker is read under the lock, so a slow source delays no other split.
+func (r *ClusterSplitReconciler) makePlan(in split.Input) *split.Plan {
+	r.planning.Lock()
+	defer r.planning.Unlock()
+	return split.Make(in)
 }
 
 // keep the whole plan in ConfigMaps, and answer their names. They are written anew when the revision is another one.

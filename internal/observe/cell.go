@@ -63,11 +63,16 @@ func (c *cell[T]) ask(ctx context.Context, s *Snapshots, read func(context.Conte
 	c.flight = flight
 	begun := s.now()
 	c.mu.Unlock()
+	defer func() { // also after a panic, which would otherwise block every later reader
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.flight = nil
+		close(flight)
+	}()
 	value, err := read(ctx)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	defer close(flight)
-	c.flight, c.err = nil, err
+	c.err = err
 	switch {
 	case err == nil:
 		c.value, c.begun, c.slow = value, begun, 0
