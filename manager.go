@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"net/netip"
 	"os"
+	"runtime/debug"
 	"strconv"
 	"strings"
 	"time"
@@ -55,6 +56,7 @@ type managerFlags struct {
 	poll, brokerTimeout          time.Duration
 	passTimeout                  time.Duration
 	concurrency                  int
+	memoryLimit                  int64
 	debug                        bool
 	brokerCgroups                bool
 	podNamespace, podIPs         string
@@ -103,6 +105,7 @@ func (f *managerFlags) addTo(command *cobra.Command) {
 	flags.DurationVar(&f.brokerTimeout, "broker-timeout", 10*time.Second, "how long one call to a broker may take")
 	flags.DurationVar(&f.passTimeout, "pass-timeout", time.Minute, "how long one look at one WorkloadCluster may take, so that one whose broker hangs does not hold up the others")
 	flags.IntVar(&f.concurrency, "concurrency", 10, "how many objects of a kind are worked on at once")
+	flags.Int64Var(&f.memoryLimit, "memory-limit", 0, "memory limit of the container in bytes; unless GOMEMLIMIT is set, Go's soft limit becomes 90% of it")
 	flags.StringVar(&f.podNamespace, "pod-namespace", "", "namespace of the manager's own pod, which NetworkPolicies let in")
 	flags.StringToStringVar(&f.podLabels, "pod-labels", nil, "labels by which the manager's own pods are picked there, as app.kubernetes.io/name=warren")
 	flags.StringVar(&f.podIPs, "pod-ips", "", "addresses of the manager's own pod, with commas between them: where they are IPv6 alone, so are those of new clusters")
@@ -148,6 +151,7 @@ func runManager(ctx context.Context, f managerFlags) error {
 	}
 	ctrl.SetLogger(zap.New(zap.UseDevMode(f.debug)))
 	ctx = logr.NewContext(ctx, ctrl.Log)
+	debug.SetMemoryLimit(softMemoryLimit(f.memoryLimit, os.Getenv("GOMEMLIMIT")))
 	build, err := buildOf(os.Executable)
 	if err != nil {
 		return err
@@ -195,6 +199,14 @@ func runManager(ctx context.Context, f managerFlags) error {
 		return err
 	}
 	return manager.Start(ctx)
+}
+
+// softMemoryLimit leaves a tenth of the container's limit for memory that Go does not count. A negative result changes nothing.
+func softMemoryLimit(container int64, variable string) int64 {
+	if container <= 0 || variable != "" {
+		return -1
+	}
+	return container - container/10
 }
 
 func (f managerFlags) addControllers(ctx context.Context, manager ctrl.Manager, options controllers.Options) error {

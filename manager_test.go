@@ -44,3 +44,14 @@ func TestProfilesAreOnLoopback(t *testing.T) {
 		}
 	}
 }
+
+func TestTheSoftMemoryLimitFollowsTheContainer(t *testing.T) {
+	for _, c := range []struct {
+		container, want int64
+		variable        string
+	}{{container: 1000, want: 900}, {container: 0, want: -1}, {container: 1000, variable: "100MiB", want: -1}} {
+		if got := softMemoryLimit(c.container, c.variable); got != c.want {
+			t.Errorf("%+v: got %d", c, got)
+		}
+	}
+}

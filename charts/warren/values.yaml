@@ -63,6 +63,7 @@ rbac:
   # Let those who may view, edit or administer a namespace do the same with Warren's kinds in it.
   aggregate: true
 
+# The default memory limit is for up to 500 WorkloadClusters: see Sizing in the README.
 resources:
   requests: {cpu: 100m, memory: 128Mi}
   limits: {cpu: "1", memory: 512Mi}

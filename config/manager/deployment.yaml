@@ -19,6 +19,7 @@ spec:
             - manager
             - --leader-elect
             - --image=$(WARREN_IMAGE)
+            - --memory-limit=$(MEMORY_LIMIT)
             - --pod-namespace=$(POD_NAMESPACE)
             - --pod-ips=$(POD_IPS)
             - --pod-labels=app.kubernetes.io/name=warren
@@ -26,6 +27,7 @@ spec:
             - {name: WARREN_IMAGE, value: warren} # replaced by the image above
             - {name: POD_NAMESPACE, valueFrom: {fieldRef: {apiVersion: v1, fieldPath: metadata.namespace}}}
             - {name: POD_IPS, valueFrom: {fieldRef: {apiVersion: v1, fieldPath: status.podIPs}}}
+            - {name: MEMORY_LIMIT, valueFrom: {resourceFieldRef: {resource: limits.memory, divisor: "1"}}}
           ports:
             - {name: metrics, containerPort: 8080}
             - {name: probes, containerPort: 8081}

@@ -73,10 +73,16 @@ spec:
             {{- if .Values.log.debug }}
             - --debug
             {{- end }}
+            - --memory-limit=$(MEMORY_LIMIT)
             - --pod-namespace=$(POD_NAMESPACE)
             - --pod-ips=$(POD_IPS)
             - {{ printf "--pod-labels=app.kubernetes.io/name=%s,app.kubernetes.io/instance=%s" (include "warren.name" .) .Release.Name | quote }}
           env:
+            - name: MEMORY_LIMIT
+              valueFrom:
+                resourceFieldRef:
+                  resource: limits.memory
+                  divisor: "1"
             - name: POD_NAMESPACE
               valueFrom:
                 fieldRef:
