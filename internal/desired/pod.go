@@ -36,6 +36,7 @@ func podTemplate(in Input) corev1.PodTemplateSpec {
 		Spec: corev1.PodSpec{
 			ServiceAccountName:            accountName(c.Name),
 			AutomountServiceAccountToken:  &needsToken,
+			EnableServiceLinks:            new(false), // RabbitMQ would read NODE_PORT of a Service "node" as its own setting
 			TerminationGracePeriodSeconds: &grace,
 			PriorityClassName:             c.Spec.Scheduling.PriorityClassName,
 			Affinity:                      affinity(c),
