@@ -237,7 +237,8 @@ func (r *WorkloadClusterReconciler) reconcileObjects(ctx context.Context, c *v1a
 	if problem := planProblem(plan); problem != nil {
 		return out, problem, nil
 	}
-	if err := r.Writer.Edits(ctx, append(desired.TakeOver(c, seen.StatefulSet), out.update.Remember...)); err != nil {
+	edits := slices.Concat(desired.TakeOver(c, seen.StatefulSet), out.update.Remember, desired.UnlabelBackups(c, seen.Backups))
+	if err := r.Writer.Edits(ctx, edits); err != nil {
 		return out, nil, err
 	}
 	if out.changed, err = r.Writer.Objects(ctx, plan); err != nil {

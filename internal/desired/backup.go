@@ -49,6 +49,18 @@ func Backup(c *v1alpha1.WorkloadCluster, export []byte, now time.Time) (*corev1.
 	return secret(m, map[string]string{definitionsEntry: packed.String()}), nil
 }
 
+// UnlabelBackups removes the instance label that an older operator put on backups: see keptMeta.
+func UnlabelBackups(c *v1alpha1.WorkloadCluster, backups []*corev1.Secret) (edits []Edit) {
+	for _, backup := range backups {
+		if backup.Labels[labelInstance] == c.Name && taken(c, backup) == "" {
+			after := backup.DeepCopy()
+			delete(after.Labels, labelInstance)
+			edits = append(edits, Edit{Before: backup, After: after})
+		}
+	}
+	return edits
+}
+
 // SameBackup tells whether two hold the same definitions.
 func SameBackup(a, b *corev1.Secret) bool {
 	return bytes.Equal(a.Data[definitionsEntry], b.Data[definitionsEntry])

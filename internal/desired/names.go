@@ -139,6 +139,7 @@ func meta(in Input, name string) metav1.ObjectMeta {
 // keptMeta is the metadata of an object without which kept volumes are of no use: it goes with them.
 func keptMeta(in Input, name string) metav1.ObjectMeta {
 	m := meta(in, name)
+	delete(m.Labels, labelInstance) // Argo CD prunes an object with this label that has no owner and is not in Git
 	if keepsData(in.Cluster) {
 		m.OwnerReferences = nil
 	}
