@@ -177,6 +177,10 @@ type GeneratorSpec struct {
 	// +optional
 	Resources corev1.ResourceRequirements `json:"resources,omitzero"`
 
+	// Jobs adds labels and annotations to the Job of each run and to its pods.
+	// +optional
+	Jobs JobMetadata `json:"jobs,omitzero"`
+
 	// NodeSelector of the pods.
 	// +kubebuilder:validation:MaxProperties=16
 	// +optional

@@ -63,6 +63,21 @@ type PodAdditions struct {
 	Containers []ExtraContainer `json:"containers,omitempty"`
 }
 
+// JobMetadata are labels and annotations of Jobs and their pods. The operator's own take precedence.
+//
+// +kubebuilder:validation:XValidation:rule="!has(self.labels) || self.labels.all(k, !k.startsWith('rabbitmq.warren.dev/'))",message="labels with the prefix rabbitmq.warren.dev/ are the operator's own"
+type JobMetadata struct {
+	// Labels of the Jobs and their pods.
+	// +kubebuilder:validation:MaxProperties=32
+	// +optional
+	Labels map[string]string `json:"labels,omitempty"`
+
+	// Annotations of the pods, such as one that turns off the sidecar of a service mesh.
+	// +kubebuilder:validation:MaxProperties=32
+	// +optional
+	Annotations map[string]string `json:"annotations,omitempty"`
+}
+
 // ExtraVolume is a volume of the pods. Paths of the host cannot be had: pods stay restricted.
 //
 // +kubebuilder:validation:XValidation:rule="[has(self.configMap), has(self.secret), has(self.emptyDir), has(self.persistentVolumeClaim), has(self.serviceAccountToken), has(self.csi)].filter(x, x).size() == 1",message="a volume is one of configMap, secret, emptyDir, persistentVolumeClaim, serviceAccountToken and csi"

@@ -77,6 +77,11 @@ type WorkloadClusterSpec struct {
 	// +optional
 	Pod PodAdditions `json:"pod,omitzero"`
 
+	// Jobs that run RabbitMQ's command line tools get pod.labels and pod.annotations; this adds to them or overrides them. A change
+	// restarts no pod.
+	// +optional
+	Jobs JobMetadata `json:"jobs,omitzero"`
+
 	// Service for clients.
 	// +kubebuilder:default={}
 	// +optional

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"maps"
 	"strconv"
 	"strings"
 	"time"
@@ -67,7 +68,7 @@ func (a Action) script() string {
 // ActionJob runs an action with the image, the cookie and the tolerations of the cluster's own pods. Its pod is named by the nodes'
 // Service, because Erlang wants a long name to speak to nodes that have one.
 func ActionJob(c *v1alpha1.WorkloadCluster, set *appsv1.StatefulSet, action Action) *batchv1.Job {
-	labels := labels(c)
+	labels := with(c.Spec.Pod.Labels, with(c.Spec.Jobs.Labels, labels(c)))
 	labels[labelComponent] = componentAction
 	tries, seconds, kept := int32(actionTries), int64(actionSeconds), int32(actionKeptSeconds)
 	return &batchv1.Job{
@@ -79,11 +80,20 @@ func ActionJob(c *v1alpha1.WorkloadCluster, set *appsv1.StatefulSet, action Acti
 		Spec: batchv1.JobSpec{
 			BackoffLimit: &tries, ActiveDeadlineSeconds: &seconds, TTLSecondsAfterFinished: &kept,
 			Template: corev1.PodTemplateSpec{
-				ObjectMeta: metav1.ObjectMeta{Labels: labels},
+				ObjectMeta: metav1.ObjectMeta{Labels: labels, Annotations: jobAnnotations(c.Spec)},
 				Spec:       actionPod(c, set, action),
 			},
 		},
 	}
+}
+
+// jobAnnotations leave out those of the broker pods that name a container or a volume, since a Job has neither and would be rejected.
+func jobAnnotations(spec v1alpha1.WorkloadClusterSpec) map[string]string {
+	inherited := maps.Clone(spec.Pod.Annotations)
+	maps.DeleteFunc(inherited, func(key, _ string) bool {
+		return strings.HasPrefix(key, "vault.hashicorp.com/") || strings.HasPrefix(key, "container.apparmor.security.beta.kubernetes.io/")
+	})
+	return with(inherited, spec.Jobs.Annotations)
 }
 
 // passwordFolder is where an action has the administrator's password.
@@ -128,6 +138,7 @@ func actionPod(c *v1alpha1.WorkloadCluster, set *appsv1.StatefulSet, action Acti
 		ServiceAccountName: accountName(c.Name), AutomountServiceAccountToken: &no, EnableServiceLinks: &no,
 		Subdomain: NodesServiceName(c.Name), RestartPolicy: corev1.RestartPolicyNever,
 		ImagePullSecrets: of.ImagePullSecrets, Tolerations: of.Tolerations, PriorityClassName: of.PriorityClassName,
+		NodeSelector:    of.NodeSelector,
 		SecurityContext: podSecurity(),
 		Containers: []corev1.Container{{
 			Name: "action", Image: ImageOf(of.Containers),

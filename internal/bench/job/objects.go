@@ -243,13 +243,19 @@ func job(in Input, run string, p Plan) *batchv1.Job {
 	pods, none := int32(p.Pods), int32(0)
 	indexed, kept := batchv1.IndexedCompletion, int32(keptSeconds)
 	deadline := int64(plan.Deadline(p.Scenarios).Seconds())
+	metadata, added := metaOf(in, run), in.Benchmark.Spec.Generator.Jobs
+	for key, value := range added.Labels {
+		if _, own := metadata.Labels[key]; !own {
+			metadata.Labels[key] = value
+		}
+	}
 	return &batchv1.Job{
-		TypeMeta: metav1.TypeMeta{APIVersion: batchv1.SchemeGroupVersion.String(), Kind: "Job"}, ObjectMeta: metaOf(in, run),
+		TypeMeta: metav1.TypeMeta{APIVersion: batchv1.SchemeGroupVersion.String(), Kind: "Job"}, ObjectMeta: metadata,
 		Spec: batchv1.JobSpec{
 			Completions: &pods, Parallelism: &pods, CompletionMode: &indexed, BackoffLimit: &none,
 			ActiveDeadlineSeconds: &deadline, TTLSecondsAfterFinished: &kept,
 			Template: corev1.PodTemplateSpec{
-				ObjectMeta: metav1.ObjectMeta{Labels: Labels(in.Benchmark, in.Run.ID)},
+				ObjectMeta: metav1.ObjectMeta{Labels: metadata.Labels, Annotations: added.Annotations},
 				Spec:       podSpec(in, run, p.Template),
 			},
 		},

@@ -1,0 +1,28 @@
+package desired
+
+import (
+	"maps"
+	"testing"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+)
+
+func TestJobsHaveTheMetadataAndPlacementOfThePods(t *testing.T) {
+	c := read(t, "minimal", func(c *v1alpha1.WorkloadCluster) {
+		c.Spec.Pod.Labels = map[string]string{"team": "payments", "sidecar.istio.io/inject": "true"}
+		c.Spec.Pod.Annotations = map[string]string{"example.com/owner": "a", "vault.hashicorp.com/agent-inject": "true"}
+		c.Spec.Jobs.Labels = map[string]string{"sidecar.istio.io/inject": "false", labelComponent: component}
+		c.Spec.Jobs.Annotations = map[string]string{"linkerd.io/inject": "disabled"}
+		c.Spec.Scheduling.NodeSelector = map[string]string{"pool": "a"}
+	})
+	job := ActionJob(c, set(t, Build(input(t, c))), Forget("a", "b"))
+	pod := job.Spec.Template
+	for _, labels := range []map[string]string{job.Labels, pod.Labels} {
+		if labels["team"] != "payments" || labels["sidecar.istio.io/inject"] != "false" || labels[labelComponent] != componentAction {
+			t.Errorf("labels %v", labels)
+		}
+	}
+	if !maps.Equal(pod.Annotations, map[string]string{"example.com/owner": "a", "linkerd.io/inject": "disabled"}) || pod.Spec.NodeSelector["pool"] != "a" {
+		t.Errorf("annotations %v, nodeSelector %v", pod.Annotations, pod.Spec.NodeSelector)
+	}
+}
