@@ -36,6 +36,7 @@ import (
 	"github.com/warren-mq/warren/internal/apply"
 	"github.com/warren-mq/warren/internal/broker/management"
 	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/egress"
 	"github.com/warren-mq/warren/internal/notify"
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/undecodable"
@@ -52,7 +53,7 @@ type managerFlags struct {
 	lease                        leaseTimes
 	namespaces                   []string
 	image, ownImage              string
-	pullSecrets                  []string
+	pullSecrets, allowedHosts    []string
 	poll, brokerTimeout          time.Duration
 	passTimeout                  time.Duration
 	concurrency                  int
@@ -99,6 +100,7 @@ func (f *managerFlags) addTo(command *cobra.Command) {
 	flags.StringSliceVar(&f.namespaces, "namespaces", nil, "namespaces to watch; all if empty")
 	flags.StringVar(&f.image, "rabbitmq-image", "docker.io/library/rabbitmq:{version}-management", "image that a version stands for; {version} is replaced by spec.version")
 	flags.StringSliceVar(&f.pullSecrets, "image-pull-secrets", nil, "Secrets with which the pods of WorkloadClusters that name none themselves pull their images; each namespace needs its own of these names")
+	flags.StringSliceVar(&f.allowedHosts, "allowed-hosts", nil, "host names (also *.example.com), IP addresses and CIDRs that connection Secrets and webhooks may name; all if empty")
 	flags.StringVar(&f.ownImage, "image", "", "Warren's own image, which the pods of Benchmarks run; without it no Benchmark runs")
 	flags.BoolVar(&f.brokerCgroups, "broker-cgroups", false, "let Benchmarks that ask for it read the control groups of broker pods; the manager needs the verb create on pods/exec to give that right")
 	flags.DurationVar(&f.poll, "poll-interval", 30*time.Second, "how often brokers are looked at for drift")
@@ -160,6 +162,10 @@ func runManager(ctx context.Context, f managerFlags) error {
 	if err != nil {
 		return err
 	}
+	allowed, err := egress.Parse(f.allowedHosts)
+	if err != nil {
+		return fmt.Errorf("--allowed-hosts: %w", err)
+	}
 	manager, err := newManager(f)
 	if err != nil {
 		return err
@@ -169,6 +175,7 @@ func runManager(ctx context.Context, f managerFlags) error {
 	}
 	connector := management.NewConnector(management.Options{
 		CallTimeout: f.brokerTimeout,
+		DialExternal: allowed.DialContext,
 		OnRequest:   func(method, _ string) { brokerRequests.WithLabelValues(method).Inc() },
 	})
 	logs, err := observe.LogsFrom(manager.GetConfig())
@@ -195,7 +202,7 @@ func runManager(ctx context.Context, f managerFlags) error {
 		Build:         build,
 		Manager:       own,
 	}
-	if err := f.addControllers(ctx, manager, options); err != nil {
+	if err := f.addControllers(ctx, manager, options, notify.NewLimited(allowed)); err != nil {
 		return err
 	}
 	return manager.Start(ctx)
@@ -209,7 +216,7 @@ func softMemoryLimit(container int64, variable string) int64 {
 	return container - container/10
 }
 
-func (f managerFlags) addControllers(ctx context.Context, manager ctrl.Manager, options controllers.Options) error {
+func (f managerFlags) addControllers(ctx context.Context, manager ctrl.Manager, options controllers.Options, webhook notify.Webhook) error {
 	clusters, clusterErr := controllers.NewClusterMetrics(metrics.Registry)
 	sums, policyErr := controllers.NewPolicyMetrics(metrics.Registry)
 	moves, migrationErr := controllers.NewMigrationMetrics(metrics.Registry)
@@ -226,7 +233,7 @@ func (f managerFlags) addControllers(ctx context.Context, manager ctrl.Manager, 
 			"QueueMigration":  (&controllers.QueueMigrationReconciler{Options: options, Metrics: moves}).SetupWithManager,
 			"ClusterSplit":    (&controllers.ClusterSplitReconciler{Options: options}).SetupWithManager,
 			"Benchmark": (&controllers.BenchmarkReconciler{
-				Options: options, Image: f.ownImage, MayExec: f.brokerCgroups, Channel: notify.New(), Metrics: gauges,
+				Options: options, Image: f.ownImage, MayExec: f.brokerCgroups, Channel: webhook, Metrics: gauges,
 			}).SetupWithManager,
 		},
 	}

@@ -29,6 +29,9 @@ concurrency: 10
 # The namespaces that Warren works in; all if empty. They must exist, and Warren then has Roles in them and no ClusterRole.
 watchNamespaces: []
 
+# Host names (also *.example.com), IP addresses and CIDRs that connection Secrets and webhooks may name; all if empty.
+allowedHosts: []
+
 benchmark:
   # Let Benchmarks with spec.generator.brokerCgroups read the control groups of broker pods. Warren then has the right to
   # execute programs in pods, which it gives to the pods of a run for the pods of their cluster, by name, and does not use itself.

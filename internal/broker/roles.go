@@ -155,6 +155,8 @@ type Target struct {
 	TLS bool
 	// AuthoritiesFile is a file on each node with the authorities that it may check other clusters by; "" if nobody says so.
 	AuthoritiesFile string
+	// External: a user chose the URL, in a connection Secret.
+	External bool
 }
 
 // Connector hands out clients. A client for the same Target shares its connections with earlier ones; a changed

@@ -10,9 +10,12 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/netip"
 	"net/url"
 	"strings"
 	"time"
+
+	"github.com/warren-mq/warren/internal/egress"
 )
 
 // Webhook posts texts.
@@ -34,6 +37,29 @@ func New() Webhook {
 		Timeout:       Timeout,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}}
+}
+
+// NewLimited is New for the addresses of an allow-list. A proxy resolves names itself, so behind one both the proxy and the name of the
+// webhook must be listed.
+func NewLimited(allowed egress.AllowList) Webhook {
+	w := New()
+	transport := w.Client.Transport.(*http.Transport)
+	transport.DialContext, transport.Proxy = allowed.DialContext, limitedProxy(allowed, transport.Proxy)
+	return w
+}
+
+type proxyFunc = func(*http.Request) (*url.URL, error)
+
+func limitedProxy(allowed egress.AllowList, next proxyFunc) proxyFunc {
+	return func(request *http.Request) (*url.URL, error) {
+		proxy, err := next(request)
+		host := request.URL.Hostname()
+		ip, _ := netip.ParseAddr(host) // a name has no known address
+		if proxy != nil && !allowed.Allows(host, ip) {
+			return nil, egress.ErrNotAllowed
+		}
+		return proxy, err
+	}
 }
 
 // Post sends the text as {"text": …}, which the webhooks of most chats take, together with facts for programs. It makes one
@@ -79,6 +105,8 @@ func reasonOf(err error) string {
 		broken net.Error
 	)
 	switch {
+	case errors.Is(err, egress.ErrNotAllowed):
+		return egress.ErrNotAllowed.Error()
 	case errors.As(err, &dns):
 		return "the channel's host name cannot be resolved"
 	case errors.As(err, &broken) && broken.Timeout():

@@ -182,6 +182,7 @@ func (r Reader) readConnection(ctx context.Context, namespace, name string) (sec
 		TLS:      secure(strings.TrimSpace(string(object.Data[keyTLS])), hosts),
 
 		AuthoritiesFile: strings.TrimSpace(string(object.Data[keyAuthorities])),
+		External:        true,
 	}}, nil
 }
 

@@ -47,7 +47,11 @@ func (c *connector) Connect(target broker.Target) (broker.Client, error) {
 	if known {
 		old.pool.retire()
 	}
-	fresh := &client{target: target, base: base, options: c.options, pool: newPool(c.options, roots)}
+	options := c.options
+	if target.External && options.DialExternal != nil {
+		options.Dial = hedged(options.DialExternal)
+	}
+	fresh := &client{target: target, base: base, options: options, pool: newPool(options, roots)}
 	c.clients[target.Key] = fresh
 	return fresh, nil
 }

@@ -1,8 +1,10 @@
 package management_test
 
 import (
+	"context"
 	"errors"
 	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -26,6 +28,24 @@ func TestSizesThatABrokerReportsAreLimited(t *testing.T) {
 		server.Close()
 		if !errors.Is(err, broker.ErrTooLarge) {
 			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+func TestOnlyExternalTargetsUseTheirDialer(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, `{"rabbitmq_version":"4.3.6"}`) }))
+	defer server.Close()
+	forbidden := errors.New("forbidden")
+	connector := management.NewConnector(management.Options{
+		DialExternal: func(context.Context, string, string) (net.Conn, error) { return nil, forbidden },
+	})
+	for external, want := range map[bool]error{false: nil, true: forbidden} {
+		client, err := connector.Connect(broker.Target{Key: "one", URL: server.URL, External: external})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := client.Overview(t.Context()); !errors.Is(err, want) {
+			t.Errorf("external %t: %v", external, err)
 		}
 	}
 }

@@ -24,6 +24,8 @@ type Options struct {
 	RuntimeRoots *x509.CertPool
 	// Dial opens the connections, as through a tunnel; nil goes to the address itself.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
+	// DialExternal opens the connections to a Target that is External; nil is Dial.
+	DialExternal func(ctx context.Context, network, address string) (net.Conn, error)
 	// Transport replaces the network, for tests that count or break requests. Forget does not close it.
 	Transport http.RoundTripper
 	// Renew answers the credentials anew when the broker has refused them: a program that runs for hours outlives a password. What was
