@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -110,11 +109,7 @@ func announce(recorder events.EventRecorder, object client.Object, before, after
 	if is == nil || was != nil && was.Status == is.Status && was.Reason == is.Reason {
 		return
 	}
-	kind := corev1.EventTypeNormal
-	if was != nil && was.Status == metav1.ConditionTrue && is.Reason != v1alpha1.ReasonStopped { // which somebody asked for
-		kind = corev1.EventTypeWarning
-	}
-	recorder.Eventf(object, nil, kind, is.Reason, "Observe", "%s", note(is.Message))
+	recorder.Eventf(object, nil, eventType(*is), is.Reason, "Observe", "%s", note(is.Message))
 }
 
 // noteMost is how long an event's text may be; the API server refuses longer ones, and the event is lost.

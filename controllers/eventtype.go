@@ -1,0 +1,34 @@
+package controllers
+
+import (
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+)
+
+// routineReasons are those for which an object is not ready while work goes as planned, or because a user asked for it.
+var routineReasons = []string{
+	v1alpha1.ReasonPending, v1alpha1.ReasonPaused, v1alpha1.ReasonUnknown, v1alpha1.ReasonStopped,
+	// WorkloadCluster
+	v1alpha1.ReasonNodesStarting, v1alpha1.ReasonWaitingForNode, v1alpha1.ReasonRollingUpdate, v1alpha1.ReasonNodeStopping,
+	v1alpha1.ReasonEnablingPlugins, v1alpha1.ReasonScalingIn, v1alpha1.ReasonGrowing,
+	// QueuePolicy
+	v1alpha1.ReasonSynchronising, v1alpha1.ReasonNotYetApplied, v1alpha1.ReasonLeaving, v1alpha1.ReasonWaitingForWave,
+	v1alpha1.ReasonRollingOut, v1alpha1.ReasonSoaking, v1alpha1.ReasonOverflowFirst, v1alpha1.ReasonRollingBack, v1alpha1.ReasonRolledBack,
+	// ClusterSplit and QueueMigration
+	v1alpha1.ReasonWaitingForApproval, v1alpha1.ReasonPreparing, v1alpha1.ReasonMoving, v1alpha1.ReasonWaiting, v1alpha1.ReasonRetained,
+	v1alpha1.ReasonRemoving, v1alpha1.ReasonCancelled,
+	// Benchmark
+	v1alpha1.ReasonQueued, v1alpha1.ReasonChangeSettling, v1alpha1.ReasonIdle, v1alpha1.ReasonRunActive, v1alpha1.ReasonCleaningUp,
+}
+
+// eventType follows the reason of the Ready condition, whatever that was before.
+func eventType(ready metav1.Condition) string {
+	if ready.Status == metav1.ConditionTrue || slices.Contains(routineReasons, ready.Reason) {
+		return corev1.EventTypeNormal
+	}
+	return corev1.EventTypeWarning
+}
