@@ -426,7 +426,22 @@ type ErlangSpec struct {
 	// +kubebuilder:validation:MaxLength=8192
 	// +optional
 	InetConfig string `json:"inetConfig,omitempty"`
+
+	// Watchdog is Erlang code inside each node. It restarts a node whose boot hangs, and closes the client connections of one that is cut off
+	// from the majority. Disabled runs RabbitMQ without it; Enabled if unset. A change restarts the pods, one at a time.
+	// +optional
+	Watchdog WatchdogMode `json:"watchdog,omitempty"`
 }
+
+// WatchdogMode turns the watchdog on or off.
+// +kubebuilder:validation:Enum=Enabled;Disabled
+type WatchdogMode string
+
+// The modes of the watchdog.
+const (
+	WatchdogEnabled  WatchdogMode = "Enabled"
+	WatchdogDisabled WatchdogMode = "Disabled"
+)
 
 // SchedulersSpec says how many schedulers run.
 //

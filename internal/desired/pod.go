@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -80,7 +79,7 @@ func cookieContainer(in Input) corev1.Container {
 		Name:  cookieContainerName,
 		Image: in.Image,
 		Command: []string{"/bin/sh", "-ec", fmt.Sprintf(
-			"umask 077; cp %[1]s/%[2]s %[3]s/%[2]s.new; mv %[3]s/%[2]s.new %[3]s/%[2]s", cookieFolder, KeyErlangCookie, homeFolder) + in.distribution().writeFiles() + knowsItself(in) + in.distribution().resolves() + Watches(10*time.Second)},
+			"umask 077; cp %[1]s/%[2]s %[3]s/%[2]s.new; mv %[3]s/%[2]s.new %[3]s/%[2]s", cookieFolder, KeyErlangCookie, homeFolder) + in.distribution().writeFiles() + knowsItself(in) + in.distribution().resolves() + in.watchdog()},
 		Env:             in.distribution().resolver(),
 		Resources:       resources(in),
 		SecurityContext: containerSecurity(),

@@ -3,6 +3,8 @@ package desired
 import (
 	"fmt"
 	"time"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
 )
 
 const watchFile = homeFolder + "/.watch.erl"
@@ -145,4 +147,12 @@ cat > %[1]s <<'END'
 %[2]s
 END
 echo '[file:eval("%[1]s") || {ok, _} <- [init:get_argument(%[3]s)]].' > %[4]s/.erlang`, watchFile, cachePaths+Watch(every), WatchFlag[1:], homeFolder)
+}
+
+// watchdog is Watches unless the spec turns it off.
+func (in Input) watchdog() string {
+	if in.Cluster.Spec.Erlang.Watchdog == v1alpha1.WatchdogDisabled {
+		return ""
+	}
+	return Watches(10 * time.Second)
 }
