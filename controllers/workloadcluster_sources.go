@@ -30,7 +30,8 @@ func (r *WorkloadClusterReconciler) resolve(ctx context.Context, c *v1alpha1.Wor
 	if problem := cmp.Or(missing("configFrom", sources.Config), missing("envFrom", sources.Env), missing("advancedConfigFrom", sources.Advanced)); problem != nil {
 		return resolved, problem, nil
 	}
-	if resolved.Sourced, faults = sources.Read(c.Spec, resolved.Capabilities); len(faults) > 0 {
+	resolved.Sourced, faults = sources.Read(c.Spec, resolved.Capabilities)
+	if faults = append(faults, desired.LockoutFaults(c, resolved.Lines)...); len(faults) > 0 {
 		return resolved, &status.Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: strings.Join(faults, "; ")}, nil
 	}
 	if problem := r.mayUpgrade(ctx, c, seen, answered, resolved); problem != nil {

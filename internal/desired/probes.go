@@ -15,6 +15,8 @@ var (
 	connectionLimit = regexp.MustCompile(`(?m)(^|\{\s*)(connection_max|max_connections)\b`)
 	// listenerLimit: at the limit, every version stops accepting TCP connections.
 	listenerLimit = regexp.MustCompile(`(?m)(^|\{\s*)ranch_connection_max\b`)
+	// movedManagement: the kubelet would not find the readiness check where it asks for it.
+	movedManagement = regexp.MustCompile(`(?m)^management\.(path_prefix|tcp\.ip = [^:0])|\{\s*path_prefix\b`)
 )
 
 // sets tells whether the configuration of the nodes has a setting. It goes by the files, since a configuration may be rolled back.
@@ -38,7 +40,7 @@ func readiness(in Input) *corev1.Probe {
 	switch limited := in.sets(connectionLimit); {
 	case in.sets(listenerLimit) || (limited && !in.Capabilities.AcceptsWhenFull):
 		probe.Exec = &corev1.ExecAction{Command: listens(port)}
-	case limited || !in.Capabilities.AnonymousReadyProbe:
+	case limited || in.sets(movedManagement) || !in.Capabilities.AnonymousReadyProbe:
 		probe.TCPSocket = &corev1.TCPSocketAction{Port: intstr.FromString(amqp)}
 	default:
 		probe.HTTPGet = &corev1.HTTPGetAction{Path: "/api/health/checks/ready-to-serve-clients", Port: intstr.FromString(management), Scheme: scheme}

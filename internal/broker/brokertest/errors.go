@@ -47,6 +47,7 @@ func (r *refusal) write(w http.ResponseWriter) {
 
 func writeJSON(w http.ResponseWriter, status int, body any) {
 	w.Header().Set("Content-Type", "application/json")
+	w.Header().Set("Vary", "accept, accept-encoding, origin")
 	w.WriteHeader(status)
 	encoder := json.NewEncoder(w)
 	encoder.SetEscapeHTML(false)

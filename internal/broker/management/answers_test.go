@@ -94,6 +94,7 @@ func TestAlarmsAreOnlyTheBrokersWord(t *testing.T) {
 			if r.URL.Path != "/api/health/checks/alarms" {
 				t.Errorf("asked %s", r.URL.Path)
 			}
+			w.Header().Set("Vary", "origin") // as every handler of the broker does
 			w.WriteHeader(c.status)
 			_, _ = w.Write([]byte(c.body))
 		}))

@@ -28,6 +28,7 @@ type client struct {
 	proved  atomic.Bool // the way to the broker keeps names escaped (escaping.go)
 	silence silence
 	renewed atomic.Pointer[login] // instead of those of the target
+	prefix  prefixState
 }
 
 type login struct{ username, password string }
@@ -53,6 +54,10 @@ type answer struct {
 	body   []byte
 	// served is the SHA-256 of the certificate that the other side showed; "" without TLS.
 	served string
+	// location of a redirect.
+	location string
+	// routed: a handler of the management plugin wrote it (prefix.go).
+	routed bool
 }
 
 // do sends one call and gives the body of a 2xx answer; anything else is a *broker.Error.
@@ -141,7 +146,7 @@ func (c *client) renew() bool {
 	return true
 }
 
-func (c *client) sendAnyway(ctx context.Context, what call, address *url.URL) (answer, error) {
+func (c *client) sendOnce(ctx context.Context, what call, address *url.URL) (answer, error) {
 	limit := c.options.CallTimeout
 	if what.long {
 		limit = c.options.ListTimeout
@@ -203,7 +208,7 @@ func exchange(client *http.Client, op string, request *http.Request, limit time.
 		return answer{}, &broker.Error{Kind: broker.Unavailable, Op: op,
 			Reason: fmt.Sprintf("the answer is larger than %d bytes", most)}
 	}
-	got := answer{status: response.StatusCode, body: body}
+	got := answer{status: response.StatusCode, body: body, location: response.Header.Get("Location"), routed: routed(response.Header)}
 	if response.TLS != nil && len(response.TLS.PeerCertificates) > 0 {
 		sum := sha256.Sum256(response.TLS.PeerCertificates[0].Raw)
 		got.served = hex.EncodeToString(sum[:])
