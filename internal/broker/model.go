@@ -100,8 +100,8 @@ type Runtime struct {
 	Schedulers, SchedulersOnline           *int
 	MemoryUsed, MemoryLimit, DiskFreeLimit *int64 // bytes
 	MemoryAlarm, DiskAlarm                 *bool  // of this node
-	// Connections that are open, of all protocols.
-	Connections *int64
+	// Connections that are open, of all protocols, and the limit of open files.
+	Connections, MaxOpenFiles *int64
 	// CPUTime that the node has used since it started, and WallTime since then: in one unit, which versions name differently.
 	CPUTime, WallTime *int64
 	// Certificate that the node serves now: its SHA-256 in hexadecimal; "" without TLS.

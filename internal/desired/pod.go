@@ -79,7 +79,7 @@ func cookieContainer(in Input) corev1.Container {
 		Name:  cookieContainerName,
 		Image: in.Image,
 		Command: []string{"/bin/sh", "-ec", fmt.Sprintf(
-			"umask 077; cp %[1]s/%[2]s %[3]s/%[2]s.new; mv %[3]s/%[2]s.new %[3]s/%[2]s", cookieFolder, KeyErlangCookie, homeFolder) + in.distribution().writeFiles() + knowsItself(in) + in.distribution().resolves() + in.watchdog()},
+			"umask 077; cp %[1]s/%[2]s %[3]s/%[2]s.new; mv %[3]s/%[2]s.new %[3]s/%[2]s", cookieFolder, KeyErlangCookie, homeFolder) + in.distribution().writeFiles() + knowsItself(in) + in.distribution().resolves() + writeLimits(in.Tuning) + in.watchdog()},
 		Env:             in.distribution().resolver(),
 		Resources:       resources(in),
 		SecurityContext: containerSecurity(),
@@ -131,6 +131,7 @@ func environment(in Input) []corev1.EnvVar {
 		{Name: "RABBITMQ_NODENAME", Value: NodeName(c.Namespace, c.Name, "$(POD_NAME)")},
 		{Name: "RABBITMQ_USE_LONGNAME", Value: "true"},
 		{Name: "RABBITMQ_ENABLED_PLUGINS_FILE", Value: pluginsFolder + "/" + keyPlugins},
+		limitsVariable,
 		{Name: "RABBITMQ_LOGS", Value: "-"},
 		// Versions before 4.0 open a log of upgrades besides; the image's own folder for it is read-only here.
 		{Name: "RABBITMQ_LOG_BASE", Value: homeFolder + "/log"},

@@ -497,6 +497,7 @@ func Tuning(c *v1alpha1.WorkloadCluster, pods []corev1.Pod, b status.Broker, run
 			SchedulersOnline:    runtime[pod.Name].SchedulersOnline,
 			MemoryHighWatermark: node.MemoryLimit,
 			DiskFreeLimit:       node.DiskFreeLimit,
+			OpenFiles:           runtime[pod.Name].MaxOpenFiles,
 		}
 		o.CPULimit, o.MemoryLimit = containerLimits(pod)
 		out = append(out, o)

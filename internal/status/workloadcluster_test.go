@@ -401,8 +401,8 @@ func TestFiguresOfACluster(t *testing.T) {
 	if !reflect.DeepEqual(got.Nodes, want) {
 		t.Errorf("nodes %+v\nwant  %+v", got.Nodes, want)
 	}
-	if len(got.Tuning) != 7 {
-		t.Errorf("%d tuned values, want all 7", len(got.Tuning))
+	if len(got.Tuning) != 9 {
+		t.Errorf("%d tuned values, want all 9", len(got.Tuning))
 	}
 }
 

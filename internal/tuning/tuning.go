@@ -24,6 +24,7 @@ const (
 	MemoryAlarm    = "memoryHighWatermark"
 	DiskAlarm      = "diskFreeLimit"
 	WALSize        = "raftWALSize"
+	OpenFiles      = "openFiles"
 
 	Connections      = "connectionsPerNode"
 	Channels         = "channelsPerConnection"
@@ -66,6 +67,11 @@ type Settings struct {
 	// WALSize is the size in bytes at which the write-ahead log of quorum queues is flushed.
 	WALSize *int64
 
+	// OpenFiles is the soft limit of open files to set; a lower hard limit is enough if it has OpenFilesNeeded.
+	OpenFiles, OpenFilesNeeded int64
+	// Ports is Erlang's limit of ports, of which each connection takes one.
+	Ports int64
+
 	// Lines of rabbitmq.conf that limit connections.
 	Lines []broker.ConfigLine
 
@@ -88,6 +94,7 @@ func Decide(spec v1alpha1.WorkloadClusterSpec) Settings {
 	s.decideMemory(spec)
 	s.decideDisk(spec, s.decideWAL(spec))
 	s.decideConnections(spec.Connections)
+	s.decideOpenFiles(spec.Connections)
 	slices.SortFunc(s.Values, func(a, b Value) int { return strings.Compare(a.Name, b.Name) })
 	return s
 }

@@ -18,6 +18,8 @@ type Observed struct {
 	Schedulers, SchedulersOnline *int
 	// MemoryHighWatermark and DiskFreeLimit in bytes.
 	MemoryHighWatermark, DiskFreeLimit *int64
+	// OpenFiles that the node may have.
+	OpenFiles *int64
 }
 
 // Check says whether the running nodes have one chosen value.
@@ -42,6 +44,7 @@ func Verify(s Settings, wanted int, nodes []Observed) []Check {
 		check := Check{Value: value, InForce: metav1.ConditionUnknown}
 		if r, ok := readers[value.Name]; ok {
 			check.compare(wanted, readings(nodes, r.reading), r.holds(s), r.show)
+			check.Verifiable = check.Verifiable && !r.optional
 		}
 		checks = append(checks, check)
 	}
@@ -53,6 +56,8 @@ type reader struct {
 	reading func(Observed) *int64
 	holds   func(Settings) func(int64) bool // nil: nothing was chosen
 	show    func(int64) string
+	// optional: a node that does not report it is not waited for.
+	optional bool
 }
 
 var readers = map[string]reader{
@@ -75,6 +80,12 @@ var readers = map[string]reader{
 		reading: func(o Observed) *int64 { return o.MemoryHighWatermark },
 		holds:   func(s Settings) func(int64) bool { return near(s.MemoryHighWatermark) },
 		show:    plain,
+	},
+	OpenFiles: {
+		reading:  func(o Observed) *int64 { return o.OpenFiles },
+		holds:    func(s Settings) func(int64) bool { return func(got int64) bool { return got >= s.OpenFilesNeeded } },
+		show:     plain,
+		optional: true,
 	},
 	DiskAlarm: {
 		reading: func(o Observed) *int64 { return o.DiskFreeLimit },

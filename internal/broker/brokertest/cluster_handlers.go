@@ -143,6 +143,7 @@ func (s *Server) serveMetrics(w http.ResponseWriter, r *http.Request) {
 	series(w, "rabbitmq_alarms_memory_used_watermark", oneIf(runtime.MemoryAlarm))
 	series(w, "rabbitmq_alarms_free_disk_space_watermark", oneIf(runtime.DiskAlarm))
 	series(w, "rabbitmq_connections", runtime.Connections)
+	series(w, "rabbitmq_process_max_fds", runtime.MaxOpenFiles)
 	cpu, wall := "erlang_vm_statistics_runtime_seconds_total", "erlang_vm_statistics_wallclock_time_seconds_total"
 	if s.caps.MirroredQueues {
 		cpu, wall = "erlang_vm_statistics_runtime_milliseconds", "erlang_vm_statistics_wallclock_time_milliseconds"

@@ -88,6 +88,7 @@ func parseRuntime(op string, body []byte) (broker.Runtime, error) {
 		MemoryAlarm:      flag(families["rabbitmq_alarms_memory_used_watermark"]),
 		DiskAlarm:        flag(families["rabbitmq_alarms_free_disk_space_watermark"]),
 		Connections:      whole[int64](families["rabbitmq_connections"]),
+		MaxOpenFiles:     whole[int64](families["rabbitmq_process_max_fds"]),
 		CPUTime:          cmp.Or(whole[int64](families["erlang_vm_statistics_runtime_milliseconds"]), whole[int64](families["erlang_vm_statistics_runtime_seconds_total"])),
 		WallTime:         cmp.Or(whole[int64](families["erlang_vm_statistics_wallclock_time_milliseconds"]), whole[int64](families["erlang_vm_statistics_wallclock_time_seconds_total"])),
 	}, nil
