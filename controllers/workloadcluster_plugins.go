@@ -14,8 +14,11 @@ import (
 	"github.com/warren-mq/warren/internal/status"
 )
 
-// pluginPatience is how long nodes may take to say that they run what they have enabled, or anything at all after a start.
-const pluginPatience = 30 * time.Second
+// pluginPatience is how long nodes may take to say that they run what they have enabled, or anything at all after a start: 30 s by default. Until
+// the next statistics are collected, the management API shows a node as it was before.
+func pluginPatience(is desired.Configuration) time.Duration {
+	return 20*time.Second + 2*max(is.StatisticsInterval(), desired.DefaultStatisticsInterval)
+}
 
 // +kubebuilder:rbac:groups="",resources=pods,verbs=patch
 
@@ -27,7 +30,7 @@ func (r *WorkloadClusterReconciler) enablePlugins(ctx context.Context, c *v1alph
 		return status.Plugins{}, nil
 	}
 	// A node that has just started may have its plugins, and not say so yet: that is waited for, and no reason for a Job or a restart.
-	nodes, early := answered.Nodes, observe.ReadyFor(seen.Pods, r.Now()) < pluginPatience
+	nodes, early := answered.Nodes, observe.ReadyFor(seen.Pods, r.Now()) < pluginPatience(is)
 	if rollout.Unplugged { // files of the others do not get further plugins, and are not to hold up a rolling update that waits for these
 		nodes = observe.NodesOf(c, seen.Pods, nodes, is.Revision)
 	}
@@ -49,7 +52,7 @@ func (r *WorkloadClusterReconciler) enablePlugins(ctx context.Context, c *v1alph
 	case verb == gate.PluginsUnknown:
 		out.Refused = "the nodes do not say which plugins they run"
 	default:
-		out, err = r.askToEnable(ctx, c, seen, desired.EnablePlugins(ask, is), out)
+		out, err = r.askToEnable(ctx, c, seen, desired.EnablePlugins(ask, is), pluginPatience(is), out)
 	}
 	if out.Refused != "" {
 		r.Events.Eventf(c, nil, corev1.EventTypeWarning, "PluginsNeedRestart", "EnablePlugins", "%s",
@@ -59,9 +62,9 @@ func (r *WorkloadClusterReconciler) enablePlugins(ctx context.Context, c *v1alph
 }
 
 // askToEnable has the Job made unless it has been of no use, and adds to out what became of it.
-func (r *WorkloadClusterReconciler) askToEnable(ctx context.Context, c *v1alpha1.WorkloadCluster, seen observe.Cluster, action desired.Action, out status.Plugins) (status.Plugins, error) {
+func (r *WorkloadClusterReconciler) askToEnable(ctx context.Context, c *v1alpha1.WorkloadCluster, seen observe.Cluster, action desired.Action, patience time.Duration, out status.Plugins) (status.Plugins, error) {
 	var err error
-	if out.Refused, err = r.couldNot(ctx, c, seen, action); err != nil || out.Refused != "" {
+	if out.Refused, err = r.couldNot(ctx, c, seen, action, patience); err != nil || out.Refused != "" {
 		return out, err
 	}
 	waits, err := r.act(ctx, c, seen, action)
@@ -70,7 +73,7 @@ func (r *WorkloadClusterReconciler) askToEnable(ctx context.Context, c *v1alpha1
 }
 
 // couldNot says why an action that has been done is of no use; "" if it may yet be.
-func (r *WorkloadClusterReconciler) couldNot(ctx context.Context, c *v1alpha1.WorkloadCluster, seen observe.Cluster, action desired.Action) (string, error) {
+func (r *WorkloadClusterReconciler) couldNot(ctx context.Context, c *v1alpha1.WorkloadCluster, seen observe.Cluster, action desired.Action, patience time.Duration) (string, error) {
 	job := seen.JobOf(c, action)
 	if job == nil {
 		return "", nil
@@ -82,7 +85,7 @@ func (r *WorkloadClusterReconciler) couldNot(ctx context.Context, c *v1alpha1.Wo
 			said = ""
 		}
 		return said, err
-	case !ended.IsZero() && r.Now().Sub(ended) > pluginPatience:
+	case !ended.IsZero() && r.Now().Sub(ended) > patience:
 		return "Job " + job.Name + " has enabled it, and it does not run", nil
 	}
 	return "", nil
