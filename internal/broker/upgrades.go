@@ -80,6 +80,9 @@ func upgradePath(from, to string) []string {
 // mirroring is what a broker calls mirrored queues among the deprecated features.
 const mirroring = "classic_queue_mirroring"
 
+// ramNodes is the deprecated feature of nodes without a metadata store on disk. Like mirroring it is removed, and cannot be permitted.
+const ramNodes = "ram_node_type"
+
 // IsMirroring tells whether a deprecated feature is that of mirrored queues.
 func IsMirroring(feature string) bool { return feature == mirroring }
 
@@ -90,6 +93,8 @@ var deniedFrom = map[string]Version{
 	"amqp_filter_set_bug":  v43,
 	"global_qos":           v43,
 	"queue_master_locator": v43,
+	ramNodes: v43,
+	"transient_nonexcl_queues": v43,
 }
 
 // IsMirrorKey tells whether a policy key is one of mirrored queues.
@@ -101,5 +106,5 @@ func PermitKey(feature string) string { return "deprecated_features.permit." + f
 // Denies tells whether this version denies a deprecated feature, and whether it can be permitted.
 func (c Capabilities) Denies(feature string) (denied, permittable bool) {
 	from, known := deniedFrom[feature]
-	return known && c.Version.reaches(from), !IsMirroring(feature)
+	return known && c.Version.reaches(from), !IsMirroring(feature) && feature != ramNodes
 }

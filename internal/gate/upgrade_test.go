@@ -75,7 +75,11 @@ func TestNextUpgrade(t *testing.T) {
 			f.Permitted = []string{"deprecated_features.permit.queue_master_locator"}
 		}), UpgradeGo, ""},
 		"mirroring cannot be permitted": {upgrade(t, "3.13.7", "4.0.9", found(UpgradeFound{Deprecated: []string{"classic_queue_mirroring"}})), UpgradeRefuse, "does not have it"},
-		"a feature that stays":          {upgrade(t, "4.2.9", "4.3.6", found(UpgradeFound{Deprecated: []string{"transient_nonexcl_queues"}})), UpgradeGo, ""},
+		"a feature that stays":          {upgrade(t, "4.2.9", "4.3.6", found(UpgradeFound{Deprecated: []string{"management_metrics_collection"}})), UpgradeGo, ""},
+		"transient queues": {upgrade(t, "4.2.9", "4.3.0", found(UpgradeFound{Deprecated: []string{"transient_nonexcl_queues"}})),
+			UpgradeRefuse, "deprecated_features.permit.transient_nonexcl_queues = true"},
+		"transient queues before 4.3": {upgrade(t, "4.1.3", "4.2.9", found(UpgradeFound{Deprecated: []string{"transient_nonexcl_queues"}})), UpgradeGo, ""},
+		"RAM nodes": {upgrade(t, "4.2.9", "4.3.6", found(UpgradeFound{Deprecated: []string{"ram_node_type"}})), UpgradeRefuse, "does not have it"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			d := NextUpgrade(c.facts)
