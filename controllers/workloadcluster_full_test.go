@@ -59,3 +59,25 @@ func TestAFullNodeIsReportedAndStaysReady(t *testing.T) {
 	reports(20, metav1.ConditionFalse, v1alpha1.ReasonConnectionLimitReached)
 	reports(19, metav1.ConditionTrue, v1alpha1.ReasonAsExpected)
 }
+
+func TestAPodMovesToAPoolThatScalesFromZero(t *testing.T) {
+	t.Parallel()
+	c := newCluster(newNamespace(t), "runtime", "4.3")
+	startCluster(t, c, brokertest.V4)
+	before := podUIDs(t, c)
+	allow(t, c, 1)
+	edit(t, c, func() { c.Spec.Scheduling.NodeSelector = map[string]string{"pool": c.Namespace} })
+	setCPU(t, c, "4")
+	seen(t, c, "two")
+	says(t, c, v1alpha1.ReasonRollingUpdate, "set scheduling.nodesOnDemand")
+	edit(t, c, func() { c.Spec.Scheduling.NodesOnDemand = true })
+	eventually(t, "the first pod goes", func() error {
+		seen(t, c, "two")
+		if podUIDs(t, c)["runtime-2"] != "" {
+			return errors.New("it is there")
+		}
+		return nil
+	})
+	delete(before, "runtime-2")
+	stay(t, c, before)
+}

@@ -374,6 +374,11 @@ type SchedulingSpec struct {
 	// Affinity besides that to the dedicated pool and away from one another.
 	// +optional
 	Affinity *corev1.Affinity `json:"affinity,omitempty"`
+
+	// NodesOnDemand is for a node pool that an autoscaler grows from zero: a rolling update evicts a pod although no Kubernetes node matches
+	// yet. If none appears, that pod stays Pending and the others keep running. A change restarts no pod.
+	// +optional
+	NodesOnDemand bool `json:"nodesOnDemand,omitempty"`
 }
 
 // DedicatedNodes is a pool of Kubernetes nodes.

@@ -65,3 +65,8 @@ spec:
   defaults:
     queueType: Quorum # of queues that clients declare without a type
     deadLetter: {exchange: dlx, queue: runtime.dead-letters} # what no policy leads elsewhere
+  jobs:
+    labels: {sidecar.istio.io/inject: "false"} # a Job would not finish next to a sidecar
+  access: # of other namespaces
+    policyNamespaces: [shop]
+    migrationNamespaces: [platform] # these can take the messages of any queue

@@ -50,6 +50,10 @@ func TestPlanUpdate(t *testing.T) {
 		{name: "nor is a new password, or a limit", build: "two", pending: true, edit: func(c *v1alpha1.WorkloadCluster) {
 			c.Generation, c.Spec.Admin, c.Spec.Limits = 2, &v1alpha1.AdminSpec{Rotation: "1"}, &v1alpha1.LimitsSpec{}
 		}},
+		{name: "nor are grants, Jobs and nodes on demand", build: "two", pending: true, edit: func(c *v1alpha1.WorkloadCluster) {
+			c.Generation, c.Spec.Access.MigrationNamespaces, c.Spec.Scheduling.NodesOnDemand = 2, []string{"apps"}, true
+			c.Spec.Jobs.Labels = map[string]string{"team": "a"}
+		}},
 		{name: "in the window", build: "two", now: sunday, edit: func(c *v1alpha1.WorkloadCluster) { c.Spec.Update.Window = window }},
 		{name: "nothing waits", build: "two", edit: func(c *v1alpha1.WorkloadCluster) { c.Spec.Update.Approval = v1alpha1.ApproveNever }},
 		{name: "no StatefulSet yet", build: "two", live: func(*v1alpha1.WorkloadCluster) *appsv1.StatefulSet { return nil }},
