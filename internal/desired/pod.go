@@ -140,7 +140,12 @@ func environment(in Input) []corev1.EnvVar {
 		// Later flags win over the image's own, so this variable adds and replaces nothing else.
 		{Name: "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS", Value: erlangFlags(in)},
 	}
-	return slices.Concat(env, in.distribution().variables(), in.Configuration.variables(c.Name))
+	own := in.Configuration.variables(c.Name)
+	// The official image sets it, which makes Erlang PID 1, and PID 1 ignores the SIGKILL of stopScript. Empty, the start script stays PID 1.
+	if wrapper := (corev1.EnvVar{Name: "RUNNING_UNDER_SYSTEMD"}); !slices.ContainsFunc(own, func(v corev1.EnvVar) bool { return v.Name == wrapper.Name }) {
+		env = append(env, wrapper)
+	}
+	return slices.Concat(env, in.distribution().variables(), own)
 }
 
 func erlangFlags(in Input) string {

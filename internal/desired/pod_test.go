@@ -21,3 +21,19 @@ func TestTheWatchdogCanBeTurnedOff(t *testing.T) {
 		}
 	}
 }
+
+// As PID 1, Erlang would ignore the SIGKILL of the stop hook.
+func TestTheStartScriptStaysPID1(t *testing.T) {
+	const name = "RUNNING_UNDER_SYSTEMD"
+	for want, env := range map[string][]v1alpha1.EnvironmentLine{"": nil, "true": {{Name: name, Value: "true"}}} {
+		var got []string
+		for _, v := range set(t, build(t, "minimal", func(c *v1alpha1.WorkloadCluster) { c.Spec.Env = env })).Spec.Template.Spec.Containers[0].Env {
+			if v.Name == name {
+				got = append(got, v.Value)
+			}
+		}
+		if len(got) != 1 || got[0] != want {
+			t.Errorf("%s is %q, want %q", name, got, want)
+		}
+	}
+}
