@@ -174,9 +174,9 @@ func runManager(ctx context.Context, f managerFlags) error {
 		return err
 	}
 	connector := management.NewConnector(management.Options{
-		CallTimeout: f.brokerTimeout,
+		CallTimeout:  f.brokerTimeout,
 		DialExternal: allowed.DialContext,
-		OnRequest:   func(method, _ string) { brokerRequests.WithLabelValues(method).Inc() },
+		OnRequest:    func(method, _ string) { brokerRequests.WithLabelValues(method).Inc() },
 	})
 	logs, err := observe.LogsFrom(manager.GetConfig())
 	if err != nil {

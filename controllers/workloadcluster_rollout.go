@@ -58,7 +58,7 @@ func (r *WorkloadClusterReconciler) carryOut(ctx context.Context, c *v1alpha1.Wo
 	if next.Serves && !c.Spec.Scheduling.NodesOnDemand {
 		homeless, err := r.Reader.Homeless(ctx, seen, pod)
 		if homeless {
-			next.Verb, next.Why = gate.Wait, "no host of this Kubernetes is one that spec.scheduling asks for now, and has its volume: it would find no place, and keeps the one that it has" +
+			next.Verb, next.Why = gate.Wait, "no host of this Kubernetes is one that spec.scheduling asks for now, and has its volume: it would find no place, and keeps the one that it has"+
 				". If an autoscaler adds such nodes for pending pods, set scheduling.nodesOnDemand"
 		}
 		if homeless || err != nil {

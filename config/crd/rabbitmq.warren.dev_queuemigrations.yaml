@@ -135,6 +135,9 @@ spec:
                 x-kubernetes-validations:
                 - message: maxPause is 1s to 1m
                   rule: duration(self) >= duration('1s') && duration(self) <= duration('1m')
+                - message: 'a duration has the units h, m, s or ms, and there is none
+                    for days: write 168h for 7 days'
+                  rule: duration(self) == duration(self)
               messagesPerSecond:
                 description: |-
                   MessagesPerSecond that strategy Shovel fetches at most, of all queues together, while old queues are long; as many as the brokers can if unset. What
@@ -197,12 +200,15 @@ spec:
                 - message: 'quiet is 15s to 24h: what brokers say is some seconds
                     late'
                   rule: duration(self) >= duration('15s') && duration(self) <= duration('24h')
+                - message: 'a duration has the units h, m, s or ms, and there is none
+                    for days: write 168h for 7 days'
+                  rule: duration(self) == duration(self)
               source:
                 description: Source is the cluster that the queues leave.
                 properties:
                   clusterRef:
                     description: ClusterRef names a WorkloadCluster. One in another
-                      namespace must list this one in its policyNamespaces.
+                      namespace must list this one in its access.migrationNamespaces.
                     properties:
                       name:
                         maxLength: 40
@@ -242,6 +248,9 @@ spec:
                 x-kubernetes-validations:
                 - message: sourceRetention is 0s or longer
                   rule: duration(self) >= duration('0s')
+                - message: 'a duration has the units h, m, s or ms, and there is none
+                    for days: write 168h for 7 days'
+                  rule: duration(self) == duration(self)
               strategy:
                 default: Drain
                 description: |-
@@ -258,7 +267,7 @@ spec:
                 properties:
                   clusterRef:
                     description: ClusterRef names a WorkloadCluster. One in another
-                      namespace must list this one in its policyNamespaces.
+                      namespace must list this one in its access.migrationNamespaces.
                     properties:
                       name:
                         maxLength: 40
@@ -319,6 +328,9 @@ spec:
                     x-kubernetes-validations:
                     - message: a window is at least 1m long
                       rule: duration(self) >= duration('1m')
+                    - message: 'a duration has the units h, m, s or ms, and there
+                        is none for days: write 168h for 7 days'
+                      rule: duration(self) == duration(self)
                 required:
                 - cron
                 - duration
@@ -405,6 +417,8 @@ spec:
               blockedCount:
                 description: BlockedCount is how many cannot begin.
                 format: int32
+                maximum: 2147483647
+                minimum: -2147483648
                 type: integer
               conditions:
                 description: 'Conditions; Ready is the summary: all queues are where
@@ -418,6 +432,7 @@ spec:
                         lastTransitionTime is the last time the condition transitioned from one status to another.
                         This should be when the underlying condition changed.  If that is not known, then using the time when the API field changed is acceptable.
                       format: date-time
+                      pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                       type: string
                     message:
                       description: |-
@@ -486,6 +501,7 @@ spec:
                     since:
                       description: Since when it has been at its step.
                       format: date-time
+                      pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                       type: string
                     waitsFor:
                       description: WaitsFor is what the next step waits for.
@@ -499,6 +515,8 @@ spec:
               inFlightCount:
                 description: InFlightCount is how many move now.
                 format: int32
+                maximum: 2147483647
+                minimum: -2147483648
                 type: integer
               ledger:
                 description: |-
@@ -531,6 +549,10 @@ spec:
               longestPause:
                 description: LongestPause of publishers so far, for ordering Strict.
                 type: string
+                x-kubernetes-validations:
+                - message: 'a duration has the units h, m, s or ms, and there is none
+                    for days: write 168h for 7 days'
+                  rule: duration(self) == duration(self)
               messages:
                 description: Messages that have moved, of those that were in the old
                   queues.

@@ -104,7 +104,7 @@ spec:
                 type: string
               clusterRef:
                 description: ClusterRef names one WorkloadCluster. One in another
-                  namespace must list this one in its policyNamespaces.
+                  namespace must list this one in its access.policyNamespaces.
                 properties:
                   name:
                     maxLength: 40
@@ -134,7 +134,7 @@ spec:
                   namespaces:
                     description: |-
                       Namespaces to look in; that of the QueuePolicy if unset. In another one only clusters count that list the
-                      QueuePolicy's namespace in their policyNamespaces.
+                      QueuePolicy's namespace in their access.policyNamespaces.
                     items:
                       maxLength: 63
                       type: string
@@ -188,12 +188,16 @@ spec:
                         - type: string
                         description: MaxLengthBytes of message bodies; older ones
                           are dropped.
-                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                         x-kubernetes-int-or-string: true
                       messageTTL:
                         description: 'MessageTTL, as 720h: messages are dropped after
                           it.'
                         type: string
+                        x-kubernetes-validations:
+                        - message: 'a duration has the units h, m, s or ms, and there
+                            is none for days: write 168h for 7 days'
+                          rule: duration(self) == duration(self)
                     type: object
                   queue:
                     description: |-
@@ -241,10 +245,18 @@ spec:
                   max:
                     description: Max is the longest.
                     type: string
+                    x-kubernetes-validations:
+                    - message: 'a duration has the units h, m, s or ms, and there
+                        is none for days: write 168h for 7 days'
+                      rule: duration(self) == duration(self)
                   min:
                     description: Min is how long after the first return; it grows
                       with each further one.
                     type: string
+                    x-kubernetes-validations:
+                    - message: 'a duration has the units h, m, s or ms, and there
+                        is none for days: write 168h for 7 days'
+                      rule: duration(self) == duration(self)
                   type:
                     description: Type says which returned messages are held back.
                     enum:
@@ -278,6 +290,10 @@ spec:
                   expires:
                     description: 'Expires: an unused queue is deleted after it.'
                     type: string
+                    x-kubernetes-validations:
+                    - message: 'a duration has the units h, m, s or ms, and there
+                        is none for days: write 168h for 7 days'
+                      rule: duration(self) == duration(self)
                   maxLength:
                     description: MaxLength in messages that are ready.
                     format: int64
@@ -289,12 +305,16 @@ spec:
                     - type: string
                     description: MaxLengthBytes of the bodies of messages that are
                       ready.
-                    pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                    pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                     x-kubernetes-int-or-string: true
                   messageTTL:
                     description: 'MessageTTL: messages are dropped or dead-lettered
                       after it.'
                     type: string
+                    x-kubernetes-validations:
+                    - message: 'a duration has the units h, m, s or ms, and there
+                        is none for days: write 168h for 7 days'
+                      rule: duration(self) == duration(self)
                 type: object
               limits:
                 description: Limits of the queues and of their messages.
@@ -303,6 +323,10 @@ spec:
                     description: 'ConsumerTimeout: a consumer that holds a message
                       for so long is cut off, and its messages return.'
                     type: string
+                    x-kubernetes-validations:
+                    - message: 'a duration has the units h, m, s or ms, and there
+                        is none for days: write 168h for 7 days'
+                      rule: duration(self) == duration(self)
                   deliveryLimit:
                     description: |-
                       DeliveryLimit of quorum queues: a message that was returned more often is dropped or dead-lettered. -1 is no limit
@@ -314,6 +338,10 @@ spec:
                     description: 'Expires: a queue without consumers that nobody uses
                       for so long is deleted, with its messages. It needs acceptDataLoss.'
                     type: string
+                    x-kubernetes-validations:
+                    - message: 'a duration has the units h, m, s or ms, and there
+                        is none for days: write 168h for 7 days'
+                      rule: duration(self) == duration(self)
                   maxLength:
                     description: MaxLength in messages that are ready.
                     format: int64
@@ -325,12 +353,16 @@ spec:
                     - type: string
                     description: MaxLengthBytes of the bodies of messages that are
                       ready, as 10Gi.
-                    pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                    pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                     x-kubernetes-int-or-string: true
                   messageTTL:
                     description: 'MessageTTL: messages are dropped or dead-lettered
                       after it. It needs acceptDataLoss or deadLetter.'
                     type: string
+                    x-kubernetes-validations:
+                    - message: 'a duration has the units h, m, s or ms, and there
+                        is none for days: write 168h for 7 days'
+                      rule: duration(self) == duration(self)
                   overflow:
                     description: |-
                       Overflow is what happens at the limit: RejectPublish refuses new messages, RejectPublishDeadLetter (classic queues)
@@ -363,6 +395,8 @@ spec:
                 description: 'Priority: of all policies that match a queue only the
                   one with the highest priority is in force.'
                 format: int32
+                maximum: 2147483647
+                minimum: -2147483648
                 type: integer
               queueVersion:
                 description: 'QueueVersion of classic queues: the format in which
@@ -471,6 +505,10 @@ spec:
                     description: Soak is how long a batch must have been well before
                       the next one.
                     type: string
+                    x-kubernetes-validations:
+                    - message: 'a duration has the units h, m, s or ms, and there
+                        is none for days: write 168h for 7 days'
+                      rule: duration(self) == duration(self)
                   wave:
                     description: 'Wave: on each cluster, policies of a higher wave
                       wait until those of lower ones are done.'
@@ -564,6 +602,7 @@ spec:
                                     does not name it any more, with the policy in
                                     force that names another or none.
                                   format: date-time
+                                  pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                                   type: string
                               required:
                               - exchange
@@ -578,6 +617,7 @@ spec:
                           since:
                             description: Since when.
                             format: date-time
+                            pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                             type: string
                           vhost:
                             type: string
@@ -633,6 +673,7 @@ spec:
                                   does not name it any more, with the policy in force
                                   that names another or none.
                                 format: date-time
+                                pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                                 type: string
                             required:
                             - exchange
@@ -663,11 +704,15 @@ spec:
                           description: 'InForce: the queue has this policy, every
                             key of it, and the replicas it asks for.'
                           format: int32
+                          maximum: 2147483647
+                          minimum: -2147483648
                           type: integer
                         matched:
                           description: Matched by pattern and kind; absent when Warren
                             cannot evaluate the pattern as the broker does.
                           format: int32
+                          maximum: 2147483647
+                          minimum: -2147483648
                           type: integer
                         notInForce:
                           description: NotInForce groups the rest by reason.
@@ -677,6 +722,8 @@ spec:
                             properties:
                               count:
                                 format: int32
+                                maximum: 2147483647
+                                minimum: -2147483648
                                 type: integer
                               examples:
                                 description: Examples of queue names, at most three.
@@ -720,9 +767,13 @@ spec:
                           description: Batch of Batches that is being written or was
                             written last; 0 when none is.
                           format: int32
+                          maximum: 2147483647
+                          minimum: -2147483648
                           type: integer
                         batches:
                           format: int32
+                          maximum: 2147483647
+                          minimum: -2147483648
                           type: integer
                         before:
                           description: Before is the broker's policy of this name
@@ -737,6 +788,8 @@ spec:
                               type: string
                             priority:
                               format: int32
+                              maximum: 2147483647
+                              minimum: -2147483648
                               type: integer
                           required:
                           - applyTo
@@ -758,6 +811,8 @@ spec:
                               type: string
                             priority:
                               format: int32
+                              maximum: 2147483647
+                              minimum: -2147483648
                               type: integer
                           required:
                           - applyTo
@@ -768,6 +823,8 @@ spec:
                         done:
                           description: Done of Total queues have what is rolled out.
                           format: int32
+                          maximum: 2147483647
+                          minimum: -2147483648
                           type: integer
                         formerIDs:
                           description: FormerIDs of rollouts that an edit of the spec
@@ -802,6 +859,7 @@ spec:
                             ProtectedSince: from when on all classic queues of the present step have refused publishers at a limit, so that the
                             limit itself may follow.
                           format: date-time
+                          pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                           type: string
                         rollBackSpent:
                           description: 'RollBackSpent: rollBack was true already when
@@ -811,9 +869,12 @@ spec:
                         since:
                           description: Since the present step was written.
                           format: date-time
+                          pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                           type: string
                         total:
                           format: int32
+                          maximum: 2147483647
+                          minimum: -2147483648
                           type: integer
                         waitsFor:
                           description: WaitsFor says in words what is next waited
@@ -824,6 +885,7 @@ spec:
                           description: 'WellSince: from when on all gates of the present
                             batch have held.'
                           format: date-time
+                          pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                           type: string
                       required:
                       - id
@@ -855,6 +917,7 @@ spec:
                         lastTransitionTime is the last time the condition transitioned from one status to another.
                         This should be when the underlying condition changed.  If that is not known, then using the time when the API field changed is acceptable.
                       format: date-time
+                      pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                       type: string
                     message:
                       description: |-

@@ -72,6 +72,31 @@ spec:
             description: WorkloadClusterSpec says what one RabbitMQ cluster for one
               workload class should be.
             properties:
+              access:
+                description: Access grants other namespaces the use of this cluster.
+                properties:
+                  migrationNamespaces:
+                    description: |-
+                      MigrationNamespaces lists the namespaces whose QueueMigrations and ClusterSplits may use this cluster as source or target; "*" means
+                      all. Such a namespace can take the messages of any queue.
+                    items:
+                      maxLength: 63
+                      minLength: 1
+                      type: string
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-type: set
+                  policyNamespaces:
+                    description: PolicyNamespaces lists the namespaces whose QueuePolicies
+                      may name or select this cluster; "*" means all.
+                    items:
+                      maxLength: 63
+                      minLength: 1
+                      type: string
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-type: set
+                type: object
               admin:
                 description: Admin is the administrator of the broker. Without it
                   Warren makes one with a random password.
@@ -224,6 +249,10 @@ spec:
                       HandshakeTimeout is how long a connection may take to open. RabbitMQ's own default of 10s drops clients of a node that is busy
                       with thousands of others, and they come again.
                     type: string
+                    x-kubernetes-validations:
+                    - message: 'a duration has the units h, m, s or ms, and there
+                        is none for days: write 168h for 7 days'
+                      rule: duration(self) == duration(self)
                   listenBacklog:
                     default: 4096
                     description: |-
@@ -245,12 +274,14 @@ spec:
                     description: MaxChannelsPerNode is how many channels each node
                       takes over all connections. It needs RabbitMQ 3.12.13.
                     format: int32
+                    maximum: 2147483647
                     minimum: 1
                     type: integer
                   maxPerNode:
                     description: MaxPerNode is how many connections each node takes;
                       further ones are refused. Without it memory is the limit.
                     format: int32
+                    maximum: 2147483647
                     minimum: 1
                     type: integer
                 type: object
@@ -376,8 +407,8 @@ spec:
                     - type: string
                     description: |-
                       FreeLimit is the free space below which publishers are blocked. The default is a tenth of the volume, at least
-                      512Mi, at most half of the volume.
-                    pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                      512Mi and twice the Raft write-ahead log, at most half of the volume.
+                    pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                     x-kubernetes-int-or-string: true
                 type: object
               env:
@@ -511,6 +542,14 @@ spec:
                         && !has(self.max)
                     - message: min is more than max
                       rule: '!has(self.min) || !has(self.max) || self.min <= self.max'
+                  watchdog:
+                    description: |-
+                      Watchdog is Erlang code inside each node. It restarts a node whose boot hangs, and closes the client connections of one that is cut off
+                      from the majority. Disabled runs RabbitMQ without it; Enabled if unset. A change restarts the pods, one at a time.
+                    enum:
+                    - Enabled
+                    - Disabled
+                    type: string
                 type: object
               image:
                 description: Image overrides the image that the version stands for.
@@ -552,6 +591,29 @@ spec:
                         deleted by its owner'
                       rule: self.all(k, !k.matches('(^|[.])(kubernetes[.]io|k8s[.]io|warren[.]dev|argoproj[.]io|helm[.]sh|fluxcd[.]io|k14s[.]io|cattle[.]io)/'))
                 type: object
+              jobs:
+                description: |-
+                  Jobs that run RabbitMQ's command line tools get pod.labels and pod.annotations; this adds to them or overrides them. A change
+                  restarts no pod.
+                properties:
+                  annotations:
+                    additionalProperties:
+                      type: string
+                    description: Annotations of the pods, such as one that turns off
+                      the sidecar of a service mesh.
+                    maxProperties: 32
+                    type: object
+                  labels:
+                    additionalProperties:
+                      type: string
+                    description: Labels of the Jobs and their pods.
+                    maxProperties: 32
+                    type: object
+                type: object
+                x-kubernetes-validations:
+                - message: labels with the prefix rabbitmq.warren.dev/ are the operator's
+                    own
+                  rule: '!has(self.labels) || self.labels.all(k, !k.startsWith(''rabbitmq.warren.dev/''))'
               limits:
                 description: Limits of vhosts and users, over all nodes.
                 properties:
@@ -563,11 +625,13 @@ spec:
                         maxChannels:
                           description: MaxChannels at once, over all connections.
                           format: int32
+                          maximum: 2147483647
                           minimum: 0
                           type: integer
                         maxConnections:
                           description: MaxConnections at once; 0 keeps the user out.
                           format: int32
+                          maximum: 2147483647
                           minimum: 0
                           type: integer
                         name:
@@ -594,12 +658,14 @@ spec:
                         maxConnections:
                           description: MaxConnections at once; 0 lets nobody in.
                           format: int32
+                          maximum: 2147483647
                           minimum: 0
                           type: integer
                         maxQueues:
                           description: MaxQueues that there may be; 0 lets nobody
                             declare one. Those that exist stay.
                           format: int32
+                          maximum: 2147483647
                           minimum: 0
                           type: integer
                         name:
@@ -1324,7 +1390,7 @@ spec:
                                         - type: string
                                         description: Specifies the output format of
                                           the exposed resources, defaults to "1"
-                                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                                         x-kubernetes-int-or-string: true
                                       resource:
                                         description: 'Required: resource to select'
@@ -1386,6 +1452,8 @@ spec:
                                   Number of port to expose on the pod's IP address.
                                   This must be a valid port number, 0 < x < 65536.
                                 format: int32
+                                maximum: 2147483647
+                                minimum: -2147483648
                                 type: integer
                               hostIP:
                                 description: What host IP to bind the external port
@@ -1398,6 +1466,8 @@ spec:
                                   If HostNetwork is specified, this must match ContainerPort.
                                   Most containers do not need this.
                                 format: int32
+                                maximum: 2147483647
+                                minimum: -2147483648
                                 type: integer
                               name:
                                 description: |-
@@ -1458,7 +1528,7 @@ spec:
                                 anyOf:
                                 - type: integer
                                 - type: string
-                                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                                 x-kubernetes-int-or-string: true
                               description: |-
                                 Limits describes the maximum amount of compute resources allowed.
@@ -1469,7 +1539,7 @@ spec:
                                 anyOf:
                                 - type: integer
                                 - type: string
-                                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                                 x-kubernetes-int-or-string: true
                               description: |-
                                 Requests describes the minimum amount of compute resources required.
@@ -1681,7 +1751,7 @@ spec:
                                         - type: string
                                         description: Specifies the output format of
                                           the exposed resources, defaults to "1"
-                                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                                         x-kubernetes-int-or-string: true
                                       resource:
                                         description: 'Required: resource to select'
@@ -1743,6 +1813,8 @@ spec:
                                   Number of port to expose on the pod's IP address.
                                   This must be a valid port number, 0 < x < 65536.
                                 format: int32
+                                maximum: 2147483647
+                                minimum: -2147483648
                                 type: integer
                               hostIP:
                                 description: What host IP to bind the external port
@@ -1755,6 +1827,8 @@ spec:
                                   If HostNetwork is specified, this must match ContainerPort.
                                   Most containers do not need this.
                                 format: int32
+                                maximum: 2147483647
+                                minimum: -2147483648
                                 type: integer
                               name:
                                 description: |-
@@ -1815,7 +1889,7 @@ spec:
                                 anyOf:
                                 - type: integer
                                 - type: string
-                                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                                 x-kubernetes-int-or-string: true
                               description: |-
                                 Limits describes the maximum amount of compute resources allowed.
@@ -1826,7 +1900,7 @@ spec:
                                 anyOf:
                                 - type: integer
                                 - type: string
-                                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                                 x-kubernetes-int-or-string: true
                               description: |-
                                 Requests describes the minimum amount of compute resources required.
@@ -1891,6 +1965,9 @@ spec:
                         2m to hand over and to shut down'
                       rule: duration(self) >= duration('3m') && duration(self) <=
                         duration('168h')
+                    - message: 'a duration has the units h, m, s or ms, and there
+                        is none for days: write 168h for 7 days'
+                      rule: duration(self) == duration(self)
                   volumeMounts:
                     description: VolumeMounts of those volumes in the container that
                       runs RabbitMQ.
@@ -1945,6 +2022,8 @@ spec:
                                 This might be in conflict with other options that affect the file
                                 mode, like fsGroup, and the result can be other mode bits set.
                               format: int32
+                              maximum: 2147483647
+                              minimum: -2147483648
                               type: integer
                             defaultUser:
                               description: |-
@@ -1978,6 +2057,8 @@ spec:
                                       This might be in conflict with other options that affect the file
                                       mode, like fsGroup, and the result can be other mode bits set.
                                     format: int32
+                                    maximum: 2147483647
+                                    minimum: -2147483648
                                     type: integer
                                   path:
                                     description: |-
@@ -2086,6 +2167,8 @@ spec:
                                 This field has no effect on Windows.
                                 This field is alpha and requires EmptyDirVolumeMode featuregate to be enabled.
                               format: int32
+                              maximum: 2147483647
+                              minimum: -2147483648
                               type: integer
                             sizeLimit:
                               anyOf:
@@ -2098,7 +2181,7 @@ spec:
                                 the SizeLimit specified here and the sum of memory limits of all containers in a pod.
                                 The default is nil which means that the limit is undefined.
                                 More info: https://kubernetes.io/docs/concepts/storage/volumes#emptydir
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                               x-kubernetes-int-or-string: true
                           type: object
                         name:
@@ -2144,6 +2227,8 @@ spec:
                                 This might be in conflict with other options that affect the file
                                 mode, like fsGroup, and the result can be other mode bits set.
                               format: int32
+                              maximum: 2147483647
+                              minimum: -2147483648
                               type: integer
                             defaultUser:
                               description: |-
@@ -2177,6 +2262,8 @@ spec:
                                       This might be in conflict with other options that affect the file
                                       mode, like fsGroup, and the result can be other mode bits set.
                                     format: int32
+                                    maximum: 2147483647
+                                    minimum: -2147483648
                                     type: integer
                                   path:
                                     description: |-
@@ -2272,8 +2359,8 @@ spec:
                     && self.volumes.exists(v, v.name == m.name))'
               policyNamespaces:
                 description: |-
-                  PolicyNamespaces are further namespaces whose QueuePolicies may name or select this cluster; "*" means all. Those of its
-                  own namespace always may.
+                  PolicyNamespaces is deprecated: use access. It grants both access.policyNamespaces and access.migrationNamespaces, so a namespace
+                  that it lists can take the messages of any queue. "*" means all.
                 items:
                   maxLength: 63
                   minLength: 1
@@ -2306,7 +2393,7 @@ spec:
                         default: "2"
                         description: CPU of each node. Erlang gets as many schedulers
                           as it has whole CPUs, unless erlang.schedulers says otherwise.
-                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                         x-kubernetes-int-or-string: true
                       memory:
                         anyOf:
@@ -2315,7 +2402,7 @@ spec:
                         default: 4Gi
                         description: Memory of each node; the memory alarm follows
                           it.
-                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                         x-kubernetes-int-or-string: true
                     type: object
                     x-kubernetes-validations:
@@ -2333,13 +2420,13 @@ spec:
                         anyOf:
                         - type: integer
                         - type: string
-                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                         x-kubernetes-int-or-string: true
                       memory:
                         anyOf:
                         - type: integer
                         - type: string
-                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                         x-kubernetes-int-or-string: true
                     type: object
                     x-kubernetes-validations:
@@ -2526,6 +2613,8 @@ spec:
                                   description: Weight associated with matching the
                                     corresponding nodeSelectorTerm, in the range 1-100.
                                   format: int32
+                                  maximum: 2147483647
+                                  minimum: -2147483648
                                   type: integer
                               required:
                               - preference
@@ -2807,6 +2896,8 @@ spec:
                                     weight associated with matching the corresponding podAffinityTerm,
                                     in the range 1-100.
                                   format: int32
+                                  maximum: 2147483647
+                                  minimum: -2147483648
                                   type: integer
                               required:
                               - podAffinityTerm
@@ -3165,6 +3256,8 @@ spec:
                                     weight associated with matching the corresponding podAffinityTerm,
                                     in the range 1-100.
                                   format: int32
+                                  maximum: 2147483647
+                                  minimum: -2147483648
                                   type: integer
                               required:
                               - podAffinityTerm
@@ -3390,6 +3483,11 @@ spec:
                       the pool.
                     maxProperties: 16
                     type: object
+                  nodesOnDemand:
+                    description: |-
+                      NodesOnDemand is for a node pool that an autoscaler grows from zero: a rolling update evicts a pod although no Kubernetes node matches
+                      yet. If none appears, that pod stays Pending and the others keep running. A change restarts no pod.
+                    type: boolean
                   priorityClassName:
                     description: PriorityClassName of the pods.
                     maxLength: 253
@@ -3585,7 +3683,7 @@ spec:
                     default: 10Gi
                     description: 'Size of each node''s volume. It may grow, if the
                       volumes'' class lets them: no pod restarts for it.'
-                    pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                    pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                     x-kubernetes-int-or-string: true
                 type: object
                 x-kubernetes-validations:
@@ -3702,6 +3800,9 @@ spec:
                         x-kubernetes-validations:
                         - message: a window is at least 1m long
                           rule: duration(self) >= duration('1m')
+                        - message: 'a duration has the units h, m, s or ms, and there
+                            is none for days: write 168h for 7 days'
+                          rule: duration(self) == duration(self)
                     required:
                     - cron
                     - duration
@@ -3778,11 +3879,19 @@ spec:
                         cpuPerMessage:
                           description: CPUPerMessage that the nodes used.
                           type: string
+                          x-kubernetes-validations:
+                          - message: 'a duration has the units h, m, s or ms, and
+                              there is none for days: write 168h for 7 days'
+                            rule: duration(self) == duration(self)
                         delay:
                           description: 'Delay of what was due to run in a node, on
                             average: it waited for a scheduler, or for the container''s
                             CPU quota.'
                           type: string
+                          x-kubernetes-validations:
+                          - message: 'a duration has the units h, m, s or ms, and
+                              there is none for days: write 168h for 7 days'
+                            rule: duration(self) == duration(self)
                         messagesPerSecond:
                           description: MessagesPerSecond that clients published and
                             were delivered.
@@ -3792,15 +3901,21 @@ spec:
                           description: RunQueue is how many processes waited for a
                             scheduler, on average.
                           format: int32
+                          maximum: 2147483647
+                          minimum: -2147483648
                           type: integer
                         sleepPercent:
                           description: SleepPercent of the schedulers' time.
                           format: int32
+                          maximum: 2147483647
+                          minimum: -2147483648
                           type: integer
                         throttledPercent:
                           description: ThrottledPercent of the periods in which the
                             kernel accounts for the CPU quota.
                           format: int32
+                          maximum: 2147483647
+                          minimum: -2147483648
                           type: integer
                       required:
                       - cpuPerMessage
@@ -3817,11 +3932,19 @@ spec:
                         cpuPerMessage:
                           description: CPUPerMessage that the nodes used.
                           type: string
+                          x-kubernetes-validations:
+                          - message: 'a duration has the units h, m, s or ms, and
+                              there is none for days: write 168h for 7 days'
+                            rule: duration(self) == duration(self)
                         delay:
                           description: 'Delay of what was due to run in a node, on
                             average: it waited for a scheduler, or for the container''s
                             CPU quota.'
                           type: string
+                          x-kubernetes-validations:
+                          - message: 'a duration has the units h, m, s or ms, and
+                              there is none for days: write 168h for 7 days'
+                            rule: duration(self) == duration(self)
                         messagesPerSecond:
                           description: MessagesPerSecond that clients published and
                             were delivered.
@@ -3831,15 +3954,21 @@ spec:
                           description: RunQueue is how many processes waited for a
                             scheduler, on average.
                           format: int32
+                          maximum: 2147483647
+                          minimum: -2147483648
                           type: integer
                         sleepPercent:
                           description: SleepPercent of the schedulers' time.
                           format: int32
+                          maximum: 2147483647
+                          minimum: -2147483648
                           type: integer
                         throttledPercent:
                           description: ThrottledPercent of the periods in which the
                             kernel accounts for the CPU quota.
                           format: int32
+                          maximum: 2147483647
+                          minimum: -2147483648
                           type: integer
                       required:
                       - cpuPerMessage
@@ -3856,6 +3985,7 @@ spec:
                       description: MeasuredAt is when the comparison of the two had
                         ended.
                       format: date-time
+                      pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                       type: string
                     name:
                       description: Name of the value, as in tuning.
@@ -3894,6 +4024,7 @@ spec:
                         lastTransitionTime is the last time the condition transitioned from one status to another.
                         This should be when the underlying condition changed.  If that is not known, then using the time when the API field changed is acceptable.
                       format: date-time
+                      pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                       type: string
                     message:
                       description: |-
@@ -3985,6 +4116,7 @@ spec:
                       time:
                         description: Time when it was taken back.
                         format: date-time
+                        pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                         type: string
                     required:
                     - generation
@@ -4016,6 +4148,8 @@ spec:
                   objects:
                     description: Objects that this version of RabbitMQ takes.
                     format: int32
+                    maximum: 2147483647
+                    minimum: -2147483648
                     type: integer
                   refused:
                     description: Refused identifies what the broker did not take.
@@ -4025,6 +4159,7 @@ spec:
                   refusedAt:
                     description: RefusedAt is when it was sent last.
                     format: date-time
+                    pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
                 required:
                 - objects
@@ -4038,10 +4173,12 @@ spec:
                       asked for its definitions. If it is later than savedAt, they
                       had not changed.
                     format: date-time
+                    pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
                   savedAt:
                     description: SavedAt is when that was written.
                     format: date-time
+                    pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
                   secret:
                     description: Secret with the last ones.
@@ -4106,9 +4243,13 @@ spec:
                       description: Schedulers that were started, and SchedulersOnline
                         that may run; absent if the node did not say.
                       format: int32
+                      maximum: 2147483647
+                      minimum: -2147483648
                       type: integer
                     schedulersOnline:
                       format: int32
+                      maximum: 2147483647
+                      minimum: -2147483648
                       type: integer
                   required:
                   - name
@@ -4148,6 +4289,8 @@ spec:
                     description: From how many nodes, To how many. They are equal
                       while queues get members that they miss.
                     format: int32
+                    maximum: 2147483647
+                    minimum: -2147483648
                     type: integer
                   lost:
                     description: Lost is what would be lost, the first of it.
@@ -4166,14 +4309,19 @@ spec:
                       that leaves now, or whose members or leaders are to move to
                       others.'
                     format: int32
+                    maximum: 2147483647
+                    minimum: -2147483648
                     type: integer
                   steppedAt:
                     description: SteppedAt is when members or leaders were last moved
                       for nodes that have joined.
                     format: date-time
+                    pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
                   to:
                     format: int32
+                    maximum: 2147483647
+                    minimum: -2147483648
                     type: integer
                   verdict:
                     description: 'Verdict: Safe when nothing would be lost, Refused
@@ -4196,16 +4344,21 @@ spec:
                     description: BusyPercent of its CPU limit is what the busiest
                       node used then. The search begins anew when it uses much more.
                     format: int32
+                    maximum: 2147483647
+                    minimum: -2147483648
                     type: integer
                   count:
                     description: Count that is the best so far, and is to be online
                       on each node.
                     format: int32
+                    maximum: 2147483647
+                    minimum: -2147483648
                     type: integer
                   endedAt:
                     description: EndedAt is when the search ended; absent while it
                       goes on.
                     format: date-time
+                    pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
                   message:
                     description: Message says what is done, or what is waited for.
@@ -4218,12 +4371,16 @@ spec:
                     description: Steps are the comparisons of this search, each with
                       its entry in changes. There are at most five.
                     format: int32
+                    maximum: 2147483647
+                    minimum: -2147483648
                     type: integer
                   trying:
                     description: Trying is the number that is compared with count
                       now, by a Job that has the nodes run with the one and the other
                       in turns.
                     format: int32
+                    maximum: 2147483647
+                    minimum: -2147483648
                     type: integer
                 required:
                 - count
@@ -4243,6 +4400,8 @@ spec:
                     description: 'Nodes that stopped together, and start together:
                       a cluster needs a majority of them.'
                     format: int32
+                    maximum: 2147483647
+                    minimum: -2147483648
                     type: integer
                 required:
                 - nodes
@@ -4265,7 +4424,7 @@ spec:
                           - type: string
                           description: Capacity that the volume has; absent while
                             there is none.
-                          pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                          pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                           x-kubernetes-int-or-string: true
                         name:
                           description: Name of the volume claim.
@@ -4275,7 +4434,7 @@ spec:
                           - type: integer
                           - type: string
                           description: Requested size.
-                          pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                          pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                           x-kubernetes-int-or-string: true
                         resize:
                           description: Resize is how far the storage is with a growth,
@@ -4304,10 +4463,12 @@ spec:
                   notAfter:
                     description: NotAfter is when it ends.
                     format: date-time
+                    pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
                   since:
                     description: Since is when the nodes were given it.
                     format: date-time
+                    pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
                 required:
                 - fingerprint

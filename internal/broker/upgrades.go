@@ -88,12 +88,12 @@ func IsMirroring(feature string) bool { return feature == mirroring }
 
 // deniedFrom are deprecated features, and the version from which nodes do not start when one is in use and not permitted.
 var deniedFrom = map[string]Version{
-	mirroring:              v40,
-	"amqp_address_v1":      v43,
-	"amqp_filter_set_bug":  v43,
-	"global_qos":           v43,
-	"queue_master_locator": v43,
-	ramNodes: v43,
+	mirroring:                  v40,
+	"amqp_address_v1":          v43,
+	"amqp_filter_set_bug":      v43,
+	"global_qos":               v43,
+	"queue_master_locator":     v43,
+	ramNodes:                   v43,
 	"transient_nonexcl_queues": v43,
 }
 

@@ -55,7 +55,9 @@ func lockouts(c *v1alpha1.WorkloadCluster) []lockout {
 	return out
 }
 
-func ownAdministrator(c *v1alpha1.WorkloadCluster) bool { return c.Spec.Admin != nil && c.Spec.Admin.SecretRef != nil }
+func ownAdministrator(c *v1alpha1.WorkloadCluster) bool {
+	return c.Spec.Admin != nil && c.Spec.Admin.SecretRef != nil
+}
 
 // LockoutFaults describes the lines of config, and those read from configFrom, that would lock the operator out. It quotes no value.
 func LockoutFaults(c *v1alpha1.WorkloadCluster, sourced []broker.ConfigLine) (faults []string) {

@@ -189,4 +189,3 @@ func resources(in Input) corev1.ResourceRequirements {
 	}
 	return r
 }
-

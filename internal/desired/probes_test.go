@@ -10,7 +10,9 @@ import (
 )
 
 func TestAFullNodeStaysReady(t *testing.T) {
-	limit := func(c *v1alpha1.WorkloadCluster) { c.Spec.Connections = &v1alpha1.ConnectionsSpec{MaxPerNode: new(int32(20))} }
+	limit := func(c *v1alpha1.WorkloadCluster) {
+		c.Spec.Connections = &v1alpha1.ConnectionsSpec{MaxPerNode: new(int32(20))}
+	}
 	for name, c := range map[string]struct {
 		version string
 		edit    func(*v1alpha1.WorkloadCluster)
@@ -31,7 +33,9 @@ func TestAFullNodeStaysReady(t *testing.T) {
 }
 
 func configLine(key, value string) func(*v1alpha1.WorkloadCluster) {
-	return func(c *v1alpha1.WorkloadCluster) { c.Spec.Config = append(c.Spec.Config, v1alpha1.ConfigLine{Key: key, Value: value}) }
+	return func(c *v1alpha1.WorkloadCluster) {
+		c.Spec.Config = append(c.Spec.Config, v1alpha1.ConfigLine{Key: key, Value: value})
+	}
 }
 
 func probeKind(t *testing.T, version string, edit func(*v1alpha1.WorkloadCluster)) string {

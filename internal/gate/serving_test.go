@@ -14,7 +14,9 @@ func TestAnUnreadyNodeThatServesGoesThroughTheGate(t *testing.T) {
 			p.Latest, p.Ready, p.Runs, p.Started, p.Broken = false, false, true, true, "not ready for more than 10 minutes"
 		}
 	}
-	back := func(f *Facts, i int) { f.Pods[i] = Pod{Name: f.Pods[i].Name, Node: f.Pods[i].Node, Latest: true, Ready: true, Started: true} }
+	back := func(f *Facts, i int) {
+		f.Pods[i] = Pod{Name: f.Pods[i].Name, Node: f.Pods[i].Node, Latest: true, Ready: true, Started: true}
+	}
 	for _, c := range []struct {
 		name string
 		edit func(*Facts)

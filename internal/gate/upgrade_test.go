@@ -79,7 +79,7 @@ func TestNextUpgrade(t *testing.T) {
 		"transient queues": {upgrade(t, "4.2.9", "4.3.0", found(UpgradeFound{Deprecated: []string{"transient_nonexcl_queues"}})),
 			UpgradeRefuse, "deprecated_features.permit.transient_nonexcl_queues = true"},
 		"transient queues before 4.3": {upgrade(t, "4.1.3", "4.2.9", found(UpgradeFound{Deprecated: []string{"transient_nonexcl_queues"}})), UpgradeGo, ""},
-		"RAM nodes": {upgrade(t, "4.2.9", "4.3.6", found(UpgradeFound{Deprecated: []string{"ram_node_type"}})), UpgradeRefuse, "does not have it"},
+		"RAM nodes":                   {upgrade(t, "4.2.9", "4.3.6", found(UpgradeFound{Deprecated: []string{"ram_node_type"}})), UpgradeRefuse, "does not have it"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			d := NextUpgrade(c.facts)

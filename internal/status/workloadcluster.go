@@ -43,7 +43,7 @@ type Cluster struct {
 	Update desired.Update
 	// OfAnotherBuild: another build of the operator rendered the StatefulSet. No update is planned for a paused cluster.
 	OfAnotherBuild bool
-	Broker Broker
+	Broker         Broker
 	// Configuration that the nodes are to have, and the node that does not come up with it.
 	Configuration desired.Configuration
 	BootFailure   BootFailure

@@ -10,7 +10,9 @@ import (
 )
 
 func TestOpenFilesFollowTheConnectionLimit(t *testing.T) {
-	s := Decide(spec(func(s *v1alpha1.WorkloadClusterSpec) { s.Connections = &v1alpha1.ConnectionsSpec{MaxPerNode: new(int32(100_000))} }))
+	s := Decide(spec(func(s *v1alpha1.WorkloadClusterSpec) {
+		s.Connections = &v1alpha1.ConnectionsSpec{MaxPerNode: new(int32(100_000))}
+	}))
 	if s.OpenFiles != 362_144 || s.Ports != 104_096 {
 		t.Errorf("%d files, %d ports", s.OpenFiles, s.Ports)
 	}

@@ -20,7 +20,9 @@ func TestTheWALFitsTheMemoryAlarmAndTheDiskLimitFitsTheWAL(t *testing.T) {
 }
 
 func TestAWALSizeOfTheSpecWins(t *testing.T) {
-	s := Decide(spec(func(s *v1alpha1.WorkloadClusterSpec) { s.Config = []v1alpha1.ConfigLine{{Key: KeyWALSize, Value: "1073741824"}} }))
+	s := Decide(spec(func(s *v1alpha1.WorkloadClusterSpec) {
+		s.Config = []v1alpha1.ConfigLine{{Key: KeyWALSize, Value: "1073741824"}}
+	}))
 	if s.WALSize != nil || *s.DiskFreeLimit != 2*gi || len(s.Warnings) != 1 {
 		t.Errorf("WAL %v, disk limit %d, warnings %q", s.WALSize, *s.DiskFreeLimit, s.Warnings)
 	}

@@ -34,7 +34,9 @@ func through(t *testing.T, body string) (*rest.Request, *[]string) {
 	if err := v1alpha1.AddToScheme(scheme); err != nil {
 		t.Fatal(err)
 	}
-	report := func(o *metav1.PartialObjectMetadata, err error) { *reports = append(*reports, fmt.Sprint(o.Name, " ", err != nil)) }
+	report := func(o *metav1.PartialObjectMetadata, err error) {
+		*reports = append(*reports, fmt.Sprint(o.Name, " ", err != nil))
+	}
 	api, err := rest.RESTClientForConfigAndClient(&rest.Config{Host: server.URL, APIPath: "/apis", ContentConfig: rest.ContentConfig{
 		GroupVersion: &v1alpha1.GroupVersion, NegotiatedSerializer: serializer.NewCodecFactory(scheme).WithoutConversion(),
 	}}, &http.Client{Transport: Transport{Next: server.Client().Transport, Scheme: scheme, Report: report}})

@@ -33,7 +33,6 @@ metadata:
     example.com/owner: shop@example.com
   labels:
     app.kubernetes.io/component: rabbitmq
-    app.kubernetes.io/instance: edge
     app.kubernetes.io/managed-by: warren
     app.kubernetes.io/name: rabbitmq
     cost-center: "42"
@@ -61,7 +60,6 @@ metadata:
     example.com/owner: shop@example.com
   labels:
     app.kubernetes.io/component: rabbitmq
-    app.kubernetes.io/instance: edge
     app.kubernetes.io/managed-by: warren
     app.kubernetes.io/name: rabbitmq
     cost-center: "42"
@@ -85,6 +83,7 @@ data:
     log.console = true
     vm_memory_high_watermark.absolute = 2061584302
     disk_free_limit.absolute = 1073741824
+    raft.wal_max_size_bytes = 515396075
   enabled_plugins: |
     [rabbitmq_management,rabbitmq_peer_discovery_k8s,rabbitmq_prometheus].
 kind: ConfigMap
@@ -317,7 +316,7 @@ spec:
     metadata:
       annotations:
         example.com/scrape: "true"
-        rabbitmq.warren.dev/config: 90c11bf77923973f
+        rabbitmq.warren.dev/config: 9521f684abb688f0
       labels:
         app.kubernetes.io/component: rabbitmq
         app.kubernetes.io/instance: edge
@@ -382,6 +381,8 @@ spec:
           value: "true"
         - name: RABBITMQ_ENABLED_PLUGINS_FILE
           value: /etc/warren/enabled_plugins
+        - name: RABBITMQ_CONF_ENV_FILE
+          value: /var/lib/rabbitmq/.rabbitmq-env.conf
         - name: RABBITMQ_LOGS
           value: '-'
         - name: RABBITMQ_LOG_BASE
@@ -390,6 +391,7 @@ spec:
           value: "true"
         - name: RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS
           value: +S 2:2 +stbt u -warren
+        - name: RUNNING_UNDER_SYSTEMD
         - name: ERL_AFLAGS
           value: +sbwt none +sbwtdcpu none +sbwtdio none
         image: rabbitmq:4.3-management
@@ -519,6 +521,7 @@ spec:
         volumeMounts:
         - mountPath: /shared
           name: shared
+      enableServiceLinks: false
       imagePullSecrets:
       - name: registry
       initContainers:
@@ -530,6 +533,9 @@ spec:
           echo "$(hostname -i | cut -d ' ' -f 1) $(hostname).edge-nodes.messaging" > /var/lib/rabbitmq/.hosts
           echo '{hosts_file, "/var/lib/rabbitmq/.hosts"}. {lookup, [file, native]}.' >> /var/lib/rabbitmq/.inetrc
           printf '%s\n' "$ERLANG_INET_CONFIG" >> /var/lib/rabbitmq/.inetrc
+          echo 'ulimit -S -n 262144 2> /dev/null || ulimit -S -n "$(ulimit -H -n)"
+          export ERL_MAX_PORTS="${ERL_MAX_PORTS:-65536}"
+          if [ -f /etc/rabbitmq/rabbitmq-env.conf ]; then . /etc/rabbitmq/rabbitmq-env.conf; fi' > /var/lib/rabbitmq/.rabbitmq-env.conf
           cat > /var/lib/rabbitmq/.watch.erl <<'END'
           spawn(fun Cache() ->
             case application:get_env(rabbit, plugins_dir) of
@@ -628,6 +634,13 @@ spec:
           register(warren, spawn(fun() -> Watch(0, none) end)).
           END
           echo '[file:eval("/var/lib/rabbitmq/.watch.erl") || {ok, _} <- [init:get_argument(warren)]].' > /var/lib/rabbitmq/.erlang
+          own="/var/lib/rabbitmq/mnesia/rabbit@$(hostname).edge-nodes.messaging"
+          for found in /var/lib/rabbitmq/mnesia/*@* /var/lib/rabbitmq/mnesia/mnesia/*@*; do
+            case "$found" in "$own"|*-plugins-expand) continue;; esac
+            [ -d "$found" ] || continue
+            echo "foreign data: ${found#/var/lib/rabbitmq/mnesia/}" | tee /dev/termination-log
+            [ -d "$own" ] || exit 1
+          done
         env:
         - name: ERLANG_INET_CONFIG
           value: |
@@ -653,6 +666,9 @@ spec:
           name: home
         - mountPath: /run/secrets/erlang-cookie
           name: erlang-cookie
+          readOnly: true
+        - mountPath: /var/lib/rabbitmq/mnesia
+          name: data
           readOnly: true
       - command:
         - /bin/true

@@ -27,7 +27,6 @@ kind: Secret
 metadata:
   labels:
     app.kubernetes.io/component: rabbitmq
-    app.kubernetes.io/instance: scratch
     app.kubernetes.io/managed-by: warren
     app.kubernetes.io/name: rabbitmq
     rabbitmq.warren.dev/cluster: scratch
@@ -58,7 +57,6 @@ kind: Secret
 metadata:
   labels:
     app.kubernetes.io/component: rabbitmq
-    app.kubernetes.io/instance: scratch
     app.kubernetes.io/managed-by: warren
     app.kubernetes.io/name: rabbitmq
     rabbitmq.warren.dev/cluster: scratch
@@ -86,7 +84,8 @@ data:
     quorum_queue.continuous_membership_reconciliation.enabled = true
     log.console = true
     vm_memory_high_watermark.absolute = 2061584302
-    disk_free_limit.absolute = 536870912
+    disk_free_limit.absolute = 1030792150
+    raft.wal_max_size_bytes = 515396075
   enabled_plugins: |
     [rabbitmq_management,rabbitmq_peer_discovery_k8s,rabbitmq_prometheus].
 kind: ConfigMap
@@ -284,7 +283,7 @@ spec:
   template:
     metadata:
       annotations:
-        rabbitmq.warren.dev/config: bee2cee5afd6dac6
+        rabbitmq.warren.dev/config: 11318eea5a576103
       labels:
         app.kubernetes.io/component: rabbitmq
         app.kubernetes.io/instance: scratch
@@ -321,6 +320,8 @@ spec:
           value: "true"
         - name: RABBITMQ_ENABLED_PLUGINS_FILE
           value: /etc/warren/enabled_plugins
+        - name: RABBITMQ_CONF_ENV_FILE
+          value: /var/lib/rabbitmq/.rabbitmq-env.conf
         - name: RABBITMQ_LOGS
           value: '-'
         - name: RABBITMQ_LOG_BASE
@@ -329,6 +330,7 @@ spec:
           value: "true"
         - name: RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS
           value: +S 2:2 +stbt u -warren
+        - name: RUNNING_UNDER_SYSTEMD
         - name: ERL_AFLAGS
           value: +sbwt none +sbwtdcpu none +sbwtdio none
         image: rabbitmq:4.3-management
@@ -433,6 +435,7 @@ spec:
         - mountPath: /etc/warren-authorities
           name: authorities
           readOnly: true
+      enableServiceLinks: false
       initContainers:
       - command:
         - /bin/sh
@@ -441,6 +444,9 @@ spec:
           umask 077; cp /run/secrets/erlang-cookie/.erlang.cookie /var/lib/rabbitmq/.erlang.cookie.new; mv /var/lib/rabbitmq/.erlang.cookie.new /var/lib/rabbitmq/.erlang.cookie; echo '{inet6, false}.' > /var/lib/rabbitmq/.inetrc
           echo "$(hostname -i | cut -d ' ' -f 1) $(hostname).scratch-nodes.messaging" > /var/lib/rabbitmq/.hosts
           echo '{hosts_file, "/var/lib/rabbitmq/.hosts"}. {lookup, [file, native]}.' >> /var/lib/rabbitmq/.inetrc
+          echo 'ulimit -S -n 262144 2> /dev/null || ulimit -S -n "$(ulimit -H -n)"
+          export ERL_MAX_PORTS="${ERL_MAX_PORTS:-65536}"
+          if [ -f /etc/rabbitmq/rabbitmq-env.conf ]; then . /etc/rabbitmq/rabbitmq-env.conf; fi' > /var/lib/rabbitmq/.rabbitmq-env.conf
           cat > /var/lib/rabbitmq/.watch.erl <<'END'
           spawn(fun Cache() ->
             case application:get_env(rabbit, plugins_dir) of

@@ -27,7 +27,6 @@ kind: Secret
 metadata:
   labels:
     app.kubernetes.io/component: rabbitmq
-    app.kubernetes.io/instance: runtime
     app.kubernetes.io/managed-by: warren
     app.kubernetes.io/name: rabbitmq
     rabbitmq.warren.dev/cluster: runtime
@@ -51,7 +50,6 @@ kind: Secret
 metadata:
   labels:
     app.kubernetes.io/component: rabbitmq
-    app.kubernetes.io/instance: runtime
     app.kubernetes.io/managed-by: warren
     app.kubernetes.io/name: rabbitmq
     rabbitmq.warren.dev/cluster: runtime
@@ -74,6 +72,7 @@ data:
     log.console = true
     vm_memory_high_watermark.absolute = 7516192768
     disk_free_limit.absolute = 5368709120
+    raft.wal_max_size_bytes = 536870912
   enabled_plugins: |
     [rabbitmq_management,rabbitmq_peer_discovery_k8s,rabbitmq_prometheus].
 kind: ConfigMap
@@ -274,7 +273,7 @@ spec:
   template:
     metadata:
       annotations:
-        rabbitmq.warren.dev/config: 1dc9bafa2797eccf
+        rabbitmq.warren.dev/config: ea93c27a8c36b84f
       labels:
         app.kubernetes.io/component: rabbitmq
         app.kubernetes.io/instance: runtime
@@ -317,6 +316,8 @@ spec:
           value: "true"
         - name: RABBITMQ_ENABLED_PLUGINS_FILE
           value: /etc/warren/enabled_plugins
+        - name: RABBITMQ_CONF_ENV_FILE
+          value: /var/lib/rabbitmq/.rabbitmq-env.conf
         - name: RABBITMQ_LOGS
           value: '-'
         - name: RABBITMQ_LOG_BASE
@@ -325,6 +326,7 @@ spec:
           value: "true"
         - name: RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS
           value: +S 12:12 +stbt tnnps -warren
+        - name: RUNNING_UNDER_SYSTEMD
         - name: ERL_AFLAGS
           value: +sbwt none +sbwtdcpu none +sbwtdio none
         image: registry.corp.test:5000/mq/rabbitmq:4.2.3-management@sha256:0123456789abcdef
@@ -429,6 +431,7 @@ spec:
         - mountPath: /etc/warren-authorities
           name: authorities
           readOnly: true
+      enableServiceLinks: false
       initContainers:
       - command:
         - /bin/sh
@@ -437,6 +440,9 @@ spec:
           umask 077; cp /run/secrets/erlang-cookie/.erlang.cookie /var/lib/rabbitmq/.erlang.cookie.new; mv /var/lib/rabbitmq/.erlang.cookie.new /var/lib/rabbitmq/.erlang.cookie; echo '{inet6, false}.' > /var/lib/rabbitmq/.inetrc
           echo "$(hostname -i | cut -d ' ' -f 1) $(hostname).runtime-nodes.messaging" > /var/lib/rabbitmq/.hosts
           echo '{hosts_file, "/var/lib/rabbitmq/.hosts"}. {lookup, [file, native]}.' >> /var/lib/rabbitmq/.inetrc
+          echo 'ulimit -S -n 262144 2> /dev/null || ulimit -S -n "$(ulimit -H -n)"
+          export ERL_MAX_PORTS="${ERL_MAX_PORTS:-65536}"
+          if [ -f /etc/rabbitmq/rabbitmq-env.conf ]; then . /etc/rabbitmq/rabbitmq-env.conf; fi' > /var/lib/rabbitmq/.rabbitmq-env.conf
           cat > /var/lib/rabbitmq/.watch.erl <<'END'
           spawn(fun Cache() ->
             case application:get_env(rabbit, plugins_dir) of
@@ -535,6 +541,13 @@ spec:
           register(warren, spawn(fun() -> Watch(0, none) end)).
           END
           echo '[file:eval("/var/lib/rabbitmq/.watch.erl") || {ok, _} <- [init:get_argument(warren)]].' > /var/lib/rabbitmq/.erlang
+          own="/var/lib/rabbitmq/mnesia/rabbit@$(hostname).runtime-nodes.messaging"
+          for found in /var/lib/rabbitmq/mnesia/*@* /var/lib/rabbitmq/mnesia/mnesia/*@*; do
+            case "$found" in "$own"|*-plugins-expand) continue;; esac
+            [ -d "$found" ] || continue
+            echo "foreign data: ${found#/var/lib/rabbitmq/mnesia/}" | tee /dev/termination-log
+            [ -d "$own" ] || exit 1
+          done
         image: registry.corp.test:5000/mq/rabbitmq:4.2.3-management@sha256:0123456789abcdef
         name: erlang-cookie
         resources:
@@ -555,6 +568,9 @@ spec:
           name: home
         - mountPath: /run/secrets/erlang-cookie
           name: erlang-cookie
+          readOnly: true
+        - mountPath: /var/lib/rabbitmq/mnesia
+          name: data
           readOnly: true
       priorityClassName: messaging
       securityContext:

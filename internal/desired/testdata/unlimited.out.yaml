@@ -90,7 +90,6 @@ kind: Secret
 metadata:
   labels:
     app.kubernetes.io/component: rabbitmq
-    app.kubernetes.io/instance: free
     app.kubernetes.io/managed-by: warren
     app.kubernetes.io/name: rabbitmq
     rabbitmq.warren.dev/cluster: free
@@ -114,7 +113,6 @@ kind: Secret
 metadata:
   labels:
     app.kubernetes.io/component: rabbitmq
-    app.kubernetes.io/instance: free
     app.kubernetes.io/managed-by: warren
     app.kubernetes.io/name: rabbitmq
     rabbitmq.warren.dev/cluster: free
@@ -139,6 +137,7 @@ data:
     quorum_queue.continuous_membership_reconciliation.enabled = true
     log.console = true
     disk_free_limit.absolute = 1073741824
+    raft.wal_max_size_bytes = 536870912
   enabled_plugins: |
     [rabbitmq_management,rabbitmq_peer_discovery_k8s,rabbitmq_prometheus].
 kind: ConfigMap
@@ -339,7 +338,7 @@ spec:
   template:
     metadata:
       annotations:
-        rabbitmq.warren.dev/config: 361bf8f28127dac1
+        rabbitmq.warren.dev/config: 6e8cf0b2b7ffe5df
       labels:
         app.kubernetes.io/component: rabbitmq
         app.kubernetes.io/instance: free
@@ -376,6 +375,8 @@ spec:
           value: "true"
         - name: RABBITMQ_ENABLED_PLUGINS_FILE
           value: /etc/warren/enabled_plugins
+        - name: RABBITMQ_CONF_ENV_FILE
+          value: /var/lib/rabbitmq/.rabbitmq-env.conf
         - name: RABBITMQ_LOGS
           value: '-'
         - name: RABBITMQ_LOG_BASE
@@ -384,6 +385,7 @@ spec:
           value: "true"
         - name: RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS
           value: +stbt u -warren
+        - name: RUNNING_UNDER_SYSTEMD
         - name: ERL_AFLAGS
           value: +sbwt none +sbwtdcpu none +sbwtdio none
         image: rabbitmq:3.13-management
@@ -478,6 +480,7 @@ spec:
         - mountPath: /etc/warren-authorities
           name: authorities
           readOnly: true
+      enableServiceLinks: false
       initContainers:
       - command:
         - /bin/sh
@@ -486,6 +489,9 @@ spec:
           umask 077; cp /run/secrets/erlang-cookie/.erlang.cookie /var/lib/rabbitmq/.erlang.cookie.new; mv /var/lib/rabbitmq/.erlang.cookie.new /var/lib/rabbitmq/.erlang.cookie; echo '{inet6, false}.' > /var/lib/rabbitmq/.inetrc
           echo "$(hostname -i | cut -d ' ' -f 1) $(hostname).free-nodes.messaging" > /var/lib/rabbitmq/.hosts
           echo '{hosts_file, "/var/lib/rabbitmq/.hosts"}. {lookup, [file, native]}.' >> /var/lib/rabbitmq/.inetrc
+          echo 'ulimit -S -n 262144 2> /dev/null || ulimit -S -n "$(ulimit -H -n)"
+          export ERL_MAX_PORTS="${ERL_MAX_PORTS:-65536}"
+          if [ -f /etc/rabbitmq/rabbitmq-env.conf ]; then . /etc/rabbitmq/rabbitmq-env.conf; fi' > /var/lib/rabbitmq/.rabbitmq-env.conf
           cat > /var/lib/rabbitmq/.watch.erl <<'END'
           spawn(fun Cache() ->
             case application:get_env(rabbit, plugins_dir) of
@@ -584,6 +590,13 @@ spec:
           register(warren, spawn(fun() -> Watch(0, none) end)).
           END
           echo '[file:eval("/var/lib/rabbitmq/.watch.erl") || {ok, _} <- [init:get_argument(warren)]].' > /var/lib/rabbitmq/.erlang
+          own="/var/lib/rabbitmq/mnesia/rabbit@$(hostname).free-nodes.messaging"
+          for found in /var/lib/rabbitmq/mnesia/*@* /var/lib/rabbitmq/mnesia/mnesia/*@*; do
+            case "$found" in "$own"|*-plugins-expand) continue;; esac
+            [ -d "$found" ] || continue
+            echo "foreign data: ${found#/var/lib/rabbitmq/mnesia/}" | tee /dev/termination-log
+            [ -d "$own" ] || exit 1
+          done
         image: rabbitmq:3.13-management
         name: erlang-cookie
         resources: {}
@@ -598,6 +611,9 @@ spec:
           name: home
         - mountPath: /run/secrets/erlang-cookie
           name: erlang-cookie
+          readOnly: true
+        - mountPath: /var/lib/rabbitmq/mnesia
+          name: data
           readOnly: true
       securityContext:
         fsGroup: 999

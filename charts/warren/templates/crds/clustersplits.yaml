@@ -166,7 +166,7 @@ spec:
                       properties:
                         clusterRef:
                           description: ClusterRef names a WorkloadCluster. One in
-                            another namespace must list this one in its policyNamespaces.
+                            another namespace must list this one in its access.migrationNamespaces.
                           properties:
                             name:
                               maxLength: 40
@@ -241,7 +241,7 @@ spec:
                     - type: string
                     default: 12Mi
                     description: BytesPerSecond of message bodies in all.
-                    pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                    pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                     x-kubernetes-int-or-string: true
                   messagesPerSecond:
                     default: 2500
@@ -276,6 +276,9 @@ spec:
                     - message: maxPause is 1s to 1m
                       rule: duration(self) >= duration('1s') && duration(self) <=
                         duration('1m')
+                    - message: 'a duration has the units h, m, s or ms, and there
+                        is none for days: write 168h for 7 days'
+                      rule: duration(self) == duration(self)
                   messagesPerSecond:
                     description: MessagesPerSecond that strategy Shovel fetches at
                       most, of all classes together, while old queues are long; as
@@ -302,6 +305,9 @@ spec:
                         late'
                       rule: duration(self) >= duration('15s') && duration(self) <=
                         duration('24h')
+                    - message: 'a duration has the units h, m, s or ms, and there
+                        is none for days: write 168h for 7 days'
+                      rule: duration(self) == duration(self)
                   strategy:
                     default: Drain
                     description: |-
@@ -328,6 +334,9 @@ spec:
                         x-kubernetes-validations:
                         - message: a window is at least 1m long
                           rule: duration(self) >= duration('1m')
+                        - message: 'a duration has the units h, m, s or ms, and there
+                            is none for days: write 168h for 7 days'
+                          rule: duration(self) == duration(self)
                     required:
                     - cron
                     - duration
@@ -361,7 +370,7 @@ spec:
                 properties:
                   clusterRef:
                     description: ClusterRef names a WorkloadCluster. One in another
-                      namespace must list this one in its policyNamespaces.
+                      namespace must list this one in its access.migrationNamespaces.
                     properties:
                       name:
                         maxLength: 40
@@ -401,6 +410,9 @@ spec:
                 x-kubernetes-validations:
                 - message: sourceRetention is 0s or longer
                   rule: duration(self) >= duration('0s')
+                - message: 'a duration has the units h, m, s or ms, and there is none
+                    for days: write 168h for 7 days'
+                  rule: duration(self) == duration(self)
               unassignedQueues:
                 default: Refuse
                 description: 'UnassignedQueues says what becomes of queues that no
@@ -441,6 +453,7 @@ spec:
                         lastTransitionTime is the last time the condition transitioned from one status to another.
                         This should be when the underlying condition changed.  If that is not known, then using the time when the API field changed is acceptable.
                       format: date-time
+                      pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                       type: string
                     message:
                       description: |-
@@ -504,6 +517,8 @@ spec:
                 properties:
                   blocked:
                     format: int32
+                    maximum: 2147483647
+                    minimum: -2147483648
                     type: integer
                   classes:
                     description: Classes in their order, and last what has none.
@@ -513,6 +528,8 @@ spec:
                       properties:
                         blocked:
                           format: int32
+                          maximum: 2147483647
+                          minimum: -2147483648
                           type: integer
                         bytes:
                           format: int64
@@ -520,6 +537,10 @@ spec:
                         estimatedTime:
                           description: EstimatedTime to move the messages.
                           type: string
+                          x-kubernetes-validations:
+                          - message: 'a duration has the units h, m, s or ms, and
+                              there is none for days: write 168h for 7 days'
+                            rule: duration(self) == duration(self)
                         messages:
                           description: Messages in the queues that go to the target,
                             and the size of their bodies.
@@ -527,6 +548,8 @@ spec:
                           type: integer
                         move:
                           format: int32
+                          maximum: 2147483647
+                          minimum: -2147483648
                           type: integer
                         name:
                           description: Name of the class; "" for queues that have
@@ -539,9 +562,13 @@ spec:
                           type: integer
                         queues:
                           format: int32
+                          maximum: 2147483647
+                          minimum: -2147483648
                           type: integer
                         stay:
                           format: int32
+                          maximum: 2147483647
+                          minimum: -2147483648
                           type: integer
                         target:
                           type: string
@@ -572,6 +599,8 @@ spec:
                           type: string
                         count:
                           format: int32
+                          maximum: 2147483647
+                          minimum: -2147483648
                           type: integer
                         examples:
                           description: Examples, at most three.
@@ -605,16 +634,21 @@ spec:
                     type: string
                   move:
                     format: int32
+                    maximum: 2147483647
+                    minimum: -2147483648
                     type: integer
                   queues:
                     description: Queues in all; those that move, stay and are blocked
                       add up to them.
                     format: int32
+                    maximum: 2147483647
+                    minimum: -2147483648
                     type: integer
                   readAt:
                     description: ReadAt is when the figures were read. They are renewed
                       after ten minutes, or with the revision.
                     format: date-time
+                    pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
                   revision:
                     description: Revision is another one when something is in the
@@ -625,6 +659,8 @@ spec:
                     type: string
                   stay:
                     format: int32
+                    maximum: 2147483647
+                    minimum: -2147483648
                     type: integer
                   targets:
                     description: Targets with what they get, and whether they are
@@ -640,6 +676,8 @@ spec:
                           type: string
                         queues:
                           format: int32
+                          maximum: 2147483647
+                          minimum: -2147483648
                           type: integer
                         rate:
                           description: Rate, Disk and Memory are Enough, TooLittle

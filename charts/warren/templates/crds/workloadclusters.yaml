@@ -75,6 +75,31 @@ spec:
             description: WorkloadClusterSpec says what one RabbitMQ cluster for one
               workload class should be.
             properties:
+              access:
+                description: Access grants other namespaces the use of this cluster.
+                properties:
+                  migrationNamespaces:
+                    description: |-
+                      MigrationNamespaces lists the namespaces whose QueueMigrations and ClusterSplits may use this cluster as source or target; "*" means
+                      all. Such a namespace can take the messages of any queue.
+                    items:
+                      maxLength: 63
+                      minLength: 1
+                      type: string
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-type: set
+                  policyNamespaces:
+                    description: PolicyNamespaces lists the namespaces whose QueuePolicies
+                      may name or select this cluster; "*" means all.
+                    items:
+                      maxLength: 63
+                      minLength: 1
+                      type: string
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-type: set
+                type: object
               admin:
                 description: Admin is the administrator of the broker. Without it
                   Warren makes one with a random password.
@@ -227,6 +252,10 @@ spec:
                       HandshakeTimeout is how long a connection may take to open. RabbitMQ's own default of 10s drops clients of a node that is busy
                       with thousands of others, and they come again.
                     type: string
+                    x-kubernetes-validations:
+                    - message: 'a duration has the units h, m, s or ms, and there
+                        is none for days: write 168h for 7 days'
+                      rule: duration(self) == duration(self)
                   listenBacklog:
                     default: 4096
                     description: |-
@@ -248,12 +277,14 @@ spec:
                     description: MaxChannelsPerNode is how many channels each node
                       takes over all connections. It needs RabbitMQ 3.12.13.
                     format: int32
+                    maximum: 2147483647
                     minimum: 1
                     type: integer
                   maxPerNode:
                     description: MaxPerNode is how many connections each node takes;
                       further ones are refused. Without it memory is the limit.
                     format: int32
+                    maximum: 2147483647
                     minimum: 1
                     type: integer
                 type: object
@@ -379,8 +410,8 @@ spec:
                     - type: string
                     description: |-
                       FreeLimit is the free space below which publishers are blocked. The default is a tenth of the volume, at least
-                      512Mi, at most half of the volume.
-                    pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                      512Mi and twice the Raft write-ahead log, at most half of the volume.
+                    pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                     x-kubernetes-int-or-string: true
                 type: object
               env:
@@ -514,6 +545,14 @@ spec:
                         && !has(self.max)
                     - message: min is more than max
                       rule: '!has(self.min) || !has(self.max) || self.min <= self.max'
+                  watchdog:
+                    description: |-
+                      Watchdog is Erlang code inside each node. It restarts a node whose boot hangs, and closes the client connections of one that is cut off
+                      from the majority. Disabled runs RabbitMQ without it; Enabled if unset. A change restarts the pods, one at a time.
+                    enum:
+                    - Enabled
+                    - Disabled
+                    type: string
                 type: object
               image:
                 description: Image overrides the image that the version stands for.
@@ -555,6 +594,29 @@ spec:
                         deleted by its owner'
                       rule: self.all(k, !k.matches('(^|[.])(kubernetes[.]io|k8s[.]io|warren[.]dev|argoproj[.]io|helm[.]sh|fluxcd[.]io|k14s[.]io|cattle[.]io)/'))
                 type: object
+              jobs:
+                description: |-
+                  Jobs that run RabbitMQ's command line tools get pod.labels and pod.annotations; this adds to them or overrides them. A change
+                  restarts no pod.
+                properties:
+                  annotations:
+                    additionalProperties:
+                      type: string
+                    description: Annotations of the pods, such as one that turns off
+                      the sidecar of a service mesh.
+                    maxProperties: 32
+                    type: object
+                  labels:
+                    additionalProperties:
+                      type: string
+                    description: Labels of the Jobs and their pods.
+                    maxProperties: 32
+                    type: object
+                type: object
+                x-kubernetes-validations:
+                - message: labels with the prefix rabbitmq.warren.dev/ are the operator's
+                    own
+                  rule: '!has(self.labels) || self.labels.all(k, !k.startsWith(''rabbitmq.warren.dev/''))'
               limits:
                 description: Limits of vhosts and users, over all nodes.
                 properties:
@@ -566,11 +628,13 @@ spec:
                         maxChannels:
                           description: MaxChannels at once, over all connections.
                           format: int32
+                          maximum: 2147483647
                           minimum: 0
                           type: integer
                         maxConnections:
                           description: MaxConnections at once; 0 keeps the user out.
                           format: int32
+                          maximum: 2147483647
                           minimum: 0
                           type: integer
                         name:
@@ -597,12 +661,14 @@ spec:
                         maxConnections:
                           description: MaxConnections at once; 0 lets nobody in.
                           format: int32
+                          maximum: 2147483647
                           minimum: 0
                           type: integer
                         maxQueues:
                           description: MaxQueues that there may be; 0 lets nobody
                             declare one. Those that exist stay.
                           format: int32
+                          maximum: 2147483647
                           minimum: 0
                           type: integer
                         name:
@@ -1327,7 +1393,7 @@ spec:
                                         - type: string
                                         description: Specifies the output format of
                                           the exposed resources, defaults to "1"
-                                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                                         x-kubernetes-int-or-string: true
                                       resource:
                                         description: 'Required: resource to select'
@@ -1389,6 +1455,8 @@ spec:
                                   Number of port to expose on the pod's IP address.
                                   This must be a valid port number, 0 < x < 65536.
                                 format: int32
+                                maximum: 2147483647
+                                minimum: -2147483648
                                 type: integer
                               hostIP:
                                 description: What host IP to bind the external port
@@ -1401,6 +1469,8 @@ spec:
                                   If HostNetwork is specified, this must match ContainerPort.
                                   Most containers do not need this.
                                 format: int32
+                                maximum: 2147483647
+                                minimum: -2147483648
                                 type: integer
                               name:
                                 description: |-
@@ -1461,7 +1531,7 @@ spec:
                                 anyOf:
                                 - type: integer
                                 - type: string
-                                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                                 x-kubernetes-int-or-string: true
                               description: |-
                                 Limits describes the maximum amount of compute resources allowed.
@@ -1472,7 +1542,7 @@ spec:
                                 anyOf:
                                 - type: integer
                                 - type: string
-                                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                                 x-kubernetes-int-or-string: true
                               description: |-
                                 Requests describes the minimum amount of compute resources required.
@@ -1684,7 +1754,7 @@ spec:
                                         - type: string
                                         description: Specifies the output format of
                                           the exposed resources, defaults to "1"
-                                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                                         x-kubernetes-int-or-string: true
                                       resource:
                                         description: 'Required: resource to select'
@@ -1746,6 +1816,8 @@ spec:
                                   Number of port to expose on the pod's IP address.
                                   This must be a valid port number, 0 < x < 65536.
                                 format: int32
+                                maximum: 2147483647
+                                minimum: -2147483648
                                 type: integer
                               hostIP:
                                 description: What host IP to bind the external port
@@ -1758,6 +1830,8 @@ spec:
                                   If HostNetwork is specified, this must match ContainerPort.
                                   Most containers do not need this.
                                 format: int32
+                                maximum: 2147483647
+                                minimum: -2147483648
                                 type: integer
                               name:
                                 description: |-
@@ -1818,7 +1892,7 @@ spec:
                                 anyOf:
                                 - type: integer
                                 - type: string
-                                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                                 x-kubernetes-int-or-string: true
                               description: |-
                                 Limits describes the maximum amount of compute resources allowed.
@@ -1829,7 +1903,7 @@ spec:
                                 anyOf:
                                 - type: integer
                                 - type: string
-                                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                                 x-kubernetes-int-or-string: true
                               description: |-
                                 Requests describes the minimum amount of compute resources required.
@@ -1894,6 +1968,9 @@ spec:
                         2m to hand over and to shut down'
                       rule: duration(self) >= duration('3m') && duration(self) <=
                         duration('168h')
+                    - message: 'a duration has the units h, m, s or ms, and there
+                        is none for days: write 168h for 7 days'
+                      rule: duration(self) == duration(self)
                   volumeMounts:
                     description: VolumeMounts of those volumes in the container that
                       runs RabbitMQ.
@@ -1948,6 +2025,8 @@ spec:
                                 This might be in conflict with other options that affect the file
                                 mode, like fsGroup, and the result can be other mode bits set.
                               format: int32
+                              maximum: 2147483647
+                              minimum: -2147483648
                               type: integer
                             defaultUser:
                               description: |-
@@ -1981,6 +2060,8 @@ spec:
                                       This might be in conflict with other options that affect the file
                                       mode, like fsGroup, and the result can be other mode bits set.
                                     format: int32
+                                    maximum: 2147483647
+                                    minimum: -2147483648
                                     type: integer
                                   path:
                                     description: |-
@@ -2089,6 +2170,8 @@ spec:
                                 This field has no effect on Windows.
                                 This field is alpha and requires EmptyDirVolumeMode featuregate to be enabled.
                               format: int32
+                              maximum: 2147483647
+                              minimum: -2147483648
                               type: integer
                             sizeLimit:
                               anyOf:
@@ -2101,7 +2184,7 @@ spec:
                                 the SizeLimit specified here and the sum of memory limits of all containers in a pod.
                                 The default is nil which means that the limit is undefined.
                                 More info: https://kubernetes.io/docs/concepts/storage/volumes#emptydir
-                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                               x-kubernetes-int-or-string: true
                           type: object
                         name:
@@ -2147,6 +2230,8 @@ spec:
                                 This might be in conflict with other options that affect the file
                                 mode, like fsGroup, and the result can be other mode bits set.
                               format: int32
+                              maximum: 2147483647
+                              minimum: -2147483648
                               type: integer
                             defaultUser:
                               description: |-
@@ -2180,6 +2265,8 @@ spec:
                                       This might be in conflict with other options that affect the file
                                       mode, like fsGroup, and the result can be other mode bits set.
                                     format: int32
+                                    maximum: 2147483647
+                                    minimum: -2147483648
                                     type: integer
                                   path:
                                     description: |-
@@ -2275,8 +2362,8 @@ spec:
                     && self.volumes.exists(v, v.name == m.name))'
               policyNamespaces:
                 description: |-
-                  PolicyNamespaces are further namespaces whose QueuePolicies may name or select this cluster; "*" means all. Those of its
-                  own namespace always may.
+                  PolicyNamespaces is deprecated: use access. It grants both access.policyNamespaces and access.migrationNamespaces, so a namespace
+                  that it lists can take the messages of any queue. "*" means all.
                 items:
                   maxLength: 63
                   minLength: 1
@@ -2309,7 +2396,7 @@ spec:
                         default: "2"
                         description: CPU of each node. Erlang gets as many schedulers
                           as it has whole CPUs, unless erlang.schedulers says otherwise.
-                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                         x-kubernetes-int-or-string: true
                       memory:
                         anyOf:
@@ -2318,7 +2405,7 @@ spec:
                         default: 4Gi
                         description: Memory of each node; the memory alarm follows
                           it.
-                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                         x-kubernetes-int-or-string: true
                     type: object
                     x-kubernetes-validations:
@@ -2336,13 +2423,13 @@ spec:
                         anyOf:
                         - type: integer
                         - type: string
-                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                         x-kubernetes-int-or-string: true
                       memory:
                         anyOf:
                         - type: integer
                         - type: string
-                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                         x-kubernetes-int-or-string: true
                     type: object
                     x-kubernetes-validations:
@@ -2529,6 +2616,8 @@ spec:
                                   description: Weight associated with matching the
                                     corresponding nodeSelectorTerm, in the range 1-100.
                                   format: int32
+                                  maximum: 2147483647
+                                  minimum: -2147483648
                                   type: integer
                               required:
                               - preference
@@ -2810,6 +2899,8 @@ spec:
                                     weight associated with matching the corresponding podAffinityTerm,
                                     in the range 1-100.
                                   format: int32
+                                  maximum: 2147483647
+                                  minimum: -2147483648
                                   type: integer
                               required:
                               - podAffinityTerm
@@ -3168,6 +3259,8 @@ spec:
                                     weight associated with matching the corresponding podAffinityTerm,
                                     in the range 1-100.
                                   format: int32
+                                  maximum: 2147483647
+                                  minimum: -2147483648
                                   type: integer
                               required:
                               - podAffinityTerm
@@ -3393,6 +3486,11 @@ spec:
                       the pool.
                     maxProperties: 16
                     type: object
+                  nodesOnDemand:
+                    description: |-
+                      NodesOnDemand is for a node pool that an autoscaler grows from zero: a rolling update evicts a pod although no Kubernetes node matches
+                      yet. If none appears, that pod stays Pending and the others keep running. A change restarts no pod.
+                    type: boolean
                   priorityClassName:
                     description: PriorityClassName of the pods.
                     maxLength: 253
@@ -3588,7 +3686,7 @@ spec:
                     default: 10Gi
                     description: 'Size of each node''s volume. It may grow, if the
                       volumes'' class lets them: no pod restarts for it.'
-                    pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                    pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                     x-kubernetes-int-or-string: true
                 type: object
                 x-kubernetes-validations:
@@ -3705,6 +3803,9 @@ spec:
                         x-kubernetes-validations:
                         - message: a window is at least 1m long
                           rule: duration(self) >= duration('1m')
+                        - message: 'a duration has the units h, m, s or ms, and there
+                            is none for days: write 168h for 7 days'
+                          rule: duration(self) == duration(self)
                     required:
                     - cron
                     - duration
@@ -3781,11 +3882,19 @@ spec:
                         cpuPerMessage:
                           description: CPUPerMessage that the nodes used.
                           type: string
+                          x-kubernetes-validations:
+                          - message: 'a duration has the units h, m, s or ms, and
+                              there is none for days: write 168h for 7 days'
+                            rule: duration(self) == duration(self)
                         delay:
                           description: 'Delay of what was due to run in a node, on
                             average: it waited for a scheduler, or for the container''s
                             CPU quota.'
                           type: string
+                          x-kubernetes-validations:
+                          - message: 'a duration has the units h, m, s or ms, and
+                              there is none for days: write 168h for 7 days'
+                            rule: duration(self) == duration(self)
                         messagesPerSecond:
                           description: MessagesPerSecond that clients published and
                             were delivered.
@@ -3795,15 +3904,21 @@ spec:
                           description: RunQueue is how many processes waited for a
                             scheduler, on average.
                           format: int32
+                          maximum: 2147483647
+                          minimum: -2147483648
                           type: integer
                         sleepPercent:
                           description: SleepPercent of the schedulers' time.
                           format: int32
+                          maximum: 2147483647
+                          minimum: -2147483648
                           type: integer
                         throttledPercent:
                           description: ThrottledPercent of the periods in which the
                             kernel accounts for the CPU quota.
                           format: int32
+                          maximum: 2147483647
+                          minimum: -2147483648
                           type: integer
                       required:
                       - cpuPerMessage
@@ -3820,11 +3935,19 @@ spec:
                         cpuPerMessage:
                           description: CPUPerMessage that the nodes used.
                           type: string
+                          x-kubernetes-validations:
+                          - message: 'a duration has the units h, m, s or ms, and
+                              there is none for days: write 168h for 7 days'
+                            rule: duration(self) == duration(self)
                         delay:
                           description: 'Delay of what was due to run in a node, on
                             average: it waited for a scheduler, or for the container''s
                             CPU quota.'
                           type: string
+                          x-kubernetes-validations:
+                          - message: 'a duration has the units h, m, s or ms, and
+                              there is none for days: write 168h for 7 days'
+                            rule: duration(self) == duration(self)
                         messagesPerSecond:
                           description: MessagesPerSecond that clients published and
                             were delivered.
@@ -3834,15 +3957,21 @@ spec:
                           description: RunQueue is how many processes waited for a
                             scheduler, on average.
                           format: int32
+                          maximum: 2147483647
+                          minimum: -2147483648
                           type: integer
                         sleepPercent:
                           description: SleepPercent of the schedulers' time.
                           format: int32
+                          maximum: 2147483647
+                          minimum: -2147483648
                           type: integer
                         throttledPercent:
                           description: ThrottledPercent of the periods in which the
                             kernel accounts for the CPU quota.
                           format: int32
+                          maximum: 2147483647
+                          minimum: -2147483648
                           type: integer
                       required:
                       - cpuPerMessage
@@ -3859,6 +3988,7 @@ spec:
                       description: MeasuredAt is when the comparison of the two had
                         ended.
                       format: date-time
+                      pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                       type: string
                     name:
                       description: Name of the value, as in tuning.
@@ -3897,6 +4027,7 @@ spec:
                         lastTransitionTime is the last time the condition transitioned from one status to another.
                         This should be when the underlying condition changed.  If that is not known, then using the time when the API field changed is acceptable.
                       format: date-time
+                      pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                       type: string
                     message:
                       description: |-
@@ -3988,6 +4119,7 @@ spec:
                       time:
                         description: Time when it was taken back.
                         format: date-time
+                        pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                         type: string
                     required:
                     - generation
@@ -4019,6 +4151,8 @@ spec:
                   objects:
                     description: Objects that this version of RabbitMQ takes.
                     format: int32
+                    maximum: 2147483647
+                    minimum: -2147483648
                     type: integer
                   refused:
                     description: Refused identifies what the broker did not take.
@@ -4028,6 +4162,7 @@ spec:
                   refusedAt:
                     description: RefusedAt is when it was sent last.
                     format: date-time
+                    pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
                 required:
                 - objects
@@ -4041,10 +4176,12 @@ spec:
                       asked for its definitions. If it is later than savedAt, they
                       had not changed.
                     format: date-time
+                    pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
                   savedAt:
                     description: SavedAt is when that was written.
                     format: date-time
+                    pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
                   secret:
                     description: Secret with the last ones.
@@ -4109,9 +4246,13 @@ spec:
                       description: Schedulers that were started, and SchedulersOnline
                         that may run; absent if the node did not say.
                       format: int32
+                      maximum: 2147483647
+                      minimum: -2147483648
                       type: integer
                     schedulersOnline:
                       format: int32
+                      maximum: 2147483647
+                      minimum: -2147483648
                       type: integer
                   required:
                   - name
@@ -4151,6 +4292,8 @@ spec:
                     description: From how many nodes, To how many. They are equal
                       while queues get members that they miss.
                     format: int32
+                    maximum: 2147483647
+                    minimum: -2147483648
                     type: integer
                   lost:
                     description: Lost is what would be lost, the first of it.
@@ -4169,14 +4312,19 @@ spec:
                       that leaves now, or whose members or leaders are to move to
                       others.'
                     format: int32
+                    maximum: 2147483647
+                    minimum: -2147483648
                     type: integer
                   steppedAt:
                     description: SteppedAt is when members or leaders were last moved
                       for nodes that have joined.
                     format: date-time
+                    pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
                   to:
                     format: int32
+                    maximum: 2147483647
+                    minimum: -2147483648
                     type: integer
                   verdict:
                     description: 'Verdict: Safe when nothing would be lost, Refused
@@ -4199,16 +4347,21 @@ spec:
                     description: BusyPercent of its CPU limit is what the busiest
                       node used then. The search begins anew when it uses much more.
                     format: int32
+                    maximum: 2147483647
+                    minimum: -2147483648
                     type: integer
                   count:
                     description: Count that is the best so far, and is to be online
                       on each node.
                     format: int32
+                    maximum: 2147483647
+                    minimum: -2147483648
                     type: integer
                   endedAt:
                     description: EndedAt is when the search ended; absent while it
                       goes on.
                     format: date-time
+                    pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
                   message:
                     description: Message says what is done, or what is waited for.
@@ -4221,12 +4374,16 @@ spec:
                     description: Steps are the comparisons of this search, each with
                       its entry in changes. There are at most five.
                     format: int32
+                    maximum: 2147483647
+                    minimum: -2147483648
                     type: integer
                   trying:
                     description: Trying is the number that is compared with count
                       now, by a Job that has the nodes run with the one and the other
                       in turns.
                     format: int32
+                    maximum: 2147483647
+                    minimum: -2147483648
                     type: integer
                 required:
                 - count
@@ -4246,6 +4403,8 @@ spec:
                     description: 'Nodes that stopped together, and start together:
                       a cluster needs a majority of them.'
                     format: int32
+                    maximum: 2147483647
+                    minimum: -2147483648
                     type: integer
                 required:
                 - nodes
@@ -4268,7 +4427,7 @@ spec:
                           - type: string
                           description: Capacity that the volume has; absent while
                             there is none.
-                          pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                          pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                           x-kubernetes-int-or-string: true
                         name:
                           description: Name of the volume claim.
@@ -4278,7 +4437,7 @@ spec:
                           - type: integer
                           - type: string
                           description: Requested size.
-                          pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                          pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                           x-kubernetes-int-or-string: true
                         resize:
                           description: Resize is how far the storage is with a growth,
@@ -4307,10 +4466,12 @@ spec:
                   notAfter:
                     description: NotAfter is when it ends.
                     format: date-time
+                    pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
                   since:
                     description: Since is when the nodes were given it.
                     format: date-time
+                    pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
                 required:
                 - fingerprint
