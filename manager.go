@@ -100,14 +100,16 @@ func (f *managerFlags) addTo(command *cobra.Command) {
 	flags.StringSliceVar(&f.namespaces, "namespaces", nil, "namespaces to watch; all if empty")
 	flags.StringVar(&f.image, "rabbitmq-image", "docker.io/library/rabbitmq:{version}-management", "image that a version stands for; {version} is replaced by spec.version")
 	flags.StringSliceVar(&f.pullSecrets, "image-pull-secrets", nil, "Secrets with which the pods of WorkloadClusters that name none themselves pull their images; each namespace needs its own of these names")
-	flags.StringSliceVar(&f.allowedHosts, "allowed-hosts", nil, "host names (also *.example.com), IP addresses and CIDRs that connection Secrets and webhooks may name; all if empty")
+	flags.StringSliceVar(&f.allowedHosts, "allowed-hosts", nil,
+		"host names (also *.example.com), IP addresses and CIDRs that connection Secrets and webhooks may name; all if empty")
 	flags.StringVar(&f.ownImage, "image", "", "Warren's own image, which the pods of Benchmarks run; without it no Benchmark runs")
 	flags.BoolVar(&f.brokerCgroups, "broker-cgroups", false, "let Benchmarks that ask for it read the control groups of broker pods; the manager needs the verb create on pods/exec to give that right")
 	flags.DurationVar(&f.poll, "poll-interval", 30*time.Second, "how often brokers are looked at for drift")
 	flags.DurationVar(&f.brokerTimeout, "broker-timeout", 10*time.Second, "how long one call to a broker may take")
 	flags.DurationVar(&f.passTimeout, "pass-timeout", time.Minute, "how long one look at one WorkloadCluster may take, so that one whose broker hangs does not hold up the others")
 	flags.IntVar(&f.concurrency, "concurrency", 10, "how many objects of a kind are worked on at once")
-	flags.Int64Var(&f.memoryLimit, "memory-limit", 0, "memory limit of the container in bytes; unless GOMEMLIMIT is set, Go's soft limit becomes 90% of it")
+	flags.Int64Var(&f.memoryLimit, "memory-limit", 0,
+		"memory limit of the container in bytes; unless GOMEMLIMIT is set, Go's soft limit becomes 90% of it")
 	flags.StringVar(&f.podNamespace, "pod-namespace", "", "namespace of the manager's own pod, which NetworkPolicies let in")
 	flags.StringToStringVar(&f.podLabels, "pod-labels", nil, "labels by which the manager's own pods are picked there, as app.kubernetes.io/name=warren")
 	flags.StringVar(&f.podIPs, "pod-ips", "", "addresses of the manager's own pod, with commas between them: where they are IPv6 alone, so are those of new clusters")

@@ -29,8 +29,9 @@ import (
 
 // doubtfulValues are values, as JSON, that the OpenAPI type of a field admits and its Go type may not decode.
 var doubtfulValues = map[reflect.Type][]string{
-	reflect.TypeFor[metav1.Duration]():   {`"1m"`, `"30s"`, `"1h"`, `"7d"`, `"5"`, `""`, `"1h 5m"`, `"9999999h"`, `"PT1H"`},
-	reflect.TypeFor[resource.Quantity](): {`"1Gi"`, `1`, `1.5`, `"1e3"`, `"1e1.5"`, `"1e.5"`, `"1e1."`, `"1GB"`, `"."`, `"1e99999999999999999999"`},
+	reflect.TypeFor[metav1.Duration](): {`"1m"`, `"30s"`, `"1h"`, `"7d"`, `"5"`, `""`, `"1h 5m"`, `"9999999h"`, `"PT1H"`},
+	reflect.TypeFor[resource.Quantity](): {`"1Gi"`, `1`, `1.5`, `"1e3"`, `"1e1.5"`, `"1e.5"`, `"1e1."`, `"1GB"`, `"."`,
+		`"1e99999999999999999999"`},
 	reflect.TypeFor[metav1.Time](): {`"2026-01-02T03:04:05Z"`, `"2026-01-02t03:04:05z"`, `"2026-01-02T03:04:05+99:00"`,
 		`"2026-01-02T03:04:05x1Z"`, `"2026-02-30T03:04:05Z"`, `"2026-01-02T25:04:05Z"`},
 	reflect.TypeFor[int32]():                {`1`, `100`, `2147483648`, `-2147483649`, `1.5`},
@@ -106,7 +107,8 @@ func TestWhateverTheSchemasAdmitDecodes(t *testing.T) {
 	text, err := json.Marshal(properties)
 	must(t, err)
 	must(t, kube.Create(t.Context(), fromJSON(t, `{"apiVersion":"apiextensions.k8s.io/v1","kind":"CustomResourceDefinition",
-		"metadata":{"name":"leaves.test.example"},"spec":{"group":"test.example","scope":"Cluster","names":{"kind":"Leaf","plural":"leaves"},
+		"metadata":{"name":"leaves.test.example"},"spec":{"group":"test.example",
+		"scope":"Cluster","names":{"kind":"Leaf","plural":"leaves"},
 		"versions":[{"name":"v1","served":true,"storage":true,"schema":{"openAPIV3Schema":{"type":"object","properties":%s}}}]}}`, text)))
 	const object = `{"apiVersion":"test.example/v1","kind":"Leaf","metadata":{"name":"one"}%s}`
 	eventually(t, "the test Kind is served", func() error { return kube.Create(t.Context(), fromJSON(t, object, ""), client.DryRunAll) })
@@ -148,7 +150,8 @@ func TestDaysAreRejectedWithTheSpellingThatWorks(t *testing.T) {
 	t.Parallel()
 	namespace := newNamespace(t)
 	for limits, says := range map[string]string{
-		`{"messageTTL":"7d"}`: "168h", `{"messageTTL":"168h"}`: "", `{"maxLengthBytes":"1e1.5"}`: "maxLengthBytes", `{"maxLengthBytes":"1e9"}`: "",
+		`{"messageTTL":"7d"}`: "168h", `{"messageTTL":"168h"}`: "", `{"maxLengthBytes":"1e1.5"}`: "maxLengthBytes",
+		`{"maxLengthBytes":"1e9"}`: "",
 	} {
 		check(t, says, kube.Create(t.Context(), policyWithLimits(t, namespace, "typo", limits), client.DryRunAll))
 	}
@@ -186,7 +189,8 @@ func TestAnUndecodableObjectStopsNoOther(t *testing.T) {
 	reported := func(p *unstructured.Unstructured) {
 		eventually(t, p.GetName()+" is reported", func() error {
 			var events corev1.EventList
-			must(t, l.Kube.List(t.Context(), &events, client.MatchingFields{"involvedObject.uid": string(p.GetUID()), "reason": "Undecodable"}))
+			must(t, l.Kube.List(t.Context(), &events,
+				client.MatchingFields{"involvedObject.uid": string(p.GetUID()), "reason": "Undecodable"}))
 			if len(events.Items) == 0 || !strings.Contains(events.Items[0].Message, `"7d"`) {
 				return fmt.Errorf("events are %v", events.Items)
 			}
@@ -194,7 +198,8 @@ func TestAnUndecodableObjectStopsNoOther(t *testing.T) {
 		})
 	}
 	setTTL := func(p *unstructured.Unstructured, ttl string) {
-		must(t, l.Kube.Patch(t.Context(), p, client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"spec":{"limits":{"messageTTL":%q}}}`, ttl))))
+		must(t, l.Kube.Patch(t.Context(), p, client.RawPatch(types.MergePatchType,
+			fmt.Appendf(nil, `{"spec":{"limits":{"messageTTL":%q}}}`, ttl))))
 	}
 	reconciled(good)
 	reported(typo)

@@ -32,7 +32,8 @@ func (u *Undecodable) Report(object *metav1.PartialObjectMetadata, err error) {
 		return
 	}
 	u.objects.WithLabelValues(object.Kind, object.Namespace, object.Name).Set(1)
-	ctrl.Log.Error(err, "skipping an object that cannot be decoded", "kind", object.Kind, "namespace", object.Namespace, "name", object.Name)
+	ctrl.Log.Error(err, "skipping an object that cannot be decoded", "kind", object.Kind, "namespace", object.Namespace, "name",
+		object.Name)
 	u.Events.Eventf(object, nil, corev1.EventTypeWarning, "Undecodable", "Decode", "%s", note(
 		"the object is not reconciled, because a value cannot be decoded: "+err.Error()+". Correct the value (7 days are 168h)"))
 }

@@ -21,7 +21,9 @@ import (
 func TestAMigrationNeedsItsOwnGrantAndLosesItsShovelsWithIt(t *testing.T) {
 	t.Parallel()
 	tenant := newNamespace(t)
-	c := newCluster(newNamespace(t), "shared", "4.3", func(c *v1alpha1.WorkloadCluster) { c.Spec.Access.PolicyNamespaces = []string{tenant} })
+	c := newCluster(newNamespace(t), "shared", "4.3", func(c *v1alpha1.WorkloadCluster) {
+		c.Spec.Access.PolicyNamespaces = []string{tenant}
+	})
 	source := startCluster(t, c, brokertest.V4)
 	source.AddQueue(broker.Queue{VHost: "/", Name: "jobs", Durable: true, Ready: new(int64(20)), Consumers: new(int64(0))})
 	_, target := twoOutside(t, tenant)
@@ -40,7 +42,9 @@ func TestAMigrationNeedsItsOwnGrantAndLosesItsShovelsWithIt(t *testing.T) {
 			must(t, err)
 			users, err := admin(t, source).(broker.Guest).Users(t.Context())
 			must(t, err)
-			login := slices.ContainsFunc(users, func(u broker.User) bool { return strings.HasPrefix(u.Name, migration.Prefix(string(m.UID))) })
+			login := slices.ContainsFunc(users, func(u broker.User) bool {
+				return strings.HasPrefix(u.Name, migration.Prefix(string(m.UID)))
+			})
 			if (len(shovels) > 0) != want || login != want {
 				must(t, get(t, m.Namespace, m.Name, m))
 				return fmt.Errorf("%d shovels, login %t; the status is %+v", len(shovels), login, m.Status)

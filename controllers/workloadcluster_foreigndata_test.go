@@ -16,12 +16,15 @@ import (
 
 func TestAClaimWithTheDataOfAnotherNodeIsNamedAndKept(t *testing.T) {
 	t.Parallel()
-	c := newCluster(newNamespace(t), "t", "4.3", func(c *v1alpha1.WorkloadCluster) { c.Spec.Storage.DeletionPolicy = v1alpha1.DeleteOnDelete })
+	c := newCluster(newNamespace(t), "t", "4.3", func(c *v1alpha1.WorkloadCluster) {
+		c.Spec.Storage.DeletionPolicy = v1alpha1.DeleteOnDelete
+	})
 	must(t, kube.Create(t.Context(), c))
 	set := &appsv1.StatefulSet{}
 	eventually(t, "the StatefulSet exists", func() error { return get(t, c.Namespace, c.Name, set) })
 	for i, host := range []string{"host", ""} { // the second pod is not scheduled, so its volume is never checked
-		claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: desired.ClaimName(c.Name, int32(i))}}
+		claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace,
+			Name: desired.ClaimName(c.Name, int32(i))}}
 		claim.Spec.AccessModes = []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce}
 		claim.Spec.Resources.Requests = corev1.ResourceList{corev1.ResourceStorage: c.Spec.Storage.Size}
 		must(t, kube.Create(t.Context(), claim))

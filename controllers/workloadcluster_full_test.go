@@ -26,7 +26,8 @@ func TestUnreadyNodesThatServeAreReplacedOneAtATime(t *testing.T) {
 	for name := range before {
 		pod := &corev1.Pod{}
 		must(t, get(t, c.Namespace, name, pod))
-		pod.Status.Conditions[0].Status, pod.Status.Conditions[0].LastTransitionTime = corev1.ConditionFalse, metav1.NewTime(time.Now().Add(-time.Hour))
+		pod.Status.Conditions[0].Status, pod.Status.Conditions[0].LastTransitionTime = corev1.ConditionFalse,
+			metav1.NewTime(time.Now().Add(-time.Hour))
 		container := &pod.Status.ContainerStatuses[0]
 		container.Ready, container.Started, container.State.Running = false, new(true), &corev1.ContainerStateRunning{}
 		must(t, kube.Status().Update(t.Context(), pod))

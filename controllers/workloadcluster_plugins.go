@@ -14,8 +14,8 @@ import (
 	"github.com/warren-mq/warren/internal/status"
 )
 
-// pluginPatience is how long nodes may take to say that they run what they have enabled, or anything at all after a start: 30 s by default. Until
-// the next statistics are collected, the management API shows a node as it was before.
+// pluginPatience is how long nodes may take to say that they run what they have enabled, or anything at all after a start: 30 s by default.
+// Until the next statistics are collected, the management API shows a node as it was before.
 func pluginPatience(is desired.Configuration) time.Duration {
 	return 20*time.Second + 2*max(is.StatisticsInterval(), desired.DefaultStatisticsInterval)
 }

@@ -375,8 +375,8 @@ type SchedulingSpec struct {
 	// +optional
 	Affinity *corev1.Affinity `json:"affinity,omitempty"`
 
-	// NodesOnDemand is for a node pool that an autoscaler grows from zero: a rolling update evicts a pod although no Kubernetes node matches
-	// yet. If none appears, that pod stays Pending and the others keep running. A change restarts no pod.
+	// NodesOnDemand is for a node pool that an autoscaler grows from zero: a rolling update evicts a pod although no Kubernetes node
+	// matches yet. If none appears, that pod stays Pending and the others keep running. A change restarts no pod.
 	// +optional
 	NodesOnDemand bool `json:"nodesOnDemand,omitempty"`
 }
@@ -432,8 +432,8 @@ type ErlangSpec struct {
 	// +optional
 	InetConfig string `json:"inetConfig,omitempty"`
 
-	// Watchdog is Erlang code inside each node. It restarts a node whose boot hangs, and closes the client connections of one that is cut off
-	// from the majority. Disabled runs RabbitMQ without it; Enabled if unset. A change restarts the pods, one at a time.
+	// Watchdog is Erlang code inside each node. It restarts a node whose boot hangs, and closes the client connections of one that is cut
+	// off from the majority. Disabled runs RabbitMQ without it; Enabled if unset. A change restarts the pods, one at a time.
 	// +optional
 	Watchdog WatchdogMode `json:"watchdog,omitempty"`
 }

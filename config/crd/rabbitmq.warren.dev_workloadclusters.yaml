@@ -544,8 +544,8 @@ spec:
                       rule: '!has(self.min) || !has(self.max) || self.min <= self.max'
                   watchdog:
                     description: |-
-                      Watchdog is Erlang code inside each node. It restarts a node whose boot hangs, and closes the client connections of one that is cut off
-                      from the majority. Disabled runs RabbitMQ without it; Enabled if unset. A change restarts the pods, one at a time.
+                      Watchdog is Erlang code inside each node. It restarts a node whose boot hangs, and closes the client connections of one that is cut
+                      off from the majority. Disabled runs RabbitMQ without it; Enabled if unset. A change restarts the pods, one at a time.
                     enum:
                     - Enabled
                     - Disabled
@@ -3485,8 +3485,8 @@ spec:
                     type: object
                   nodesOnDemand:
                     description: |-
-                      NodesOnDemand is for a node pool that an autoscaler grows from zero: a rolling update evicts a pod although no Kubernetes node matches
-                      yet. If none appears, that pod stays Pending and the others keep running. A change restarts no pod.
+                      NodesOnDemand is for a node pool that an autoscaler grows from zero: a rolling update evicts a pod although no Kubernetes node
+                      matches yet. If none appears, that pod stays Pending and the others keep running. A change restarts no pod.
                     type: boolean
                   priorityClassName:
                     description: PriorityClassName of the pods.

@@ -16,7 +16,8 @@ func FuzzConfigValue(f *testing.F) {
 	f.Fuzz(func(t *testing.T, value string, quotes bool) {
 		text, fault := Capabilities{QuotedConfigValues: quotes}.ConfigText("key", value)
 		quoted := quotes && strings.Count(text, "'") == 2 && strings.HasPrefix(text, "'") && strings.HasSuffix(text, "'")
-		if fault == "" && (!strings.Contains(text, value) || strings.ContainsAny(text, "\r\n") || (strings.Contains(text, "#") && !quoted)) {
+		if fault == "" && (!strings.Contains(text, value) || strings.ContainsAny(text, "\r\n") ||
+			(strings.Contains(text, "#") && !quoted)) {
 			t.Fatalf("%q is written as %q", value, text)
 		}
 	})

@@ -34,7 +34,8 @@ func withDataCheck(in Input, init corev1.Container) corev1.Container {
 	if c.Spec.Storage.Ephemeral {
 		return init
 	}
-	init.Command[len(init.Command)-1] += dataCheck(dataFolder, NodeName(c.Namespace, c.Name, "$(hostname)"), corev1.TerminationMessagePathDefault)
+	init.Command[len(init.Command)-1] += dataCheck(dataFolder, NodeName(c.Namespace, c.Name, "$(hostname)"),
+		corev1.TerminationMessagePathDefault)
 	init.VolumeMounts = append(init.VolumeMounts, corev1.VolumeMount{Name: volumeData, MountPath: dataFolder, ReadOnly: true})
 	return init
 }
@@ -86,7 +87,9 @@ func PlanClaims(c *v1alpha1.WorkloadCluster, pods []corev1.Pod, claims []corev1.
 		case check.Foreign != "" || (!adopted && !check.Passed):
 			protect(c, after)
 		case check.Passed && adopt && checksData(pod):
-			after.OwnerReferences = slices.DeleteFunc(after.OwnerReferences, func(o metav1.OwnerReference) bool { return o.UID == claim.UID })
+			after.OwnerReferences = slices.DeleteFunc(after.OwnerReferences, func(o metav1.OwnerReference) bool {
+				return o.UID == claim.UID
+			})
 		}
 		if check.Passed && adopt {
 			after.Labels = labels
@@ -113,6 +116,7 @@ func protect(c *v1alpha1.WorkloadCluster, claim *corev1.PersistentVolumeClaim) {
 		return o.UID == c.UID || (o.Kind == "StatefulSet" && o.Name == StatefulSetName(c.Name))
 	})
 	claim.OwnerReferences = append(claim.OwnerReferences, metav1.OwnerReference{
-		APIVersion: "v1", Kind: "PersistentVolumeClaim", Name: claim.Name, UID: claim.UID, Controller: new(metav1.GetControllerOf(claim) == nil),
+		APIVersion: "v1", Kind: "PersistentVolumeClaim", Name: claim.Name, UID: claim.UID,
+		Controller: new(metav1.GetControllerOf(claim) == nil),
 	})
 }

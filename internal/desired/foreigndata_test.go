@@ -56,12 +56,15 @@ func TestPlanClaims(t *testing.T) {
 		"created by the StatefulSet": {labelled: true, adopted: true},
 		"not checked yet":            {protected: true},
 		"checked":                    {wasProtected: true, ended: clean, adopted: true},
-		"another node's":             {ended: &corev1.ContainerStateTerminated{ExitCode: 1, Message: foreignPrefix + "a@b"}, protected: true},
-		"next to its own":            {labelled: true, ended: &corev1.ContainerStateTerminated{Message: foreignPrefix + "a@b"}, protected: true, adopted: true},
-		"while its pod restarts":     {labelled: true, wasProtected: true, protected: true, adopted: true},
+		"another node's": {ended: &corev1.ContainerStateTerminated{ExitCode: 1, Message: foreignPrefix + "a@b"},
+			protected: true},
+		"next to its own": {labelled: true, ended: &corev1.ContainerStateTerminated{Message: foreignPrefix + "a@b"},
+			protected: true, adopted: true},
+		"while its pod restarts": {labelled: true, wasProtected: true, protected: true, adopted: true},
 	} {
 		pod := corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: PodName(c.Name, 0)}, Spec: sts.Spec.Template.Spec}
-		pod.Status.InitContainerStatuses = []corev1.ContainerStatus{{Name: cookieContainerName, State: corev1.ContainerState{Terminated: test.ended}}}
+		pod.Status.InitContainerStatuses = []corev1.ContainerStatus{{Name: cookieContainerName,
+			State: corev1.ContainerState{Terminated: test.ended}}}
 		claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: ClaimOfPod(pod.Name), UID: "claim",
 			OwnerReferences: []metav1.OwnerReference{{Kind: "StatefulSet", Name: sts.Name, UID: sts.UID, Controller: new(true)}}}}
 		if test.labelled {
@@ -74,7 +77,8 @@ func TestPlanClaims(t *testing.T) {
 			claim = edit.After.(*corev1.PersistentVolumeClaim)
 		}
 		claims := []corev1.PersistentVolumeClaim{*claim}
-		if Protected(claim) != test.protected || (len(claim.Labels) > 0) != test.adopted || len(PlanClaims(c, []corev1.Pod{pod}, claims, true)) > 0 {
+		if Protected(claim) != test.protected || (len(claim.Labels) > 0) != test.adopted ||
+			len(PlanClaims(c, []corev1.Pod{pod}, claims, true)) > 0 {
 			t.Errorf("%s: %+v", name, claim.ObjectMeta)
 		}
 		if test.protected && len(claim.OwnerReferences)+len(SettleClaims(c, sts, claims))+len(TakeAlong(c, nil, claims)) != 1 {

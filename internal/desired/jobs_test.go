@@ -22,7 +22,8 @@ func TestJobsHaveTheMetadataAndPlacementOfThePods(t *testing.T) {
 			t.Errorf("labels %v", labels)
 		}
 	}
-	if !maps.Equal(pod.Annotations, map[string]string{"example.com/owner": "a", "linkerd.io/inject": "disabled"}) || pod.Spec.NodeSelector["pool"] != "a" {
+	if !maps.Equal(pod.Annotations, map[string]string{"example.com/owner": "a", "linkerd.io/inject": "disabled"}) ||
+		pod.Spec.NodeSelector["pool"] != "a" {
 		t.Errorf("annotations %v, nodeSelector %v", pod.Annotations, pod.Spec.NodeSelector)
 	}
 }

@@ -33,20 +33,25 @@ func lockouts(c *v1alpha1.WorkloadCluster) []lockout {
 	out := []lockout{
 		{"management.path_prefix", regexp.MustCompile(`^/?[A-Za-z0-9_~-][A-Za-z0-9._~-]*(/[A-Za-z0-9_~-][A-Za-z0-9._~-]*)*$`).MatchString,
 			"must be a path of letters, digits and -._~ without a slash at its end, as /rabbit"},
-		{"management.disable_basic_auth", oneOf("false"), "would lock out the operator, which logs in with a password: remove it; OAuth 2 works next to it"},
-		{"prometheus.authentication.enabled", oneOf("false"), "would hide the metrics that verify the tuning: remove it, and use network.policy.monitoring"},
+		{"management.disable_basic_auth", oneOf("false"),
+			"would lock out the operator, which logs in with a password: remove it; OAuth 2 works next to it"},
+		{"prometheus.authentication.enabled", oneOf("false"),
+			"would hide the metrics that verify the tuning: remove it, and use network.policy.monitoring"},
 		{"prometheus.path", oneOf("/metrics"), "would hide the metrics that verify the tuning: remove it"},
 		{"distribution.listener.interface", notLoopback, "would cut the node off from its peers and from the operator's Jobs: remove it"},
 	}
 	if c.Spec.TLS == nil { // with TLS the operator uses other ports
-		out = append(out, lockout{"management.tcp.ip", notLoopback, useNetworkPolicy}, lockout{"prometheus.tcp.ip", notLoopback, useNetworkPolicy},
+		out = append(out, lockout{"management.tcp.ip", notLoopback, useNetworkPolicy},
+			lockout{"prometheus.tcp.ip", notLoopback, useNetworkPolicy},
 			lockout{"prometheus.tcp.listener", oneOf(), useNetworkPolicy})
 	}
 	if !ownAdministrator(c) {
-		out = append(out, lockout{"loopback_users." + AdminUser, oneOf("false"), "would lock out the operator, which connects from another pod: remove it"})
+		out = append(out, lockout{"loopback_users." + AdminUser, oneOf("false"),
+			"would lock out the operator, which connects from another pod: remove it"})
 	}
 	if good := c.Status.Configuration; good == nil || good.LastGood == "" { // these act at the first boot only
-		const why = "would restrict the operator's administrator, who is the default user: remove it, and create other users with definitionsFrom"
+		const why = "would restrict the operator's administrator, who is the default user: remove it, and create other users with " +
+			"definitionsFrom"
 		for _, permission := range []string{"configure", "write", "read"} {
 			out = append(out, lockout{"default_permissions." + permission, oneOf(".*", "^.*", "^.*$"), why})
 		}
@@ -73,7 +78,8 @@ func LockoutFaults(c *v1alpha1.WorkloadCluster, sourced []broker.ConfigLine) (fa
 	}
 	if good := c.Status.Configuration; (good == nil || good.LastGood == "") && values["default_user_tags.administrator"] == "" &&
 		len(valuesBelow(values, "default_user_tags.")) > 0 {
-		faults = append(faults, "default_user_tags replace the tags of the operator's administrator: add default_user_tags.administrator = true")
+		faults = append(faults, "default_user_tags replace the tags of the operator's administrator: "+
+			"add default_user_tags.administrator = true")
 	}
 	return append(faults, backendFaults(c, values)...)
 }
@@ -85,7 +91,8 @@ func backendFaults(c *v1alpha1.WorkloadCluster, values map[string]string) []stri
 		if len(backends) == 0 {
 			continue
 		}
-		if ownAdministrator(c) || slices.ContainsFunc(backends, oneOf("internal", "rabbit_auth_backend_internal", "cache", "rabbit_auth_backend_cache")) {
+		if ownAdministrator(c) || slices.ContainsFunc(backends,
+			oneOf("internal", "rabbit_auth_backend_internal", "cache", "rabbit_auth_backend_cache")) {
 			return nil
 		}
 		return []string{key + " has no internal backend, so the operator could not log in: add one more line with the value internal, " +

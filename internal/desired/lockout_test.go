@@ -49,7 +49,8 @@ func TestLinesThatDoNoHarmToThisClusterAreAccepted(t *testing.T) {
 	c.Status.Configuration = &v1alpha1.ConfigurationStatus{LastGood: "booted"}
 	c.Spec.TLS, c.Spec.Admin = &v1alpha1.TLSSpec{}, &v1alpha1.AdminSpec{SecretRef: &v1alpha1.LocalSecretReference{Name: "ldap"}}
 	if faults := LockoutFaults(c, []broker.ConfigLine{
-		{Key: "default_permissions.write", Value: "^$"}, {Key: "management.tcp.ip", Value: "127.0.0.1"}, {Key: "auth_backends.1", Value: "ldap"},
+		{Key: "default_permissions.write", Value: "^$"}, {Key: "management.tcp.ip", Value: "127.0.0.1"},
+		{Key: "auth_backends.1", Value: "ldap"},
 	}); len(faults) > 0 {
 		t.Error(faults)
 	}

@@ -44,9 +44,10 @@ func podTemplate(in Input) corev1.PodTemplateSpec {
 			ImagePullSecrets:              c.Spec.Pod.ImagePullSecrets,
 			TopologySpreadConstraints:     spread(c),
 			SecurityContext:               podSecurity(),
-			InitContainers:                append([]corev1.Container{withDataCheck(in, cookieContainer(in))}, extraContainers(c.Spec.Pod.InitContainers)...),
-			Containers:                    append([]corev1.Container{rabbitContainer(in)}, extraContainers(c.Spec.Pod.Containers)...),
-			Volumes:                       append(volumes(in), extraVolumes(c.Spec.Pod.Volumes)...),
+			InitContainers: append([]corev1.Container{withDataCheck(in, cookieContainer(in))},
+				extraContainers(c.Spec.Pod.InitContainers)...),
+			Containers: append([]corev1.Container{rabbitContainer(in)}, extraContainers(c.Spec.Pod.Containers)...),
+			Volumes:    append(volumes(in), extraVolumes(c.Spec.Pod.Volumes)...),
 		},
 	}
 }
@@ -141,9 +142,11 @@ func environment(in Input) []corev1.EnvVar {
 		{Name: "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS", Value: erlangFlags(in)},
 	}
 	own := in.Configuration.variables(c.Name)
-	// The official image sets it, which makes Erlang PID 1, and PID 1 ignores the SIGKILL of stopScript. Empty, the start script stays PID 1.
-	if wrapper := (corev1.EnvVar{Name: "RUNNING_UNDER_SYSTEMD"}); !slices.ContainsFunc(own, func(v corev1.EnvVar) bool { return v.Name == wrapper.Name }) {
-		env = append(env, wrapper)
+	// The official image sets it, which makes Erlang PID 1, and PID 1 ignores the SIGKILL of stopScript. If it is empty, the start
+	// script stays PID 1.
+	const systemd = "RUNNING_UNDER_SYSTEMD"
+	if !slices.ContainsFunc(own, func(v corev1.EnvVar) bool { return v.Name == systemd }) {
+		env = append(env, corev1.EnvVar{Name: systemd})
 	}
 	return slices.Concat(env, in.distribution().variables(), own)
 }

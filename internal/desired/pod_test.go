@@ -27,7 +27,9 @@ func TestTheStartScriptStaysPID1(t *testing.T) {
 	const name = "RUNNING_UNDER_SYSTEMD"
 	for want, env := range map[string][]v1alpha1.EnvironmentLine{"": nil, "true": {{Name: name, Value: "true"}}} {
 		var got []string
-		for _, v := range set(t, build(t, "minimal", func(c *v1alpha1.WorkloadCluster) { c.Spec.Env = env })).Spec.Template.Spec.Containers[0].Env {
+		for _, v := range set(t, build(t, "minimal", func(c *v1alpha1.WorkloadCluster) {
+			c.Spec.Env = env
+		})).Spec.Template.Spec.Containers[0].Env {
 			if v.Name == name {
 				got = append(got, v.Value)
 			}

@@ -43,7 +43,8 @@ func readiness(in Input) *corev1.Probe {
 	case limited || in.sets(movedManagement) || !in.Capabilities.AnonymousReadyProbe:
 		probe.TCPSocket = &corev1.TCPSocketAction{Port: intstr.FromString(amqp)}
 	default:
-		probe.HTTPGet = &corev1.HTTPGetAction{Path: "/api/health/checks/ready-to-serve-clients", Port: intstr.FromString(management), Scheme: scheme}
+		probe.HTTPGet = &corev1.HTTPGetAction{Path: "/api/health/checks/ready-to-serve-clients", Port: intstr.FromString(management),
+			Scheme: scheme}
 	}
 	return probe
 }

@@ -18,10 +18,12 @@ func TestAFullNodeStaysReady(t *testing.T) {
 		edit    func(*v1alpha1.WorkloadCluster)
 		want    string
 	}{
-		"no limit":           {"4.3", configLine("management.tcp.max_connections", "100"), "http"},
-		"maxPerNode":         {"4.3", limit, "tcp"},
-		"a line":             {"4.3", configLine("max_connections", "20"), "tcp"},
-		"advancedConfig":     {"4.3", func(c *v1alpha1.WorkloadCluster) { c.Spec.AdvancedConfig = "[{rabbit, [{connection_max, 20}]}]." }, "tcp"},
+		"no limit":   {"4.3", configLine("management.tcp.max_connections", "100"), "http"},
+		"maxPerNode": {"4.3", limit, "tcp"},
+		"a line":     {"4.3", configLine("max_connections", "20"), "tcp"},
+		"advancedConfig": {"4.3", func(c *v1alpha1.WorkloadCluster) {
+			c.Spec.AdvancedConfig = "[{rabbit, [{connection_max, 20}]}]."
+		}, "tcp"},
 		"a limit of sockets": {"4.3", configLine("ranch_connection_max", "20"), "exec"},
 		"3.12":               {"3.12", limit, "tcp"},
 		"3.10":               {"3.10", limit, "exec"},

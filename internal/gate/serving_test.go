@@ -34,9 +34,13 @@ func TestAnUnreadyNodeThatServesGoesThroughTheGate(t *testing.T) {
 		{"none that a queue needs", func(f *Facts) {
 			f.Queues = []broker.Queue{quorum("orders", []string{"n0", "n1", "n2"}, []string{"n1", "n2"})}
 		}, Wait, "runtime-2", "queues need its node"},
-		{"an unready node is not believed about the others", func(f *Facts) { f.Nodes[1].Running = false }, Wait, "", "does not see node n1"},
+		{"an unready node is not believed about the others", func(f *Facts) {
+			f.Nodes[1].Running = false
+		}, Wait, "", "does not see node n1"},
 		{"a ready node is", func(f *Facts) { back(f, 2); f.Nodes[0].Running = false }, Replace, "runtime-0", "cannot run"},
-		{"one whose startup probe fails while its node runs", func(f *Facts) { f.Pods[0].Started = false }, Replace, "runtime-2", "no queue needs"},
+		{"one whose startup probe fails while its node runs", func(f *Facts) {
+			f.Pods[0].Started = false
+		}, Replace, "runtime-2", "no queue needs"},
 	} {
 		if d := Next(rolling(full, c.edit)); d.Verb != c.verb || d.Pod != c.pod || !strings.Contains(d.Why, c.says) {
 			t.Errorf("%s: %+v", c.name, d)

@@ -36,7 +36,8 @@ func TestAProxyIsNoWayAroundTheAllowList(t *testing.T) {
 		t.Fatal(err)
 	}
 	choose := limitedProxy(list, http.ProxyURL(&url.URL{Scheme: "http", Host: "proxy.example.com"}))
-	for host, want := range map[string]error{"chat.example.com": nil, "other.example.com": egress.ErrNotAllowed, "192.0.2.1": egress.ErrNotAllowed} {
+	for host, want := range map[string]error{"chat.example.com": nil, "other.example.com": egress.ErrNotAllowed,
+		"192.0.2.1": egress.ErrNotAllowed} {
 		if _, err := choose(&http.Request{URL: &url.URL{Scheme: "https", Host: host}}); !errors.Is(err, want) {
 			t.Errorf("%s: %v", host, err)
 		}

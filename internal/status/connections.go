@@ -28,7 +28,8 @@ func (s setter) connections(in Cluster) {
 	switch {
 	case len(full) > 0:
 		v = no(v1alpha1.ReasonConnectionLimitReached, fmt.Sprintf(
-			"%s reached connections.maxPerNode (%d), so new connections are rejected there: raise the limit, add nodes, or close idle connections",
+			"%s reached connections.maxPerNode (%d), so new connections are rejected there: raise the limit, add nodes, or close idle "+
+				"connections",
 			gate.List(full), *spec.MaxPerNode))
 	case !known:
 		v = notAsked(in, v1alpha1.ReasonUnknown, "not every node reports its connections")

@@ -227,7 +227,8 @@ func (s *Settings) decideDisk(spec v1alpha1.WorkloadClusterSpec, wal int64) {
 	bytes := min(max(size/diskFreeDivisor, diskFreeLeast, walsOnDisk*wal), size/2)
 	s.DiskFreeLimit = &bytes
 	s.choose(DiskAlarm, strconv.FormatInt(bytes, 10),
-		fmt.Sprintf("bytes: a tenth of the volume of %d, at least 512Mi and twice the Raft WAL of %d, and at most half of the volume", size, wal))
+		fmt.Sprintf("bytes: a tenth of the volume of %d, at least 512Mi and twice the Raft WAL of %d, and at most half of the volume",
+			size, wal))
 }
 
 // decideConnections has keys that every version knows: later names of two of them are aliases.

@@ -29,7 +29,8 @@ func (s *Settings) decideWAL(spec v1alpha1.WorkloadClusterSpec) int64 {
 		}
 		s.choose(WALSize, line.Value, "bytes: the config line "+line.Key)
 		if alarm := s.MemoryHighWatermark; alarm != nil && own > *alarm/3 {
-			s.Warnings = append(s.Warnings, line.Key+" is more than a third of the memory alarm: quorum queues may block publishers while they are empty")
+			s.Warnings = append(s.Warnings, line.Key+" is more than a third of the memory alarm: quorum queues may block publishers "+
+				"while they are empty")
 		}
 		return own
 	}

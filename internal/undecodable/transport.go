@@ -29,7 +29,8 @@ type Transport struct {
 // RoundTrip implements http.RoundTripper.
 func (t Transport) RoundTrip(request *http.Request) (*http.Response, error) {
 	response, err := t.Next.RoundTrip(request)
-	if err != nil || response.StatusCode != http.StatusOK || !strings.HasPrefix(response.Header.Get("Content-Type"), runtime.ContentTypeJSON) ||
+	if err != nil || response.StatusCode != http.StatusOK ||
+		!strings.HasPrefix(response.Header.Get("Content-Type"), runtime.ContentTypeJSON) ||
 		!strings.Contains(request.URL.Path, "/apis/"+v1alpha1.GroupVersion.String()+"/") {
 		return response, err
 	}

@@ -27,7 +27,7 @@ func through(t *testing.T, body string) (*rest.Request, *[]string) {
 	t.Helper()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
-		io.WriteString(w, body)
+		_, _ = io.WriteString(w, body)
 	}))
 	t.Cleanup(server.Close)
 	scheme, reports := runtime.NewScheme(), &[]string{}
@@ -47,7 +47,8 @@ func through(t *testing.T, body string) (*rest.Request, *[]string) {
 }
 
 func TestAListSkipsWhatCannotBeDecoded(t *testing.T) {
-	request, reports := through(t, fmt.Sprintf(`{"apiVersion":%q,"kind":"QueuePolicyList","metadata":{"resourceVersion":"7"},"items":[%s,%s]}`,
+	request, reports := through(t, fmt.Sprintf(
+		`{"apiVersion":%q,"kind":"QueuePolicyList","metadata":{"resourceVersion":"7"},"items":[%s,%s]}`,
 		v1alpha1.GroupVersion, policy("typo", "7d"), policy("good", "168h")))
 	var list v1alpha1.QueuePolicyList
 	if err := request.Do(t.Context()).Into(&list); err != nil {
@@ -64,7 +65,8 @@ func TestAListSkipsWhatCannotBeDecoded(t *testing.T) {
 func TestAWatchSkipsWhatCannotBeDecoded(t *testing.T) {
 	var stream strings.Builder
 	for _, e := range [][3]string{
-		{"ADDED", "typo", "7d"}, {"ADDED", "good", "1h"}, {"MODIFIED", "typo", "168h"}, {"MODIFIED", "good", "1d"}, {"DELETED", "good", "1d"},
+		{"ADDED", "typo", "7d"}, {"ADDED", "good", "1h"}, {"MODIFIED", "typo", "168h"}, {"MODIFIED", "good", "1d"},
+		{"DELETED", "good", "1d"},
 	} {
 		fmt.Fprintf(&stream, "{\"type\":%q,\"object\":%s}\n", e[0], policy(e[1], e[2]))
 	}

@@ -111,7 +111,8 @@ func (n smallNode) hasOpenFiles(t *testing.T) {
 
 func (n smallNode) passesDataCheck(t *testing.T) {
 	check, own := strings.ReplaceAll(n.script(t, `own=".*done`), corev1.TerminationMessagePathDefault, "/dev/null"), n.Name+"@localhost"
-	if out, err := n.Run("sh", "-ec", strings.ReplaceAll(check, desired.NodeName("ns", "t", "$(hostname)"), own)); err != nil || len(out) > 0 {
+	if out, err := n.Run("sh", "-ec", strings.ReplaceAll(check, desired.NodeName("ns", "t", "$(hostname)"), own)); err != nil ||
+		len(out) > 0 {
 		t.Errorf("under its own name: %s, %v", out, err)
 	}
 	if out, err := n.Run("sh", "-c", `sh -ec "$0" || echo failed`, check); err != nil || string(out) != "foreign data: "+own+"\nfailed\n" {
@@ -191,7 +192,8 @@ func (n smallNode) isReadyWhileFull(t *testing.T) {
 func (n smallNode) isManagedBelowPrefix(t *testing.T) {
 	api := connect(t, n.Target(), management.Options{CallTimeout: time.Minute})
 	for i, prefix := range []string{"/rabbit", "", "team/a"} {
-		evaluate(t, n.Broker, fmt.Sprintf(`application:set_env(rabbitmq_management, path_prefix, %q), rabbit_mgmt_app:reset_dispatcher([]).`, prefix))
+		evaluate(t, n.Broker, fmt.Sprintf(
+			`application:set_env(rabbitmq_management, path_prefix, %q), rabbit_mgmt_app:reset_dispatcher([]).`, prefix))
 		name := fmt.Sprint("a/%2F", i)
 		if _, err := api.Queue(t.Context(), "/", "q"); err != nil {
 			t.Errorf("below %q: %v", prefix, err)

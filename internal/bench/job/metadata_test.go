@@ -12,7 +12,8 @@ import (
 func TestTheJobHasTheMetadataOfTheGenerator(t *testing.T) {
 	in := input()
 	in.Benchmark.Spec.Generator.Jobs = v1alpha1.JobMetadata{
-		Labels: map[string]string{"team": "a", desired.LabelManagedBy: "me"}, Annotations: map[string]string{"linkerd.io/inject": "disabled"},
+		Labels:      map[string]string{"team": "a", desired.LabelManagedBy: "me"},
+		Annotations: map[string]string{"linkerd.io/inject": "disabled"},
 	}
 	objects, err := Build(in, NewPlan(in))
 	if err != nil {
@@ -20,7 +21,8 @@ func TestTheJobHasTheMetadataOfTheGenerator(t *testing.T) {
 	}
 	run := objects[len(objects)-1].(*batchv1.Job)
 	pod := run.Spec.Template
-	if run.Labels["team"] != "a" || pod.Labels["team"] != "a" || pod.Labels[desired.LabelManagedBy] != desired.ManagedBy || len(pod.Annotations) != 1 {
+	if run.Labels["team"] != "a" || pod.Labels["team"] != "a" || pod.Labels[desired.LabelManagedBy] != desired.ManagedBy ||
+		len(pod.Annotations) != 1 {
 		t.Errorf("the Job has %v, and its pods %+v", run.Labels, pod.ObjectMeta)
 	}
 }

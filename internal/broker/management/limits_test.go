@@ -23,7 +23,7 @@ func TestSizesThatABrokerReportsAreLimited(t *testing.T) {
 		"a long page":      `{"page_count":1,"total_count":1,` + items(500) + `}`,
 		"empty objects":    `{"page_count":1,"total_count":1,` + items(5_000_000) + `}`,
 	} {
-		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, page) }))
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, page) }))
 		_, err := clientAt(t, server.URL, management.Options{}).Queues(t.Context(), "/", broker.WithoutCounts)
 		server.Close()
 		if !errors.Is(err, broker.ErrTooLarge) {
@@ -33,7 +33,9 @@ func TestSizesThatABrokerReportsAreLimited(t *testing.T) {
 }
 
 func TestOnlyExternalTargetsUseTheirDialer(t *testing.T) {
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, `{"rabbitmq_version":"4.3.6"}`) }))
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = io.WriteString(w, `{"rabbitmq_version":"4.3.6"}`)
+	}))
 	defer server.Close()
 	forbidden := errors.New("forbidden")
 	connector := management.NewConnector(management.Options{

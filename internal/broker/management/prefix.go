@@ -60,12 +60,14 @@ func missesPrefix(prefix string, got answer) bool {
 
 // routed tells whether a handler of the management plugin wrote an answer: each sets one of these headers.
 func routed(header http.Header) bool {
-	return header.Get("Content-Security-Policy") != "" || strings.Contains(strings.ToLower(strings.Join(header.Values("Vary"), ",")), "origin")
+	return header.Get("Content-Security-Policy") != "" ||
+		strings.Contains(strings.ToLower(strings.Join(header.Values("Vary"), ",")), "origin")
 }
 
 // findPrefix returns known if the answer to "/" shows no other.
 func (c *client) findPrefix(ctx context.Context, op string, address *url.URL, known string) (string, error) {
-	root, err := c.sendOnce(ctx, call{op: op, method: http.MethodGet, silent: true}, &url.URL{Scheme: address.Scheme, Host: address.Host, Path: "/"})
+	root, err := c.sendOnce(ctx, call{op: op, method: http.MethodGet, silent: true},
+		&url.URL{Scheme: address.Scheme, Host: address.Host, Path: "/"})
 	switch found := strings.TrimSuffix(root.location, "/"); {
 	case root.status == http.StatusOK:
 		return "", nil

@@ -17,7 +17,7 @@ func TestTheClientFollowsThePathPrefix(t *testing.T) {
 		switch at := prefix.Load().(string); {
 		case r.URL.Path == at+"/api/overview":
 			w.Header().Set("Vary", "origin")
-			io.WriteString(w, `{"rabbitmq_version":"4.3.6"}`)
+			_, _ = io.WriteString(w, `{"rabbitmq_version":"4.3.6"}`)
 		case r.URL.Path == "/" && at != "":
 			w.Header().Set("Location", at+"/")
 			w.WriteHeader(http.StatusMovedPermanently)
