@@ -159,7 +159,8 @@ func TestDaysAreRejectedWithTheSpellingThatWorks(t *testing.T) {
 
 // The operator starts with an undecodable object stored, meets another while it runs, and takes both up when they are corrected.
 func TestAnUndecodableObjectStopsNoOther(t *testing.T) {
-	l := sharedLab(t)
+	t.Parallel()
+	l := exclusiveLab(t)
 	l.undefine(t, "QueuePolicy")
 	defer func() {
 		l.undefine(t, "QueuePolicy")

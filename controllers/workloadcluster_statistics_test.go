@@ -23,7 +23,7 @@ func TestPluginsAreNotMissingBeforeTheNextStatistics(t *testing.T) {
 	readyFor := func(d time.Duration) {
 		pod := &corev1.Pod{}
 		must(t, get(t, c.Namespace, "runtime-0", pod))
-		pod.Status.Conditions[0].LastTransitionTime = metav1.NewTime(now.get().Add(-d))
+		pod.Status.Conditions[0].LastTransitionTime = metav1.NewTime(time.Now().Add(-d))
 		must(t, kube.Status().Update(t.Context(), pod))
 	}
 	readyFor(5 * time.Minute)
