@@ -28,6 +28,7 @@ func sourceAndTarget(t *testing.T, namespace string, targetNodes int32) (source,
 	explainFailure(t, namespace)
 	from, to := single(namespace, "source", "3.10"), single(namespace, "target", "4.3")
 	to.Spec.Replicas, to.Spec.Plugins = &targetNodes, []string{"rabbitmq_shovel", "rabbitmq_shovel_management"}
+	to.Spec.Config = []v1alpha1.ConfigLine{{Key: "quorum_queue.property_equivalence.relaxed_checks_on_redeclaration", Value: "true"}}
 	for _, c := range []*v1alpha1.WorkloadCluster{from, to} {
 		policy := newPolicy(&line{namespace: namespace, cluster: c.Name}, c.Name, `^jobs\.`)
 		policy.Spec.Limits = &v1alpha1.QueueLimits{MaxLength: new(int64(1_000_000))}

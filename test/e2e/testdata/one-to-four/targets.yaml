@@ -7,6 +7,7 @@ spec:
   replicas: 1
   version: "4.3"
   plugins: [rabbitmq_shovel, rabbitmq_shovel_management]
+  config: [{key: quorum_queue.property_equivalence.relaxed_checks_on_redeclaration, value: "true"}]
   resources:
     limits: {cpu: 300m, memory: 1Gi}
     requests: {cpu: 50m, memory: 256Mi}
@@ -20,6 +21,7 @@ spec:
   replicas: 1
   version: "4.3"
   plugins: [rabbitmq_shovel, rabbitmq_shovel_management]
+  config: [{key: quorum_queue.property_equivalence.relaxed_checks_on_redeclaration, value: "true"}]
   resources:
     limits: {cpu: 300m, memory: 1Gi}
     requests: {cpu: 50m, memory: 256Mi}
@@ -33,6 +35,7 @@ spec:
   replicas: 1
   version: "4.3"
   plugins: [rabbitmq_shovel, rabbitmq_shovel_management]
+  config: [{key: quorum_queue.property_equivalence.relaxed_checks_on_redeclaration, value: "true"}]
   resources:
     limits: {cpu: 300m, memory: 1Gi}
     requests: {cpu: 50m, memory: 256Mi}
