@@ -160,6 +160,7 @@ func splitOf(manifests []byte) (split.Input, error) {
 			if err := readManifest("workloadclusters", manifest, clusters[key]); err != nil {
 				return split.Input{}, fmt.Errorf("the template of class %s: %w", class.Name, err)
 			}
+			split.KeepClientsWorking(clusters[key])
 		}
 	}
 	for key, target := range in.Targets {

@@ -29,7 +29,8 @@ spec:
 # the cluster that is to be made
 kind: WorkloadCluster
 metadata: {name: runtime, namespace: messaging}
-spec: {workloadClass: runtime, version: "4.2", plugins: [rabbitmq_shovel]}
+spec: {workloadClass: runtime, version: "4.2", plugins: [rabbitmq_shovel],
+  config: [{key: quorum_queue.property_equivalence.relaxed_checks_on_redeclaration, value: "true"}]}
 `
 )
 

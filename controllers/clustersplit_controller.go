@@ -130,17 +130,18 @@ func (r *ClusterSplitReconciler) look(ctx context.Context, s *v1alpha1.ClusterSp
 	}
 	split.Remember(in.Classes, s.Status.Plan)
 	in.Begun = execution.Begun(migrations)
-	plan := r.makePlan(in)
-	outcome.Plan = plan
-	var approval execution.Approval
+	var kept *split.Plan
 	if s.Spec.ApprovedPlan != "" {
-		kept, err := r.Reader.ApprovedPlan(ctx, s)
-		if err != nil {
+		if kept, err = r.Reader.ApprovedPlan(ctx, s); err != nil {
 			return is, err
 		}
-		if approval = execution.Judge(s, kept, plan, migrations); approval.Stands {
-			plan.As(s.Spec.ApprovedPlan)
-		}
+	}
+	in.Accepted = execution.Accepted(s, kept)
+	plan := r.makePlan(in)
+	outcome.Plan = plan
+	approval := execution.Judge(s, kept, plan, migrations)
+	if approval.Stands {
+		plan.As(s.Spec.ApprovedPlan)
 	}
 	if outcome.Pages, err = r.keep(ctx, s, plan); err != nil {
 		return is, err

@@ -7,6 +7,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/status"
@@ -43,7 +45,29 @@ func (r *ClusterSplitReconciler) prepare(ctx context.Context, s *v1alpha1.Cluste
 			}
 		}
 	}
-	return r.give(ctx, s, &i)
+	if waits, err = r.give(ctx, s, &i); err != nil || waits != "" || c.Labels[v1alpha1.LabelSplit] != desired.LabelValue(s.Name) {
+		return waits, err
+	}
+	return "", typeVHosts(ctx, &i)
+}
+
+// typeVHosts makes classic the default queue type of the vhosts that have none, on a cluster that the split created. Before RabbitMQ 4.0,
+// relaxed redeclaration checks cover a declaration without a type only then.
+func typeVHosts(ctx context.Context, i *importer) error {
+	resolved, _ := desired.Resolve(i.cluster, desired.VersionPlaceholder)
+	if can := resolved.Capabilities; !can.RelaxedDeclarations || can.UntypedIsClassic {
+		return nil
+	}
+	for _, v := range i.want.VHosts {
+		kind, err := i.api.DefaultQueueType(ctx, v.Name)
+		if err == nil && kind == "" {
+			err = i.api.SetDefaultQueueType(ctx, v.Name, broker.Classic)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // give a target what it lacks.

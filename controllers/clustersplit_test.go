@@ -35,7 +35,7 @@ func newSplit(namespace string, edit ...func(*v1alpha1.ClusterSplit)) *v1alpha1.
 	s := &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "one-to-two"}, Spec: v1alpha1.ClusterSplitSpec{
 		Source: v1alpha1.SplitSource{ConnectionSecretRef: &v1alpha1.LocalSecretReference{Name: "outside"}},
 		Classes: []v1alpha1.SplitClass{
-			{Name: "runtime", Queues: []string{`^runtime\.`}, Target: targetOf("runtime")},
+			{Name: "runtime", Queues: []string{`^runtime\.`}, Target: targetOf("runtime"), ClientsDeclareQuorum: true},
 			{Name: "rest", Queues: []string{`.*`}, Target: targetOf("rest"), QueueType: v1alpha1.SplitToClassic},
 		},
 	}}

@@ -2,7 +2,6 @@ package controllers
 
 import (
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"maps"
@@ -41,6 +40,8 @@ type QueueMigrationReconciler struct {
 	wrote map[types.UID]time.Time
 	// tried to hand publishers over, by marker.
 	tried map[string]migration.Tried
+	// probed is the last test of each migration's target.
+	probed map[types.UID]probe
 }
 
 // +kubebuilder:rbac:groups=rabbitmq.warren.dev,resources=queuemigrations,verbs=list;watch;patch
@@ -85,18 +86,28 @@ func (r *QueueMigrationReconciler) Reconcile(ctx context.Context, request ctrl.R
 	if written {
 		announce(r.Events, &m, before, m.Status.Conditions)
 	}
-	for _, name := range decision.Returned {
-		r.Events.Eventf(&m, nil, corev1.EventTypeWarning, "MessagesOnOldQueue", "Observe", "%s",
-			note(fmt.Sprintf("queue %q got messages on %s after it had moved: somebody still publishes there. They are brought over", name, m.Status.Source)))
-	}
-	for _, queue := range decision.Forsaken {
-		r.Events.Eventf(&m, nil, corev1.EventTypeWarning, "FetchingStopped", "Observe", "%s",
-			note(fmt.Sprintf("the shovel of queue %q is not started anew any more for some minutes, since that was in vain: %s", queue.Name, queue.Why)))
-	}
+	r.warn(&m, decision)
 	if decision.LookAgain > 0 {
 		return ctrl.Result{RequeueAfter: jitter(min(decision.LookAgain, r.PollInterval))}, nil
 	}
 	return ctrl.Result{RequeueAfter: later(r.PollInterval)}, nil
+}
+
+// warn emits the warnings of a decision.
+func (r *QueueMigrationReconciler) warn(m *v1alpha1.QueueMigration, decision migration.Decision) {
+	for _, name := range decision.Returned {
+		r.Events.Eventf(m, nil, corev1.EventTypeWarning, "MessagesOnOldQueue", "Observe", "%s",
+			note(fmt.Sprintf("queue %q got messages on %s after it had moved: somebody still publishes there. They are brought over", name, m.Status.Source)))
+	}
+	for _, queue := range decision.Forsaken {
+		r.Events.Eventf(m, nil, corev1.EventTypeWarning, "FetchingStopped", "Observe", "%s",
+			note(fmt.Sprintf("the shovel of queue %q is not started anew any more for some minutes, since that was in vain: %s", queue.Name, queue.Why)))
+	}
+	for _, s := range decision.Shortfalls {
+		r.Events.Eventf(m, nil, corev1.EventTypeWarning, v1alpha1.ReasonMessagesMissing, "Observe", "%s", note(fmt.Sprintf(
+			"queue %q lacks %d of the %d messages that were kept during its conversion; consumers and dead-lettering do not explain it",
+			s.Queue, s.Messages, s.Kept)))
+	}
 }
 
 // pass looks at both clusters, decides, and does what the recorded steps need.
@@ -107,15 +118,13 @@ func (r *QueueMigrationReconciler) pass(ctx context.Context, m *v1alpha1.QueueMi
 	}
 	outcome.Source, outcome.Target = source.Where.Name, target.Where.Name
 	heard, notOlderThan := r.remembered(m)
-	in, err := r.Reader.Migration(ctx, m, source, target, notOlderThan)
+	in, err := r.observe(ctx, m, source, target, notOlderThan)
+	if err == nil && migration.ChecksRedeclaration(in) {
+		in.Clients.Redeclaration, err = r.redeclaration(ctx, m, target)
+	}
 	if err != nil {
 		return migration.Decision{}, err
 	}
-	others, rivals, err := r.Reader.OtherMigrations(ctx, m, source, target)
-	if err != nil {
-		return migration.Decision{}, err
-	}
-	in.Taken, in.Along = migration.Taken(m, rivals), migration.Along(m, others)
 	in.Heard, in.Tried, in.Now = heard, r.tries(), r.Now()
 	if !m.Spec.InPlace() {
 		in.Holders = source.Holders(ctx, m.Spec.VHost, migration.Hoarded(heard))
@@ -125,7 +134,7 @@ func (r *QueueMigrationReconciler) pass(ctx context.Context, m *v1alpha1.QueueMi
 		return decision, err
 	}
 	if !decision.Recorded && !m.Spec.InPlace() {
-		if err := r.tellRoutes(ctx, m, source, target, migration.Ways(in)); err != nil {
+		if err := r.tellRoutes(ctx, m, source, target, in); err != nil {
 			return decision, err // and what was heard meanwhile says nothing
 		}
 	}
@@ -137,6 +146,19 @@ func (r *QueueMigrationReconciler) pass(ctx context.Context, m *v1alpha1.QueueMi
 	return decision, err
 }
 
+// observe reads both clusters and the other migrations.
+func (r *QueueMigrationReconciler) observe(ctx context.Context, m *v1alpha1.QueueMigration, source, target observe.End,
+	notOlderThan time.Time,
+) (migration.Input, error) {
+	in, err := r.Reader.Migration(ctx, m, source, target, notOlderThan)
+	if err != nil {
+		return in, err
+	}
+	others, rivals, err := r.Reader.OtherMigrations(ctx, m, source, target)
+	in.Taken, in.Along, in.Living = migration.Taken(m, rivals), migration.Along(m, others), migration.Living(m, others)
+	return in, err
+}
+
 // carryOut what was decided, but for what applications pause for.
 func (r *QueueMigrationReconciler) carryOut(ctx context.Context, m *v1alpha1.QueueMigration, d migration.Decision, source, target observe.End, in migration.Input) error {
 	if err := sendAll(ctx, source.Client, d.Mark); err != nil {
@@ -145,6 +167,7 @@ func (r *QueueMigrationReconciler) carryOut(ctx context.Context, m *v1alpha1.Que
 	if err := sendAll(ctx, target.Client, d.Prepare); err != nil {
 		return err
 	}
+	r.reportPolicies(m, d.Prepare)
 	for _, order := range d.Shovels {
 		if err := r.obey(ctx, m, order, source, target, in); err != nil {
 			return err
@@ -154,6 +177,16 @@ func (r *QueueMigrationReconciler) carryOut(ctx context.Context, m *v1alpha1.Que
 		return err
 	}
 	return r.fence(ctx, m, d, source)
+}
+
+// reportPolicies emits an event for each policy that the migration wrote, since these stay when it is gone.
+func (r *QueueMigrationReconciler) reportPolicies(m *v1alpha1.QueueMigration, actions []policy.Action) {
+	for _, a := range actions {
+		if a.Verb == policy.PutPolicy || a.Verb == policy.PutOperatorPolicy {
+			r.Events.Eventf(m, nil, corev1.EventTypeNormal, "SettingsCarriedOver", string(a.Verb), "%s",
+				note(fmt.Sprintf("%s sets %s: %s", subject(a), policy.Describe(a.Policy.Definition), a.Why)))
+		}
+	}
 }
 
 // pause applications for what is to happen while they do, and say for how long.
@@ -195,14 +228,16 @@ func (r *QueueMigrationReconciler) forget(m *v1alpha1.QueueMigration) {
 	defer r.mu.Unlock()
 	delete(r.heard, m.UID)
 	delete(r.wrote, m.UID)
+	delete(r.probed, m.UID)
 	maps.DeleteFunc(r.tried, func(marker string, _ migration.Tried) bool {
 		return strings.HasPrefix(marker, migration.Prefix(string(m.UID)))
 	})
 }
 
 // tellRoutes keeps the routes of applications as the recorded steps say.
-func (r *QueueMigrationReconciler) tellRoutes(ctx context.Context, m *v1alpha1.QueueMigration, source, target observe.End, bindings []broker.Binding) error {
-	text, err := migration.Routes(m, source.Where, target.Where, bindings)
+func (r *QueueMigrationReconciler) tellRoutes(ctx context.Context, m *v1alpha1.QueueMigration, source, target observe.End,
+	in migration.Input) error {
+	text, err := migration.FindHelpers(in).Routes(m, source.Where, target.Where, migration.Ways(in))
 	if err != nil {
 		return err
 	}
@@ -240,48 +275,6 @@ func (r *QueueMigrationReconciler) tellUndone(ctx context.Context, m *v1alpha1.Q
 	}
 	_, err = r.Writer.Objects(ctx, plan)
 	return err
-}
-
-// fetchAtOnce is how many messages may be on their way between two clusters, and so come twice when the connection breaks.
-const fetchAtOnce = 1000
-
-// obey carries out one order about a shovel. Each has a user of its own on the source, who may only read, with a password that nobody
-// keeps: one that is put anew gets another.
-func (r *QueueMigrationReconciler) obey(ctx context.Context, m *v1alpha1.QueueMigration, o migration.ShovelOrder, source, target observe.End, in migration.Input) error {
-	guest, fetcher := source.Client.(broker.Guest), target.Client.(broker.Fetcher)
-	if m.Spec.InPlace() { // which needs no user
-		if o.Verb == migration.DeleteShovel {
-			return unlessGone(fetcher.DeleteShovel(ctx, m.Spec.VHost, o.Name))
-		}
-		return fetcher.PutFetch(ctx, broker.Fetch{
-			VHost: m.Spec.VHost, Name: o.Name, From: []string{broker.Within(m.Spec.VHost)}, Queue: o.Queue, Into: o.Into, Prefetch: fetchAtOnce, Mirrored: o.Mirrored, Target: in.Target.Capabilities})
-	}
-	if o.Verb == migration.DeleteShovel {
-		if err := unlessGone(fetcher.DeleteShovel(ctx, m.Spec.VHost, o.Name)); err != nil {
-			return err
-		}
-		return unlessGone(guest.DeleteUser(ctx, o.Name))
-	}
-	password := rand.Text()
-	if err := guest.PutUser(ctx, broker.User{Name: o.Name, Password: password}); err != nil {
-		return err
-	}
-	if err := source.Client.(broker.Fetcher).PermitReading(ctx, o.Name, m.Spec.VHost); err != nil {
-		return err
-	}
-	fetch := broker.Fetch{VHost: m.Spec.VHost, Name: o.Name, Queue: o.Queue, Prefetch: fetchAtOnce, Most: o.Most, Mirrored: o.Mirrored, Target: in.Target.Capabilities,
-		From: source.Where.Addresses(o.Name, password, in.Trust)}
-	if o.Most > 0 {
-		fetch.Prefetch = int(min(o.Most, fetchAtOnce))
-	}
-	if err := fetcher.PutFetch(ctx, fetch); err != nil {
-		return err
-	}
-	if o.Again {
-		return nil
-	}
-	r.Events.Eventf(m, nil, corev1.EventTypeNormal, "FetchingQueue", string(o.Verb), "%s", note(fmt.Sprintf("%s fetches queue %q: %s", target.Where.Name, o.Queue, o.Why)))
-	return nil
 }
 
 // remove old queues. The broker refuses where somebody has come back to one, which is seen in the next pass.

@@ -66,6 +66,7 @@ func newMoving(t *testing.T, edit func(*v1alpha1.QueueMigration)) *moving {
 			Quiet: metav1.Duration{Duration: 15 * time.Second}, MaxPause: metav1.Duration{Duration: 300 * time.Millisecond}, SourceRetention: &metav1.Duration{},
 		},
 	}
+	g.m.Spec.ClientsDeclareQuorum = true
 	for _, name := range movingQueues {
 		g.old.AddQueue(broker.Queue{VHost: "/", Name: name, Durable: true})
 		g.m.Spec.Queues = append(g.m.Spec.Queues, v1alpha1.MigratedQueue{Name: name, Type: v1alpha1.SplitToQuorum})

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -29,9 +28,10 @@ func (r *QueueMigrationReconciler) finalize(ctx context.Context, m *v1alpha1.Que
 	case err == nil || errors.As(err, &gone) && gone.Reason != v1alpha1.ReasonStopped: // which comes back
 	case errors.Is(err, errReturning) && m.Annotations[v1alpha1.AnnotationOrphan] != "true": // however long it takes: they are in no other queue
 		return ctrl.Result{RequeueAfter: jitter(min(migrationLook, r.PollInterval))}, nil
-	case m.Annotations[v1alpha1.AnnotationOrphan] == "true" || waited > policy.OrphanAfter && !migration.Keeps(m):
+	case m.Annotations[v1alpha1.AnnotationOrphan] == "true" || (waited > policy.Patience(err) && !migration.Keeps(m)):
 		r.Events.Eventf(m, nil, corev1.EventTypeWarning, policy.EventOrphaned, "LeaveBroker", "%s", note(
-			"shovels, users, exchanges and queues with messages whose names begin with "+migration.Prefix(string(m.UID))+" may be left on the brokers: "+err.Error()))
+			"shovels, users, exchanges and queues with messages whose names begin with warren- may be left on the brokers; "+
+				"applying this QueueMigration again resumes it: "+err.Error()))
 	default:
 		outcome := status.Migration{Object: m, Problem: migrationProblem(err), DeletionBlocked: true}
 		if _, err := r.Writer.MigrationStatus(ctx, m, status.ForMigration(outcome, r.Now())); err != nil {
@@ -72,38 +72,74 @@ func (r *QueueMigrationReconciler) leave(ctx context.Context, m *v1alpha1.QueueM
 	}
 	source, target, err := r.Reader.Ends(ctx, m)
 	if err != nil {
-		return cmp.Or(r.leaveTarget(ctx, m, target), err)
+		return cmp.Or(leaveOneSided(ctx, m, source, target), err)
 	}
-	in, err := r.Reader.Migration(ctx, m, source, target, r.Now())
+	in, err := r.observe(ctx, m, source, target, r.Now())
 	if err != nil {
 		return err
 	}
 	if err := letIn(ctx, migration.Outside(m, in.Limits), source); err != nil || m.Spec.Strategy != v1alpha1.StrategyShovel {
 		return err
 	}
-	if err := r.release(ctx, m, source, target, in.Source); err != nil {
+	if err := r.release(ctx, m, source, target, in); err != nil {
 		return err
 	}
-	if err := r.leaveTarget(ctx, m, target); err != nil {
-		return err
+	owner := migration.FindHelpers(in).Owner(m)
+	for name := range in.Shovels {
+		if queue, owned := owner(name); owned {
+			order := migration.ShovelOrder{Verb: migration.DeleteShovel, Name: name, Queue: queue}
+			if err := r.obey(ctx, m, order, source, target, in); err != nil {
+				return err
+			}
+		}
 	}
-	return r.removeUsers(ctx, m, source)
+	return removeUsers(ctx, source, owner)
 }
 
-// leaveTarget removes the shovels of a migration from its target, if that can be reached: the source may be gone for good.
-func (r *QueueMigrationReconciler) leaveTarget(ctx context.Context, m *v1alpha1.QueueMigration, target observe.End) error {
-	if target.Client == nil || m.Spec.Strategy != v1alpha1.StrategyShovel {
+// leaveOneSided cleans up one cluster of a migration when the other one cannot be reached: it may be gone for good.
+func leaveOneSided(ctx context.Context, m *v1alpha1.QueueMigration, source, target observe.End) error {
+	owner := migration.Helpers{}.Owner(m)
+	switch {
+	case target.Client != nil:
+		return leaveTarget(ctx, m, target)
+	case source.Client == nil:
+		return nil
+	}
+	limits, err := source.LimitsOf(ctx, m.Spec.FencedUsers)
+	if err != nil {
+		return err
+	}
+	if err := letIn(ctx, migration.Outside(m, limits), source); err != nil {
+		return err
+	}
+	return removeUsers(ctx, source, owner)
+}
+
+// leaveTarget removes the shovels and inlets that a migration created on its target.
+func leaveTarget(ctx context.Context, m *v1alpha1.QueueMigration, target observe.End) error {
+	if m.Spec.Strategy != v1alpha1.StrategyShovel {
 		return nil
 	}
 	shovels, err := target.Shovels(ctx)
 	if err != nil {
 		return err
 	}
-	for _, s := range shovels {
-		if s.VHost == m.Spec.VHost && strings.HasPrefix(s.Name, migration.Prefix(string(m.UID))) {
-			if err := unlessGone(target.Client.(broker.Fetcher).DeleteShovel(ctx, m.Spec.VHost, s.Name)); err != nil {
-				return err
-			}
+	exchanges, err := target.Exchanges(ctx, m.Spec.VHost)
+	if err != nil {
+		return unlessGone(err)
+	}
+	owner := migration.Helpers{}.Owner(m)
+	for name := range migration.Declared(shovels, &policy.Vhost{Name: m.Spec.VHost, Exchanges: exchanges}) {
+		queue, owned := owner(name)
+		if !owned {
+			continue
+		}
+		order := migration.ShovelOrder{Name: name, Queue: queue}
+		if err := stopShovel(ctx, m, order, target); err != nil {
+			return err
+		}
+		if err := deleteInlet(ctx, m, order, target); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -111,17 +147,20 @@ func (r *QueueMigrationReconciler) leaveTarget(ctx context.Context, m *v1alpha1.
 
 // release applications from a handover that nobody brings to its end: they are told routes that need nobody, and the exchanges that publishers
 // watch go when none does any more.
-func (r *QueueMigrationReconciler) release(ctx context.Context, m *v1alpha1.QueueMigration, source, target observe.End, old *policy.Vhost) error {
-	if m.Spec.Ordering == v1alpha1.OrderingStrict {
+func (r *QueueMigrationReconciler) release(ctx context.Context, m *v1alpha1.QueueMigration, source, target observe.End,
+	in migration.Input) error {
+	if m.Spec.Ordering == v1alpha1.OrderingStrict && m.Status.Ledger != "" { // without a status it would publish the first step
 		free := m.DeepCopy()
 		free.Spec.Ordering = v1alpha1.OrderingBestEffort
 		var refusal *policy.Refusal // the name is somebody else's
-		if err := r.tellRoutes(ctx, free, source, target, old.Bindings); err != nil && !errors.As(err, &refusal) && !apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) {
+		if err := r.tellRoutes(ctx, free, source, target, in); err != nil && !errors.As(err, &refusal) &&
+			!apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) {
 			return err
 		}
 	}
-	for _, exchange := range old.Exchanges {
-		if strings.HasPrefix(exchange.Name, migration.Prefix(string(m.UID))) {
+	owner := migration.FindHelpers(in).Owner(m)
+	for _, exchange := range in.Source.Exchanges {
+		if _, owned := owner(exchange.Name); owned && !migration.IsInlet(exchange.Name) {
 			if wait := migration.Unread(m, r.Now()); wait > 0 {
 				return fmt.Errorf("publishers may not have read yet that their queues move no further: they have %s more", wait.Round(time.Second))
 			}
@@ -133,14 +172,14 @@ func (r *QueueMigrationReconciler) release(ctx context.Context, m *v1alpha1.Queu
 	return nil
 }
 
-func (r *QueueMigrationReconciler) removeUsers(ctx context.Context, m *v1alpha1.QueueMigration, source observe.End) error {
+func removeUsers(ctx context.Context, source observe.End, owner func(name string) (queue string, owned bool)) error {
 	guest := source.Client.(broker.Guest)
 	users, err := guest.Users(ctx)
 	if err != nil {
 		return err
 	}
 	for _, user := range users {
-		if strings.HasPrefix(user.Name, migration.Prefix(string(m.UID))) {
+		if _, owned := owner(user.Name); owned {
 			if err := unlessGone(guest.DeleteUser(ctx, user.Name)); err != nil {
 				return err
 			}

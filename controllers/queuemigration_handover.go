@@ -107,7 +107,7 @@ func (r *QueueMigrationReconciler) do(ctx context.Context, m *v1alpha1.QueueMigr
 	}
 	for _, o := range h.Shovels {
 		if deed == migration.Stop {
-			err = r.obey(ctx, m, o, source, target, migration.Input{})
+			err = stopShovel(ctx, m, o, target) // its user and inlet are deleted after the pause
 		} else if nothing, asked := old.HoldsNothing(ctx, m.Spec.VHost, o.Queue); asked != nil || !nothing {
 			return false, asked
 		}

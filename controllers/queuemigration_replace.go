@@ -183,7 +183,7 @@ func (do *replacing) claim(ctx context.Context) (bool, error) {
 		return false, nil
 	}
 	do.before, do.claimed = limit, true
-	return true, do.api.PutExchange(ctx, migration.GateOf(do.m.Spec.VHost, string(do.m.UID), limit))
+	return true, do.api.PutExchange(ctx, migration.GateOf(do.m.Spec.VHost, do.round.Owner, limit))
 }
 
 // part closes all connections to the vhost.
@@ -297,7 +297,7 @@ func (do *replacing) whole(ctx context.Context) error {
 	if do.restore++; do.restore > asQuorum {
 		kind, do.removed = broker.Classic, nil
 	}
-	actions, err := migration.Restoration(string(do.m.UID), queues, bindings, do.can, kind)
+	actions, err := migration.Restoration(queues, bindings, do.can, kind)
 	if err != nil {
 		return err
 	}
@@ -311,7 +311,7 @@ func (do *replacing) open(ctx context.Context) error {
 		return err
 	}
 	before := do.before
-	if gate := migration.ClosedBy(exchanges); gate != nil && gate.Owner == string(do.m.UID) {
+	if gate := migration.ClosedBy(exchanges); gate != nil && gate.Owner == do.round.Owner {
 		before = gate.Limit
 	} else if !do.claimed {
 		return nil // it was not closed for this one

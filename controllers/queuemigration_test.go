@@ -40,6 +40,7 @@ func newMigration(namespace string, edit ...func(*v1alpha1.QueueMigration)) *v1a
 		Quiet:  metav1.Duration{Duration: 15 * time.Second},
 		Queues: []v1alpha1.MigratedQueue{{Name: "jobs", Type: v1alpha1.SplitToQuorum}, {Name: "idle", Type: v1alpha1.SplitToQuorum}},
 	}}
+	m.Spec.ClientsDeclareQuorum = true
 	for _, f := range edit {
 		f(m)
 	}
@@ -291,7 +292,8 @@ func TestQueuesMoveToAnotherCluster(t *testing.T) {
 	phase(`"jobs":{"class":"worker","phase":"Settled"}`, `"idle":{"class":"worker","phase":"Flipped"}`)
 	for _, server := range []*brokertest.Server{old, target} {
 		for _, request := range server.Requests() {
-			if strings.Contains(request.Path, "polic") && request.Method != http.MethodGet {
+			lifted := server == target && strings.Contains(request.Path, "operator-policies/%2F/"+migration.CarriedPrefix) // the delivery limit
+			if strings.Contains(request.Path, "polic") && request.Method != http.MethodGet && !lifted {
 				t.Errorf("a policy was changed: %s %s", request.Method, request.Path)
 			}
 		}
@@ -323,7 +325,7 @@ func TestQueuesWithAwkwardNamesMove(t *testing.T) {
 		must(t, err)
 		for _, name := range names {
 			if !slices.ContainsFunc(shovels, func(s broker.Shovel) bool {
-				return s.Source.Queue == name && s.Destination.Queue == name && s.Name == url.QueryEscape(s.Name)
+				return s.Source.Queue == name && s.Destination.Exchange == s.Name+"-in" && s.Name == url.QueryEscape(s.Name)
 			}) {
 				return fmt.Errorf("none for %q among %+v", name, shovels)
 			}

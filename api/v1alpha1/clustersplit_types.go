@@ -176,6 +176,12 @@ type SplitClass struct {
 	// +optional
 	FencedUsers []string `json:"fencedUsers,omitempty"`
 
+	// ClientsDeclareQuorum confirms that applications declare the queues of this class with x-queue-type: quorum, passively, or not at
+	// all. If false, queues that become quorum queues are blocked unless the target accepts declarations without a type and as classic.
+	// A cluster that Warren creates from a template does.
+	// +optional
+	ClientsDeclareQuorum bool `json:"clientsDeclareQuorum,omitempty"`
+
 	// LoginSecretRef names a Secret in this namespace with the username and the password by which the applications of the class log in, on the source and on
 	// the target. With it they get the Secret NAME-CLASS-binding, for service bindings: all of that Secret, and the address of the cluster that the class is on.
 	// +optional

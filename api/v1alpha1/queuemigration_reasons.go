@@ -6,8 +6,14 @@ const ConditionMoved = "Moved"
 // ConditionOldQueuesRemoved of a QueueMigration or a ClusterSplit with a sourceRetention: the queues that have moved are deleted on the source.
 const ConditionOldQueuesRemoved = "OldQueuesRemoved"
 
+// ConditionMessagesAccounted of a QueueMigration without a target: every message that was kept during a conversion is back in its
+// queue, was delivered, or may have been dead-lettered.
+const ConditionMessagesAccounted = "MessagesAccounted"
+
 // Reasons of a QueueMigration.
 const (
+	// ReasonMessagesMissing: a converted queue has fewer messages than consumers and dead-lettering explain.
+	ReasonMessagesMissing = "MessagesMissing"
 	// ReasonRetained: old queues stay for the time that sourceRetention says.
 	ReasonRetained = "Retained"
 	// ReasonRemoving: old queues are deleted now.

@@ -28,6 +28,12 @@ type QueueMigrationSpec struct {
 	// +optional
 	Approved bool `json:"approved,omitempty"`
 
+	// ClientsDeclareQuorum confirms that applications declare the queues that become quorum queues with x-queue-type: quorum, passively,
+	// or not at all. If false, these queues are blocked until the target accepts declarations without a type and as classic.
+	// It has no effect without a target, where approved covers this.
+	// +optional
+	ClientsDeclareQuorum bool `json:"clientsDeclareQuorum,omitempty"`
+
 	// VHost of the queues, on both clusters.
 	// +kubebuilder:default="/"
 	// +kubebuilder:validation:MinLength=1
@@ -214,6 +220,11 @@ type QueueMigrationStatus struct {
 	// over, behind newer ones.
 	// +optional
 	OutOfOrder int64 `json:"outOfOrder,omitempty"`
+
+	// MissingMessages counts messages that were kept during in-place conversions and are not in their queues afterwards, beyond what
+	// consumers and dead-lettering explain.
+	// +optional
+	MissingMessages int64 `json:"missingMessages,omitempty"`
 
 	// InFlight are the queues that move now, with what the first of them wait for.
 	// +listType=atomic

@@ -88,6 +88,12 @@ spec:
                   description: SplitClass is one class of work, with the queues that
                     it has and the cluster that they go to.
                   properties:
+                    clientsDeclareQuorum:
+                      description: |-
+                        ClientsDeclareQuorum confirms that applications declare the queues of this class with x-queue-type: quorum, passively, or not at
+                        all. If false, queues that become quorum queues are blocked unless the target accepts declarations without a type and as classic.
+                        A cluster that Warren creates from a template does.
+                      type: boolean
                     fencedUsers:
                       description: |-
                         FencedUsers are users of the source whose applications publish to queues of the class and do not follow the routes. When publishers go to the target, their

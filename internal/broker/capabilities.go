@@ -52,6 +52,13 @@ type Capabilities struct {
 	PredeclaredShovels bool
 	// RelaxedDeclarations: by a line of rabbitmq.conf, who declares a quorum queue as a classic one is not refused (3.11.16).
 	RelaxedDeclarations bool
+	// UntypedIsClassic: a declaration without x-queue-type counts as classic even in a vhost without a default queue type (4.0).
+	UntypedIsClassic bool
+	// GlobalQoS: basic.qos with global=true takes effect, and quorum queues then reject the consumer. From 4.3 the limit applies per
+	// consumer by default.
+	GlobalQoS bool
+	// TransientQueues: clients may declare non-durable, non-exclusive queues by default (up to 4.2).
+	TransientQueues bool
 }
 
 // ConfigLine is one line of rabbitmq.conf.
@@ -89,6 +96,9 @@ func CapabilitiesOf(v Version) (Capabilities, error) {
 		QuotedConfigValues:       v.atLeast(3, 13, 7),
 		PredeclaredShovels:       v.atLeast(4, 0, 0),
 		RelaxedDeclarations:      v.atLeast(3, 11, 16),
+		UntypedIsClassic:         v.atLeast(4, 0, 0),
+		GlobalQoS:                !v.atLeast(4, 3, 0),
+		TransientQueues:          !v.atLeast(4, 3, 0),
 		KubernetesPeerDiscovery:  "kubernetes",
 		LeaderLocatorConfig:      ConfigLine{Key: "queue_leader_locator", Value: "balanced"},
 		ApplyTo:                  []ApplyTo{ApplyToQueues, ApplyToExchanges, ApplyToAll},

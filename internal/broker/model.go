@@ -68,6 +68,8 @@ type Queue struct {
 	PublishRate *float64
 	// Published is how many messages came to it since it is there, by the broker's statistics; nil also when none ever did.
 	Published *int64
+	// Delivered is how many deliveries it has made, by the broker's statistics; nil also before the first one.
+	Delivered *int64
 }
 
 // Node is what the broker said of one of its nodes. A nil pointer means that it did not say.

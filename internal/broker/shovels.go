@@ -67,10 +67,10 @@ type Fetch struct {
 	VHost, Name string
 	// From are AMQP addresses of the other cluster, with credentials and vhost; one is taken at random for each connection.
 	From []string
-	// Queue on both clusters. It must be there.
+	// Queue to fetch from. It must be there.
 	Queue string
-	// Into is the queue that gets the messages, if it has another name.
-	Into string
+	// Exchange of the fetching cluster that gets the messages, with their routing keys.
+	Exchange string
 	// Prefetch is how many messages may be on their way, and so how many may come twice when the connection breaks.
 	Prefetch int
 	// Most messages to fetch, after which it is deleted by itself; 0 to fetch until somebody deletes it.
@@ -121,6 +121,10 @@ type Fetcher interface {
 	Tell(ctx context.Context, vhost, exchange, text string) (heard bool, err error)
 	// ConsumersOf a queue, up to 5 s late. There are none where statistics are switched off.
 	ConsumersOf(ctx context.Context, vhost, queue string) ([]Consumer, error)
+	// GlobalQoS returns, by queue, one consumer whose channel has a global prefetch limit, up to 5 s late. It needs statistics.
+	GlobalQoS(ctx context.Context, vhost string) (map[string]Consumer, error)
+	// Redeclaration tests which declarations of a quorum queue a vhost accepts. It creates and deletes the queue named probe.
+	Redeclaration(ctx context.Context, vhost, probe string) (Redeclaration, error)
 	// Depths are how many messages the queues of a vhost say that they hold, unacknowledged ones included. Those that do not say so are left out;
 	// quorum queues say it some seconds late.
 	Depths(ctx context.Context, vhost string) (map[string]int64, error)

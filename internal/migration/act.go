@@ -13,11 +13,16 @@ import (
 
 // act is what the recorded steps need to be done.
 func (p *pass) act() {
+	var preparing, moving []int
 	for i, step := range p.ledger {
 		name := p.name(i)
 		shovel, there := p.in.Shovels[p.shovelOf(name)]
-		if step == Prepares || step == Watches || step == HandsOver || step == Flipped {
-			p.out.Prepare = append(p.out.Prepare, p.preparations(i)...)
+		p.dropStrays(i)
+		if step == Prepares {
+			preparing = append(preparing, p.downstream(i).queues...)
+		}
+		if step.InFlight() && step != Closes {
+			moving = append(moving, i)
 		}
 		fetches := (step == Flipped || step == HandsOver) && p.source[name] != nil // it would make the old queue anew
 		switch {
@@ -29,7 +34,8 @@ func (p *pass) act() {
 			p.out.Shovels = append(p.out.Shovels, ShovelOrder{Verb: DeleteShovel, Name: p.shovelOf(name), Queue: name, Why: "the old queue is empty"})
 		}
 	}
-	p.out.Prepare = unique(p.out.Prepare)
+	slices.Sort(preparing)
+	p.out.Prepare = append(p.carryOver(slices.Compact(preparing)), p.provisions(moving)...)
 	if len(p.out.Prepare)+len(p.out.Mark)+len(p.out.Shovels) > 0 {
 		p.out.LookAgain = soon
 	}
@@ -48,6 +54,8 @@ func (p *pass) tend(queue string, s Shovel) *ShovelOrder {
 		return nil // there was enough for now
 	case !s.Declared:
 		put.Why, put.Again = "to fetch what is in the old queue", !heard.fetched.IsZero()
+	case s.NoInlet:
+		put.Why = "its shovel needs an exchange that keeps routing keys"
 	case again:
 		put.Why = failing
 	case failing == "" && s.Most == 0 && p.tooLong(queue):
@@ -71,13 +79,13 @@ func (p *pass) mirrored(queue string) bool {
 	return old != nil && old.Type == broker.Classic && p.in.Source.Capabilities.MirroredQueues
 }
 
-// Prefix of the names of a migration's shovels: what has it and belongs to no queue of the ledger is left over.
+// Prefix of the names of the helper objects that a migration creates.
 func Prefix(uid string) string {
 	sum := sha256.Sum256([]byte(uid))
 	return "warren-" + hex.EncodeToString(sum[:6]) + "-"
 }
 
-func (p *pass) shovelOf(queue string) string { return Prefix(string(p.in.Object.UID)) + short(queue) }
+func (p *pass) shovelOf(queue string) string { return p.helpers.base(p.in.Object, queue) }
 
 // short is a name for any queue name, which may be long and have any bytes.
 func short(queue string) string {
@@ -135,7 +143,9 @@ func endOf(b broker.Binding) end { return end{b.Destination, b.ToExchange} }
 func waysOf(bindings []broker.Binding) ways {
 	out := ways{}
 	for _, b := range bindings {
-		out[endOf(b)] = append(out[endOf(b)], b)
+		if !IsInlet(b.Source) {
+			out[endOf(b)] = append(out[endOf(b)], b)
+		}
 	}
 	return out
 }

@@ -78,7 +78,21 @@ func (p *pass) obstacle(i int) string {
 		return "it is a quorum queue with a delivery limit: each time that the connection to the target breaks counts as a return, and a message above " +
 			"the limit is dropped. Set hardLimits.deliveryLimit to -1 by a QueuePolicy while it moves, or use strategy Drain"
 	}
-	return ""
+	return p.changes(i)
+}
+
+// changes reports what a move would change for the messages or applications of a queue; "" for nothing.
+func (p *pass) changes(i int) string {
+	d := p.downstream(i)
+	if _, own := p.behaviour(i); own != "" || d.blocker != "" {
+		return cmp.Or(own, d.blocker)
+	}
+	for _, j := range d.queues[1:] {
+		if _, why := p.behaviour(j); why != "" {
+			return "its messages can end up in queue " + p.name(j) + ", which is blocked: " + why
+		}
+	}
+	return cmp.Or(p.lostAlternate(i), p.incompatible(i))
 }
 
 // before tells whether a queue of the target may be what one of the source was before a split that is undone: a classic queue that became a quorum queue.
@@ -92,7 +106,10 @@ func limited(q *broker.Queue, source broker.Capabilities) bool {
 	if q.EffectiveDefinition == nil {
 		return true
 	}
-	limit, set := broker.WithArguments(q.Type, q.Arguments, q.EffectiveDefinition)["delivery-limit"].(int64)
+	limit, set := q.EffectiveDefinition[deliveryLimit].(int64)
+	if argument, given := q.Arguments["x-"+deliveryLimit].(int64); given && (!set || limit < 0) {
+		limit, set = argument, true
+	}
 	if !set {
 		return source.DefaultDeliveryLimit != nil
 	}

@@ -92,7 +92,8 @@ func aboutToBegin(t *testing.T, names ...string) Input {
 	}
 	for _, name := range names {
 		in.Object.Spec.Queues = append(in.Object.Spec.Queues, v1alpha1.MigratedQueue{Name: name, Type: v1alpha1.SplitToQuorum})
-		in.Source.Queues = append(in.Source.Queues, broker.Queue{VHost: "/", Name: name, Type: broker.Classic, Durable: true})
+		in.Source.Queues = append(in.Source.Queues, broker.Queue{VHost: "/", Name: name, Type: broker.Classic, Durable: true,
+			Messages: new(int64)})
 	}
 	return in
 }

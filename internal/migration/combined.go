@@ -246,7 +246,8 @@ func furthest(into, from map[string]route) {
 func follow(into, from map[string]route) {
 	for name, next := range from {
 		was, known := into[name]
-		if known && was.Phase == settled && slices.Index(order, next.Phase) < slices.Index(order, "Flipped") {
+		back := was.Phase == "Flipped" && next.Phase == before
+		if back || (was.Phase == settled && slices.Index(order, next.Phase) < slices.Index(order, "Flipped")) {
 			continue
 		}
 		if known {

@@ -44,7 +44,7 @@ func TestCombinedRoutes(t *testing.T) {
 		for _, name := range queues {
 			m.Spec.Queues = append(m.Spec.Queues, v1alpha1.MigratedQueue{Name: name})
 		}
-		text, err := Routes(m, old, to(class), []broker.Binding{{Source: "e", Destination: "jobs"}})
+		text, err := Helpers{}.Routes(m, old, to(class), []broker.Binding{{Source: "e", Destination: "jobs"}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -56,7 +56,7 @@ func TestCombinedRoutes(t *testing.T) {
 		for _, name := range queues {
 			m.Spec.Queues = append(m.Spec.Queues, v1alpha1.MigratedQueue{Name: name})
 		}
-		text, err := Routes(m, old, to(class), nil)
+		text, err := Helpers{}.Routes(m, old, to(class), nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -164,7 +164,8 @@ func TestRoutesOfASplitThatIsUndone(t *testing.T) {
 		for _, name := range queues {
 			m.Spec.Queues = append(m.Spec.Queues, v1alpha1.MigratedQueue{Name: name})
 		}
-		text, err := Routes(m, from, to, []broker.Binding{{Source: "e", Destination: "jobs"}, {Source: "post", Destination: "jobs"}})
+		text, err := Helpers{}.Routes(m, from, to, []broker.Binding{{Source: "e", Destination: "jobs"},
+			{Source: "post", Destination: "jobs"}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -229,7 +230,7 @@ func TestWhatGoesBackTogether(t *testing.T) {
 		for _, name := range queues {
 			m.Spec.Queues, bindings = append(m.Spec.Queues, v1alpha1.MigratedQueue{Name: name}), append(bindings, broker.Binding{Source: "e", Destination: name})
 		}
-		text, err := Routes(m, from, to, bindings)
+		text, err := Helpers{}.Routes(m, from, to, bindings)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -68,8 +68,7 @@ func (g group) parts(names []string, ledger []Step) []group {
 
 // joining are the bindings but for those of exchanges to which only brokers publish, when messages die.
 func joining(bindings []broker.Binding, deadLetterExchanges []string) []broker.Binding {
-	if len(deadLetterExchanges) == 0 {
-		return bindings
-	}
-	return slices.DeleteFunc(slices.Clone(bindings), func(b broker.Binding) bool { return slices.Contains(deadLetterExchanges, b.Source) })
+	return slices.DeleteFunc(slices.Clone(bindings), func(b broker.Binding) bool {
+		return IsInlet(b.Source) || slices.Contains(deadLetterExchanges, b.Source)
+	})
 }

@@ -79,20 +79,23 @@ func (d Deed) Missed() string {
 func (p *pass) strict() bool { return p.in.Object.Spec.Ordering == v1alpha1.OrderingStrict }
 
 // markerOf a group is an exchange, named after the first of its queues.
-func markerOf(m *v1alpha1.QueueMigration, g group) string {
-	return Prefix(string(m.UID)) + short(m.Spec.Queues[g.queues[0]].Name)
+func (h Helpers) markerOf(m *v1alpha1.QueueMigration, g group) string {
+	return h.base(m, m.Spec.Queues[g.queues[0]].Name)
 }
 
 // marked tells whether publishers of a group may be on the source.
 func (p *pass) marked(g group) bool {
-	marker := markerOf(p.in.Object, g)
-	return slices.ContainsFunc(p.in.Source.Exchanges, func(e broker.Exchange) bool { return e.Name == marker })
+	return p.hasExchange(p.helpers.markerOf(p.in.Object, g))
+}
+
+func (p *pass) hasExchange(name string) bool {
+	return slices.ContainsFunc(p.in.Source.Exchanges, func(e broker.Exchange) bool { return e.Name == name })
 }
 
 // mark makes the marker of a group, before the routes name it.
 func (p *pass) mark(g group) {
 	if p.strict() && p.ledger[g.queues[0]] == Prepares && !p.marked(g) {
-		name := markerOf(p.in.Object, g)
+		name := p.helpers.markerOf(p.in.Object, g)
 		p.out.Mark = append(p.out.Mark, policy.Action{Verb: policy.DeclareExchange, Absent: true, Why: "its publishers will watch it", Exchange: broker.Exchange{
 			VHost: p.in.Object.Spec.VHost, Name: name, Type: "fanout", Durable: true,
 			// Its own, so that no policy names one, in which a hold would be heard when no publisher is left.
@@ -118,7 +121,8 @@ func (p *pass) handsOver(g group) {
 	case !p.marked(g):
 		p.together(g, Closes)
 	case p.each(g, func(i int) string { return cmp.Or(p.unripe(g, i), p.deserted(g)) }) && p.out.HandOver == nil:
-		p.out.HandOver = &HandOver{Marker: markerOf(p.in.Object, g), Within: p.in.Object.Spec.MaxPause.Duration, Out: p.in.Object.Spec.FencedUsers}
+		p.out.HandOver = &HandOver{Marker: p.helpers.markerOf(p.in.Object, g), Within: p.in.Object.Spec.MaxPause.Duration,
+			Out: p.in.Object.Spec.FencedUsers}
 		for _, i := range g.queues {
 			if name := p.name(i); p.source[name] != nil {
 				p.out.HandOver.Shovels = append(p.out.HandOver.Shovels, ShovelOrder{Verb: DeleteShovel, Name: p.shovelOf(name), Queue: name, Why: "publishers hold"})
@@ -148,7 +152,7 @@ func (p *pass) unshifted(i int) string {
 
 // unripe says why publishers are not asked to hold yet.
 func (p *pass) unripe(g group, i int) string {
-	name, marker := p.name(i), markerOf(p.in.Object, g)
+	name, marker := p.name(i), p.helpers.markerOf(p.in.Object, g)
 	old := p.source[name]
 	tried := p.in.Tried[marker]
 	announced := slices.ContainsFunc(p.in.Source.Bindings, func(b broker.Binding) bool { return b.Source == marker })

@@ -32,15 +32,15 @@ func RoundOf(m *v1alpha1.QueueMigration) string { return Prefix(string(m.UID)) +
 // inPlace decides for all queues.
 func (p *pass) inPlace() (Decision, error) {
 	gate := ClosedBy(p.in.Source.Exchanges)
-	if gate != nil && gate.Owner == string(p.in.Object.UID) { // somebody died before it was open again: nothing else matters
+	if p.holdsGate(gate) { // somebody died before it was open again: nothing else matters
 		p.record()
-		p.out.Replace, p.out.LookAgain = &Replacement{Within: p.in.Object.Spec.MaxPause.Duration}, soon
+		p.out.Replace, p.out.LookAgain = &Replacement{Owner: gate.Owner, Within: p.in.Object.Spec.MaxPause.Duration}, soon
 		return p.out, nil
 	}
 	p.listenHere()
 	var ready []group
 	for i := range p.ledger {
-		if p.ledger[i] == Waits && p.transit(i) != nil { // the status was lost
+		if !p.ledger[i].InFlight() && len(p.helpers.found[p.name(i)]) > 0 { // the status was lost, or a predecessor left them
 			p.ledger[i] = Flipped
 		}
 		switch {
@@ -50,7 +50,7 @@ func (p *pass) inPlace() (Decision, error) {
 			p.ledger[i] = p.further(i)
 		}
 	}
-	p.begin(ready)
+	p.begin(p.fitting(ready))
 	ripe := p.ripe(gate)
 	p.record()
 	p.out.Left = p.rest()
@@ -75,7 +75,7 @@ func (p *pass) listenHere() {
 
 // transit queue of a queue; nil when there is none.
 func (p *pass) transit(i int) *broker.Queue {
-	return p.source[transitOf(string(p.in.Object.UID), p.name(i))]
+	return p.source[p.shovelOf(p.name(i))]
 }
 
 // fitsHere tells whether a queue that waits can begin. One that is a quorum queue already has nothing to wait for.
@@ -128,7 +128,19 @@ func (p *pass) unfitHere(i int) string {
 			return fmt.Sprintf("shovel %s of vhost %s may publish to it, also while nobody is connected: delete it first, or let it wait", s.Name, s.VHost)
 		}
 	}
-	return ""
+	return cmp.Or(p.hazard(i), p.tooLarge(q))
+}
+
+// hazard reports what replacing a queue now would break; "" for nothing. It is checked until the queue is replaced.
+func (p *pass) hazard(i int) string {
+	_, blocker := p.behaviour(i)
+	return cmp.Or(blocker, p.incompatible(i))
+}
+
+// outdated reports whether a transit queue was declared without the dead-letter settings that its queue has now.
+func outdated(t, q *broker.Queue) bool {
+	declared := deadLettering(&broker.Queue{Type: t.Type, Arguments: t.Arguments})
+	return q.EffectiveDefinition != nil && !broker.EqualDefinitions(declared, deadLettering(q))
 }
 
 // further is the next step of a queue that has begun.
@@ -158,6 +170,9 @@ func (p *pass) ends(i int, q, t *broker.Queue) Step {
 		return Closes
 	case q == nil || q.Type == broker.Classic:
 		return Waits
+	case !p.account(i, q):
+		p.waits[i] = "statistics that account for the messages of " + q.Name
+		return Closes
 	}
 	return Moved
 }
@@ -165,19 +180,27 @@ func (p *pass) ends(i int, q, t *broker.Queue) Step {
 // towards is the next step of a queue that is to be replaced.
 func (p *pass) towards(i int, q, t *broker.Queue) Step {
 	switch {
-	case p.in.Object.Spec.Cancel || p.in.Taken[p.name(i)] != "" || q == nil || q.Type != broker.Classic:
+	case !p.replaceable(i):
 		return Flipped
+	case p.hazard(i) != "" || (t != nil && outdated(t, q)):
+		return Flipped // its messages come back, and it is blocked or starts over
 	case t == nil:
 		p.waits[i] = "a queue for its messages to be there"
 		return Prepares
 	}
-	if p.waits[i] = dropping(t, q, p.in.Source.Capabilities); p.waits[i] != "" {
+	if p.waits[i] = cmp.Or(dropping(t, q, p.in.Source.Capabilities), p.uncarried(i)); p.waits[i] != "" {
 		return p.ledger[i]
 	}
 	if n, known := holding(t); p.ledger[i] == HandsOver && known && n > 0 && p.notSoon(i) {
 		return Flipped // its messages come back, and it has another turn
 	}
 	return HandsOver
+}
+
+// replaceable reports whether a queue is still a classic queue that this migration is to replace.
+func (p *pass) replaceable(i int) bool {
+	q := p.source[p.name(i)]
+	return !p.in.Object.Spec.Cancel && p.in.Taken[p.name(i)] == "" && q != nil && q.Type == broker.Classic
 }
 
 // resting tells whether applications are left in peace after a round.
@@ -247,9 +270,10 @@ func (p *pass) fed(name string) string {
 
 // feeders of a queue are others whose dead letters come to it by the default exchange. Without a routing key of their own, those keep the one that they were published with.
 func (p *pass) feeders(name string) (out []*broker.Queue) {
+	own := p.shovelOf(name)
 	for i := range p.in.Source.Queues {
 		q := &p.in.Source.Queues[i]
-		if q.Name == name {
+		if q.Name == name || q.Name == own {
 			continue
 		}
 		all := broker.WithArguments(q.Type, q.Arguments, q.EffectiveDefinition)
@@ -317,9 +341,11 @@ func (p *pass) takes(i int) bool {
 // doHere is what the recorded steps need to be done, and ripe the queues whose turn it is.
 func (p *pass) doHere(ripe []int) error {
 	running := len(ripe) > 0
+	p.out.Prepare = p.carryOver(p.unreplaced())
 	for i, step := range p.ledger {
 		q, t := p.source[p.name(i)], p.transit(i)
 		turn := slices.Contains(ripe, i)
+		p.dropStrays(i)
 		if err := p.keeper(i, q, t); err != nil {
 			return err
 		}
@@ -338,11 +364,21 @@ func (p *pass) doHere(ripe []int) error {
 	return nil
 }
 
+// unreplaced returns the queues that have begun and are still to be replaced.
+func (p *pass) unreplaced() (out []int) {
+	for i, step := range p.ledger {
+		if step == Prepares || step == HandsOver {
+			out = append(out, i)
+		}
+	}
+	return out
+}
+
 // keeper of the messages of a queue: it is made before they are taken out, and goes when they are back.
 func (p *pass) keeper(i int, q, t *broker.Queue) error {
 	switch step := p.ledger[i]; {
 	case step == Prepares && t == nil:
-		wanted, err := transit(string(p.in.Object.UID), q, p.in.Source.Capabilities)
+		wanted, err := transit(p.shovelOf(q.Name), q, p.in.Source.Capabilities)
 		p.out.Prepare = append(p.out.Prepare, policy.Action{Verb: policy.DeclareQueue, Queue: wanted, Absent: true, Why: "it keeps messages of " + q.Name})
 		return err
 	case step == Closes && t != nil && !p.carried(i):
@@ -360,13 +396,14 @@ func (p *pass) full(q *broker.Queue) bool {
 func (p *pass) carry(i int, way string, wanted bool) (none bool) {
 	name := p.carrier(i, way)
 	shovel, there := p.in.Shovels[name]
-	from, into, why := p.name(i), transitOf(string(p.in.Object.UID), p.name(i)), "the queue is to be replaced"
+	from, into, why := p.name(i), p.shovelOf(p.name(i)), "the queue is to be replaced"
 	if way == homeward {
 		from, into, why = into, from, "its messages come back"
 	}
 	switch {
 	case !wanted && there:
-		p.out.Shovels = append(p.out.Shovels, ShovelOrder{Verb: DeleteShovel, Name: name, Queue: from, Why: "it has done its work"})
+		p.out.Shovels = append(p.out.Shovels, ShovelOrder{Verb: DeleteShovel, Name: name, Queue: from, Into: into,
+			Why: "it has done its work"})
 	case wanted:
 		if order := p.tend(from, shovel); order != nil {
 			order.Name, order.Into = name, into
@@ -384,7 +421,8 @@ func (p *pass) round(ripe []int) *Replacement {
 	out := &Replacement{Queues: map[string]string{}, Within: p.in.Object.Spec.MaxPause.Duration, Strangers: p.in.Strangers}
 	for _, i := range ripe {
 		name := p.name(i)
-		out.Queues[name] = transitOf(string(p.in.Object.UID), name)
+		out.Queues[name] = p.shovelOf(name)
+		out.Owner = cmp.Or(out.Owner, out.Queues[name])
 		out.Shovels = append(out.Shovels, ShovelOrder{Verb: DeleteShovel, Name: p.carrier(i, outward), Queue: name, Why: "the queue is replaced"})
 		for _, feeder := range p.feeders(name) {
 			if !slices.Contains(out.Feeders, feeder.Name) {
@@ -401,7 +439,7 @@ func unapproved(v *policy.Vhost) string {
 	out := fmt.Sprintf("spec.approved to be true. All connections to vhost %s will be closed for a moment, once for some queues at a time, and applications that declare one of "+
 		"these queues will have to say x-queue-type: quorum from then on, or be refused with 406", v.Name)
 	if v.Capabilities.RelaxedDeclarations {
-		out += ", unless the cluster has quorum_queue.property_equivalence.relaxed_checks_on_redeclaration = true"
+		out += ", unless you " + v.Capabilities.RedeclarationAdvice()
 	}
-	return out
+	return out + ". Messages that are in a queue meanwhile get another exchange name, and their TTL starts again"
 }

@@ -32,6 +32,7 @@ type vhost struct {
 	bindings  []broker.Binding
 	shovels   map[string]*carrier
 	limit     *int
+	operators []broker.Policy
 	clients   []*client
 	// dying messages come to an exchange from the broker itself, whoever is connected.
 	dying string
@@ -46,6 +47,8 @@ type vhost struct {
 	happens func()
 	faults  []string
 	rounds  int
+	// shortfalls that Warren reported.
+	shortfalls []Shortfall
 	// hinders: a queue does not run empty in this round.
 	hinders func() bool
 	closed  time.Duration
@@ -56,6 +59,7 @@ type stored struct {
 	broker.Queue
 	ready, unacked []int
 	was            []int64 // what it held in the last seconds
+	delivered      int64
 }
 
 type carrier struct {
@@ -153,7 +157,7 @@ func (v *vhost) live(long time.Duration) {
 		}
 		q.unacked = slices.DeleteFunc(q.unacked, func(n int) bool { return slices.Contains(c.handles, n) })
 		most := min(v.chance.IntN(4), len(q.ready))
-		c.handles = slices.Clone(q.ready[:most])
+		c.handles, q.delivered = slices.Clone(q.ready[:most]), q.delivered+int64(most)
 		q.ready, q.unacked = q.ready[most:], append(q.unacked, c.handles...)
 	}
 	if v.dying != "" {
@@ -206,7 +210,9 @@ func (v *vhost) part() {
 
 // seen is the vhost as Warren sees it: what quorum queues hold is late.
 func (v *vhost) seen() *policy.Vhost {
-	out := &policy.Vhost{Name: "/", Capabilities: v.can, AlarmsKnown: true, Settled: true, Counted: true, ReadAt: v.now, Bindings: v.bindings}
+	out := &policy.Vhost{Name: "/", Capabilities: v.can, AlarmsKnown: true, Settled: true, Counted: true, ReadAt: v.now,
+		Bindings:         v.bindings,
+		OperatorPolicies: v.operators}
 	for _, name := range slices.Sorted(maps.Keys(v.exchanges)) {
 		out.Exchanges = append(out.Exchanges, v.exchanges[name])
 	}
@@ -218,6 +224,7 @@ func (v *vhost) seen() *policy.Vhost {
 		}
 		all := ready + unacked
 		shown.State, shown.Ready, shown.Unacknowledged, shown.Messages, shown.Consumers, shown.EffectiveDefinition = "running", &ready, &unacked, &all, &consumers, map[string]any{}
+		shown.MessageBytes, shown.Delivered = &all, new(q.delivered)
 		out.Queues = append(out.Queues, shown)
 	}
 	return out
@@ -233,7 +240,7 @@ func (v *vhost) pass() {
 		return true
 	}
 	in := Input{Object: v.object, Source: v.seen(), SourceName: "it", Heard: v.heard, Tried: v.tried, Now: v.now, Shovels: map[string]Shovel{}}
-	in.Target = in.Source
+	in.Target, in.FreeDisk = in.Source, new(int64(1<<40))
 	for name, s := range v.shovels {
 		state := broker.ShovelRunning
 		if v.now.Before(s.runs) {
@@ -245,6 +252,7 @@ func (v *vhost) pass() {
 	if err != nil {
 		v.t.Fatal(err)
 	}
+	v.shortfalls = append(v.shortfalls, d.Shortfalls...)
 	for _, a := range append(d.Prepare, d.Remove...) {
 		if dead() {
 			return
@@ -279,6 +287,9 @@ func (v *vhost) pass() {
 func (v *vhost) do(a policy.Action) {
 	name := a.Queue.Name
 	switch a.Verb {
+	case policy.PutOperatorPolicy:
+		v.note("PutOperatorPolicy %s", a.Policy.Pattern)
+		v.operators = putPolicy(v.operators, a.Policy)
 	case policy.DeclareQueue:
 		v.note("DeclareQueue %s, %s", name, a.Queue.Type)
 		if v.queues[name] == nil {
@@ -334,7 +345,7 @@ func (v *vhost) replace(r *Replacement, dead func() bool) bool {
 }
 
 func (v *vhost) stage(s Stage, r *Replacement, dead func() bool) (well, alive bool) {
-	gate := GateOf("/", string(v.object.UID), v.limit)
+	gate := GateOf("/", r.Owner, v.limit)
 	var actions []policy.Action
 	switch s {
 	case Claim:
@@ -368,7 +379,7 @@ func (v *vhost) stage(s Stage, r *Replacement, dead func() bool) (well, alive bo
 		}
 	case Restore:
 		var err error
-		if actions, err = Restoration(string(v.object.UID), v.seen().Queues, v.bindings, v.can, broker.Quorum); err != nil {
+		if actions, err = Restoration(v.seen().Queues, v.bindings, v.can, broker.Quorum); err != nil {
 			v.t.Fatal(err)
 		}
 	case Open:
@@ -414,6 +425,9 @@ func (v *vhost) run(ends string, limit time.Duration) {
 		if !v.got[n] && !left[n] {
 			v.fault("message %d is lost", n)
 		}
+	}
+	if len(v.shortfalls) > 0 {
+		v.fault("shortfalls are reported: %+v", v.shortfalls)
 	}
 	if len(v.shovels) > 0 || len(v.exchanges) > 0 || v.shut() {
 		v.fault("%d shovels and %d exchanges are left, the limit is %v", len(v.shovels), len(v.exchanges), v.limit)
@@ -547,7 +561,7 @@ func (v *vhost) once(step Step, edit func(*Input)) (Decision, string) {
 	v.t.Helper()
 	v.object.Status.Ledger = string(step)
 	in := Input{Object: v.object, Source: v.seen(), SourceName: "it", Now: v.now, Shovels: map[string]Shovel{}}
-	in.Target = in.Source
+	in.Target, in.FreeDisk = in.Source, new(int64(1<<40))
 	edit(&in)
 	d, err := Next(in)
 	if err != nil {
@@ -565,6 +579,14 @@ func (v *vhost) once(step Step, edit func(*Input)) (Decision, string) {
 func TestWhatIsInTheWayOfAQuorumQueueInPlace(t *testing.T) {
 	jobs := func(edit func(*broker.Queue)) func(*Input) {
 		return func(in *Input) { edit(&in.Source.Queues[0]) }
+	}
+	forAll := func(definition map[string]any) func(*Input) {
+		return func(in *Input) {
+			in.Source.Policies = []broker.Policy{{Name: "all", Pattern: ".*", Definition: definition}}
+			for i := range in.Source.Queues {
+				in.Source.Queues[i].EffectiveDefinition = definition
+			}
+		}
 	}
 	other := func(edit func(*broker.Queue)) func(*Input) {
 		return func(in *Input) {
@@ -615,11 +637,21 @@ func TestWhatIsInTheWayOfAQuorumQueueInPlace(t *testing.T) {
 		{"outside of the window", HandsOver, func(in *Input) {
 			in.Object.Spec.Window = &v1alpha1.MaintenanceWindow{Cron: "0 1 * * *", Duration: metav1.Duration{Duration: time.Hour}}
 		}, "next window"},
-		{"a policy for all queues", HandsOver, func(in *Input) {
-			for i := range in.Source.Queues {
-				in.Source.Queues[i].EffectiveDefinition = map[string]any{"ha-mode": "all", "max-length": int64(1000), "message-ttl": int64(1 << 50)}
-			}
-		}, "a shovel to take"},
+		{"a policy for all queues", HandsOver, forAll(map[string]any{"max-length": int64(1000), "message-ttl": int64(1 << 50)}),
+			"a shovel to take"},
+		{"a policy that quorum queues skip", HandsOver, forAll(map[string]any{"ha-mode": "all", "max-length": int64(1000)}),
+			"keeps the settings"},
+		{"a global prefetch limit", Waits, func(in *Input) {
+			in.Clients.GlobalQoS = map[string]broker.Consumer{"jobs": {User: "shop", Connection: "10.0.0.7:52144"}}
+		}, "connection 10.0.0.7:52144 of user shop"},
+		{"channels are unknown", Waits, func(in *Input) { in.Clients.Unknown = "no statistics" }, "cannot check its consumers"},
+		{"too little disk", Waits, func(in *Input) {
+			in.FreeDisk, in.Source.Queues[0].Messages, in.Source.Queues[0].MessageBytes = new(int64(1<<30)), new(int64(1)),
+				new(int64(1<<30))
+		}, "needs 2049 MiB of disk space on each node, and one has 1024 MiB"},
+		{"the disk is unknown", Waits, func(in *Input) {
+			in.FreeDisk, in.Source.Queues[0].Messages = nil, new(int64(1))
+		}, "free disk space"},
 		{"a policy that drops there alone", HandsOver, func(in *Input) { in.Source.Queues[1].EffectiveDefinition = map[string]any{"max-length": int64(10)} }, "max-length would drop"},
 		{"a policy by which it expires", HandsOver, func(in *Input) { in.Source.Queues[1].EffectiveDefinition = map[string]any{"expires": int64(1000)} }, "expires would drop"},
 	} {
@@ -627,7 +659,7 @@ func TestWhatIsInTheWayOfAQuorumQueueInPlace(t *testing.T) {
 			v := newVhost(t, 1, "3.10.8")
 			v.add("jobs", 0, client{})
 			if c.step != Waits {
-				kept, err := transit(string(v.object.UID), &v.queues["jobs"].Queue, v.can)
+				kept, err := transit(transitOf(string(v.object.UID), "jobs"), &v.queues["jobs"].Queue, v.can)
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -46,7 +46,7 @@ func (w *world) check() {
 // Plans leave out what has these names.
 func TestNamesAreKnownAsOurs(t *testing.T) {
 	m := &v1alpha1.QueueMigration{ObjectMeta: metav1.ObjectMeta{UID: "6d1e"}, Spec: v1alpha1.QueueMigrationSpec{Queues: []v1alpha1.MigratedQueue{{Name: "jobs"}}}}
-	for _, name := range []string{gateName, transitOf("6d1e", "jobs"), markerOf(m, group{queues: []int{0}})} {
+	for _, name := range []string{gateName, transitOf("6d1e", "jobs"), (Helpers{}).markerOf(m, group{queues: []int{0}})} {
 		if !definitions.OfWarren(name) {
 			t.Errorf("%s is taken for somebody else's", name)
 		}
@@ -254,7 +254,9 @@ func TestOrderSurvivesEveryCrash(t *testing.T) {
 				switch {
 				case w.chance.IntN(100) > 0:
 				case w.chance.IntN(2) == 0: // what nobody confirmed is sent again
-					a.announced, a.kept = "", append([]int{max(a.next-1-len(a.kept), 0)}, a.kept...)
+					if a.announced = ""; a.sent[max(a.next-1-len(a.kept), 0)] { // not one that died with its publisher
+						a.kept = append([]int{max(a.next-1-len(a.kept), 0)}, a.kept...)
+					}
 				default:
 					a.publisher = publisher{next: a.next}
 				}

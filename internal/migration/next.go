@@ -39,6 +39,14 @@ type Input struct {
 	Trust Trust
 	// Taken are queues that another migration has, with the reason.
 	Taken map[string]string
+	// Living are the name prefixes of all other migrations: their helper objects are not adopted.
+	Living map[string]bool
+	// Published routes, for a migration without a status.
+	Published Published
+	// Clients of the queues that become quorum queues.
+	Clients Clients
+	// FreeDisk is the number of bytes above the disk alarm on the fullest node of the source; nil if a node does not report it.
+	FreeDisk *int64
 	// Along are queues that other migrations bring to the same target, and that cannot come back.
 	Along map[string]bool
 	// Others are the shovels of the whole source that do not belong to this migration. Strangers: there may be users that the source does not know itself. Both
@@ -87,6 +95,8 @@ type Decision struct {
 	Blocked []v1alpha1.BlockedQueue
 	// Forsaken are queues whose shovels are not started anew any more for now, said once, with what is wrong.
 	Forsaken []v1alpha1.BlockedQueue
+	// Shortfalls of the queues whose conversion ends in this reconcile.
+	Shortfalls []Shortfall
 	// Returned are old queues that got messages after they had moved.
 	Returned []string
 	// Heard so far, for the next pass.
@@ -103,6 +113,8 @@ type Shovel struct {
 	Declared bool
 	// Most messages that it fetches; 0 for all.
 	Most int64
+	// NoInlet: it is declared and does not publish to a bound inlet.
+	NoInlet bool
 	// State that a node tells of; "" when none does.
 	State  broker.ShovelState
 	Reason string
@@ -143,6 +155,14 @@ type pass struct {
 	missing     map[string]string
 	waits       []string
 	out         Decision
+	helpers     Helpers
+	// index is the position of each queue in the spec.
+	index map[string]int
+	// rankings and routing of the source and the target, and fedBy, are computed on first use.
+	rankings *[2]rankings
+	routing  *[2]*policy.Router
+	reached  map[[3]string]reach
+	fedBy    map[string]string
 }
 
 // Next decides what to do. An error means that the status cannot be read.
@@ -152,11 +172,20 @@ func Next(in Input) (Decision, error) {
 		return Decision{}, err
 	}
 	p := &pass{in: in, was: ledger, ledger: slices.Clone(ledger), source: byName(in.Source), target: byName(in.Target), waits: make([]string, len(ledger))}
+	p.helpers = FindHelpers(in)
 	if in.Object.Spec.InPlace() {
 		return p.inPlace()
 	}
 	p.into, p.there, p.missing = waysOf(in.Source.Bindings), waysOf(in.Target.Bindings), map[string]string{}
 	names := namesOf(in.Object)
+	p.index, p.reached = make(map[string]int, len(names)), map[[3]string]reach{}
+	for i, name := range names {
+		p.index[name] = i
+	}
+	if p.resume(); !slices.Equal(p.was, p.ledger) {
+		p.record()
+		return p.out, nil
+	}
 	groups := groupsOf(in.Object, in.Source.Bindings)
 	p.listen()
 	p.out.OutOfOrder = in.Object.Status.OutOfOrder
@@ -404,6 +433,15 @@ func (p *pass) each(g group, waits func(i int) string) bool {
 func (p *pass) unprepared(i int) string {
 	if len(p.preparations(i)) > 0 {
 		return "the target to have the queue and what leads to it"
+	}
+	d := p.downstream(i)
+	if len(d.open) > 0 {
+		return "the target to route " + d.open[0].what + " as the source does"
+	}
+	for _, j := range d.queues {
+		if why := p.uncarried(j); why != "" {
+			return why
+		}
 	}
 	return ""
 }

@@ -59,6 +59,8 @@ func (p *pass) needed(old *broker.Queue) string {
 		return "the target has no such queue"
 	case now.State != "running":
 		return "the queue on the target does not run"
+	case p.feeder(old.Name) != "":
+		return "queue " + p.feeder(old.Name) + " stays on the source and dead-letters to it"
 	case !isZero(old.Consumers):
 		return "it has consumers, or the source does not say"
 	case !p.out.Heard[consumersOf(old.Name)].lasted(quiet) || !p.out.Heard[old.Name].lasted(quiet):

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/warren-mq/warren/internal/broker"
@@ -27,6 +26,8 @@ const (
 
 // Replacement is one round in which queues of a vhost are replaced by new ones of the same names.
 type Replacement struct {
+	// Owner of the gate: the transit queue of the first queue, or the owner of a gate that was left closed.
+	Owner string
 	// Queues whose turn it is, by name, with their transit queues; none when a vhost is to be opened that was left closed.
 	Queues map[string]string
 	// Shovels to be deleted before.
@@ -125,23 +126,21 @@ type remembered struct {
 	Arguments map[string]any `json:"arguments"`
 }
 
-// transitOf a queue of a migration.
-func transitOf(uid, queue string) string { return Prefix(uid) + short(queue) }
-
-// transit is the queue that keeps the messages of another one while that is replaced.
-func transit(uid string, q *broker.Queue, can broker.Capabilities) (broker.Queue, error) {
+// transit is the queue that keeps the messages of another one while that is replaced. It dead-letters them as that queue would.
+func transit(name string, q *broker.Queue, can broker.Capabilities) (broker.Queue, error) {
 	text, err := json.Marshal(remembered{q.Name, q.Arguments})
 	arguments := map[string]any{"x-queue-type": string(broker.Quorum), standsFor: string(text)}
+	maps.Copy(arguments, deadLettering(q))
 	if can.UnlimitedDelivery {
 		arguments["x-delivery-limit"] = int64(-1) // a shovel whose connection breaks returns what it had
 	}
-	return broker.Queue{VHost: q.VHost, Name: transitOf(uid, q.Name), Type: broker.Quorum, Durable: true, Arguments: arguments}, err
+	return broker.Queue{VHost: q.VHost, Name: name, Type: broker.Quorum, Durable: true, Arguments: arguments}, err
 }
 
 // Diversions give the bindings of queues to their transit queues. For a moment both have one, so that no message finds neither.
 func Diversions(queues map[string]string, bindings []broker.Binding) (out []policy.Action) {
 	for _, b := range bindings {
-		if to := queues[b.Destination]; to != "" && !b.ToExchange && b.Source != "" {
+		if to := queues[b.Destination]; to != "" && !b.ToExchange && b.Source != "" && !IsInlet(b.Source) {
 			there := b
 			there.Destination = to
 			out = append(out, policy.Action{Verb: policy.Bind, Binding: there}, policy.Action{Verb: policy.Unbind, Binding: b})
@@ -152,7 +151,7 @@ func Diversions(queues map[string]string, bindings []broker.Binding) (out []poli
 
 // Restoration is what makes a vhost whole again: queues that are gone while their transit queues are there, and bindings, which go back from those. It may be
 // repeated, and does nothing where nothing was removed. as is the type that the queues get.
-func Restoration(uid string, queues []broker.Queue, bindings []broker.Binding, can broker.Capabilities, as broker.QueueType) ([]policy.Action, error) {
+func Restoration(queues []broker.Queue, bindings []broker.Binding, can broker.Capabilities, as broker.QueueType) ([]policy.Action, error) {
 	there := map[string]bool{}
 	for _, q := range queues {
 		there[q.Name] = true
@@ -160,7 +159,7 @@ func Restoration(uid string, queues []broker.Queue, bindings []broker.Binding, c
 	var out []policy.Action
 	for _, t := range queues {
 		text, _ := t.Arguments[standsFor].(string)
-		if !strings.HasPrefix(t.Name, Prefix(uid)) || text == "" {
+		if !helperName.MatchString(t.Name) || text == "" {
 			continue
 		}
 		was := remembered{}
@@ -175,7 +174,7 @@ func Restoration(uid string, queues []broker.Queue, bindings []broker.Binding, c
 			out = append(out, policy.Action{Verb: policy.DeclareQueue, Queue: old})
 		}
 		for _, b := range bindings {
-			if b.Destination != t.Name || b.ToExchange || b.Source == "" {
+			if b.Destination != t.Name || b.ToExchange || b.Source == "" || IsInlet(b.Source) {
 				continue
 			}
 			back := b
@@ -196,6 +195,10 @@ func becomes(q *broker.Queue, can broker.Capabilities) broker.Queue {
 func dropping(t, q *broker.Queue, can broker.Capabilities) string {
 	if t.EffectiveDefinition == nil || q.EffectiveDefinition == nil {
 		return "the cluster to say which policies are in force"
+	}
+	if own := deadLettering(q); len(own) > 0 && !broker.EqualDefinitions(own, deadLettering(t)) {
+		return "policies to leave out queues whose names begin with warren-: dead-letter-routing-key would misroute dead letters of " +
+			q.Name
 	}
 	there, here := broker.WithArguments(t.Type, t.Arguments, t.EffectiveDefinition), broker.WithArguments(q.Type, q.Arguments, q.EffectiveDefinition)
 	for _, key := range slices.Sorted(maps.Keys(there)) {

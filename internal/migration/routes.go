@@ -67,12 +67,12 @@ type route struct {
 var phases = map[Step]string{Waits: "Before", Prepares: "Before", Watches: "Watching", HandsOver: "Flipped", Flipped: "Flipped", Closes: "Flipped", Moved: "Settled"}
 
 // routeOf the queues and exchanges of a group at a step.
-func routeOf(m *v1alpha1.QueueMigration, g group, step Step) route {
+func (h Helpers) routeOf(m *v1alpha1.QueueMigration, g group, step Step) route {
 	out := route{Class: m.Spec.WorkloadClass, Phase: phases[step]}
 	switch {
 	case m.Spec.Ordering != v1alpha1.OrderingStrict:
 	case step == Watches || step == HandsOver:
-		out.Phase, out.Marker = "Handover", markerOf(m, g)
+		out.Phase, out.Marker = "Handover", h.markerOf(m, g)
 	case step.rank() > HandsOver.rank():
 		out.Phase = phases[Moved] // one at a time reads the old queue
 	}
@@ -81,7 +81,7 @@ func routeOf(m *v1alpha1.QueueMigration, g group, step Step) route {
 
 // Routes is the routes file for the recorded steps. Queues of the class that are not in the migration are on the source. An exchange is as
 // far as the last of the queues behind it, which are told to go on together.
-func Routes(m *v1alpha1.QueueMigration, source, target Where, bindings []broker.Binding) (string, error) {
+func (h Helpers) Routes(m *v1alpha1.QueueMigration, source, target Where, bindings []broker.Binding) (string, error) {
 	ledger, err := Ledger(m)
 	if err != nil {
 		return "", err
@@ -97,11 +97,11 @@ func Routes(m *v1alpha1.QueueMigration, source, target Where, bindings []broker.
 		parts := g.parts(names, ledger)
 		for _, part := range parts {
 			for _, i := range part.queues {
-				out.Queues[names[i]] = routeOf(m, part, ledger[i])
+				out.Queues[names[i]] = h.routeOf(m, part, ledger[i])
 			}
 		}
 		for _, exchange := range g.exchanges {
-			out.Exchanges[exchange] = routeOf(m, parts[0], lowest(ledger, parts[0].queues))
+			out.Exchanges[exchange] = h.routeOf(m, parts[0], lowest(ledger, parts[0].queues))
 		}
 	}
 	text, err := json.MarshalIndent(out, "", "  ")

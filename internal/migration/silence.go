@@ -32,6 +32,7 @@ type Silence struct {
 	ebb         ebb
 	// fetched is when the last portion of its messages was ordered; zero when none was.
 	fetched time.Time
+	tally   tally
 }
 
 // hear adds a look at a queue, which was asked for at a time, to the silence so far.
@@ -40,7 +41,7 @@ func (s Silence) hear(q *broker.Queue, at time.Time) Silence {
 		return s
 	}
 	out := s.quiet(q, at)
-	out.ebb, out.fetched, out.revived = s.ebb.look(q, at), s.fetched, s.revived
+	out.ebb, out.fetched, out.revived, out.tally = s.ebb.look(q, at), s.fetched, s.revived, s.tally
 	return out
 }
 

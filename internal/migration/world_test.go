@@ -50,6 +50,9 @@ type world struct {
 	// told is the routes file, and about what it was made from.
 	told  file
 	about string
+	// published is its text, and helpers are the names that the last reconcile found.
+	published string
+	helpers   Helpers
 
 	log    strings.Builder
 	ledger string
@@ -63,6 +66,7 @@ type side struct {
 	exchanges map[string]bool
 	bindings  []broker.Binding
 	alarms    []string
+	operators []broker.Policy
 }
 
 // message of an application, by its number.
@@ -269,14 +273,16 @@ func (w *world) account() {
 
 // routes as applications are told now.
 func (w *world) routes() {
-	if about := fmt.Sprint(w.object.Status.Ledger, len(w.source.queues)); w.about != about {
+	lost := w.object.Status.Ledger == "" && w.published != "" // the ConfigMap stays as it is until the next reconcile
+	if about := fmt.Sprint(w.object.Status.Ledger, len(w.source.queues)); w.about != about && !lost {
 		old := &policy.Vhost{Bindings: w.source.bindings}
 		for name := range w.source.queues {
 			old.Queues = append(old.Queues, broker.Queue{Name: name})
 		}
-		text, err := Routes(w.object, Where{Name: "old", Hosts: []string{"old:5672"}, VHost: "/"}, Where{Name: "new", Hosts: []string{"new:5672"}, VHost: "/"},
+		text, err := w.helpers.Routes(w.object, Where{Name: "old", Hosts: []string{"old:5672"}, VHost: "/"},
+			Where{Name: "new", Hosts: []string{"new:5672"}, VHost: "/"},
 			Ways(Input{Object: w.object, Source: old, Target: &policy.Vhost{Bindings: w.target.bindings}}))
-		w.about, w.told = about, file{}
+		w.about, w.told, w.published = about, file{}, text
 		if err != nil || json.Unmarshal([]byte(text), &w.told) != nil {
 			w.t.Fatal(err, text)
 		}
@@ -463,7 +469,9 @@ func (w *world) vhost(s *side, which, version string) *policy.Vhost {
 			bindings = append(bindings, broker.Binding{VHost: "/", Source: a.announced, Destination: a.announced + ".x"})
 		}
 	}
-	v := &policy.Vhost{Name: "/", Capabilities: capabilities, Alarms: s.alarms, AlarmsKnown: true, Bindings: bindings, ReadAt: w.now, Counted: true}
+	v := &policy.Vhost{Name: "/", Capabilities: capabilities, Alarms: s.alarms, AlarmsKnown: true, Bindings: bindings,
+		ReadAt: w.now, Counted: true,
+		OperatorPolicies: s.operators}
 	for _, name := range slices.Sorted(maps.Keys(s.exchanges)) {
 		v.Exchanges = append(v.Exchanges, broker.Exchange{VHost: "/", Name: name, Type: "direct", Durable: true})
 	}
@@ -514,6 +522,8 @@ func (w *world) pass() {
 	if w.out {
 		in.Limits["plain"] = 0
 	}
+	in.Published = Published{Files: []string{w.published}, Source: "old", Target: "new"}
+	w.helpers = FindHelpers(in)
 	d, err := Next(in)
 	if err != nil {
 		w.t.Fatal(err)
@@ -579,8 +589,11 @@ func (w *world) pass() {
 }
 
 func (w *world) declare(a policy.Action) {
-	fmt.Fprintf(&w.log, "%4.0f s  %s %s%s%s\n", w.now.Sub(w.begun).Seconds(), a.Verb, a.Queue.Name, a.Exchange.Name, a.Binding.RoutingKey)
+	fmt.Fprintf(&w.log, "%4.0f s  %s %s%s%s\n", w.now.Sub(w.begun).Seconds(), a.Verb, a.Queue.Name, a.Exchange.Name,
+		a.Binding.RoutingKey+a.Policy.Pattern)
 	switch a.Verb {
+	case policy.PutOperatorPolicy:
+		w.target.operators = putPolicy(w.target.operators, a.Policy)
 	case policy.DeclareQueue:
 		if there := w.target.queues[a.Queue.Name]; there == nil || there.hollow {
 			w.target.queues[a.Queue.Name] = &queue{kind: a.Queue.Type}

@@ -3,6 +3,7 @@ package observe
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/definitions"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/internal/policy"
@@ -64,6 +66,9 @@ func (r Reader) end(ctx context.Context, m *v1alpha1.QueueMigration, ref v1alpha
 		return End{}, &policy.Refusal{Reason: at.Reason, Message: which + ": " + at.Message}
 	}
 	b, err := r.Open(ctx, m.Namespace, at, false)
+	if errors.Is(err, policy.ErrNoSecret) && !m.DeletionTimestamp.IsZero() { // as when the namespace is deleted
+		b, err = r.OpenToLeave(ctx, m.Namespace, at)
+	}
 	if err == nil {
 		if _, _, err = b.facts(ctx); broker.KindOf(err) == broker.Unauthorized && at.Secret != "" { // it may have changed since it was read
 			b, err = r.Open(ctx, m.Namespace, at, true)
@@ -145,14 +150,17 @@ func (r Reader) meets(ctx context.Context, at policy.Target, namespace string, s
 // Migration is what both clusters say of the vhost of a QueueMigration.
 func (r Reader) Migration(ctx context.Context, m *v1alpha1.QueueMigration, source, target End, notOlderThan time.Time) (in migration.Input, err error) {
 	in = migration.Input{Object: m, SourceName: source.Where.Name, Shovels: map[string]migration.Shovel{}}
-	parts := Parts{Needs: policy.Needs{Counts: true, Bytes: true, Topology: true}}
+	parts := Parts{Needs: policy.Needs{Counts: true, Bytes: true, Topology: true}, Operators: true}
 	if in.Source, err = source.Vhost(ctx, m.Spec.VHost, parts, notOlderThan); err != nil {
 		return in, err
 	}
-	if in.Limits, err = source.limitsOf(ctx, m.Spec.FencedUsers); err != nil {
+	if in.Limits, err = source.LimitsOf(ctx, m.Spec.FencedUsers); err != nil {
 		return in, err
 	}
-	if in.Target, err = target.Vhost(ctx, m.Spec.VHost, parts, notOlderThan); err != nil || m.Spec.Strategy != v1alpha1.StrategyShovel {
+	if in.Target, err = target.Vhost(ctx, m.Spec.VHost, parts, notOlderThan); err != nil {
+		return in, err
+	}
+	if err := r.beforeBeginning(ctx, source, target, &in); err != nil || m.Spec.Strategy != v1alpha1.StrategyShovel {
 		return in, err
 	}
 	if !m.Spec.InPlace() {
@@ -164,14 +172,8 @@ func (r Reader) Migration(ctx context.Context, m *v1alpha1.QueueMigration, sourc
 	if err != nil {
 		return in, err
 	}
-	for _, s := range declared {
-		if s.VHost == m.Spec.VHost {
-			in.Shovels[s.Name] = migration.Shovel{Declared: true, Most: s.Most}
-		}
-		if !strings.HasPrefix(s.Name, migration.Prefix(string(m.UID))) {
-			in.Others = append(in.Others, s)
-		}
-	}
+	in.Shovels = migration.Declared(declared, in.Target)
+	in.Others = slices.DeleteFunc(declared, func(s broker.Shovel) bool { return definitions.OfWarren(s.Name) })
 	if in.Strangers, err = source.strangers(ctx); err != nil {
 		return in, err
 	}
@@ -195,8 +197,8 @@ func (e End) Holders(ctx context.Context, vhost string, queues []string) map[str
 	return out
 }
 
-// limitsOf connections of those users whom the cluster has itself.
-func (b Broker) limitsOf(ctx context.Context, users []string) (map[string]int, error) {
+// LimitsOf connections of those users whom the cluster has itself.
+func (b Broker) LimitsOf(ctx context.Context, users []string) (map[string]int, error) {
 	if len(users) == 0 {
 		return nil, nil
 	}

@@ -57,6 +57,7 @@ type vhostSnapshot struct {
 	queues              cell[*listing]
 	exchanges           cell[[]broker.Exchange]
 	bindings            cell[[]broker.Binding]
+	globalQoS           cell[map[string]broker.Consumer]
 	used                time.Time
 }
 

@@ -78,7 +78,11 @@ func (r Reader) FromTemplate(s *v1alpha1.ClusterSplit, class v1alpha1.SplitClass
 		return nil, err
 	}
 	c := &v1alpha1.WorkloadCluster{}
-	return c, r.ClusterSchema.Into(manifest, c)
+	if err := r.ClusterSchema.Into(manifest, c); err != nil {
+		return c, err
+	}
+	split.KeepClientsWorking(c)
+	return c, nil
 }
 
 // source is all that is in a broker.
@@ -171,7 +175,7 @@ func (r Reader) target(ctx context.Context, namespace string, to policy.Target, 
 	if err != nil {
 		return fail(err)
 	}
-	t.Identity, t.Capabilities = b.UID, facts.capabilities
+	t.Identity, t.Capabilities, t.Declarations = b.UID, facts.capabilities, described.Declarations
 	one, err := b.is(ctx, from)
 	if err != nil {
 		return fail(err)

@@ -443,7 +443,8 @@ func lostKeys(other *broker.Policy, want broker.Policy, q *broker.Queue, c broke
 	var out []string
 	for _, key := range slices.Sorted(maps.Keys(other.Definition)) {
 		_, kept := want.Definition[key]
-		inert := !c.KnowsPolicyKey(key) || key == "queue-leader-locator"
+		inert := !c.KnowsPolicyKey(key) || key == "queue-leader-locator" ||
+			(key == "dead-letter-strategy" && other.Definition[key] == "at-most-once") // the default
 		if supported, _ := c.SupportsDefinition(q.Type, map[string]any{key: nil}); !kept && !inert && supported {
 			out = append(out, key)
 		}

@@ -17,6 +17,14 @@ const noSecretAfter = time.Minute
 // ErrNoSecret is the failure to reach a broker whose connection Secret is gone.
 var ErrNoSecret = errors.New("it does not exist in this namespace")
 
+// Patience is how long a deletion waits for a broker after this failure.
+func Patience(failure error) time.Duration {
+	if errors.Is(failure, ErrNoSecret) {
+		return noSecretAfter
+	}
+	return OrphanAfter
+}
+
 // handOverTime is how long a departing owner waits for the next owner to record that it has taken over.
 const handOverTime = time.Minute
 

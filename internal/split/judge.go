@@ -27,6 +27,7 @@ func (v *vhost) judge() {
 		}
 		v.deadLetters(q, has)
 		v.policies(q, has)
+		v.declarations(q)
 	}
 }
 
@@ -69,8 +70,16 @@ func (v *vhost) deadLetters(q *Queue, has *broker.Queue) {
 
 // dying messages of a queue that keep their routing key have one by which they came: the queue's name, or that of a binding.
 func (v *vhost) dying(q *Queue, exchange string, key *string) (sure, maybe []string) {
-	if key != nil || v.anyKey[q.Name] {
+	if key != nil {
 		return v.routes(exchange, key)
+	}
+	if v.anyKey[q.Name] {
+		sure, maybe = v.routes(exchange, nil)
+		if pattern, bound := v.pattern[q.Name]; bound { // read as a routing key, a topic pattern matches itself
+			matched, _ := v.routes(exchange, &pattern)
+			sure = slices.Concat(sure, matched)
+		}
+		return sure, maybe
 	}
 	for _, own := range append([]string{q.Name}, v.keys[q.Name]...) {
 		to, perhaps := v.routes(exchange, &own)
@@ -115,10 +124,10 @@ func (v *vhost) policies(q *Queue, has *broker.Queue) {
 	}
 	effective := broker.MergeOperator(definitionOf(user), definitionOf(operator))
 	was, will := broker.WithArguments(has.Type, has.Arguments, has.EffectiveDefinition), broker.WithArguments(then.Type, then.Arguments, effective)
-	if lost := lost(was, will, q.TargetType); lost != "" {
+	if lost := definitions.Lost(was, will, q.TargetType); lost != "" {
 		v.block(q, LosesPolicy, lost)
 	}
-	if drops := dropped(q, was, will); drops != "" {
+	if drops := definitions.Dropped(has, was, will); drops != "" {
 		v.block(q, DropsOnArrival, drops)
 	}
 	_, dead := will["dead-letter-exchange"]
@@ -128,45 +137,4 @@ func (v *vhost) policies(q *Queue, has *broker.Queue) {
 	if q.TargetType == broker.Quorum && target.Capabilities.DefaultDeliveryLimit != nil && isNew && !dead && !limited && !argument {
 		v.note(q, DeliveryLimit, "")
 	}
-}
-
-// kept are the keys of policies that change what becomes of messages.
-var kept = []string{"dead-letter-exchange", "dead-letter-routing-key", "expires", "max-length", "max-length-bytes", "message-ttl", "overflow"}
-
-// lost names what is in force today and would not be.
-func lost(was, will map[string]any, to broker.QueueType) string {
-	for _, key := range kept {
-		before, had := was[key]
-		after, has := will[key]
-		switch {
-		case !had:
-		case key == "overflow" && to == broker.Quorum && before == "reject-publish-dlx":
-			return "overflow reject-publish-dlx, which quorum queues do not have"
-		case !has:
-			return fmt.Sprintf("%s %v", key, before)
-		case strings.HasPrefix(key, "dead-letter") && before != after:
-			return fmt.Sprintf("%s %v, and %v instead", key, before, after)
-		}
-	}
-	return ""
-}
-
-// dropped names a limit that the target has and the source has not, or not so low, and that the messages in the queue are above, or
-// may be.
-func dropped(q *Queue, was, will map[string]any) string {
-	for _, limit := range []struct {
-		key   string
-		depth *int64
-	}{{"max-length", q.Messages}, {"max-length-bytes", q.Bytes}, {"message-ttl", nil}, {"expires", nil}} {
-		after, has := will[limit.key].(int64)
-		before, had := was[limit.key].(int64)
-		if !has || had && before <= after || limit.depth != nil && *limit.depth <= after {
-			continue
-		}
-		return fmt.Sprintf("%s %d", limit.key, after)
-	}
-	if was["overflow"] == "reject-publish" && will["overflow"] == "drop-head" {
-		return "overflow drop-head"
-	}
-	return ""
 }

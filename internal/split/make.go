@@ -70,6 +70,9 @@ func (p *planner) targets() {
 		if p.in.Options.Shovel && t.Plugins != nil && slices.ContainsFunc(shovelPlugins, func(name string) bool { return !slices.Contains(t.Plugins, name) }) {
 			p.find(ShovelPluginMissing, name)
 		}
+		if p.in.Options.Shovel {
+			p.find(ShovelRepublishes, name)
+		}
 	}
 }
 
@@ -131,7 +134,9 @@ type vhost struct {
 	// keys of bindings by which messages come to queues, and the queues to which they come by any.
 	keys   map[string][]string
 	anyKey map[string]bool
-	joins  []broker.Binding
+	// pattern is one topic pattern with wildcards that a queue is bound by.
+	pattern map[string]string
+	joins   []broker.Binding
 	// known routes of dead letters: the queues that they surely get to, and those that they may.
 	known map[route][2][]string
 }
@@ -140,7 +145,7 @@ func (p *planner) vhost(name string) *vhost {
 	d := p.in.Source.Has
 	v := &vhost{planner: p, at: map[string]int{}, needed: map[string]uint64{}, feeds: map[string]uint64{}, dead: map[string]bool{},
 		reached: map[string]uint64{}, classic: map[string]uint64{}, known: map[route][2][]string{},
-		keys: map[string][]string{}, anyKey: map[string]bool{}}
+		keys: map[string][]string{}, anyKey: map[string]bool{}, pattern: map[string]string{}}
 	v.has = policy.Vhost{Name: name, Capabilities: p.in.Source.Capabilities}
 	// What migrations have there for a while is nobody's plan.
 	plans := func(vhost, object string) bool { return vhost == name && !definitions.OfWarren(object) }

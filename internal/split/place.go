@@ -80,6 +80,9 @@ func (v *vhost) arrives(b *broker.Binding) {
 		return
 	}
 	v.anyKey[b.Destination] = true
+	if kind == "topic" {
+		v.pattern[b.Destination] = b.RoutingKey
+	}
 }
 
 // upwards gives each exchange what those have that it sends to.

@@ -33,6 +33,8 @@ const (
 	DropsOnArrival      Code = "DropsOnArrival"
 	DiffersOnTarget     Code = "DiffersOnTarget"
 	TwoActiveConsumers  Code = "TwoActiveConsumers"
+
+	RedeclarationRejected Code = "RedeclarationRejected"
 )
 
 // What blocks and is no queue.
@@ -67,6 +69,7 @@ const (
 	FederatedExchange   Code = "FederatedExchange"
 	CapacityUnknown     Code = "CapacityUnknown"
 	FromExport          Code = "FromExport"
+	ShovelRepublishes   Code = "ShovelRepublishes"
 )
 
 // meaning of a code: what it is about, whether it blocks, what it means and what to do.
@@ -117,6 +120,9 @@ var meanings = map[Code]meaning{
 	DropsOnArrival:     {queues, Blocks, "the target would drop messages that the source keeps: raise the limit there, or let the queue run down first"},
 	DiffersOnTarget:    {queues, Blocks, "the target has queues of these names that are not the same, and a queue's type and arguments never change: delete those that are empty, or give the class another queueType"},
 	TwoActiveConsumers: {queues, Blocks, "they have a single active consumer, and while they move each of the clusters would have one: give their class ordering: Strict, with strategy: Shovel"},
+	RedeclarationRejected: {queues, Blocks, "they become quorum queues, and the target would reject clients that declare them without " +
+		"a type or as classic (406): add the setting to the target's spec.config (the default queue type to spec.defaults), or set " +
+		"clientsDeclareQuorum on their class if no application declares them that way"},
 
 	SharedExchange: {exchanges, Blocks, "queues of several clusters are bound to them, and who publishes to one cluster reaches no queue of another: put the queues into one class, " +
 		"or give each class an exchange of its own, let publishers publish to each, and remove the old bindings"},
@@ -135,10 +141,14 @@ var meanings = map[Code]meaning{
 		"with users that publish there alone"},
 	TooSmall: {clusters, Blocks, "they have less than what is planned for them needs: make them larger, or move some classes elsewhere"},
 
-	BecomesQuorum: {queues, Notes, "they become quorum queues: applications that declare them have to say x-queue-type: quorum from then on (or nothing, where the target has " +
-		"quorum_queue.property_equivalence.relaxed_checks_on_redeclaration = true)"},
-	LosesMirrors:        {queues, Notes, "they have mirrors today, and classic queues of the target's version have none: a node that is down takes them along; queueType: Quorum keeps copies"},
-	DeliveryLimit:       {queues, Notes, "quorum queues of RabbitMQ 4 drop a message that was returned 20 times, and nothing dead-letters it: give them a dead-letter exchange or a delivery-limit by a QueuePolicy"},
+	BecomesQuorum: {queues, Notes, "they become quorum queues: applications that declare them without a type or as classic need " +
+		"quorum_queue.property_equivalence.relaxed_checks_on_redeclaration = true on the target, and before RabbitMQ 4.0 also a default " +
+		"queue type on the vhost. Warren sets both on clusters that it creates from a template"},
+	ShovelRepublishes: {clusters, Notes, "shovels publish the backlog again on these clusters. Body, properties, headers and routing key " +
+		"are kept. The exchange name changes, a TTL starts again, BCC keys are forgotten, and RabbitMQ 4 restarts x-death counts"},
+	LosesMirrors: {queues, Notes, "they have mirrors today, and classic queues of the target's version have none: a node that is down takes them along; queueType: Quorum keeps copies"},
+	DeliveryLimit: {queues, Notes, "quorum queues of RabbitMQ 4 drop a message after 20 deliveries by default, so Warren lifts that " +
+		"limit with an operator policy: to have a limit, set delivery-limit and a dead-letter exchange with a QueuePolicy"},
 	DeadLettersMayLeave: {queues, Notes, "their dead letters may go to a queue of another cluster, where they would be dropped: it depends on the routing key of the message; list that queue in sharedQueues to be sure"},
 	DeadLettersVanish:   {queues, Notes, "their dead-letter exchange does not exist or leads nowhere: RabbitMQ drops their dead letters today, and will"},
 	PolicyUnknown:       {queues, Notes, "which policy is in force on them is not known: two of equal priority match, or only RabbitMQ can evaluate the pattern; look at the queue's page of the management UI"},

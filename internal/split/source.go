@@ -15,8 +15,11 @@ type Input struct {
 	// Targets that the classes name, by key.
 	Targets map[string]Target
 	// Begun are queues that are on their way or have moved: nothing is in their way any more.
-	Begun   map[Object]bool
-	Options Options
+	Begun map[Object]bool
+	// Accepted are the queues of a plan that was approved while it was executable. Earlier releases only noted that clients may be
+	// rejected on the target, and such an approval stays valid.
+	Accepted map[Object]bool
+	Options  Options
 }
 
 // Source is the RabbitMQ that is to be split.
@@ -54,6 +57,8 @@ type Class struct {
 	Strict bool
 	// Fenced: users who publish to it are kept out of the source when it moves, so that all of its queues go together.
 	Fenced bool
+	// DeclaresQuorum: its applications do not declare their queues without a type or as classic.
+	DeclaresQuorum bool
 	// PeakRate is how many messages a second are published to it at its peak; nil when nobody said.
 	PeakRate *float64
 	// SeenRate is the highest that was seen earlier; nil for none.
@@ -71,6 +76,8 @@ type Target struct {
 	Assumed string
 	// Made for the split, from a template: it may not be there yet.
 	Made bool
+	// Templated: a class describes it with a template. Unlike Made, it is also set in a plan from an export.
+	Templated bool
 	// Unusable says why nothing can go there; "" when it can.
 	Unusable string
 	Nodes    *int
@@ -80,6 +87,8 @@ type Target struct {
 	Rate *float64
 	// Plugins that all its nodes have.
 	Plugins []string
+	// Declarations is how it treats clients that declare a quorum queue as they did the classic one; nil if unknown.
+	Declarations *Declarations
 	// Has is what is in it already; nil when it is not known.
 	Has *definitions.Document
 }

@@ -29,9 +29,11 @@ func Read(spec v1alpha1.ClusterSplitSpec, namespace string) Input {
 		}
 		class.Strict = cmp.Or(c.Ordering, spec.Migration.Ordering) == v1alpha1.OrderingStrict
 		class.Fenced, class.PeakRate = len(c.FencedUsers) > 0, number(c.PeakRate)
+		class.DeclaresQuorum = c.ClientsDeclareQuorum
 		in.Classes = append(in.Classes, class)
 		target := in.Targets[class.Target]
 		target.Name = RefOf(c).Name
+		target.Templated = target.Templated || c.Target.Template != nil
 		if c.Target.MessagesPerSecond != nil {
 			target.Rate = number(c.Target.MessagesPerSecond)
 		}
@@ -86,6 +88,7 @@ func (t Target) Describe(c *v1alpha1.WorkloadCluster) Target {
 		return t
 	}
 	t.Capabilities, t.Assumed = resolved.Capabilities, "taken to be empty"
+	t.Declarations = declarationsOf(c, t.Capabilities)
 	nodes := int(c.Spec.Nodes())
 	t.Nodes = &nodes
 	settings := tuning.Decide(c.Spec)

@@ -187,6 +187,7 @@ func TestFates(t *testing.T) {
 				in.Source.Shovels = []broker.Shovel{broker.ShovelOf("/", "s", map[string]any{"src-address": "/queue/elsewhere", "dest-address": "/exchanges/calls/b"})}
 			}},
 		{name: "no shovel there", queues: []broker.Queue{queue("runtime.a"), queue("worker.a")}, blocks: "ShovelPluginMissing worker",
+			notes: "ShovelRepublishes runtime, worker",
 			change: func(in *Input) {
 				t := in.Targets["worker"]
 				t.Plugins = shovelPlugins[:1]
@@ -282,6 +283,14 @@ func TestExchanges(t *testing.T) {
 				Bindings:  []broker.Binding{bind("in", "runtime.a", "#"), bind("dlx", "runtime.dead", "runtime.a"), bind("dlx", "worker.dead", "worker.a")},
 			},
 			notes: "DeadLettersMayLeave runtime.a (to worker.dead)", runtime: "dlx in", worker: "dlx",
+		}, {
+			name: "dead letters that match the same pattern on another cluster",
+			has: definitions.Document{
+				Queues:    []broker.Queue{queue("runtime.a", with("x-dead-letter-exchange", "dlx")), queue("worker.dead")},
+				Exchanges: []broker.Exchange{exchange("in", "topic"), exchange("dlx", "topic")},
+				Bindings:  []broker.Binding{bind("in", "runtime.a", "order.*"), bind("dlx", "worker.dead", "order.*")},
+			},
+			blocks: "DeadLettersLeave runtime.a (to worker.dead)", runtime: "dlx in", worker: "dlx",
 		}, {
 			name: "federated",
 			has: definitions.Document{

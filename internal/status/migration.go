@@ -59,14 +59,31 @@ func ForMigration(in Migration, now time.Time) v1alpha1.QueueMigrationStatus {
 		out.WaitsFor = waitsFor(d)
 		out.Moved = fmt.Sprintf("%d/%d", strings.Count(d.Ledger, string(migration.Moved)), len(d.Ledger))
 		set.set(v1alpha1.ConditionMoved, moved(m, d))
+		account(m, d, &out, set)
 		if m.Spec.SourceRetention == nil {
 			set.drop(v1alpha1.ConditionOldQueuesRemoved)
 		} else {
 			set.set(v1alpha1.ConditionOldQueuesRemoved, removed(d.Old))
 		}
 	}
-	set.summarize(yes(v1alpha1.ReasonReady, allThere(m)), v1alpha1.ConditionBrokerReachable, v1alpha1.ConditionMoved)
+	set.summarize(yes(v1alpha1.ReasonReady, allThere(m)), v1alpha1.ConditionBrokerReachable,
+		v1alpha1.ConditionMessagesAccounted, v1alpha1.ConditionMoved)
 	return out
+}
+
+// account records shortfalls. The condition exists once a queue has been converted in place, and a shortfall keeps it False.
+func account(m *v1alpha1.QueueMigration, d *migration.Decision, out *v1alpha1.QueueMigrationStatus, set setter) {
+	for _, s := range d.Shortfalls {
+		out.MissingMessages += s.Messages
+	}
+	switch {
+	case out.MissingMessages > 0:
+		set.set(v1alpha1.ConditionMessagesAccounted, no(v1alpha1.ReasonMessagesMissing, fmt.Sprintf("%d messages are missing after the "+
+			"conversion, and consumers and dead-lettering do not explain it. The MessagesMissing events name the queues: check whether "+
+			"they were purged, or hold messages that expire without a dead-letter exchange", out.MissingMessages)))
+	case m.Spec.InPlace() && strings.Contains(d.Ledger, string(migration.Moved)):
+		set.set(v1alpha1.ConditionMessagesAccounted, yes(v1alpha1.ReasonAsExpected, "no converted queue lacks messages"))
+	}
 }
 
 // mostExplained is how many queues on their way have with them what they wait for: it names them once more, and an object has a limited size.

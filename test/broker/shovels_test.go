@@ -66,13 +66,14 @@ func testShovels(t *testing.T, s *subject) {
 	must(t, client.PutQueue(ctx, broker.Queue{VHost: vhost, Name: "q", Durable: true}))
 	for range 2 { // it is started anew
 		must(t, fetcher.PutFetch(ctx, broker.Fetch{
-			VHost: vhost, Name: name, Queue: "q", Prefetch: 100, Mirrored: s.caps.MirroredQueues, Target: s.caps,
+			VHost: vhost, Name: name, Queue: "q", Exchange: "amq.fanout", Prefetch: 100, Mirrored: s.caps.MirroredQueues, Target: s.caps,
 			From: []string{"amqp://" + url.UserPassword(user, "a secret").String() + "@" + s.amqp + "/" + url.PathEscape(vhost)},
 		}))
 	}
 	declared, err := client.Shovels(ctx)
 	must(t, err)
-	if len(declared) != 1 || declared[0] != (broker.Shovel{VHost: vhost, Name: name, Source: broker.ShovelEnd{Queue: "q"}, Destination: broker.ShovelEnd{Queue: "q"}}) {
+	if len(declared) != 1 || declared[0] != (broker.Shovel{VHost: vhost, Name: name, Source: broker.ShovelEnd{Queue: "q"},
+		Destination: broker.ShovelEnd{Exchange: "amq.fanout"}}) {
 		t.Errorf("declared are %+v", declared)
 	}
 	state := func() (out broker.ShovelState) {
@@ -93,7 +94,7 @@ func testShovels(t *testing.T, s *subject) {
 	}
 	// One that is to fetch some messages says so, and is gone when it has.
 	must(t, fetcher.PutFetch(ctx, broker.Fetch{
-		VHost: vhost, Name: name, Queue: "q", Prefetch: 3, Most: 3, Target: s.caps,
+		VHost: vhost, Name: name, Queue: "q", Exchange: "amq.fanout", Prefetch: 3, Most: 3, Target: s.caps,
 		From: []string{"amqp://" + url.UserPassword(user, "a secret").String() + "@" + s.amqp + "/" + url.PathEscape(vhost)},
 	}))
 	declared, err = client.Shovels(ctx)
@@ -102,7 +103,8 @@ func testShovels(t *testing.T, s *subject) {
 		t.Errorf("declared are %+v", declared)
 	}
 	must(t, fetcher.DeleteShovel(ctx, vhost, name))
-	if err := fetcher.PutFetch(ctx, broker.Fetch{VHost: vhost + "-absent", Name: name, Queue: "q", From: []string{"amqp://a"}, Target: s.caps}); err == nil || strings.Contains(err.Error(), "secret") {
+	if err := fetcher.PutFetch(ctx, broker.Fetch{VHost: vhost + "-absent", Name: name, Queue: "q", Exchange: "amq.fanout",
+		From: []string{"amqp://a"}, Target: s.caps}); err == nil || strings.Contains(err.Error(), "secret") {
 		t.Errorf("a vhost that is not there: %v", err)
 	}
 }

@@ -39,14 +39,16 @@ func (g *ground) checks(t *testing.T) {
 	source, target := connect(t, to.Target), connect(t, user.Target)
 	for _, api := range []broker.Client{source, target} {
 		must(t, api.PutQueue(t.Context(), broker.Queue{VHost: "/", Name: queue, Durable: true}))
+		must(t, api.PutBinding(t.Context(), broker.Binding{VHost: "/", Source: "amq.fanout", Destination: queue}))
 	}
-	must(t, source.PutBinding(t.Context(), broker.Binding{VHost: "/", Source: "amq.fanout", Destination: queue}))
 	_, err := source.(broker.Fetcher).Tell(t.Context(), "/", "amq.fanout", "hello")
 	must(t, err)
 	fetch := func(hosts string) {
 		at := migration.Where{Hosts: strings.Split(hosts, ","), VHost: "/", TLS: true}
-		must(t, target.(broker.Fetcher).PutFetch(t.Context(), broker.Fetch{VHost: "/", Name: queue, Queue: queue, Prefetch: 10, Target: broker.Capabilities{PredeclaredShovels: true},
-			From: at.Addresses(to.Username, to.Password, migration.Trust{File: to.AuthoritiesFile})}))
+		must(t, target.(broker.Fetcher).PutFetch(t.Context(),
+			broker.Fetch{VHost: "/", Name: queue, Queue: queue, Exchange: "amq.fanout", Prefetch: 10,
+				Target: broker.Capabilities{PredeclaredShovels: true},
+				From:   at.Addresses(to.Username, to.Password, migration.Trust{File: to.AuthoritiesFile})}))
 	}
 	fetch(strings.ReplaceAll(to.told.Hosts, "localhost", "127.0.0.1"))
 	until(t, "the target says why it does not fetch", func() bool {

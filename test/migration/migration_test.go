@@ -221,7 +221,7 @@ func newSceneBetween(t *testing.T, source, target end, name string, edit func(*v
 	s.object = &v1alpha1.QueueMigration{ObjectMeta: metav1.ObjectMeta{Namespace: name, Name: "worker"}, Spec: v1alpha1.QueueMigrationSpec{
 		Source: v1alpha1.SplitSource{ConnectionSecretRef: &v1alpha1.LocalSecretReference{Name: "old-rabbit"}},
 		Target: v1alpha1.SplitSource{ConnectionSecretRef: &v1alpha1.LocalSecretReference{Name: "worker"}},
-		VHost:  name, WorkloadClass: "worker", Paused: true, Quiet: metav1.Duration{Duration: 15 * time.Second},
+		VHost:  name, WorkloadClass: "worker", ClientsDeclareQuorum: true, Paused: true, Quiet: metav1.Duration{Duration: 15 * time.Second},
 	}}
 	edit(s.object)
 	for _, queue := range queues {

@@ -41,8 +41,12 @@ func TestAShovelBringsItsPortionAndEnds(t *testing.T) {
 			must(t, err)
 			capabilities, err := broker.CapabilitiesOf(version)
 			must(t, err)
+			must(t, ends[1].ExchangeDeclare(queue, "fanout", true, false, false, false, nil))
+			must(t, ends[1].QueueBind(queue, "", queue, false, nil))
 			from := url.URL{Scheme: "amqp", User: url.UserPassword(way[0].Username, way[0].Password), Host: way[0].Target().Hosts}
-			must(t, target.(broker.Fetcher).PutFetch(t.Context(), broker.Fetch{VHost: "/", Name: queue, From: []string{from.String()}, Queue: queue, Prefetch: 2, Most: portion, Target: capabilities}))
+			must(t, target.(broker.Fetcher).PutFetch(t.Context(),
+				broker.Fetch{VHost: "/", Name: queue, From: []string{from.String()}, Queue: queue, Exchange: queue, Prefetch: 2,
+					Most: portion, Target: capabilities}))
 			for began := time.Now(); ; time.Sleep(200 * time.Millisecond) {
 				declared, err := target.Shovels(t.Context())
 				must(t, err)

@@ -145,7 +145,8 @@ func (s *splitScene) fillSource() {
 	must(s.t, api.(broker.Guest).PermitAll(ctx, "app", vhost))
 	for _, class := range []string{"runtime", "worker"} {
 		s.object.Spec.Classes = append(s.object.Spec.Classes, v1alpha1.SplitClass{
-			Name: class, Queues: []string{"^" + class + `\.`}, VHosts: []string{vhost}, Target: v1alpha1.SplitTarget{ClusterRef: &v1alpha1.PolicyClusterReference{Name: class}}})
+			Name: class, Queues: []string{"^" + class + `\.`}, VHosts: []string{vhost}, ClientsDeclareQuorum: true,
+			Target: v1alpha1.SplitTarget{ClusterRef: &v1alpha1.PolicyClusterReference{Name: class}}})
 		must(s.t, api.PutExchange(ctx, broker.Exchange{VHost: vhost, Name: class, Type: "topic", Durable: true}))
 		for i := range eachClass {
 			queue := fmt.Sprintf("%s.%d", class, i)

@@ -48,3 +48,11 @@ func (s *Server) listPermitted(r exchange) (reply, *refusal) {
 	}
 	return reply{http.StatusOK, rows}, nil
 }
+
+// listChannels is GET /api/vhosts/{vhost}/channels. The clients of this server have none.
+func (s *Server) listChannels(r exchange) (reply, *refusal) {
+	if s.vhosts[r.names[0]] == nil {
+		return reply{}, notFound
+	}
+	return reply{http.StatusOK, []map[string]any{}}, nil
+}

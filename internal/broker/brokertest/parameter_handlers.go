@@ -34,12 +34,24 @@ func (s *Server) RunShovels(from *Server) {
 	shovels := slices.Clone(s.shovels)
 	s.mu.Unlock()
 	for _, shovel := range shovels {
-		if s.change(shovel.VHost, shovel.Destination.Queue, 0) {
+		if into := s.destination(shovel); s.change(shovel.VHost, into, 0) {
 			n := from.Ready(shovel.VHost, shovel.Source.Queue)
 			from.change(shovel.VHost, shovel.Source.Queue, -n)
-			s.change(shovel.VHost, shovel.Destination.Queue, n)
+			s.change(shovel.VHost, into, n)
 		}
 	}
+}
+
+// destination is the queue that a shovel delivers to, directly or through an exchange; "" for none.
+func (s *Server) destination(shovel broker.Shovel) string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if v := s.vhosts[shovel.VHost]; v != nil && shovel.Destination.Exchange != "" {
+		for _, q := range v.route(shovel.Destination.Exchange, shovel.Destination.Key) {
+			return q.name
+		}
+	}
+	return shovel.Destination.Queue
 }
 
 // change how many messages a queue holds; it tells whether the queue exists.

@@ -34,6 +34,7 @@ type queueReply struct {
 	// MessageStats are absent of queues that nothing ever came to or went from.
 	MessageStats struct {
 		Published json.RawMessage `json:"publish"`
+		Delivered json.RawMessage `json:"deliver_get"`
 		Publish   struct {
 			Rate *float64 `json:"rate"`
 		} `json:"publish_details"`
@@ -81,6 +82,7 @@ func (r queueReply) count(q *broker.Queue) {
 	fill(&q.Consumers, r.Consumers)
 	fill(&q.MessageBytes, r.MessageBytes)
 	fill(&q.Published, r.MessageStats.Published)
+	fill(&q.Delivered, r.MessageStats.Delivered)
 	q.PublishRate = cmp.Or(q.PublishRate, r.MessageStats.Publish.Rate)
 }
 

@@ -1,7 +1,6 @@
 package management
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -42,7 +41,7 @@ func (c *client) RunningShovels(ctx context.Context, vhost string) ([]broker.Sho
 func (c *client) PutFetch(ctx context.Context, f broker.Fetch) error {
 	definition := map[string]any{
 		"src-protocol": "amqp091", "src-uri": f.From, "src-queue": f.Queue, "src-prefetch-count": f.Prefetch, "src-delete-after": "never",
-		"dest-protocol": "amqp091", "dest-uri": broker.Within(f.VHost), "dest-queue": cmp.Or(f.Into, f.Queue),
+		"dest-protocol": "amqp091", "dest-uri": broker.Within(f.VHost), "dest-exchange": f.Exchange,
 		"ack-mode": "on-confirm", "reconnect-delay": 1,
 	}
 	if f.Most > 0 {

@@ -27,7 +27,11 @@ type Queue = split.Object
 // Of are the migrations that belong to a split, in the order in which their queues begin.
 func Of(s *v1alpha1.ClusterSplit, all []*v1alpha1.QueueMigration) []*v1alpha1.QueueMigration {
 	classes := places(s)
-	out := slices.DeleteFunc(slices.Clone(all), func(m *v1alpha1.QueueMigration) bool { return !metav1.IsControlledBy(m, s) })
+	out := slices.DeleteFunc(slices.Clone(all), func(m *v1alpha1.QueueMigration) bool {
+		// A restore from a backup may drop owner references.
+		restored := metav1.GetControllerOf(m) == nil && m.Labels[v1alpha1.LabelSplit] == desired.LabelValue(s.Name) && number(s, m) > 0
+		return !metav1.IsControlledBy(m, s) && !restored
+	})
 	slices.SortFunc(out, func(a, b *v1alpha1.QueueMigration) int {
 		return cmp.Or(classes[a.Spec.WorkloadClass]-classes[b.Spec.WorkloadClass], number(s, a)-number(s, b), strings.Compare(a.Name, b.Name))
 	})

@@ -20,6 +20,18 @@ type Approval struct {
 	Stale string
 }
 
+// Accepted returns the queues of the approved plan, if it was executable when it was approved; kept is nil for none.
+func Accepted(s *v1alpha1.ClusterSplit, kept *split.Plan) map[Queue]bool {
+	if kept == nil || kept.Hash != s.Spec.ApprovedPlan || !kept.Executable {
+		return nil
+	}
+	out := map[Queue]bool{}
+	for i := range kept.Queues {
+		out[Queue{VHost: kept.Queues[i].VHost, Name: kept.Queues[i].Name}] = true
+	}
+	return out
+}
+
 // mostChanges that are named.
 const mostChanges = 5
 

@@ -111,7 +111,7 @@ func (p *pair) compare(ctx context.Context) error {
 	what := fmt.Sprintf("median of %d, %d messages of %d bytes from a classic queue of 3.10.8 to a quorum queue of 4.3.6", p.rounds, p.messages, p.size)
 	p.report.AddSeries("backlog moved by Warren", rates["warren"], "messages/s", figures.Goal{}, what)
 	p.report.AddSeries("backlog moved by a bare shovel", rates["bare"], "messages/s", figures.Goal{}, what)
-	p.report.AddSeries("Warren by the bare shovel", ratios, "x", figures.AtLeast(0.8), fmt.Sprintf("from the first message to the last, in turns on the same brokers: %.2f", ratios))
+	p.report.AddSeries("Warren by the bare shovel", ratios, "x", figures.AtLeast(0.9), fmt.Sprintf("from the first message to the last, in turns on the same brokers: %.2f", ratios))
 	p.report.AddSeries("apply -> first message at the target", begin, "s", figures.Goal{}, "nobody consumes, which Warren believes after 15 s")
 	return nil
 }
@@ -236,7 +236,7 @@ func migrationOf(name, vhost string, queues ...string) *v1alpha1.QueueMigration 
 		return v1alpha1.SplitSource{ConnectionSecretRef: &v1alpha1.LocalSecretReference{Name: name}}
 	}
 	m := &v1alpha1.QueueMigration{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}, Spec: v1alpha1.QueueMigrationSpec{
-		Source: bySecret(oldSecret), Target: bySecret(newSecret), VHost: vhost, WorkloadClass: "worker",
+		Source: bySecret(oldSecret), Target: bySecret(newSecret), VHost: vhost, WorkloadClass: "worker", ClientsDeclareQuorum: true,
 		Strategy: v1alpha1.StrategyShovel, Quiet: metav1.Duration{Duration: 15 * time.Second},
 	}}
 	for _, queue := range queues {

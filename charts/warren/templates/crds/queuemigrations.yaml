@@ -97,6 +97,12 @@ spec:
                   Cancel ends the migration: queues of which no message has gone to the target yet stay, the others are moved to the end, which is
                   the only way on which their messages keep together.
                 type: boolean
+              clientsDeclareQuorum:
+                description: |-
+                  ClientsDeclareQuorum confirms that applications declare the queues that become quorum queues with x-queue-type: quorum, passively,
+                  or not at all. If false, these queues are blocked until the target accepts declarations without a type and as classic.
+                  It has no effect without a target, where approved covers this.
+                type: boolean
               deadLetterExchanges:
                 description: |-
                   DeadLetterExchanges are exchanges to which nobody publishes but brokers, when messages die. Queues behind one of them need not move together,
@@ -575,6 +581,12 @@ spec:
                 - moved
                 - summary
                 type: object
+              missingMessages:
+                description: |-
+                  MissingMessages counts messages that were kept during in-place conversions and are not in their queues afterwards, beyond what
+                  consumers and dead-lettering explain.
+                format: int64
+                type: integer
               moved:
                 description: Moved over all queues, as "112/500".
                 type: string

@@ -1,0 +1,74 @@
+package management
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	"github.com/warren-mq/warren/internal/broker"
+)
+
+// GlobalQoS implements broker.Fetcher.
+func (c *client) GlobalQoS(ctx context.Context, vhost string) (map[string]broker.Consumer, error) {
+	global := map[string]bool{}
+	op := fmt.Sprintf("list channels of vhost %q", vhost)
+	err := c.eachAtOnce(ctx, op, at("vhosts").named(vhost).and("channels"), "name,global_prefetch_count", func(raw json.RawMessage) error {
+		var channel struct {
+			Name     string          `json:"name"`
+			Prefetch json.RawMessage `json:"global_prefetch_count"`
+		}
+		if string(raw) == "[]" { // a channel without statistics yet
+			return nil
+		}
+		err := json.Unmarshal(raw, &channel)
+		if limit := optionalInt(channel.Prefetch); limit != nil && *limit > 0 {
+			global[channel.Name] = true
+		}
+		return err
+	})
+	if err != nil || len(global) == 0 {
+		return nil, err
+	}
+	var consumers []struct {
+		Tag   string `json:"consumer_tag"`
+		Queue struct {
+			Name string `json:"name"`
+		} `json:"queue"`
+		Channel json.RawMessage `json:"channel_details"` // an empty list when the channel is gone
+	}
+	op = fmt.Sprintf("list consumers of vhost %q", vhost)
+	if err := c.list(ctx, op, at("consumers").named(vhost), nil, &consumers); err != nil {
+		return nil, err
+	}
+	out := map[string]broker.Consumer{}
+	for _, consumer := range consumers {
+		var channel struct {
+			Name       string `json:"name"`
+			User       string `json:"user"`
+			Connection string `json:"connection_name"`
+		}
+		if json.Unmarshal(consumer.Channel, &channel) == nil && global[channel.Name] {
+			out[consumer.Queue.Name] = broker.Consumer{Tag: consumer.Tag, User: channel.User, Connection: channel.Connection}
+		}
+	}
+	return out, nil
+}
+
+// Redeclaration implements broker.Fetcher. The management API checks a declaration as an AMQP channel does.
+func (c *client) Redeclaration(ctx context.Context, vhost, probe string) (out broker.Redeclaration, err error) {
+	queue := broker.Queue{VHost: vhost, Name: probe, Type: broker.Quorum, Durable: true}
+	if err := c.PutQueue(ctx, queue); err != nil {
+		return out, err
+	}
+	accepts := func(kind broker.QueueType) bool {
+		queue.Type = kind
+		failure := c.PutQueue(ctx, queue)
+		if !broker.IsInvalid(failure) {
+			err = errors.Join(err, failure)
+		}
+		return failure == nil
+	}
+	out = broker.Redeclaration{Untyped: accepts(""), Classic: accepts(broker.Classic)}
+	return out, errors.Join(err, c.DeleteQueue(ctx, vhost, probe))
+}

@@ -1,0 +1,69 @@
+package observe
+
+import (
+	"context"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/migration"
+	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/split/execution"
+)
+
+// beforeBeginning reads what a migration needs only until its queues have begun.
+func (r Reader) beforeBeginning(ctx context.Context, source, target End, in *migration.Input) (err error) {
+	m := in.Object
+	if m.Status.Ledger == "" && !m.Spec.InPlace() {
+		in.Published = migration.Published{Source: source.Where.Name, Target: target.Where.Name}
+		if in.Published.Files, err = r.publishedRoutes(ctx, m); err != nil {
+			return err
+		}
+	}
+	if !migration.ChecksQoS(m) {
+		return nil
+	}
+	facts, _, err := source.facts(ctx)
+	if err != nil {
+		return err
+	}
+	var space split.Target
+	room(&space, facts.nodes)
+	if in.FreeDisk = space.Disk; !in.Target.Capabilities.GlobalQoS {
+		return nil
+	}
+	if in.Clients.GlobalQoS, err = source.globalQoS(ctx, m.Spec.VHost); err != nil { // it must not stop queues that have begun
+		in.Clients.Unknown = err.Error()
+	}
+	return nil
+}
+
+// channelsAge is for how long a listing of channels is reused. It is expensive on a busy broker.
+const channelsAge = 10 * time.Second
+
+func (b Broker) globalQoS(ctx context.Context, vhost string) (map[string]broker.Consumer, error) {
+	s := b.snapshots
+	read := func(ctx context.Context) (map[string]broker.Consumer, error) {
+		return b.Client.(broker.Fetcher).GlobalQoS(ctx, vhost)
+	}
+	found, _, err := s.vhost(b.shared, vhost).globalQoS.get(ctx, s, s.now().Add(-min(channelsAge, s.poll)), anything, read)
+	return found, err
+}
+
+// publishedRoutes reads the routes of a migration and of its ClusterSplit from the API server. The cache may not have them yet.
+func (r Reader) publishedRoutes(ctx context.Context, m *v1alpha1.QueueMigration) (files []string, err error) {
+	var own, whole corev1.ConfigMap
+	if _, err := r.direct(ctx, m.Namespace, migration.RoutesName(m), &own); err != nil {
+		return nil, err
+	}
+	if owner := metav1.GetControllerOf(m); owner != nil {
+		s := &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Name: owner.Name}}
+		if _, err := r.direct(ctx, m.Namespace, execution.RoutesName(s), &whole); err != nil {
+			return nil, err
+		}
+	}
+	return []string{own.Data[migration.KeyRoutes], string(whole.BinaryData[execution.RoutesKey(m.Spec.VHost)])}, nil
+}
