@@ -63,7 +63,9 @@ func proveClosedVhost(t *testing.T, w world) {
 	w.s.wantKind(t, api.DeleteUnusedQueue(ctx, w.vhost, "old"), broker.Invalid)
 
 	must(t, api.DeleteLimit(ctx, limit))
-	must(t, api.PutFetch(ctx, broker.Fetch{VHost: w.vhost, Name: "carrier", From: []string{broker.Within(w.vhost)}, Queue: "old", Into: "kept", Prefetch: 10, Target: w.s.caps}))
+	must(t, w.client.PutBinding(ctx, broker.Binding{VHost: w.vhost, Source: "amq.fanout", Destination: "kept"}))
+	must(t, api.PutFetch(ctx, broker.Fetch{VHost: w.vhost, Name: "carrier", From: []string{broker.Within(w.vhost)}, Queue: "old",
+		Exchange: "amq.fanout", Prefetch: 10, Target: w.s.caps}))
 	eventually(t, func() (bool, string) {
 		runs, err := api.RunningShovels(ctx, w.vhost)
 		return err == nil && len(runs) == 1 && runs[0].State == broker.ShovelRunning, fmt.Sprint(runs, err)
