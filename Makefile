@@ -70,6 +70,7 @@ dist: ## Write the files of a release into dist/ (VERSION=0.1.0)
 generate: ## Generate deep copies, CRDs, RBAC, and their copies in the chart
 	$(call TOOL,controller-gen) object:headerFile=hack/boilerplate.go.txt paths=./api/...
 	$(call TOOL,controller-gen) crd:allowDangerousTypes=true paths=./api/... output:crd:dir=config/crd
+	go run ./internal/crdgen config/crd/rabbitmq.warren.dev_*.yaml
 	$(call TOOL,controller-gen) rbac:roleName=warren paths=./controllers/... output:rbac:dir=config/rbac
 	charts/sync
 
@@ -173,10 +174,11 @@ test-broker: ## Run the tests against real RabbitMQ 3.10 and 4.3
 	(cd client && go test -tags broker -timeout 30m -count 1 $(ARGS) ./clienttest/...) || failed=1; [ -z "$$failed" ]) 2>&1 | tee $(OUT)/test-broker.log
 
 .PHONY: test-contract
-test-contract: ## Run the broker contract against real RabbitMQ 3.10 and 4.3
+test-contract: ## Run the broker contract on real RabbitMQ 3.10 and 4.3, and compare a few moves with an untouched broker
 	@mkdir -p $(OUT)
 	@$(LOCAL) images
-	@go test -tags broker -timeout 20m -count 1 -run '^TestContract$$' $(ARGS) ./test/broker 2>&1 | tee $(OUT)/test-contract.log
+	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); \
+	go test -tags broker -timeout 20m -count 1 -run '^(TestContract|TestDifferential)$$' $(ARGS) ./test/broker ./test/migration 2>&1 | tee $(OUT)/test-contract.log
 
 .PHONY: test-smoke
 test-smoke: ## Install the chart on a real Kubernetes, form three nodes, apply a policy, then roll and move a queue under traffic
@@ -212,7 +214,7 @@ migration-long: ## Move queues between clusters of three nodes, in order and wit
 	@mkdir -p $(OUT)
 	@$(LOCAL) images
 	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); \
-	go test -v -tags broker -timeout 90m -count 1 ./test/migration -long -run TestMovesOutliveFaults -report $(CURDIR)/$(OUT)/migration-long.json $(ARGS) 2>&1 | tee $(OUT)/migration-long.log
+	go test -v -tags broker -timeout 90m -count 1 ./test/migration -long -run 'TestMovesOutliveFaults|TestDifferential|TestRelaxedChecks' -report $(CURDIR)/$(OUT)/migration-long.json $(ARGS) 2>&1 | tee $(OUT)/migration-long.log
 
 .PHONY: e2e
 e2e: ## Run the end-to-end tests on a real Kubernetes (NODES=3, CLUSTER=kind|current)

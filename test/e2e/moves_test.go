@@ -75,14 +75,17 @@ func endAt(r *cluster.Rabbit) v1alpha1.SplitSource {
 	return v1alpha1.SplitSource{ClusterRef: &v1alpha1.PolicyClusterReference{Name: r.Name}}
 }
 
-// startMove creates a QueueMigration, named after the queue, that shovels it into a quorum queue.
+// newMove is a QueueMigration, named after the queue, that shovels it into a quorum queue.
+func newMove(namespace string, source, target v1alpha1.SplitSource, queue string) *v1alpha1.QueueMigration {
+	return &v1alpha1.QueueMigration{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: queue}, Spec: v1alpha1.QueueMigrationSpec{
+		Source: source, Target: target, WorkloadClass: "jobs", Strategy: v1alpha1.StrategyShovel, Quiet: shortestQuiet,
+		Queues: []v1alpha1.MigratedQueue{{Name: queue, Type: "Quorum"}},
+	}}
+}
+
 func startMove(t *testing.T, source, target *cluster.Rabbit, queue string) *v1alpha1.QueueMigration {
 	t.Helper()
-	m := &v1alpha1.QueueMigration{ObjectMeta: metav1.ObjectMeta{Namespace: source.Namespace, Name: queue}}
-	m.Spec = v1alpha1.QueueMigrationSpec{
-		Source: endAt(source), Target: endAt(target), WorkloadClass: "jobs", Strategy: "Shovel", Quiet: shortestQuiet,
-		Queues: []v1alpha1.MigratedQueue{{Name: queue, Type: "Quorum"}},
-	}
+	m := newMove(source.Namespace, endAt(source), endAt(target), queue)
 	createAll(t, m)
 	return m
 }

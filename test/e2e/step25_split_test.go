@@ -43,7 +43,7 @@ func TestSplitIsPlannedFromARunningCluster(t *testing.T) {
 
 	s := &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Namespace: legacy.namespace, Name: "invoices"}, Spec: v1alpha1.ClusterSplitSpec{
 		Source: v1alpha1.SplitSource{ClusterRef: &v1alpha1.PolicyClusterReference{Name: legacy.cluster}},
-		Classes: []v1alpha1.SplitClass{{Name: "invoices", Queues: []string{`^invoices\.`},
+		Classes: []v1alpha1.SplitClass{{Name: "invoices", Queues: []string{`^invoices\.`}, ClientsDeclareQuorum: true,
 			Target: v1alpha1.SplitTarget{ClusterRef: &v1alpha1.PolicyClusterReference{Name: runtime.cluster, Namespace: runtime.namespace}}}},
 		UnassignedQueues: v1alpha1.UnassignedLeave,
 		Migration:        v1alpha1.SplitMigration{Strategy: v1alpha1.StrategyShovel},
