@@ -72,7 +72,7 @@ func (r *QueueMigrationReconciler) leave(ctx context.Context, m *v1alpha1.QueueM
 	}
 	source, target, err := r.Reader.Ends(ctx, m)
 	if err != nil {
-		return cmp.Or(leaveOneSided(ctx, m, source, target), err)
+		return cmp.Or(r.leaveOneSided(ctx, m, source, target), err)
 	}
 	in, err := r.observe(ctx, m, source, target, r.Now())
 	if err != nil {
@@ -97,11 +97,13 @@ func (r *QueueMigrationReconciler) leave(ctx context.Context, m *v1alpha1.QueueM
 }
 
 // leaveOneSided cleans up one cluster of a migration when the other one cannot be reached: it may be gone for good.
-func leaveOneSided(ctx context.Context, m *v1alpha1.QueueMigration, source, target observe.End) error {
-	owner := migration.Helpers{}.Owner(m)
+func (r *QueueMigrationReconciler) leaveOneSided(ctx context.Context, m *v1alpha1.QueueMigration, source, target observe.End) error {
+	owner, err := r.ownerByName(ctx, m)
 	switch {
+	case err != nil:
+		return err
 	case target.Client != nil:
-		return leaveTarget(ctx, m, target)
+		return leaveTarget(ctx, m, target, owner)
 	case source.Client == nil:
 		return nil
 	}
@@ -115,8 +117,16 @@ func leaveOneSided(ctx context.Context, m *v1alpha1.QueueMigration, source, targ
 	return removeUsers(ctx, source, owner)
 }
 
+// helperOwner reports whether a helper object on a broker belongs to a migration, and which queue it serves.
+type helperOwner = func(name string) (queue string, owned bool)
+
+func (r *QueueMigrationReconciler) ownerByName(ctx context.Context, m *v1alpha1.QueueMigration) (helperOwner, error) {
+	living, err := r.Reader.LivingMigrations(ctx, m)
+	return migration.OwnerByName(m, living), err
+}
+
 // leaveTarget removes the shovels and inlets that a migration created on its target.
-func leaveTarget(ctx context.Context, m *v1alpha1.QueueMigration, target observe.End) error {
+func leaveTarget(ctx context.Context, m *v1alpha1.QueueMigration, target observe.End, owner helperOwner) error {
 	if m.Spec.Strategy != v1alpha1.StrategyShovel {
 		return nil
 	}
@@ -128,7 +138,6 @@ func leaveTarget(ctx context.Context, m *v1alpha1.QueueMigration, target observe
 	if err != nil {
 		return unlessGone(err)
 	}
-	owner := migration.Helpers{}.Owner(m)
 	for name := range migration.Declared(shovels, &policy.Vhost{Name: m.Spec.VHost, Exchanges: exchanges}) {
 		queue, owned := owner(name)
 		if !owned {
@@ -172,7 +181,7 @@ func (r *QueueMigrationReconciler) release(ctx context.Context, m *v1alpha1.Queu
 	return nil
 }
 
-func removeUsers(ctx context.Context, source observe.End, owner func(name string) (queue string, owned bool)) error {
+func removeUsers(ctx context.Context, source observe.End, owner helperOwner) error {
 	guest := source.Client.(broker.Guest)
 	users, err := guest.Users(ctx)
 	if err != nil {

@@ -4,13 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/internal/observe"
 )
 
@@ -24,9 +22,13 @@ func (r *QueueMigrationReconciler) revoke(ctx context.Context, m *v1alpha1.Queue
 	if m.Spec.InPlace() { // its shovels stay within the cluster, and must first return the messages to their queues
 		return r.leave(ctx, leaving)
 	}
+	owner, err := r.ownerByName(ctx, m)
+	if err != nil {
+		return err
+	}
 	source, target, err := r.Reader.Ends(ctx, leaving)
 	// The tenant may control one end, and keep it from answering: that must not delay the other.
-	err = errors.Join(err, removeAccess(ctx, m, source), removeAccess(ctx, m, target))
+	err = errors.Join(err, removeAccess(ctx, m, source, owner), removeAccess(ctx, m, target, owner))
 	if err == nil && len(m.Spec.FencedUsers) > 0 {
 		err = r.leave(ctx, leaving)
 	}
@@ -37,23 +39,15 @@ func (r *QueueMigrationReconciler) revoke(ctx context.Context, m *v1alpha1.Queue
 }
 
 // removeAccess deletes the shovels and users of a migration on one cluster. Deleting a user closes its connections.
-func removeAccess(ctx context.Context, m *v1alpha1.QueueMigration, end observe.End) error {
+func removeAccess(ctx context.Context, m *v1alpha1.QueueMigration, end observe.End, owner helperOwner) error {
 	if end.Client == nil {
 		return nil
 	}
-	prefix := migration.Prefix(string(m.UID))
-	shovels, shovelErr := end.Shovels(ctx)
-	users, userErr := end.Client.(broker.Guest).Users(ctx)
-	failures := []error{shovelErr, userErr}
+	shovels, err := end.Shovels(ctx)
 	for _, s := range shovels {
-		if strings.HasPrefix(s.Name, prefix) {
-			failures = append(failures, unlessGone(end.Client.(broker.Fetcher).DeleteShovel(ctx, s.VHost, s.Name)))
+		if _, owned := owner(s.Name); owned && s.VHost == m.Spec.VHost {
+			err = errors.Join(err, unlessGone(end.Client.(broker.Fetcher).DeleteShovel(ctx, s.VHost, s.Name)))
 		}
 	}
-	for _, user := range users {
-		if strings.HasPrefix(user.Name, prefix) {
-			failures = append(failures, unlessGone(end.Client.(broker.Guest).DeleteUser(ctx, user.Name)))
-		}
-	}
-	return errors.Join(failures...)
+	return errors.Join(err, removeUsers(ctx, end, owner))
 }

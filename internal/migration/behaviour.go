@@ -163,7 +163,8 @@ func (p *pass) planned() bool { return ofSplit(p.in.Object) }
 
 // ofSplit goes by the label too, since a restore from a backup may drop owner references.
 func ofSplit(m *v1alpha1.QueueMigration) bool {
-	return metav1.GetControllerOf(m) != nil || m.Labels[v1alpha1.LabelSplit] != ""
+	owner := metav1.GetControllerOf(m)
+	return (owner != nil && owner.Kind == "ClusterSplit") || m.Labels[v1alpha1.LabelSplit] != ""
 }
 
 // carries reports whether the settings of a queue differ and Warren may write a policy for it. On another cluster it neither overrides

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/policy"
@@ -129,6 +131,11 @@ func TestWhatTheBrokerRoutesOnward(t *testing.T) {
 	if got := prepared(t, scene(false)); !strings.Contains(got, "dead letters of q go to queue rest") {
 		t.Errorf("without the queue: %q", got)
 	}
+	owned := scene(false)
+	owned.Object.OwnerReferences = []metav1.OwnerReference{{Kind: "Composite", Controller: new(true)}}
+	if got := prepared(t, owned); !strings.Contains(got, "dead letters of q go to queue rest") {
+		t.Errorf("with a controller that is no ClusterSplit: %q", got)
+	}
 	in := scene(true)
 	in.Object.Status.Ledger = "P.."
 	d, err := Next(in)
@@ -153,6 +160,30 @@ func TestATargetThatRejectsDeclarationsBlocks(t *testing.T) {
 	}
 	if in.Object.Status.Ledger = "P"; ChecksRedeclaration(in) {
 		t.Error("a migration that has begun is checked")
+	}
+}
+
+func TestAFailedChannelListingBlocksOnlyQueuesThatHaveNotBegun(t *testing.T) {
+	in := aboutToBegin(t, "begun", "waiting")
+	in.Object.Spec.Target, in.Object.Spec.Approved, in.Target = v1alpha1.SplitSource{}, true, in.Source
+	in.Object.Status.Ledger, in.Clients.Unknown = "P.", "timeout"
+	if d, err := Next(in); err != nil || d.Ledger != "P." || len(d.Blocked) != 1 || !strings.Contains(d.Blocked[0].Why, "timeout") {
+		t.Errorf("ledger %s, blocked %v (%v)", d.Ledger, d.Blocked, err)
+	}
+}
+
+// A queue of the same name on the target does not help the messages that the source's queue still holds.
+func TestAnOldQueueStaysWhileMessagesCanExpireIntoIt(t *testing.T) {
+	for held, want := range map[int64]string{0: "", 3: "retry"} {
+		in := aboutToBegin(t, "work", "retry")
+		retry := &in.Source.Queues[1]
+		retry.Arguments = table{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "work"}
+		retry.State, retry.Messages, retry.Ready, retry.Unacknowledged = "running", &held, &held, new(int64)
+		in.Target.Queues = in.Source.Queues
+		p := pass{in: in, source: byName(in.Source), target: byName(in.Target)}
+		if got := p.feeder("work"); got != want {
+			t.Errorf("with %d messages in retry, work is fed by %q, want %q", held, got, want)
+		}
 	}
 }
 

@@ -62,7 +62,7 @@ func (p *pass) incompatible(i int) string {
 		return fmt.Sprintf("connection %s of user %s consumes it with a global prefetch limit (basic.qos with global=true), which "+
 			"quorum queues reject: switch the application to a per-consumer limit", c.Connection, c.User)
 	}
-	if clients.Unknown != "" && can.GlobalQoS {
+	if clients.Unknown != "" && can.GlobalQoS && p.ledger[i] == Waits { // a failed read does not reverse a queue that has begun
 		return "Warren cannot check its consumers for a global prefetch limit, which quorum queues reject: " + clients.Unknown +
 			". The source needs statistics enabled"
 	}

@@ -42,7 +42,9 @@ func FindHelpers(in Input) Helpers {
 	add(anchors(in))
 	var shovels []string
 	for name := range in.Shovels {
-		shovels = append(shovels, name)
+		if parts := helperName.FindStringSubmatch(name); parts != nil && (parts[4] != "") == in.Object.Spec.InPlace() {
+			shovels = append(shovels, name) // only the shovels of an in-place conversion have a direction
+		}
 	}
 	add(shovels)
 	return out
@@ -87,6 +89,22 @@ func (h Helpers) Owner(m *v1alpha1.QueueMigration) func(name string) (queue stri
 			return "", false
 		}
 		queue, owned := bases[parts[1]]
+		return queue, owned
+	}
+}
+
+// OwnerByName is Owner for the cleanup of a move of which only one cluster can be read. It includes the helper objects of predecessors.
+func OwnerByName(m *v1alpha1.QueueMigration, living map[string]bool) func(name string) (queue string, owned bool) {
+	queues := map[string]string{}
+	for _, q := range m.Spec.Queues {
+		queues[short(q.Name)] = q.Name
+	}
+	return func(name string) (string, bool) {
+		parts := helperName.FindStringSubmatch(name)
+		if parts == nil || parts[4] != "" || living[parts[2]] {
+			return "", false
+		}
+		queue, owned := queues[parts[3]]
 		return queue, owned
 	}
 }

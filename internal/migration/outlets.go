@@ -225,13 +225,13 @@ func (p *pass) lostAlternate(i int) string {
 	return ""
 }
 
-// feeder returns a queue that stays on the source and dead-letters to an old queue; "" for none.
+// feeder returns a queue that dead-letters to an old queue, and stays on the source or still holds messages there; "" for none.
 func (p *pass) feeder(old string) string {
 	if p.fedBy == nil {
 		p.fedBy = map[string]string{}
 		source, _ := p.routers()
 		for name, q := range p.source {
-			if p.target[name] != nil || len(deadLettering(q)) == 0 {
+			if (p.target[name] != nil && empty(q)) || len(deadLettering(q)) == 0 {
 				continue
 			}
 			for _, o := range p.outlets(q) {

@@ -116,6 +116,28 @@ func TestHelpersOfAnotherMigrationAreNotAdopted(t *testing.T) {
 	}
 }
 
+func TestAConversionDoesNotAdoptTheShovelOfAMove(t *testing.T) {
+	in := aboutToBegin(t, "jobs")
+	in.Object.Spec.Target, in.Object.Spec.Approved, in.Target = v1alpha1.SplitSource{}, true, in.Source
+	in.Shovels = map[string]Shovel{transitOf("other", "jobs"): {}}
+	if d, err := Next(in); err != nil || d.Ledger != "P" {
+		t.Errorf("ledger %s, blocked %v (%v)", d.Ledger, d.Blocked, err)
+	}
+}
+
+func TestCleanupByNameIncludesPredecessors(t *testing.T) {
+	m := aboutToBegin(t, "jobs").Object
+	owner := OwnerByName(m, map[string]bool{Prefix("living"): true})
+	for name, want := range map[string]bool{
+		transitOf(string(m.UID), "jobs"): true, transitOf("deleted", "jobs"): true, transitOf("living", "jobs"): false,
+		transitOf("deleted", "mail"): false, transitOf("deleted", "jobs") + outward: false, "jobs": false,
+	} {
+		if _, owned := owner(name); owned != want {
+			t.Errorf("%s is owned: %t, want %t", name, owned, want)
+		}
+	}
+}
+
 func putPolicy(all []broker.Policy, p broker.Policy) []broker.Policy {
 	return append(slices.DeleteFunc(slices.Clone(all), func(there broker.Policy) bool { return there.Name == p.Name }), p)
 }

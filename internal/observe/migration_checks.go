@@ -2,10 +2,12 @@ package observe
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
@@ -66,4 +68,17 @@ func (r Reader) publishedRoutes(ctx context.Context, m *v1alpha1.QueueMigration)
 		}
 	}
 	return []string{own.Data[migration.KeyRoutes], string(whole.BinaryData[execution.RoutesKey(m.Spec.VHost)])}, nil
+}
+
+// LivingMigrations returns the name prefixes of the helper objects of all migrations other than m.
+func (r Reader) LivingMigrations(ctx context.Context, m *v1alpha1.QueueMigration) (map[string]bool, error) {
+	var list v1alpha1.QueueMigrationList
+	if err := r.Cached.List(ctx, &list, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("list QueueMigrations: %w", err)
+	}
+	all := make([]*v1alpha1.QueueMigration, len(list.Items))
+	for i := range list.Items {
+		all[i] = &list.Items[i]
+	}
+	return migration.Living(m, all), nil
 }
