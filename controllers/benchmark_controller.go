@@ -81,6 +81,7 @@ func (r *BenchmarkReconciler) Reconcile(ctx context.Context, request ctrl.Reques
 	scenarios, faults := plan.Scenarios(b.Spec)
 	faults = append(faults, plan.Unsupported(scenarios, seen.Cluster)...)
 	outcome := status.Benchmark{Object: &b, Seen: seen.Observed(r.Image, r.MayExec, faults), Active: b.Status.Active.DeepCopy()}
+	outcome.Seen.Interrupted = job.Interrupted(&b, seen.Live)
 	outcome.Decision = plan.Next(&b, outcome.Seen, r.Now())
 	if outcome.Decision.Verb == plan.Start {
 		r.starting.Lock()
@@ -100,6 +101,9 @@ func (r *BenchmarkReconciler) carryOut(ctx context.Context, seen observe.Benchma
 	switch outcome.Decision.Verb {
 	case plan.Start:
 		return r.start(ctx, outcome)
+	case plan.Adopt:
+		outcome.Active = outcome.Decision.Run
+		return r.Writer.AddFinalizer(ctx, b, v1alpha1.FinalizerBenchmark)
 	case plan.Launch:
 		return r.launch(ctx, seen, scenarios, outcome)
 	case plan.Collect:
@@ -277,7 +281,8 @@ func (r *BenchmarkReconciler) cleanUp(ctx context.Context, seen observe.Benchmar
 		outcome.Cleanup = "vhost and user " + plan.TenantName(b.Status.Active.ID) + " may be left on the broker: " + err.Error()
 		return nil
 	}
-	if err := r.Writer.Delete(ctx, job.Obsolete(b, seen.Live, "", plan.Trim(b.Status.History, b.Spec.History.Limit))...); err != nil {
+	obsolete := job.Obsolete(b, seen.Live, "", plan.Trim(b.Status.History, b.Spec.History.Limit))
+	if err := r.Writer.Delete(ctx, append(obsolete, job.Inherited(b, seen.Live, b.Status.Active.ID)...)...); err != nil {
 		return err
 	}
 	outcome.Active = nil

@@ -136,7 +136,7 @@ func PlanRoutes(m *v1alpha1.QueueMigration, wanted *corev1.ConfigMap, live map[d
 	switch {
 	case there != nil && there.Labels[v1alpha1.LabelMigration] != desired.LabelValue(m.Name):
 		return desired.Plan{}, &policy.Refusal{Reason: v1alpha1.ReasonNameTaken, Message: "ConfigMap " + wanted.Name + " exists and was not made for this QueueMigration"}
-	case there != nil && there.Data[KeyRoutes] == wanted.Data[KeyRoutes]:
+	case there != nil && there.Data[KeyRoutes] == wanted.Data[KeyRoutes] && len(there.OwnerReferences) >= len(wanted.OwnerReferences):
 		return desired.Plan{}, nil
 	}
 	intent, err := desired.Intent(wanted)

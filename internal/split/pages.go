@@ -124,6 +124,14 @@ func Settled(s *v1alpha1.ClusterSplit, live map[desired.Key]desired.Object, revi
 	return true
 }
 
+// ownPage reports whether a page belongs to the split. A restore from a backup may drop owner references.
+func ownPage(s *v1alpha1.ClusterSplit, page desired.Object) bool {
+	labels := page.GetLabels()
+	restored := metav1.GetControllerOf(page) == nil && labels[v1alpha1.LabelSplit] == desired.LabelValue(s.Name) &&
+		labels[v1alpha1.LabelPlan] != ""
+	return restored || metav1.IsControlledBy(page, s)
+}
+
 // Replace says how the pages that are there become those that are wanted. A ConfigMap of such a name that somebody else made is left
 // alone, and then nothing is written.
 func Replace(s *v1alpha1.ClusterSplit, wanted []desired.Object, live map[desired.Key]desired.Object) (desired.Plan, error) {
@@ -132,7 +140,7 @@ func Replace(s *v1alpha1.ClusterSplit, wanted []desired.Object, live map[desired
 	for _, object := range wanted {
 		key := desired.KeyOf(object)
 		keep[key] = true
-		if there := live[key]; there != nil && !metav1.IsControlledBy(there, s) {
+		if there := live[key]; there != nil && !ownPage(s, there) {
 			out.Taken = append(out.Taken, fmt.Sprintf("%s %s exists and does not belong to this ClusterSplit", key.Kind, key.Name))
 		}
 		intent, err := desired.Intent(object)
@@ -142,7 +150,7 @@ func Replace(s *v1alpha1.ClusterSplit, wanted []desired.Object, live map[desired
 		out.Apply = append(out.Apply, intent)
 	}
 	for key, object := range live {
-		if !keep[key] && metav1.IsControlledBy(object, s) {
+		if !keep[key] && ownPage(s, object) {
 			out.Delete = append(out.Delete, object)
 		}
 	}

@@ -78,6 +78,15 @@ func TestReplacePages(t *testing.T) {
 		t.Errorf("a page that is not needed any more goes: %+v %v", plan, err)
 	}
 	pages[0].SetOwnerReferences(nil)
+	if plan, err = Replace(s, pages, live); err != nil || len(plan.Taken) > 0 || len(plan.Apply) != 1 {
+		t.Errorf("a restored page is not adopted: %+v %v", plan, err)
+	}
+	pages[0].SetOwnerReferences([]metav1.OwnerReference{{Kind: "Other", Name: "other", UID: "other", Controller: new(true)}})
+	if plan, err = Replace(s, pages, live); err != nil || len(plan.Taken) != 1 || len(plan.Apply) > 0 {
+		t.Errorf("a page with another controller: %+v %v", plan, err)
+	}
+	pages[0].SetOwnerReferences(nil)
+	pages[0].SetLabels(nil)
 	if plan, err = Replace(s, pages, live); err != nil || len(plan.Taken) != 1 || len(plan.Apply) > 0 {
 		t.Errorf("somebody else's ConfigMap: %+v %v", plan, err)
 	}

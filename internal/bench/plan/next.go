@@ -27,6 +27,8 @@ const (
 	Wait Verb = "Wait"
 	// Start records a run; nothing else happens in that pass.
 	Start Verb = "Start"
+	// Adopt records a run that was under way before the Benchmark was restored, so that it is stopped and cleaned up.
+	Adopt Verb = "Adopt"
 	// Launch makes the objects of the run that is recorded.
 	Launch Verb = "Launch"
 	// Collect what the run handed back, and judge it.
@@ -57,6 +59,8 @@ type Observed struct {
 	MayExec bool
 	// Job of the active run; nil when the API server has none.
 	Job *batchv1.Job
+	// Interrupted is the ID of a run whose Job belongs to a predecessor of this Benchmark; "" for none.
+	Interrupted string
 	// Pods of the active run.
 	Pods []corev1.Pod
 }
@@ -66,7 +70,7 @@ type Decision struct {
 	Verb Verb
 	// Reason in CamelCase and Message for a person.
 	Reason, Message string
-	// Run to record, with Start.
+	// Run to record, with Start and Adopt.
 	Run *v1alpha1.ActiveRun
 	// NextRun by the clock and Pending change, to be shown.
 	NextRun *metav1.Time
@@ -97,6 +101,14 @@ func Next(b *v1alpha1.Benchmark, o Observed, now time.Time) Decision {
 	d.Pending = pendingChange(b, o, now)
 	if b.Status.Active != nil {
 		d.Verb, d.Reason, d.Message = step(b, o, now)
+		return d
+	}
+	if o.Interrupted != "" && o.Cluster != nil {
+		d.Verb, d.Reason, d.Message = Adopt, v1alpha1.ReasonCleaningUp, "a run from before the Benchmark was restored is being removed"
+		d.Run = &v1alpha1.ActiveRun{
+			ID: o.Interrupted, ClusterUID: string(o.Cluster.UID), Trigger: v1alpha1.TriggerCreation, Reason: d.Message,
+			Started: metav1.NewTime(now.Truncate(time.Second)), Step: v1alpha1.RunCleaningUp,
+		}
 		return d
 	}
 	trigger, why := due(b, byTime, d.Pending)

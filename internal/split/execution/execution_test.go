@@ -506,3 +506,23 @@ func TestShares(t *testing.T) {
 		})
 	}
 }
+
+func TestARestoredMigrationIsNotCancelled(t *testing.T) {
+	s := newSplit("worker")
+	migrations := NeedOf(s, &split.Plan{Queues: []split.Queue{queue("worker", "a")}}, nil).Make
+	for _, c := range []struct {
+		name             string
+		status           v1alpha1.QueueMigrationStatus
+		executable, want bool
+	}{
+		{"not reconciled yet", v1alpha1.QueueMigrationStatus{}, true, false},
+		{"its brokers are unreachable", v1alpha1.QueueMigrationStatus{ObservedGeneration: 1}, false, false},
+		{"an executable plan replaces it", v1alpha1.QueueMigrationStatus{ObservedGeneration: 1}, true, true},
+	} {
+		migrations[0].Status = c.status
+		edits := Next(s, &split.Plan{Executable: c.executable}, migrations, nil).Edits
+		if got := len(edits) > 0 && edits[0].After.(*v1alpha1.QueueMigration).Spec.Cancel; got != c.want {
+			t.Errorf("%s: cancelled is %t, want %t", c.name, got, c.want)
+		}
+	}
+}

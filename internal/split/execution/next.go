@@ -85,6 +85,10 @@ func targetOf(s *v1alpha1.ClusterSplit, m *v1alpha1.QueueMigration) string {
 // Next decides what migrations the approved plan needs. ready are the targets that are there and have what their queues need.
 func Next(s *v1alpha1.ClusterSplit, plan *split.Plan, migrations []*v1alpha1.QueueMigration, ready map[string]bool) Decision {
 	need := NeedOf(s, plan, migrations)
+	// A restored migration has no ledger at first. Its queues may be under way, and differ from the plan only for that reason.
+	need.Cancel = slices.DeleteFunc(need.Cancel, func(m *v1alpha1.QueueMigration) bool {
+		return m.Status.Ledger == "" && (m.Status.ObservedGeneration == 0 || !plan.Executable)
+	})
 	out := Decision{Edits: Steer(s, migrations, need.Cancel, false, need.Left), Left: need.Left}
 	for _, m := range need.Make {
 		if ready[targetOf(s, m)] {

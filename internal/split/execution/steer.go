@@ -35,7 +35,10 @@ func Steer(s *v1alpha1.ClusterSplit, migrations, cancel []*v1alpha1.QueueMigrati
 		}
 		after.Spec.MaxInFlight, after.Spec.MessagesPerSecond = new(int32(shares[i])), rates[i]
 		after.Spec.Cancel = m.Spec.Cancel || slices.Contains(cancel, m)
-		if !equality.Semantic.DeepEqual(m.Spec, after.Spec) {
+		if metav1.GetControllerOf(m) == nil { // restored from a backup
+			after.OwnerReferences = append(after.OwnerReferences, *metav1.NewControllerRef(s, v1alpha1.GroupVersion.WithKind("ClusterSplit")))
+		}
+		if !equality.Semantic.DeepEqual(m, after) {
 			out = append(out, desired.Edit{Before: m, After: after})
 		}
 	}
