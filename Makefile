@@ -44,6 +44,8 @@ CLIENT_MODULES := $(patsubst %/go.mod,%,$(wildcard client/go.mod client/*/go.mod
 MODULES := . $(CLIENT_MODULES)
 TAGS := api,browser,broker,e2e
 OUT := out
+# golangci-lint caches findings with their absolute paths, so a cache shared by checkouts reports, and fails to exclude, another's files.
+export GOLANGCI_LINT_CACHE := $(CURDIR)/$(OUT)/.lint-cache
 
 ##@ Build
 

@@ -216,6 +216,7 @@ func lint(linter, dir string, planted map[string]plant) (map[string][]finding, e
 	}
 	cmd := exec.Command(linter, args...)
 	cmd.Dir = dir
+	cmd.Env = append(os.Environ(), "GOLANGCI_LINT_CACHE="+filepath.Join(dir, ".cache")) // cached findings would name an earlier copy
 	var said bytes.Buffer
 	cmd.Stderr = &said
 	output, err := cmd.Output()
