@@ -38,6 +38,8 @@ type QueueMigrationReconciler struct {
 	// quiet anew.
 	heard map[types.UID]map[string]migration.Silence
 	wrote map[types.UID]time.Time
+	// paused is the longest pause of each migration. The status write after a pause fails if the object was edited meanwhile.
+	paused map[types.UID]time.Duration
 	// tried to hand publishers over, by marker.
 	tried map[string]migration.Tried
 	// probed is the last test of each migration's target.
@@ -142,7 +144,8 @@ func (r *QueueMigrationReconciler) pass(ctx context.Context, m *v1alpha1.QueueMi
 	if err := r.carryOut(ctx, m, decision, source, target, in); err != nil {
 		return decision, err
 	}
-	outcome.Paused, err = r.pause(ctx, m, decision, source, target, in.Source.Capabilities)
+	paused, err := r.pause(ctx, m, decision, source, target, in.Source.Capabilities)
+	outcome.Paused = r.longestPause(m, paused)
 	return decision, err
 }
 
@@ -229,6 +232,7 @@ func (r *QueueMigrationReconciler) forget(m *v1alpha1.QueueMigration) {
 	delete(r.heard, m.UID)
 	delete(r.wrote, m.UID)
 	delete(r.probed, m.UID)
+	delete(r.paused, m.UID)
 	maps.DeleteFunc(r.tried, func(marker string, _ migration.Tried) bool {
 		return strings.HasPrefix(marker, migration.Prefix(string(m.UID)))
 	})

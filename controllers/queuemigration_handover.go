@@ -8,6 +8,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
@@ -161,6 +162,17 @@ func letIn(ctx context.Context, users []string, of observe.End) error {
 
 func outside(user string) broker.Limit {
 	return broker.Limit{OfUser: true, Of: user, Name: broker.MaxConnections}
+}
+
+// longestPause records a pause of a migration, and returns its longest one.
+func (r *QueueMigrationReconciler) longestPause(m *v1alpha1.QueueMigration, paused time.Duration) time.Duration {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.paused == nil {
+		r.paused = map[types.UID]time.Duration{}
+	}
+	r.paused[m.UID] = max(r.paused[m.UID], paused)
+	return r.paused[m.UID]
 }
 
 // tries that did not end well, of all migrations.
