@@ -25,6 +25,7 @@ func proveHalfDeclared(t *testing.T, s *subject, at *brokers.Broker) {
 		must(t, err)
 		request.SetBasicAuth(at.Username, at.Password)
 		request.Header.Set("Content-Type", "application/json")
+		request.Close = true // as in subject.raw
 		return http.DefaultClient.Do(request)
 	}
 	half := ""

@@ -148,6 +148,7 @@ func (s *subject) raw(t *testing.T, method, path, body string) (status int, repl
 	}
 	request.SetBasicAuth(s.username, s.password)
 	request.Header.Set("Content-Type", "application/json")
+	request.Close = true // the broker closes an idle connection after 5 s, and a POST that races with that is not retried
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {
 		t.Fatal(err)
