@@ -118,7 +118,7 @@ func newPool(options Options, roots *x509.CertPool) *pool {
 			TLSHandshakeTimeout: 5 * time.Second,
 			MaxConnsPerHost:     8, // a broker serves few management requests at a time
 			MaxIdleConnsPerHost: 2,
-			IdleConnTimeout:     90 * time.Second,
+			IdleConnTimeout:     4 * time.Second, // RabbitMQ closes one after 5 s, and a write that races with that fails
 			ForceAttemptHTTP2:   false,
 		}
 		network = p.transport
