@@ -226,7 +226,7 @@ func (f *Traffic) confirm(n int, now time.Time) {
 	f.lastConfirm = now
 }
 
-// LongestPause is the longest time between two confirms so far; the next one begins anew.
+// LongestPause is the longest time between two confirms so far; the next call measures from this one.
 func (f *Traffic) LongestPause() time.Duration {
 	f.mu.Lock()
 	defer f.mu.Unlock()
