@@ -318,7 +318,7 @@ linters:
         path-except: ^(internal/(tuning|desired|gate|policy|definitions|split|migration|bench|status|schedule|numbers|plugin/page)|client/(envelope|internal/(adapt|ring)))/
         text: pure packages have no clock
       - linters: [forbidigo]
-        path: ^(hack|test)/|^[^/]+\.go$|_test\.go$
+        path: ^(hack|test|internal/cli)/|_test\.go$
         text: only commands print
       - linters: [forbidigo]
         path: ^(internal/apply|hack|test)/|_test\.go$

@@ -138,6 +138,8 @@ type Client interface {
 	Grower
 	Upgrader
 	Definer
+	Guest
+	Replacer
 }
 
 // Target says where a cluster's management API is and who asks.

@@ -1,11 +1,11 @@
-package main
+package cli
 
 import (
 	"bytes"
-	"embed"
 	"encoding/json"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -21,11 +21,6 @@ import (
 	"github.com/warren-mq/warren/internal/split/report"
 	"github.com/warren-mq/warren/internal/stored"
 )
-
-// kinds have the defaults that the API server would set.
-//
-//go:embed config/crd/rabbitmq.warren.dev_*.yaml
-var kinds embed.FS
 
 // planFlags are the flags of the plan command.
 type planFlags struct{ definitions, split, output, html string }
@@ -224,7 +219,7 @@ func readManifest(plural string, manifest []byte, into any) error {
 
 // schemaOf a Kind, by its plural.
 func schemaOf(plural string) (stored.Schema, error) {
-	definition, err := kinds.ReadFile("config/crd/rabbitmq.warren.dev_" + plural + ".yaml")
+	definition, err := fs.ReadFile(kinds, "config/crd/rabbitmq.warren.dev_"+plural+".yaml")
 	if err != nil {
 		return nil, err
 	}

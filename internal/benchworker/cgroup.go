@@ -1,8 +1,9 @@
-package main
+package benchworker
 
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -133,7 +134,7 @@ func (c *podCgroups) machines(on *bench.Fingerprint) {
 	for _, b := range c.at.Brokers {
 		models, kernels = append(models, c.on[b.Pod].CPUModel), append(kernels, c.on[b.Pod].Kernel)
 	}
-	on.CPUModel, on.Kernel = bench.OfAll(models), firstText(bench.OfAll(kernels), on.Kernel)
+	on.CPUModel, on.Kernel = bench.OfAll(models), cmp.Or(bench.OfAll(kernels), on.Kernel)
 }
 
 // address of what executes the script in a pod.

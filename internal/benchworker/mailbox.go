@@ -1,6 +1,7 @@
-package main
+package benchworker
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -224,7 +225,7 @@ func (m *mailbox) end(ctx context.Context, ending job.Ending) error {
 }
 
 // storeRoot is where the volume is mounted.
-func storeRoot() string { return firstText(os.Getenv(job.EnvStore), job.StorePath) }
+func storeRoot() string { return cmp.Or(os.Getenv(job.EnvStore), job.StorePath) }
 
 // put keeps what was measured of a scenario on the volume, whole. That it cannot ends no run: it is handed back all the same.
 func (m *mailbox) put(scenario int) error {

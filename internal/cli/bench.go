@@ -1,4 +1,4 @@
-package main
+package cli
 
 import (
 	"context"
@@ -146,7 +146,6 @@ func (p *place) roots() (*x509.CertPool, error) {
 // connected is a management API with what it may be asked for.
 type connected struct {
 	broker.Client
-	broker.Guest
 	connector broker.Connector
 	username  string
 }
@@ -177,11 +176,7 @@ func (p *place) connect(endpoint load.Endpoint) (connected, error) {
 	if err != nil {
 		return connected{}, err
 	}
-	guest, ok := client.(broker.Guest)
-	if !ok {
-		return connected{}, errors.New("the adapter of the management API cannot make users")
-	}
-	return connected{Client: client, Guest: guest, connector: connector, username: username}, nil
+	return connected{Client: client, connector: connector, username: username}, nil
 }
 
 // connectAlone is connect where nothing is done by AMQP: of its address only the credentials count, if it is given.

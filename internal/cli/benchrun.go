@@ -1,4 +1,4 @@
-package main
+package cli
 
 import (
 	"context"
@@ -13,7 +13,6 @@ import (
 	"runtime"
 	"slices"
 	"strings"
-	"syscall"
 	"text/tabwriter"
 	"time"
 
@@ -148,23 +147,11 @@ func (f benchFlags) scenariosToRun() ([]bench.Scenario, error) {
 		if faults := s.Validate(); len(faults) > 0 {
 			return nil, fmt.Errorf("scenario %s:\n%w", s.Name, faults)
 		}
-		if err := enoughFiles(*s); err != nil {
+		if err := load.EnoughFiles(*s); err != nil {
 			return nil, err
 		}
 	}
 	return scenarios, nil
-}
-
-// enoughFiles sees that this process may have as many sockets as the scenario needs.
-func enoughFiles(s bench.Scenario) error {
-	var limit syscall.Rlimit
-	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit); err != nil {
-		return nil
-	}
-	if need := uint64(s.Connections()) + 100; need > limit.Cur {
-		return fmt.Errorf("scenario %s needs %d open files, and this process may have %d: raise `ulimit -n`", s.Name, need, limit.Cur)
-	}
-	return nil
 }
 
 // read what the flags and the environment say. Nothing is asked yet: what is wrong is wrong whatever the broker says.
@@ -239,7 +226,7 @@ func (f benchFlags) attach(ctx context.Context, b *load.Benchmark, machine []loa
 	if b.Scenarios, err = f.supported(b.Scenarios, overview.RabbitMQVersion, say); err != nil {
 		return err
 	}
-	if err := f.safe(ctx, api, b.Scenarios); err != nil {
+	if err := load.Safe(ctx, api, b.Scenarios, f.production); err != nil {
 		return err
 	}
 	nodes, err := api.Nodes(ctx)
@@ -317,57 +304,6 @@ func (f benchFlags) machine() (sources []load.Source, err error) {
 		sources = append(sources, disk)
 	}
 	return sources, nil
-}
-
-// settle is how long traces of an earlier benchmark may take to leave the broker's statistics.
-const settle = 12 * time.Second
-
-// safe refuses a cluster that must not be put under load.
-func (f benchFlags) safe(ctx context.Context, api load.API, scenarios []bench.Scenario) error {
-	deadline := time.Now().Add(settle)
-	for {
-		dangers, err := load.Dangers(ctx, api, scenarios)
-		if err != nil {
-			return err
-		}
-		var reasons []string
-		waits := true
-		for _, d := range dangers {
-			if !d.Production || !f.production {
-				reasons = append(reasons, d.Reason)
-			}
-			waits = waits && d.Production
-		}
-		if len(reasons) == 0 {
-			return nil
-		}
-		if !waits || time.Now().After(deadline) {
-			return unsafeError{reasons: reasons, mayAllow: waits}
-		}
-		select {
-		case <-time.After(2 * time.Second):
-		case <-ctx.Done():
-			return ctx.Err()
-		}
-	}
-}
-
-// unsafeError says why a cluster must not be put under load.
-type unsafeError struct {
-	reasons []string
-	// mayAllow: whoever answers for the cluster may allow it.
-	mayAllow bool
-}
-
-func (e unsafeError) Error() string { return e.explain("say --yes-production") }
-
-// explain the refusal; allow is how it is allowed.
-func (e unsafeError) explain(allow string) string {
-	text := "this cluster must not be put under load: " + strings.Join(e.reasons, "; ")
-	if e.mayAllow {
-		text += ". If you answer for it, " + allow
-	}
-	return text
 }
 
 // validRuns is an error when a scenario has no run that counts.

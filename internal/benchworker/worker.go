@@ -1,15 +1,16 @@
-package main
+// Package benchworker is the benchmark pod: its run loop, the ConfigMaps that the pods of a run share, and cgroup sampling.
+package benchworker
 
 import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"slices"
 	"strconv"
 	"time"
 
-	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
@@ -17,29 +18,31 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/internal/apply"
+	"github.com/warren-mq/warren/internal/bench"
 	"github.com/warren-mq/warren/internal/bench/job"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/load"
 	"github.com/warren-mq/warren/internal/store"
 )
 
-func benchWorkerCommand() *cobra.Command {
-	var path string
-	command := &cobra.Command{
-		Use:    "worker",
-		Short:  "Be one of the pods of a Benchmark's run",
-		Hidden: true,
-		Long: `Be one of the pods of a Benchmark's run: read the plan that the operator wrote, share the load with the other pods, and
-hand back what was measured in ConfigMaps that exist already. The operator starts it; people use "warren bench run".`,
-		Args: cobra.NoArgs,
-		RunE: func(command *cobra.Command, _ []string) error { return runWorker(command, path) },
-	}
-	command.Flags().StringVar(&path, "plan", job.PlanPath, "file with the plan of the run")
-	return command
+// Options are what the command gives to Run.
+type Options struct {
+	PlanFile, Version string
+	Log               io.Writer
+	OnProgress        func(bench.Scenario, int, load.Progress)
+	Open              func(job.Plan) (Broker, error)
 }
 
-func runWorker(command *cobra.Command, path string) error {
-	text, err := os.ReadFile(path)
+// Broker is the cluster under test. Only the first pod connects to its management API.
+type Broker struct {
+	Endpoint           load.Endpoint
+	Username, Password string
+	Connect            func() (broker.Client, broker.Connector, error)
+}
+
+// Run does one pod's part of a run, and reports how it ended.
+func Run(ctx context.Context, o Options) error {
+	text, err := os.ReadFile(o.PlanFile)
 	if err != nil {
 		return err
 	}
@@ -61,13 +64,12 @@ func runWorker(command *cobra.Command, path string) error {
 	if p.Store != nil && number == 0 {
 		m.archive, m.unstored = &store.Archive{Root: storeRoot(), Store: *p.Store}, map[int]error{}
 	}
-	ctx := command.Context()
-	failed := measure(ctx, command, m)
+	failed := measure(ctx, o, m)
 	ending := job.Ending{Code: job.Done}
-	var refused unsafeError
+	var refused load.UnsafeError
 	switch {
 	case errors.As(failed, &refused):
-		ending = job.Ending{Code: job.Refused, Message: refused.explain("set spec.allowProduction: true")}
+		ending = job.Ending{Code: job.Refused, Message: refused.Explain("set spec.allowProduction: true")}
 	case failed != nil && ctx.Err() != nil:
 		ending = job.Ending{Code: job.Stopped, Message: failed.Error()}
 	case failed != nil && !onlyCleanupFailed(failed):
@@ -84,33 +86,28 @@ func onlyCleanupFailed(err error) bool {
 }
 
 // measure makes this pod's part of all runs.
-func measure(ctx context.Context, command *cobra.Command, m *mailbox) error {
+func measure(ctx context.Context, o Options, m *mailbox) error {
 	p := m.plan
-	at := place{uri: p.URI, management: p.Management, caFile: p.Template.CAFile(), renewFrom: job.BrokerFolder}
-	endpoint, err := at.endpoint()
-	if err != nil {
-		return err
-	}
-	username, password, err := at.credentials(endpoint)
+	at, err := o.Open(p)
 	if err != nil {
 		return err
 	}
 	m.fingerprint = p.Fingerprint
 	own := load.ThisMachine()
-	m.fingerprint.GeneratorCPUModel, m.fingerprint.GeneratorKernel, m.fingerprint.Generator = own.CPUModel, own.Kernel, version
+	m.fingerprint.GeneratorCPUModel, m.fingerprint.GeneratorKernel, m.fingerprint.Generator = own.CPUModel, own.Kernel, o.Version
 	m.fingerprint.SharedHost = slices.Contains(p.BrokerHosts, os.Getenv(job.EnvHost))
 	for _, s := range p.Scenarios {
-		if err := enoughFiles(s); err != nil {
+		if err := load.EnoughFiles(s); err != nil {
 			return err
 		}
 	}
 	w := load.Worker{
-		Number: m.pod, Of: p.Pods, TenantID: p.RunID, Password: job.TenantPassword(p.RunID, password),
-		Owner: username, Interval: 2 * time.Second, Endpoint: endpoint, Scenarios: p.Scenarios,
-		Meet: m.meet, HandBack: m.handBack, OnProgress: newTeller(command.ErrOrStderr()).second,
+		Number: m.pod, Of: p.Pods, TenantID: p.RunID, Password: job.TenantPassword(p.RunID, at.Password),
+		Owner: at.Username, Interval: 2 * time.Second, Endpoint: at.Endpoint, Scenarios: p.Scenarios,
+		Meet: m.meet, HandBack: m.handBack, OnProgress: o.OnProgress,
 	}
 	if m.pod == 0 {
-		if err := lead(ctx, command, at, endpoint, m, &w); err != nil {
+		if err := lead(ctx, o, at, m, &w); err != nil {
 			return err
 		}
 	}
@@ -119,9 +116,9 @@ func measure(ctx context.Context, command *cobra.Command, m *mailbox) error {
 
 // lead does what only the first pod does before a run: remove what killed benchmarks left, refuse a cluster that must not
 // be put under load, and look at the broker.
-func lead(ctx context.Context, command *cobra.Command, at place, endpoint load.Endpoint, m *mailbox, w *load.Worker) error {
+func lead(ctx context.Context, o Options, at Broker, m *mailbox, w *load.Worker) error {
 	p := m.plan
-	api, err := at.connect(endpoint)
+	api, connector, err := at.Connect()
 	if err != nil {
 		return err
 	}
@@ -132,10 +129,10 @@ func lead(ctx context.Context, command *cobra.Command, at place, endpoint load.E
 	m.fingerprint.BrokerVersion, m.fingerprint.ErlangVersion = overview.RabbitMQVersion, overview.ErlangVersion
 	if found, err := load.Leftovers(ctx, api, time.Now(), load.Abandoned); err == nil {
 		if _, err := load.Sweep(ctx, api, found); err != nil {
-			fmt.Fprintln(command.ErrOrStderr(), "what a killed benchmark left behind is still there:", err)
+			fmt.Fprintln(o.Log, "what a killed benchmark left behind is still there:", err)
 		}
 	}
-	if err := (benchFlags{production: p.AllowProduction}).safe(ctx, api, p.Scenarios); err != nil {
+	if err := load.Safe(ctx, api, p.Scenarios, p.AllowProduction); err != nil {
 		return err
 	}
 	w.API, w.Policies = api, api
@@ -147,7 +144,7 @@ func lead(ctx context.Context, command *cobra.Command, at place, endpoint load.E
 		return err
 	}
 	w.Sources = func(vhost string) []load.Source {
-		scraper, _ := api.connector.(broker.Scraper)
+		scraper, _ := connector.(broker.Scraper)
 		sources := []load.Source{load.Management{API: api, VHost: vhost}, load.Prometheus{Scraper: scraper, URLs: p.Prometheus, VHost: vhost}}
 		return append(sources, told...)
 	}

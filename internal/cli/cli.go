@@ -1,0 +1,75 @@
+// Package cli holds the commands and their flags. It is the only package that names concrete adapters.
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"os/signal"
+	"runtime/debug"
+	"syscall"
+
+	"github.com/spf13/cobra"
+	ctrl "sigs.k8s.io/controller-runtime"
+)
+
+// What the build gives to Run.
+var (
+	version = "dev"
+	// kinds holds the CustomResourceDefinitions, under config/crd.
+	kinds fs.FS
+)
+
+// programVersion is version, or the module's version for a program that go install built.
+func programVersion() string {
+	if info, ok := debug.ReadBuildInfo(); ok && version == "dev" && info.Main.Sum != "" {
+		return info.Main.Version
+	}
+	return version
+}
+
+// Run executes a command line, whose first word is the name of the binary, and returns the exit code.
+func Run(buildVersion string, crds fs.FS, commandLine []string) int {
+	version, kinds = buildVersion, crds
+	program, args := programFor(commandLine[0], commandLine[1:])
+	program.SetArgs(args)
+	if err := program.ExecuteContext(untilSignalled(args)); err != nil {
+		code := 1
+		var exit exitError
+		if errors.As(err, &exit) {
+			code = exit.code
+		}
+		if err.Error() != "" {
+			fmt.Fprintf(os.Stderr, "%s: %v\n", program.DisplayName(), err)
+		}
+		return code
+	}
+	return 0
+}
+
+func rootCommand() *cobra.Command {
+	root := &cobra.Command{
+		Use:   "warren",
+		Short: "Tunes and shards RabbitMQ clusters on Kubernetes",
+		Long: `Tunes and shards RabbitMQ clusters on Kubernetes.
+
+Under the name kubectl-warren this program is a plugin of kubectl, which looks after clusters.`,
+		SilenceUsage:  true,
+		SilenceErrors: true,
+		Version:       programVersion(),
+	}
+	root.AddCommand(managerCommand(), benchCommand(), planCommand(), detachCommand())
+	return root
+}
+
+// untilSignalled ends with the first signal. A second one ends the program at once, but not a benchmark, which removes from
+// the broker what it made: who runs it may signal its whole process group twice.
+func untilSignalled(args []string) context.Context {
+	if len(args) == 0 || args[0] != "bench" {
+		return ctrl.SetupSignalHandler()
+	}
+	ctx, _ := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	return ctx
+}

@@ -1,0 +1,11 @@
+package cli
+
+import (
+	"os"
+	"testing"
+)
+
+func TestMain(m *testing.M) {
+	kinds = os.DirFS("../..")
+	os.Exit(m.Run())
+}

@@ -1,0 +1,74 @@
+package load
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/warren-mq/warren/internal/bench"
+)
+
+// EnoughFiles sees that this process may have as many sockets as the scenario needs.
+func EnoughFiles(s bench.Scenario) error {
+	var limit syscall.Rlimit
+	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit); err != nil {
+		return nil
+	}
+	if need := uint64(s.Connections()) + 100; need > limit.Cur {
+		return fmt.Errorf("scenario %s needs %d open files, and this process may have %d: raise `ulimit -n`", s.Name, need, limit.Cur)
+	}
+	return nil
+}
+
+// statisticsSettle is how long traces of an earlier benchmark may take to leave the broker's statistics.
+const statisticsSettle = 12 * time.Second
+
+// Safe refuses a cluster that must not be put under load.
+func Safe(ctx context.Context, api API, scenarios []bench.Scenario, production bool) error {
+	deadline := time.Now().Add(statisticsSettle)
+	for {
+		dangers, err := Dangers(ctx, api, scenarios)
+		if err != nil {
+			return err
+		}
+		var reasons []string
+		waits := true
+		for _, d := range dangers {
+			if !d.Production || !production {
+				reasons = append(reasons, d.Reason)
+			}
+			waits = waits && d.Production
+		}
+		if len(reasons) == 0 {
+			return nil
+		}
+		if !waits || time.Now().After(deadline) {
+			return UnsafeError{reasons: reasons, mayAllow: waits}
+		}
+		select {
+		case <-time.After(2 * time.Second):
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+// UnsafeError says why a cluster must not be put under load.
+type UnsafeError struct {
+	reasons []string
+	// mayAllow: whoever answers for the cluster may allow it.
+	mayAllow bool
+}
+
+func (e UnsafeError) Error() string { return e.Explain("say --yes-production") }
+
+// Explain the refusal; allow is how it is allowed.
+func (e UnsafeError) Explain(allow string) string {
+	text := "this cluster must not be put under load: " + strings.Join(e.reasons, "; ")
+	if e.mayAllow {
+		text += ". If you answer for it, " + allow
+	}
+	return text
+}
