@@ -24,8 +24,9 @@ import (
 	"github.com/warren-mq/warren/internal/bench"
 	"github.com/warren-mq/warren/internal/bench/job"
 	"github.com/warren-mq/warren/internal/bench/plan"
-	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
 )
 
@@ -36,7 +37,7 @@ type Channel interface {
 
 // BenchmarkReconciler runs Benchmarks, one at a time on each cluster.
 type BenchmarkReconciler struct {
-	Options
+	reconciler.Options
 	// Image of Warren itself, which the pods of a run have; "" when it is not known.
 	Image string
 	// MayExec: the manager may let the pods of a run execute programs in those of the broker.
@@ -75,7 +76,7 @@ func (r *BenchmarkReconciler) Reconcile(ctx context.Context, request ctrl.Reques
 	if b.Status.Active == nil && slices.Contains(b.Finalizers, v1alpha1.FinalizerBenchmark) {
 		// The pass that ended the run did not come so far, or the next run is recorded a moment later.
 		if err := r.Writer.RemoveFinalizer(ctx, &b, v1alpha1.FinalizerBenchmark); err != nil {
-			return afterWrite(err)
+			return reconciler.AfterWrite(err)
 		}
 	}
 	scenarios, faults := plan.Scenarios(b.Spec)
@@ -246,13 +247,13 @@ func (r *BenchmarkReconciler) keepReport(ctx context.Context, b *v1alpha1.Benchm
 	return err
 }
 
-func (r *BenchmarkReconciler) keep(ctx context.Context, b *v1alpha1.Benchmark, object *corev1.ConfigMap) (name string, err error) {
+func (r *BenchmarkReconciler) keep(ctx context.Context, b *v1alpha1.Benchmark, obj *corev1.ConfigMap) (name string, err error) {
 	// What an earlier attempt at this pass kept is the same.
-	live := map[desired.Key]desired.Object{}
-	if err := r.Reader.Unseen(ctx, b.Namespace, []desired.Object{object}, live, nil); err != nil {
+	live := map[object.Key]object.Object{}
+	if err := r.Reader.Unseen(ctx, b.Namespace, []object.Object{obj}, live, nil); err != nil {
 		return "", err
 	}
-	missing, err := job.Missing(b, []desired.Object{object}, live)
+	missing, err := job.Missing(b, []object.Object{obj}, live)
 	if err != nil {
 		return "", err
 	}
@@ -260,7 +261,7 @@ func (r *BenchmarkReconciler) keep(ctx context.Context, b *v1alpha1.Benchmark, o
 		return "", errors.New(strings.Join(missing.Taken, "; "))
 	}
 	_, err = r.Writer.Objects(ctx, missing)
-	return object.Name, err
+	return obj.Name, err
 }
 
 // giveUp a run before its pods were made.
@@ -324,18 +325,18 @@ func (r *BenchmarkReconciler) report(ctx context.Context, b *v1alpha1.Benchmark,
 	next := status.ForBenchmark(outcome, r.Now())
 	written, err := r.Writer.BenchmarkStatus(ctx, b, next)
 	if err != nil {
-		return afterWrite(err)
+		return reconciler.AfterWrite(err)
 	}
 	r.Metrics.show(b.Namespace, b.Name, next)
 	if written {
 		r.tell(b, outcome, before)
 	}
 	if failure != nil {
-		return afterWrite(failure)
+		return reconciler.AfterWrite(failure)
 	}
 	if next.Active == nil && before.Active != nil {
 		if err := r.Writer.RemoveFinalizer(ctx, b, v1alpha1.FinalizerBenchmark); err != nil {
-			return afterWrite(err)
+			return reconciler.AfterWrite(err)
 		}
 	}
 	return ctrl.Result{RequeueAfter: r.comeBack(outcome, next)}, nil
@@ -343,19 +344,19 @@ func (r *BenchmarkReconciler) report(ctx context.Context, b *v1alpha1.Benchmark,
 
 // tell says in events what happened.
 func (r *BenchmarkReconciler) tell(b *v1alpha1.Benchmark, outcome status.Benchmark, before v1alpha1.BenchmarkStatus) {
-	announce(r.Events, b, before.Conditions, b.Status.Conditions)
+	reconciler.Announce(r.Events, b, before.Conditions, b.Status.Conditions)
 	if outcome.Decision.Verb == plan.Start && outcome.Active != nil {
-		r.Events.Eventf(b, nil, corev1.EventTypeNormal, "RunStarted", "StartRun", "%s", note(outcome.Decision.Message))
+		r.Events.Eventf(b, nil, corev1.EventTypeNormal, "RunStarted", "StartRun", "%s", reconciler.Note(outcome.Decision.Message))
 	}
 	if run := outcome.Finished; run != nil {
 		kind := corev1.EventTypeNormal
 		if run.Verdict == v1alpha1.VerdictRegressed || run.Verdict == v1alpha1.VerdictFailed || run.Verdict == v1alpha1.VerdictRefused {
 			kind = corev1.EventTypeWarning
 		}
-		r.Events.Eventf(b, nil, kind, string(run.Verdict), "JudgeRun", "%s", note(run.Message))
+		r.Events.Eventf(b, nil, kind, string(run.Verdict), "JudgeRun", "%s", reconciler.Note(run.Message))
 	}
 	if told := outcome.Told; told != nil && !told.Sent && told.Attempts >= plan.MostAttempts {
-		r.Events.Eventf(b, nil, corev1.EventTypeWarning, "NotifyFailed", "Notify", "%s", note("the channel was not told of the newest run: "+told.Message))
+		r.Events.Eventf(b, nil, corev1.EventTypeWarning, "NotifyFailed", "Notify", "%s", reconciler.Note("the channel was not told of the newest run: "+told.Message))
 	}
 }
 
@@ -367,17 +368,17 @@ const (
 )
 
 func (r *BenchmarkReconciler) comeBack(outcome status.Benchmark, next v1alpha1.BenchmarkStatus) time.Duration {
-	soonest := jitter(r.PollInterval)
+	soonest := reconciler.Jitter(r.PollInterval)
 	at := func(t time.Time) {
-		soonest = min(soonest, max(t.Sub(r.Now()), cacheDelay))
+		soonest = min(soonest, max(t.Sub(r.Now()), reconciler.CacheDelay))
 	}
 	switch {
 	case outcome.Cleanup != "":
-		soonest = min(soonest, jitter(sweepInterval))
+		soonest = min(soonest, reconciler.Jitter(sweepInterval))
 	case next.Active != nil && (outcome.Decision.Verb == plan.Start || outcome.Decision.Verb == plan.Collect):
-		return jitter(cacheDelay) // the record is written; once the informer has it, what it says is done
+		return reconciler.Jitter(reconciler.CacheDelay) // the record is written; once the informer has it, what it says is done
 	case next.Active != nil && next.Active.Step == v1alpha1.RunCleaningUp:
-		soonest = min(soonest, jitter(leavingInterval))
+		soonest = min(soonest, reconciler.Jitter(leavingInterval))
 	}
 	if next.NextRun != nil && next.NextRun.Time.After(r.Now()) {
 		at(next.NextRun.Time)
@@ -402,9 +403,9 @@ func (r *BenchmarkReconciler) SetupWithManager(manager ctrl.Manager) error {
 		For(&v1alpha1.Benchmark{}, builder.WithPredicates(specOrAnnotations)).
 		Owns(&batchv1.Job{}).
 		Watches(&v1alpha1.Benchmark{}, handler.EnqueueRequestsFromMapFunc(r.othersOf), builder.WithPredicates(runEnded)).
-		Watches(&v1alpha1.WorkloadCluster{}, handler.EnqueueRequestsFromMapFunc(r.benchmarksOf), builder.WithPredicates(readinessMoved)).
-		WithOptions(r.controllerOptions()).
-		Complete(queued{r.wrapped(r)})
+		Watches(&v1alpha1.WorkloadCluster{}, handler.EnqueueRequestsFromMapFunc(r.benchmarksOf), builder.WithPredicates(reconciler.ReadinessMoved)).
+		WithOptions(r.ControllerOptions()).
+		Complete(r.Wrapped(r))
 }
 
 // runEnded lets through what may let another Benchmark of the same cluster start.

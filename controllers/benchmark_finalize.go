@@ -16,6 +16,7 @@ import (
 	"github.com/warren-mq/warren/internal/bench/plan"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
 )
 
@@ -30,7 +31,7 @@ func (r *BenchmarkReconciler) finalize(ctx context.Context, b *v1alpha1.Benchmar
 	outcome := status.Benchmark{Object: b, Seen: observed, Decision: decision, Active: b.Status.Active.DeepCopy()}
 	switch {
 	case letGo && !orphaned:
-		return afterWrite(r.Writer.RemoveFinalizer(ctx, b, v1alpha1.FinalizerBenchmark))
+		return reconciler.AfterWrite(r.Writer.RemoveFinalizer(ctx, b, v1alpha1.FinalizerBenchmark))
 	case letGo:
 		return r.orphan(ctx, b, decision.Message)
 	case decision.Verb == plan.Stop:
@@ -43,13 +44,13 @@ func (r *BenchmarkReconciler) finalize(ctx context.Context, b *v1alpha1.Benchmar
 		if err := r.Writer.Delete(ctx, seen.Job); err != nil {
 			return ctrl.Result{}, err
 		}
-		return ctrl.Result{RequeueAfter: jitter(leavingInterval)}, nil
+		return ctrl.Result{RequeueAfter: reconciler.Jitter(leavingInterval)}, nil
 	case decision.Verb == plan.Wait:
-		return ctrl.Result{RequeueAfter: jitter(leavingInterval)}, nil
+		return ctrl.Result{RequeueAfter: reconciler.Jitter(leavingInterval)}, nil
 	}
 	err := r.sweep(ctx, seen.Cluster, b.Status.Active)
 	if err == nil {
-		return afterWrite(r.Writer.RemoveFinalizer(ctx, b, v1alpha1.FinalizerBenchmark))
+		return reconciler.AfterWrite(r.Writer.RemoveFinalizer(ctx, b, v1alpha1.FinalizerBenchmark))
 	}
 	if orphaned {
 		return r.orphan(ctx, b, err.Error())
@@ -62,9 +63,9 @@ func (r *BenchmarkReconciler) finalize(ctx context.Context, b *v1alpha1.Benchmar
 
 // orphan lets the object go although something may be left on the broker, and says so.
 func (r *BenchmarkReconciler) orphan(ctx context.Context, b *v1alpha1.Benchmark, why string) (ctrl.Result, error) {
-	r.Events.Eventf(b, nil, corev1.EventTypeWarning, "Orphaned", "DeleteBenchmark", "%s", note(fmt.Sprintf(
+	r.Events.Eventf(b, nil, corev1.EventTypeWarning, "Orphaned", "DeleteBenchmark", "%s", reconciler.Note(fmt.Sprintf(
 		"vhost and user %s may be left on the broker, and `warren bench sweep` removes them: %s", plan.TenantName(b.Status.Active.ID), why)))
-	return afterWrite(r.Writer.RemoveFinalizer(ctx, b, v1alpha1.FinalizerBenchmark))
+	return reconciler.AfterWrite(r.Writer.RemoveFinalizer(ctx, b, v1alpha1.FinalizerBenchmark))
 }
 
 // landlord is what is asked of a broker to remove a tenant.

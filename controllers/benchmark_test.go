@@ -105,7 +105,7 @@ func (g generator) begun(number int64) *batchv1.Job {
 		}
 		return get(g.t, g.b.Namespace, job.RunName(g.b.Name, g.b.Status.Active.ID), found)
 	})
-	guest := admin(g.t, g.server).(broker.Guest)
+	guest := admin(g.t, g.server)
 	name := plan.TenantName(g.b.Status.Active.ID)
 	must(g.t, guest.PutDescribedVHost(g.t.Context(), broker.VHost{Name: name, Tags: []string{plan.TenantTag}}))
 	must(g.t, guest.PutUser(g.t.Context(), broker.User{Name: name, Password: "x", Tags: []string{plan.TenantTag}}))
@@ -250,7 +250,7 @@ func nothingLeft(t *testing.T, b *v1alpha1.Benchmark, server *brokertest.Server,
 		}
 		return nil
 	})
-	guest := admin(t, server).(broker.Guest)
+	guest := admin(t, server)
 	vhosts, err := guest.DescribedVHosts(t.Context())
 	must(t, err)
 	users, err := guest.Users(t.Context())
@@ -277,7 +277,7 @@ func TestBenchmarkFindsARegression(t *testing.T) {
 	namespace, now := newNamespaceWithClock(t)
 	c := newCluster(namespace, "runtime", "4.3")
 	server := startCluster(t, c, brokertest.V4)
-	guest := admin(t, server).(broker.Guest)
+	guest := admin(t, server)
 	alike := plan.TenantName(strings.Repeat("0", 32))
 	must(t, guest.PutDescribedVHost(t.Context(), broker.VHost{Name: alike})) // a user's: it has not the tag
 	server.AddQueue(broker.Queue{VHost: "/", Name: "bench-report"})
@@ -767,7 +767,7 @@ func TestBenchmarkDeletedInTheMiddle(t *testing.T) {
 		}
 		return nil
 	})
-	guest := admin(t, server).(broker.Guest)
+	guest := admin(t, server)
 	vhosts, err := guest.DescribedVHosts(t.Context())
 	must(t, err)
 	users, err := guest.Users(t.Context())

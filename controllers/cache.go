@@ -9,6 +9,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/observe"
 )
 
@@ -18,7 +19,7 @@ import (
 func CacheOptions(namespaces []string) cache.Options {
 	byKind := map[client.Object]cache.ByObject{}
 	for _, kind := range observe.KindsOfClusters() {
-		byKind[kind] = cache.ByObject{Label: labels.SelectorFromSet(labels.Set{desired.LabelManagedBy: desired.ManagedBy})}
+		byKind[kind] = cache.ByObject{Label: labels.SelectorFromSet(labels.Set{object.LabelManagedBy: object.ManagedBy})}
 		switch kind.(type) {
 		case *corev1.ConfigMap:
 			byKind[kind] = cache.ByObject{Label: byKind[kind].Label, Transform: withoutFigures}

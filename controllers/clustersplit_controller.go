@@ -3,6 +3,7 @@ package controllers
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 	"sync"
 	"time"
@@ -19,9 +20,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/execution"
 	"github.com/warren-mq/warren/internal/status"
@@ -29,7 +30,7 @@ import (
 
 // ClusterSplitReconciler plans how clusters are split, and has QueueMigrations carry out the plans that are approved. To the source it never writes.
 type ClusterSplitReconciler struct {
-	Options
+	reconciler.Options
 
 	// planning is held by the one who makes a plan: one of 50,000 queues takes seconds of a CPU and 200 MiB for them.
 	planning sync.Mutex
@@ -75,20 +76,20 @@ func (r *ClusterSplitReconciler) Reconcile(ctx context.Context, request ctrl.Req
 		err = r.follow(ctx, &s, &is)
 	}
 	if err != nil {
-		return afterWrite(err)
+		return reconciler.AfterWrite(err)
 	}
 	outcome.Execution = is.execution
 	before := s.Status.Conditions
 	next := status.ForSplit(outcome, r.Now())
 	written, err := r.Writer.SplitStatus(ctx, &s, next)
 	if err != nil {
-		return afterWrite(err)
+		return reconciler.AfterWrite(err)
 	}
 	r.remember(&s, is)
 	if written {
-		announce(r.Events, &s, before, next.Conditions)
+		reconciler.Announce(r.Events, &s, before, next.Conditions)
 	}
-	return ctrl.Result{RequeueAfter: later(max(is.due.Sub(r.Now()), cacheDelay))}, nil
+	return ctrl.Result{RequeueAfter: reconciler.Later(max(is.due.Sub(r.Now()), reconciler.CacheDelay))}, nil
 }
 
 func (r *ClusterSplitReconciler) recall(s *v1alpha1.ClusterSplit) known {
@@ -150,9 +151,9 @@ func (r *ClusterSplitReconciler) look(ctx context.Context, s *v1alpha1.ClusterSp
 		is.execution = &status.Execution{Approval: approval}
 	}
 	migrations, err = r.carryOut(ctx, s, plan, migrations, is.execution)
-	var refusal *policy.Refusal
+	var refusal *status.Problem
 	if is.execution == nil && errors.As(err, &refusal) {
-		outcome.Untold = &status.Problem{Reason: refusal.Reason, Message: refusal.Message}
+		outcome.Untold = refusal
 	} else if err != nil {
 		return is, err
 	}
@@ -183,7 +184,7 @@ func (r *ClusterSplitReconciler) keep(ctx context.Context, s *v1alpha1.ClusterSp
 }
 
 // write the ConfigMaps of a plan, and answer their names.
-func (r *ClusterSplitReconciler) write(ctx context.Context, s *v1alpha1.ClusterSplit, which string, p *split.Plan, live map[desired.Key]desired.Object) ([]string, error) {
+func (r *ClusterSplitReconciler) write(ctx context.Context, s *v1alpha1.ClusterSplit, which string, p *split.Plan, live map[object.Key]object.Object) ([]string, error) {
 	pages, err := split.Pages(s, which, p)
 	if err != nil {
 		return nil, err
@@ -210,18 +211,15 @@ func (r *ClusterSplitReconciler) write(ctx context.Context, s *v1alpha1.ClusterS
 
 // splitProblem says why there is no plan.
 func splitProblem(err error) *status.Problem {
-	var refusal *policy.Refusal
+	var refusal *status.Problem
 	if errors.As(err, &refusal) {
-		return &status.Problem{Reason: refusal.Reason, Message: refusal.Message}
+		return refusal
 	}
-	reason := v1alpha1.ReasonClusterNotReady
-	switch broker.KindOf(err) {
-	case broker.Unauthorized:
-		reason = v1alpha1.ReasonAuthFailed
-	case broker.Unavailable, broker.NotFound, broker.Invalid:
-		reason = v1alpha1.ReasonUnreachable
+	problem := reconciler.ProblemOf(fmt.Errorf("source: %w", err))
+	if problem.Reason == v1alpha1.ReasonRefusedByServer { // the source was only read
+		problem.Reason = v1alpha1.ReasonUnreachable
 	}
-	return &status.Problem{Reason: reason, Message: "source: " + err.Error()}
+	return problem
 }
 
 // SetupWithManager registers the reconciler.
@@ -231,9 +229,9 @@ func (r *ClusterSplitReconciler) SetupWithManager(manager ctrl.Manager) error {
 		Owns(&corev1.ConfigMap{}, builder.WithPredicates(onlyGone)).
 		Owns(&v1alpha1.QueueMigration{}, builder.WithPredicates(stepsMoved)).
 		Watches(&corev1.ConfigMap{}, handler.EnqueueRequestsFromMapFunc(r.splitOf), builder.WithPredicates(predicate.ResourceVersionChangedPredicate{})).
-		Watches(&v1alpha1.WorkloadCluster{}, handler.EnqueueRequestsFromMapFunc(r.splitsOf), builder.WithPredicates(predicate.Or(readinessMoved, grantsMoved))).
-		WithOptions(r.controllerOptions()).
-		Complete(queued{r.wrapped(r)})
+		Watches(&v1alpha1.WorkloadCluster{}, handler.EnqueueRequestsFromMapFunc(r.splitsOf), builder.WithPredicates(predicate.Or(reconciler.ReadinessMoved, reconciler.GrantsMoved))).
+		WithOptions(r.ControllerOptions()).
+		Complete(r.Wrapped(r))
 }
 
 // splitOf is the one whose migration told applications something.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/migration"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/execution"
 	"github.com/warren-mq/warren/internal/status"
@@ -26,7 +26,7 @@ func (r *ClusterSplitReconciler) carryOut(ctx context.Context, s *v1alpha1.Clust
 	if err != nil {
 		return migrations, err
 	}
-	var refusal *policy.Refusal
+	var refusal *status.Problem
 	if err := r.tellRoutes(ctx, s, execution.Layouts(s, plan, source, targets), migrations); err != nil && (e == nil || !errors.As(err, &refusal)) {
 		return migrations, err
 	}
@@ -34,7 +34,7 @@ func (r *ClusterSplitReconciler) carryOut(ctx context.Context, s *v1alpha1.Clust
 		return migrations, nil
 	}
 	if refusal != nil {
-		e.Problem = &status.Problem{Reason: refusal.Reason, Message: refusal.Message}
+		e.Problem = refusal
 	}
 	e.Left = execution.NeedOf(s, plan, migrations).Left
 	if e.Approval.Stands && e.Problem == nil {
@@ -60,7 +60,7 @@ func (r *ClusterSplitReconciler) begin(ctx context.Context, s *v1alpha1.ClusterS
 		if _, err := r.write(ctx, s, split.Approved, plan, live); err != nil {
 			return migrations, err
 		}
-		r.Events.Eventf(s, nil, corev1.EventTypeNormal, "PlanApproved", "Approve", "%s", note(fmt.Sprintf("plan %s is approved: %d queues are to move", plan.Hash, plan.Totals.Move)))
+		r.Events.Eventf(s, nil, corev1.EventTypeNormal, "PlanApproved", "Approve", "%s", reconciler.Note(fmt.Sprintf("plan %s is approved: %d queues are to move", plan.Hash, plan.Totals.Move)))
 	}
 	ready := map[string]bool{}
 	if !plan.Executable && e.Left > 0 {
@@ -160,7 +160,7 @@ func (r *ClusterSplitReconciler) tellRoutes(ctx context.Context, s *v1alpha1.Clu
 
 // retellRoutes follows the migrations. What is in the way of that, the looks at the clusters say.
 func (r *ClusterSplitReconciler) retellRoutes(ctx context.Context, s *v1alpha1.ClusterSplit, migrations []*v1alpha1.QueueMigration) error {
-	var refusal *policy.Refusal
+	var refusal *status.Problem
 	if err := r.tellRoutes(ctx, s, nil, migrations); !errors.As(err, &refusal) {
 		return err
 	}
@@ -187,7 +187,7 @@ func (r *ClusterSplitReconciler) bindClass(ctx context.Context, s *v1alpha1.Clus
 	if anew {
 		login, err = r.Reader.SplitLogin(ctx, s, class)
 	}
-	var gone *policy.Refusal
+	var gone *status.Problem
 	if live != nil && (!anew || errors.As(err, &gone)) { // a login that is gone is still good for those who have it
 		login, err = live.Data, nil
 	}
@@ -213,11 +213,11 @@ func (r *ClusterSplitReconciler) finalize(ctx context.Context, s *v1alpha1.Clust
 		return ctrl.Result{}, err
 	}
 	if err := r.retellRoutes(ctx, s, migrations); err != nil && !apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) {
-		return afterWrite(err)
+		return reconciler.AfterWrite(err)
 	}
 	if len(migrations) == 0 {
 		r.forget(s.UID)
-		return afterWrite(r.Writer.RemoveFinalizer(ctx, s, v1alpha1.FinalizerClusterSplit))
+		return reconciler.AfterWrite(r.Writer.RemoveFinalizer(ctx, s, v1alpha1.FinalizerClusterSplit))
 	}
 	for _, m := range migrations {
 		if m.DeletionTimestamp.IsZero() {
@@ -226,5 +226,5 @@ func (r *ClusterSplitReconciler) finalize(ctx context.Context, s *v1alpha1.Clust
 			}
 		}
 	}
-	return ctrl.Result{RequeueAfter: jitter(min(r.PollInterval, 2*time.Second))}, nil
+	return ctrl.Result{RequeueAfter: reconciler.Jitter(min(r.PollInterval, 2*time.Second))}, nil
 }

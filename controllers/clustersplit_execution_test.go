@@ -84,8 +84,8 @@ func TestASplitIsCarriedOut(t *testing.T) {
 	must(t, source.PutExchange(t.Context(), broker.Exchange{VHost: "/", Name: "calls", Type: "direct", Durable: true}))
 	must(t, source.PutBinding(t.Context(), broker.Binding{VHost: "/", Source: "calls", Destination: "runtime.a", RoutingKey: "a"}))
 	must(t, source.PutPolicy(t.Context(), broker.Policy{VHost: "/", Name: "limits", Pattern: "^runtime", Definition: map[string]any{"max-length": int64(5000), "ha-mode": "all"}}))
-	must(t, source.(broker.Guest).PutUser(t.Context(), broker.User{Name: "app", Password: "p", Tags: []string{"administrator"}}))
-	must(t, source.(broker.Guest).PermitAll(t.Context(), "app", "/"))
+	must(t, source.PutUser(t.Context(), broker.User{Name: "app", Password: "p", Tags: []string{"administrator"}}))
+	must(t, source.PermitAll(t.Context(), "app", "/"))
 	runtimeBroker := startCluster(t, newCluster(namespace, "runtime", "4.3"), brokertest.V4)
 	s := newSplit(namespace, func(s *v1alpha1.ClusterSplit) {
 		s.Spec.Classes[1].Target = v1alpha1.SplitTarget{Template: &v1alpha1.ClusterTemplate{Spec: runtime.RawExtension{Raw: []byte(`{"version": "4.3", "replicas": 1}`)}}}
@@ -158,7 +158,7 @@ func TestASplitIsCarriedOut(t *testing.T) {
 		if _, err := api.Queue(t.Context(), "/", c.queue); err != nil {
 			t.Errorf("queue %s was not there before its migration: %v", c.queue, err)
 		}
-		users, err := api.(broker.Guest).Users(t.Context())
+		users, err := api.Users(t.Context())
 		must(t, err)
 		if !slices.ContainsFunc(users, func(u broker.User) bool { return u.Name == "app" && len(u.Tags) == 0 }) {
 			t.Errorf("users are %+v", users)

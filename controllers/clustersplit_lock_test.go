@@ -16,6 +16,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/apply"
 	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/reconciler"
 )
 
 func TestTheSourceOfASplitIsReadWithoutThePlanningLock(t *testing.T) {
@@ -26,7 +27,7 @@ func TestTheSourceOfASplitIsReadWithoutThePlanningLock(t *testing.T) {
 	s := &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Namespace: "a", Name: "split"}}
 	s.Spec.Source.ConnectionSecretRef = &v1alpha1.LocalSecretReference{Name: "absent"}
 	api := fake.NewClientBuilder().WithScheme(scheme).WithObjects(s).WithStatusSubresource(s).Build()
-	r := &ClusterSplitReconciler{Options: Options{
+	r := &ClusterSplitReconciler{Options: reconciler.Options{
 		Reader: observe.Reader{Cached: api, Direct: api, Snapshots: observe.NewSnapshots(time.Now, time.Minute)},
 		Writer: apply.Writer{Client: api}, Events: events.NewFakeRecorder(10), Now: time.Now, PollInterval: time.Minute,
 	}}

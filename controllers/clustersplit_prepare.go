@@ -9,7 +9,9 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/status"
 )
@@ -34,18 +36,18 @@ func (r *ClusterSplitReconciler) prepare(ctx context.Context, s *v1alpha1.Cluste
 	if c == nil || !status.IsTrue(c.Status.Conditions, v1alpha1.ConditionReady, c.Generation) {
 		return fmt.Sprintf("WorkloadCluster %s to be ready", key), nil
 	}
-	i := importer{reader: r.Reader, cluster: c, together: true}
-	if i.api, err = r.Reader.Connect(ctx, c); err != nil {
+	i := reconciler.Importer{Reader: r.Reader, Cluster: c, Together: true}
+	if i.API, err = r.Reader.Connect(ctx, c); err != nil {
 		return "", err
 	}
 	for at := range plan.Targets {
 		if plan.Targets[at].Key == key {
-			if i.want, err = r.Reader.Wanted(ctx, s, c, i.api, plan.Targets[at].Needs); err != nil {
+			if i.Want, err = r.Reader.Wanted(ctx, s, c, i.API, plan.Targets[at].Needs); err != nil {
 				return "", err
 			}
 		}
 	}
-	if waits, err = r.give(ctx, s, &i); err != nil || waits != "" || c.Labels[v1alpha1.LabelSplit] != desired.LabelValue(s.Name) {
+	if waits, err = r.give(ctx, s, &i); err != nil || waits != "" || c.Labels[v1alpha1.LabelSplit] != object.LabelValue(s.Name) {
 		return waits, err
 	}
 	return "", typeVHosts(ctx, &i)
@@ -53,15 +55,15 @@ func (r *ClusterSplitReconciler) prepare(ctx context.Context, s *v1alpha1.Cluste
 
 // typeVHosts makes classic the default queue type of the vhosts that have none, on a cluster that the split created. Before RabbitMQ 4.0,
 // relaxed redeclaration checks cover a declaration without a type only then.
-func typeVHosts(ctx context.Context, i *importer) error {
-	resolved, _ := desired.Resolve(i.cluster, desired.VersionPlaceholder)
+func typeVHosts(ctx context.Context, i *reconciler.Importer) error {
+	resolved, _ := desired.Resolve(i.Cluster, desired.VersionPlaceholder)
 	if can := resolved.Capabilities; !can.RelaxedDeclarations || can.UntypedIsClassic {
 		return nil
 	}
-	for _, v := range i.want.VHosts {
-		kind, err := i.api.DefaultQueueType(ctx, v.Name)
+	for _, v := range i.Want.VHosts {
+		kind, err := i.API.DefaultQueueType(ctx, v.Name)
 		if err == nil && kind == "" {
-			err = i.api.SetDefaultQueueType(ctx, v.Name, broker.Classic)
+			err = i.API.SetDefaultQueueType(ctx, v.Name, broker.Classic)
 		}
 		if err != nil {
 			return err
@@ -71,25 +73,24 @@ func typeVHosts(ctx context.Context, i *importer) error {
 }
 
 // give a target what it lacks.
-func (r *ClusterSplitReconciler) give(ctx context.Context, s *v1alpha1.ClusterSplit, i *importer) (waits string, err error) {
-	var seen status.Definitions
-	now, err := i.look(ctx, &seen, true)
+func (r *ClusterSplitReconciler) give(ctx context.Context, s *v1alpha1.ClusterSplit, i *reconciler.Importer) (waits string, err error) {
+	now, err := i.Look(ctx, true)
 	missing := now.Missing()
 	if err != nil || missing.Len() == 0 {
 		return "", err
 	}
-	if err := i.send(ctx, missing, r.Now); err != nil {
+	if err := i.Send(ctx, missing, r.Now); err != nil {
 		return "", err
 	}
-	if now, err = i.look(ctx, &seen, true); err != nil {
+	if now, err = i.Look(ctx, true); err != nil {
 		return "", err
 	}
 	left := now.Missing()
-	r.Events.Eventf(s, nil, corev1.EventTypeNormal, "TargetPrepared", "Import", "%s", note(fmt.Sprintf(
-		"WorkloadCluster %s got %d of %d vhosts, users, permissions, exchanges, policies, queues and bindings that it lacked", i.cluster.Name, missing.Len()-left.Len(), missing.Len())))
-	for _, finding := range seen.Missing {
+	r.Events.Eventf(s, nil, corev1.EventTypeNormal, "TargetPrepared", "Import", "%s", reconciler.Note(fmt.Sprintf(
+		"WorkloadCluster %s got %d of %d vhosts, users, permissions, exchanges, policies, queues and bindings that it lacked", i.Cluster.Name, missing.Len()-left.Len(), missing.Len())))
+	for _, finding := range i.Missing {
 		if left.Len() > 0 && finding.Missing() {
-			return fmt.Sprintf("%d things that WorkloadCluster %s lacks; the first: %s", left.Len(), i.cluster.Name, finding), nil
+			return fmt.Sprintf("%d things that WorkloadCluster %s lacks; the first: %s", left.Len(), i.Cluster.Name, finding), nil
 		}
 	}
 	return "", nil
@@ -104,6 +105,6 @@ func (r *ClusterSplitReconciler) make(ctx context.Context, s *v1alpha1.ClusterSp
 	if err := r.Writer.Create(ctx, c); err != nil {
 		return "", err
 	}
-	r.Events.Eventf(s, nil, corev1.EventTypeNormal, "ClusterMade", "Create", "%s", note("WorkloadCluster "+c.Name+" is made for class "+class.Name))
+	r.Events.Eventf(s, nil, corev1.EventTypeNormal, "ClusterMade", "Create", "%s", reconciler.Note("WorkloadCluster "+c.Name+" is made for class "+class.Name))
 	return fmt.Sprintf("WorkloadCluster %s to be ready", c.Name), nil
 }

@@ -26,6 +26,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker/management"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/stored"
 )
 
@@ -135,9 +136,9 @@ func (f *managerFactory) start(namespaces []string, now func() time.Time, worker
 	return func() error { cancel(); return <-ended }, nil
 }
 
-func (f *managerFactory) options(manager ctrl.Manager, now func() time.Time, workers int) controllers.Options {
+func (f *managerFactory) options(manager ctrl.Manager, now func() time.Time, workers int) reconciler.Options {
 	connector := brokertest.Network(brokers.route, management.Options{CallTimeout: callTimeout})
-	return controllers.Options{
+	return reconciler.Options{
 		Reader: observe.Reader{
 			Cached: manager.GetClient(), Direct: manager.GetAPIReader(), Connector: connector,
 			Snapshots: observe.NewSnapshots(now, pollInterval), Logs: f.logs, ClusterSchema: f.clusterSchema,

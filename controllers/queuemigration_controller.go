@@ -19,17 +19,18 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/migration"
+	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/split/execution"
 	"github.com/warren-mq/warren/internal/status"
 )
 
 // QueueMigrationReconciler moves queues from one cluster to another.
 type QueueMigrationReconciler struct {
-	Options
+	reconciler.Options
 	// Metrics may be nil.
 	Metrics *MigrationMetrics
 
@@ -63,16 +64,16 @@ func (r *QueueMigrationReconciler) Reconcile(ctx context.Context, request ctrl.R
 		return r.finalize(ctx, &m)
 	}
 	if err := r.Writer.AddFinalizer(ctx, &m, v1alpha1.FinalizerQueueMigration); err != nil {
-		return afterWrite(err)
+		return reconciler.AfterWrite(err)
 	}
 	outcome := status.Migration{Object: &m}
 	decision, err := r.pass(ctx, &m, &outcome)
 	if err != nil {
 		cleanup := r.revoke(ctx, &m)
 		if errors.Is(cleanup, errReturning) { // it has written the status
-			return ctrl.Result{RequeueAfter: jitter(min(migrationLook, r.PollInterval))}, nil
+			return ctrl.Result{RequeueAfter: reconciler.Jitter(min(migrationLook, r.PollInterval))}, nil
 		}
-		outcome.Problem = migrationProblem(err)
+		outcome.Problem = reconciler.ProblemOf(err)
 		if cleanup != nil {
 			outcome.Problem.Message += "; " + cleanup.Error()
 		}
@@ -82,31 +83,31 @@ func (r *QueueMigrationReconciler) Reconcile(ctx context.Context, request ctrl.R
 	before := m.Status.Conditions
 	written, err := r.Writer.MigrationStatus(ctx, &m, status.ForMigration(outcome, r.Now()))
 	if err != nil {
-		return afterWrite(err)
+		return reconciler.AfterWrite(err)
 	}
 	r.Metrics.show(&m)
 	if written {
-		announce(r.Events, &m, before, m.Status.Conditions)
+		reconciler.Announce(r.Events, &m, before, m.Status.Conditions)
 	}
 	r.warn(&m, decision)
 	if decision.LookAgain > 0 {
-		return ctrl.Result{RequeueAfter: jitter(min(decision.LookAgain, r.PollInterval))}, nil
+		return ctrl.Result{RequeueAfter: reconciler.Jitter(min(decision.LookAgain, r.PollInterval))}, nil
 	}
-	return ctrl.Result{RequeueAfter: later(r.PollInterval)}, nil
+	return ctrl.Result{RequeueAfter: reconciler.Later(r.PollInterval)}, nil
 }
 
 // warn emits the warnings of a decision.
 func (r *QueueMigrationReconciler) warn(m *v1alpha1.QueueMigration, decision migration.Decision) {
 	for _, name := range decision.Returned {
 		r.Events.Eventf(m, nil, corev1.EventTypeWarning, "MessagesOnOldQueue", "Observe", "%s",
-			note(fmt.Sprintf("queue %q got messages on %s after it had moved: somebody still publishes there. They are brought over", name, m.Status.Source)))
+			reconciler.Note(fmt.Sprintf("queue %q got messages on %s after it had moved: somebody still publishes there. They are brought over", name, m.Status.Source)))
 	}
 	for _, queue := range decision.Forsaken {
 		r.Events.Eventf(m, nil, corev1.EventTypeWarning, "FetchingStopped", "Observe", "%s",
-			note(fmt.Sprintf("the shovel of queue %q is not started anew any more for some minutes, since that was in vain: %s", queue.Name, queue.Why)))
+			reconciler.Note(fmt.Sprintf("the shovel of queue %q is not started anew any more for some minutes, since that was in vain: %s", queue.Name, queue.Why)))
 	}
 	for _, s := range decision.Shortfalls {
-		r.Events.Eventf(m, nil, corev1.EventTypeWarning, v1alpha1.ReasonMessagesMissing, "Observe", "%s", note(fmt.Sprintf(
+		r.Events.Eventf(m, nil, corev1.EventTypeWarning, v1alpha1.ReasonMessagesMissing, "Observe", "%s", reconciler.Note(fmt.Sprintf(
 			"queue %q lacks %d of the %d messages that were kept during its conversion; consumers and dead-lettering do not explain it",
 			s.Queue, s.Messages, s.Kept)))
 	}
@@ -164,10 +165,10 @@ func (r *QueueMigrationReconciler) observe(ctx context.Context, m *v1alpha1.Queu
 
 // carryOut what was decided, but for what applications pause for.
 func (r *QueueMigrationReconciler) carryOut(ctx context.Context, m *v1alpha1.QueueMigration, d migration.Decision, source, target observe.End, in migration.Input) error {
-	if err := sendAll(ctx, source.Client, d.Mark); err != nil {
+	if err := broker.SendAll(ctx, source.Client, d.Mark); err != nil {
 		return err
 	}
-	if err := sendAll(ctx, target.Client, d.Prepare); err != nil {
+	if err := broker.SendAll(ctx, target.Client, d.Prepare); err != nil {
 		return err
 	}
 	r.reportPolicies(m, d.Prepare)
@@ -183,11 +184,11 @@ func (r *QueueMigrationReconciler) carryOut(ctx context.Context, m *v1alpha1.Que
 }
 
 // reportPolicies emits an event for each policy that the migration wrote, since these stay when it is gone.
-func (r *QueueMigrationReconciler) reportPolicies(m *v1alpha1.QueueMigration, actions []policy.Action) {
+func (r *QueueMigrationReconciler) reportPolicies(m *v1alpha1.QueueMigration, actions []broker.Action) {
 	for _, a := range actions {
-		if a.Verb == policy.PutPolicy || a.Verb == policy.PutOperatorPolicy {
+		if a.Verb == broker.PutPolicy || a.Verb == broker.PutOperatorPolicy {
 			r.Events.Eventf(m, nil, corev1.EventTypeNormal, "SettingsCarriedOver", string(a.Verb), "%s",
-				note(fmt.Sprintf("%s sets %s: %s", subject(a), policy.Describe(a.Policy.Definition), a.Why)))
+				reconciler.Note(fmt.Sprintf("%s sets %s: %s", broker.Subject(a), policy.Describe(a.Policy.Definition), a.Why)))
 		}
 	}
 }
@@ -250,7 +251,7 @@ func (r *QueueMigrationReconciler) tellRoutes(ctx context.Context, m *v1alpha1.Q
 	if err != nil {
 		return err
 	}
-	if err := r.Reader.Unseen(ctx, m.Namespace, []desired.Object{wanted}, live, nil); err != nil {
+	if err := r.Reader.Unseen(ctx, m.Namespace, []object.Object{wanted}, live, nil); err != nil {
 		return err
 	}
 	plan, err := migration.PlanRoutes(m, wanted, live)
@@ -282,9 +283,9 @@ func (r *QueueMigrationReconciler) tellUndone(ctx context.Context, m *v1alpha1.Q
 }
 
 // remove old queues. The broker refuses where somebody has come back to one, which is seen in the next pass.
-func (r *QueueMigrationReconciler) remove(ctx context.Context, m *v1alpha1.QueueMigration, actions []policy.Action, source observe.End) error {
+func (r *QueueMigrationReconciler) remove(ctx context.Context, m *v1alpha1.QueueMigration, actions []broker.Action, source observe.End) error {
 	for _, action := range actions {
-		switch err := send(ctx, source.Client, action); {
+		switch err := broker.Send(ctx, source.Client, action); {
 		case broker.KindOf(err) == broker.Invalid:
 		case err != nil:
 			return err
@@ -292,33 +293,15 @@ func (r *QueueMigrationReconciler) remove(ctx context.Context, m *v1alpha1.Queue
 			if m.Spec.InPlace() {
 				continue // it was Warren's own
 			}
-			r.Events.Eventf(m, nil, corev1.EventTypeNormal, "OldQueueRemoved", "Delete", "%s", note(fmt.Sprintf("queue %q is deleted on %s: %s", action.Queue.Name, source.Where.Name, action.Why)))
+			r.Events.Eventf(m, nil, corev1.EventTypeNormal, "OldQueueRemoved", "Delete", "%s", reconciler.Note(fmt.Sprintf("queue %q is deleted on %s: %s", action.Queue.Name, source.Where.Name, action.Why)))
 		}
 	}
 	return nil
-}
-
-// migrationProblem says why nothing could be decided or done.
-func migrationProblem(err error) *status.Problem {
-	var refusal *policy.Refusal
-	if errors.As(err, &refusal) {
-		return &status.Problem{Reason: refusal.Reason, Message: refusal.Message}
-	}
-	reason := v1alpha1.ReasonClusterNotReady
-	switch broker.KindOf(err) {
-	case broker.Unauthorized:
-		reason = v1alpha1.ReasonAuthFailed
-	case broker.Unavailable:
-		reason = v1alpha1.ReasonUnreachable
-	case broker.NotFound, broker.Invalid:
-		reason = v1alpha1.ReasonRefusedByServer
-	}
-	return &status.Problem{Reason: reason, Message: err.Error()}
 }
 
 // SetupWithManager registers the reconciler.
 func (r *QueueMigrationReconciler) SetupWithManager(manager ctrl.Manager) error {
 	specOrAnnotations := predicate.Or(predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{})
 	return ctrl.NewControllerManagedBy(manager).For(&v1alpha1.QueueMigration{}, builder.WithPredicates(specOrAnnotations)).
-		WithOptions(r.controllerOptions()).Complete(queued{r.wrapped(r)})
+		WithOptions(r.ControllerOptions()).Complete(r.Wrapped(r))
 }

@@ -163,7 +163,7 @@ func TestMigrationsSurviveDeathsBetweenAnyTwoWrites(t *testing.T) {
 				m.Spec.FencedUsers = []string{"shop"}
 			}
 		})
-		guest := g.oldAPI.(broker.Guest)
+		guest := g.oldAPI
 		if err := guest.PutUser(t.Context(), broker.User{Name: "shop", Password: "x"}); err != nil {
 			t.Fatal(err)
 		}
@@ -198,7 +198,7 @@ func TestReplacementsSurviveDeathsBetweenAnyTwoWrites(t *testing.T) {
 		g.old.Observe(func(brokertest.Request) { g.old.RunShovels(g.old) })
 		chance := rand.New(rand.NewPCG(seed, 4))
 		closed := func() bool {
-			limits, err := g.oldAPI.(broker.Guest).Limits(t.Context())
+			limits, err := g.oldAPI.Limits(t.Context())
 			return err == nil && len(limits) > 0
 		}
 		g.dies = func() bool {

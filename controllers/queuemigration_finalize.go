@@ -16,32 +16,33 @@ import (
 	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
 )
 
 // finalize ends what the migration runs on the brokers. Queues, messages and the routes of applications stay as they are.
 func (r *QueueMigrationReconciler) finalize(ctx context.Context, m *v1alpha1.QueueMigration) (ctrl.Result, error) {
 	err := r.leave(ctx, m)
-	var gone *policy.Refusal
+	var gone *status.Problem
 	waited := r.Now().Sub(m.DeletionTimestamp.Time)
 	switch {
 	case err == nil || errors.As(err, &gone) && gone.Reason != v1alpha1.ReasonStopped: // which comes back
 	case errors.Is(err, errReturning) && m.Annotations[v1alpha1.AnnotationOrphan] != "true": // however long it takes: they are in no other queue
-		return ctrl.Result{RequeueAfter: jitter(min(migrationLook, r.PollInterval))}, nil
+		return ctrl.Result{RequeueAfter: reconciler.Jitter(min(migrationLook, r.PollInterval))}, nil
 	case m.Annotations[v1alpha1.AnnotationOrphan] == "true" || (waited > policy.Patience(err) && !migration.Keeps(m)):
-		r.Events.Eventf(m, nil, corev1.EventTypeWarning, policy.EventOrphaned, "LeaveBroker", "%s", note(
+		r.Events.Eventf(m, nil, corev1.EventTypeWarning, policy.EventOrphaned, "LeaveBroker", "%s", reconciler.Note(
 			"shovels, users, exchanges and queues with messages whose names begin with warren- may be left on the brokers; "+
 				"applying this QueueMigration again resumes it: "+err.Error()))
 	default:
-		outcome := status.Migration{Object: m, Problem: migrationProblem(err), DeletionBlocked: true}
+		outcome := status.Migration{Object: m, Problem: reconciler.ProblemOf(err), DeletionBlocked: true}
 		if _, err := r.Writer.MigrationStatus(ctx, m, status.ForMigration(outcome, r.Now())); err != nil {
-			return afterWrite(err)
+			return reconciler.AfterWrite(err)
 		}
-		return ctrl.Result{RequeueAfter: jitter(r.PollInterval)}, nil
+		return ctrl.Result{RequeueAfter: reconciler.Jitter(r.PollInterval)}, nil
 	}
 	r.forget(m)
 	r.Metrics.forget(m.Namespace, m.Name)
-	return afterWrite(r.Writer.RemoveFinalizer(ctx, m, v1alpha1.FinalizerQueueMigration))
+	return reconciler.AfterWrite(r.Writer.RemoveFinalizer(ctx, m, v1alpha1.FinalizerQueueMigration))
 }
 
 // errReturning: messages of queues that were to be replaced are on their way back to them.
@@ -136,7 +137,7 @@ func leaveTarget(ctx context.Context, m *v1alpha1.QueueMigration, target observe
 	}
 	exchanges, err := target.Exchanges(ctx, m.Spec.VHost)
 	if err != nil {
-		return unlessGone(err)
+		return broker.UnlessGone(err)
 	}
 	for name := range migration.Declared(shovels, &policy.Vhost{Name: m.Spec.VHost, Exchanges: exchanges}) {
 		queue, owned := owner(name)
@@ -161,7 +162,7 @@ func (r *QueueMigrationReconciler) release(ctx context.Context, m *v1alpha1.Queu
 	if m.Spec.Ordering == v1alpha1.OrderingStrict && m.Status.Ledger != "" { // without a status it would publish the first step
 		free := m.DeepCopy()
 		free.Spec.Ordering = v1alpha1.OrderingBestEffort
-		var refusal *policy.Refusal // the name is somebody else's
+		var refusal *status.Problem // the name is somebody else's
 		if err := r.tellRoutes(ctx, free, source, target, in); err != nil && !errors.As(err, &refusal) &&
 			!apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) {
 			return err
@@ -173,7 +174,7 @@ func (r *QueueMigrationReconciler) release(ctx context.Context, m *v1alpha1.Queu
 			if wait := migration.Unread(m, r.Now()); wait > 0 {
 				return fmt.Errorf("publishers may not have read yet that their queues move no further: they have %s more", wait.Round(time.Second))
 			}
-			if err := unlessGone(source.Client.DeleteUnusedExchange(ctx, m.Spec.VHost, exchange.Name)); err != nil {
+			if err := broker.UnlessGone(source.Client.DeleteUnusedExchange(ctx, m.Spec.VHost, exchange.Name)); err != nil {
 				return fmt.Errorf("publishers have not read yet that their queues move no further: %w", err)
 			}
 		}
@@ -182,14 +183,14 @@ func (r *QueueMigrationReconciler) release(ctx context.Context, m *v1alpha1.Queu
 }
 
 func removeUsers(ctx context.Context, source observe.End, owner helperOwner) error {
-	guest := source.Client.(broker.Guest)
+	guest := source.Client
 	users, err := guest.Users(ctx)
 	if err != nil {
 		return err
 	}
 	for _, user := range users {
 		if _, owned := owner(user.Name); owned {
-			if err := unlessGone(guest.DeleteUser(ctx, user.Name)); err != nil {
+			if err := broker.UnlessGone(guest.DeleteUser(ctx, user.Name)); err != nil {
 				return err
 			}
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/reconciler"
 )
 
 // tellEvery is how often publishers are asked while they pause.
@@ -64,9 +65,9 @@ func (r *QueueMigrationReconciler) tryEnded(m *v1alpha1.QueueMigration, h migrat
 	}
 	names := strings.Join(queues, ", ")
 	if why == "" {
-		r.Events.Eventf(m, nil, corev1.EventTypeNormal, "PublishersHandedOver", "HandOver", "%s", note(fmt.Sprintf("publishers of %s go to the target now, %s", names, after)))
+		r.Events.Eventf(m, nil, corev1.EventTypeNormal, "PublishersHandedOver", "HandOver", "%s", reconciler.Note(fmt.Sprintf("publishers of %s go to the target now, %s", names, after)))
 	} else {
-		r.Events.Eventf(m, nil, corev1.EventTypeWarning, "HandoverPutOff", "HandOver", "%s", note(fmt.Sprintf("publishers of %s go on at the source, %s: %s", names, after, why)))
+		r.Events.Eventf(m, nil, corev1.EventTypeWarning, "HandoverPutOff", "HandOver", "%s", reconciler.Note(fmt.Sprintf("publishers of %s go on at the source, %s: %s", names, after, why)))
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -81,7 +82,7 @@ func (r *QueueMigrationReconciler) tryEnded(m *v1alpha1.QueueMigration, h migrat
 
 // do one deed of a handover, and say whether it went well. left is for how much longer publishers may be asked to hold.
 func (r *QueueMigrationReconciler) do(ctx context.Context, m *v1alpha1.QueueMigration, deed migration.Deed, h migration.HandOver, left time.Duration, source, target observe.End) (well bool, err error) {
-	old := source.Client.(broker.Fetcher)
+	old := source.Client
 	if deed == migration.Stop { // somebody may have come in while the limit was on its way
 		if err := keepOut(ctx, h.Out, source); err != nil {
 			return false, err
@@ -130,7 +131,7 @@ func (r *QueueMigrationReconciler) fence(ctx context.Context, m *v1alpha1.QueueM
 
 func (r *QueueMigrationReconciler) tellKeptOut(m *v1alpha1.QueueMigration, users []string) {
 	if len(users) > 0 {
-		r.Events.Eventf(m, nil, corev1.EventTypeNormal, "UsersKeptOut", "Disconnect", "%s", note(fmt.Sprintf(
+		r.Events.Eventf(m, nil, corev1.EventTypeNormal, "UsersKeptOut", "Disconnect", "%s", reconciler.Note(fmt.Sprintf(
 			"publishers go to the target now, and users %s can connect to the source no more: start their applications with the new address", strings.Join(users, ", "))))
 	}
 }
@@ -138,12 +139,12 @@ func (r *QueueMigrationReconciler) tellKeptOut(m *v1alpha1.QueueMigration, users
 // keepOut closes the connections of users, and lets them make no other.
 func keepOut(ctx context.Context, users []string, of observe.End) error {
 	for _, user := range users {
-		if err := of.Client.(broker.Guest).PutLimit(ctx, outside(user)); err != nil {
+		if err := of.Client.PutLimit(ctx, outside(user)); err != nil {
 			return err
 		}
 	}
 	for _, user := range users {
-		if err := of.Client.(broker.Replacer).Disconnect(ctx, user); err != nil {
+		if err := of.Client.Disconnect(ctx, user); err != nil {
 			return err
 		}
 	}
@@ -153,7 +154,7 @@ func keepOut(ctx context.Context, users []string, of observe.End) error {
 // letIn users who were kept out.
 func letIn(ctx context.Context, users []string, of observe.End) error {
 	for _, user := range users {
-		if err := of.Client.(broker.Guest).DeleteLimit(ctx, outside(user)); err != nil {
+		if err := of.Client.DeleteLimit(ctx, outside(user)); err != nil {
 			return err
 		}
 	}

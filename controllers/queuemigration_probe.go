@@ -32,7 +32,7 @@ func (r *QueueMigrationReconciler) redeclaration(ctx context.Context, m *v1alpha
 	if accepted || (known && r.Now().Sub(last.at) < probePolls*r.PollInterval) {
 		return &last.result, nil
 	}
-	result, err := target.Client.(broker.Fetcher).Redeclaration(ctx, m.Spec.VHost, migration.ProbeName(m))
+	result, err := target.Client.Redeclaration(ctx, m.Spec.VHost, migration.ProbeName(m))
 	if err != nil {
 		return nil, err
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/reconciler"
 )
 
 const (
@@ -34,7 +35,6 @@ type replacing struct {
 	m     *v1alpha1.QueueMigration
 	round migration.Replacement
 	api   broker.Client
-	gate  broker.Replacer
 	can   broker.Capabilities
 	// parted is when connections were closed, and removed the queues that were deleted then.
 	parted  time.Time
@@ -48,7 +48,7 @@ type replacing struct {
 
 // replace queues by quorum queues of the same names, and say for how long nobody was connected. It goes on when Warren is told to end, since the vhost is closed.
 func (r *QueueMigrationReconciler) replace(ctx context.Context, m *v1alpha1.QueueMigration, round migration.Replacement, at observe.End, can broker.Capabilities) (time.Duration, error) {
-	do := &replacing{QueueMigrationReconciler: r, m: m, round: round, api: at.Client, gate: at.Client.(broker.Replacer), can: can}
+	do := &replacing{QueueMigrationReconciler: r, m: m, round: round, api: at.Client, can: can}
 	stage := migration.Claim
 	if len(round.Queues) == 0 {
 		stage = migration.Restore
@@ -91,16 +91,16 @@ func (do *replacing) tell(paused time.Duration) {
 	tried := migration.Tried{At: do.Now()}
 	switch {
 	case len(do.round.Queues) == 0:
-		do.Events.Eventf(do.m, nil, corev1.EventTypeWarning, "VHostOpened", "Replace", "%s", note(fmt.Sprintf(
+		do.Events.Eventf(do.m, nil, corev1.EventTypeWarning, "VHostOpened", "Replace", "%s", reconciler.Note(fmt.Sprintf(
 			"vhost %s was closed since Warren ended while it replaced queues, and is open again", do.m.Spec.VHost)))
 	case len(do.removed) > 0:
 		if len(do.removed) < len(do.round.Queues) {
 			tried.Why = do.missed
 		}
-		do.Events.Eventf(do.m, nil, corev1.EventTypeNormal, "QueuesReplaced", "Replace", "%s", note(fmt.Sprintf("%s: %s are quorum queues now", closed, strings.Join(do.removed, ", "))))
+		do.Events.Eventf(do.m, nil, corev1.EventTypeNormal, "QueuesReplaced", "Replace", "%s", reconciler.Note(fmt.Sprintf("%s: %s are quorum queues now", closed, strings.Join(do.removed, ", "))))
 	default:
 		tried.Why = do.missed
-		do.Events.Eventf(do.m, nil, corev1.EventTypeWarning, "ReplacementPutOff", "Replace", "%s", note(fmt.Sprintf("%s, and %s stay as they are for now: %s", closed, names, do.missed)))
+		do.Events.Eventf(do.m, nil, corev1.EventTypeWarning, "ReplacementPutOff", "Replace", "%s", reconciler.Note(fmt.Sprintf("%s, and %s stay as they are for now: %s", closed, names, do.missed)))
 	}
 	do.mu.Lock()
 	defer do.mu.Unlock()
@@ -118,7 +118,7 @@ func (do *replacing) stage(ctx context.Context, s migration.Stage) (well bool, e
 	case migration.Claim:
 		return do.claim(ctx)
 	case migration.Shut:
-		err = do.gate.PutLimit(ctx, broker.Limit{Of: vhost, Name: broker.MaxConnections})
+		err = do.api.PutLimit(ctx, broker.Limit{Of: vhost, Name: broker.MaxConnections})
 		if err == nil && do.round.Strangers {
 			err = wait(ctx, statisticsLate) // so that the list has all who are connected
 		}
@@ -138,7 +138,7 @@ func (do *replacing) stage(ctx context.Context, s migration.Stage) (well bool, e
 	case migration.Open:
 		err = do.open(ctx)
 	case migration.Release:
-		err = unlessGone(do.api.DeleteUnusedExchange(ctx, vhost, migration.GateOf(vhost, "", nil).Name))
+		err = broker.UnlessGone(do.api.DeleteUnusedExchange(ctx, vhost, migration.GateOf(vhost, "", nil).Name))
 	}
 	return err == nil, err
 }
@@ -149,7 +149,7 @@ func (do *replacing) divert(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return sendAll(ctx, do.api, migration.Diversions(do.round.Queues, bindings))
+	return broker.SendAll(ctx, do.api, migration.Diversions(do.round.Queues, bindings))
 }
 
 func wait(ctx context.Context, long time.Duration) error {
@@ -163,7 +163,7 @@ func wait(ctx context.Context, long time.Duration) error {
 
 // limit of connections of the vhost; nil for none.
 func (do *replacing) limit(ctx context.Context) (*int, error) {
-	limits, err := do.gate.Limits(ctx)
+	limits, err := do.api.Limits(ctx)
 	for _, l := range limits {
 		if !l.OfUser && l.Of == do.m.Spec.VHost && l.Name == broker.MaxConnections {
 			return &l.Value, err
@@ -188,11 +188,11 @@ func (do *replacing) claim(ctx context.Context) (bool, error) {
 
 // part closes all connections to the vhost.
 func (do *replacing) part(ctx context.Context) error {
-	users, err := do.gate.Permitted(ctx, do.m.Spec.VHost)
+	users, err := do.api.Permitted(ctx, do.m.Spec.VHost)
 	if err != nil {
 		return err
 	}
-	connections, err := do.gate.Connections(ctx)
+	connections, err := do.api.Connections(ctx)
 	if err != nil {
 		return err
 	}
@@ -202,7 +202,7 @@ func (do *replacing) part(ctx context.Context) error {
 		}
 	}
 	slices.Sort(users)
-	return sideBySide(slices.Compact(users), func(user string) error { return do.gate.Disconnect(ctx, user) })
+	return sideBySide(slices.Compact(users), func(user string) error { return do.api.Disconnect(ctx, user) })
 }
 
 // atOnce is how many users are disconnected at the same time.
@@ -227,7 +227,7 @@ func sideBySide(names []string, each func(string) error) error {
 
 // empty looks whether the queues of the round hold nothing, nor what feeds them.
 func (do *replacing) empty(ctx context.Context) (bool, error) {
-	holds, err := do.gate.Depths(ctx, do.m.Spec.VHost)
+	holds, err := do.api.Depths(ctx, do.m.Spec.VHost)
 	if err != nil {
 		return false, err
 	}
@@ -254,7 +254,7 @@ func (do *replacing) still(ctx context.Context) (bool, error) {
 		return false, err
 	}
 	for _, order := range do.round.Shovels {
-		if err := unlessGone(do.gate.DeleteShovel(ctx, do.m.Spec.VHost, order.Name)); err != nil {
+		if err := broker.UnlessGone(do.api.DeleteShovel(ctx, do.m.Spec.VHost, order.Name)); err != nil {
 			return false, err
 		}
 	}
@@ -266,7 +266,7 @@ func (do *replacing) remove(ctx context.Context) (bool, error) {
 	for _, name := range slices.Sorted(maps.Keys(do.round.Queues)) {
 		var err error
 		for range 30 { // the end of its shovel takes a moment
-			if err = do.gate.DeleteUnusedQueue(ctx, do.m.Spec.VHost, name); broker.KindOf(err) != broker.Invalid {
+			if err = do.api.DeleteUnusedQueue(ctx, do.m.Spec.VHost, name); broker.KindOf(err) != broker.Invalid {
 				break
 			}
 			_ = wait(ctx, tellEvery)
@@ -301,7 +301,7 @@ func (do *replacing) whole(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return sendAll(ctx, do.api, actions)
+	return broker.SendAll(ctx, do.api, actions)
 }
 
 // open the vhost for as many as before.
@@ -318,8 +318,8 @@ func (do *replacing) open(ctx context.Context) error {
 	}
 	limit := broker.Limit{Of: do.m.Spec.VHost, Name: broker.MaxConnections}
 	if before == nil {
-		return do.gate.DeleteLimit(ctx, limit)
+		return do.api.DeleteLimit(ctx, limit)
 	}
 	limit.Value = *before
-	return do.gate.PutLimit(ctx, limit)
+	return do.api.PutLimit(ctx, limit)
 }

@@ -19,7 +19,7 @@ import (
 // limitOf the connections of a vhost; nil for none.
 func limitOf(t *testing.T, api broker.Client, vhost string) *int {
 	t.Helper()
-	limits, err := api.(broker.Accounts).Limits(t.Context())
+	limits, err := api.Limits(t.Context())
 	must(t, err)
 	for _, l := range limits {
 		if l.Of == vhost && !l.OfUser {
@@ -44,7 +44,7 @@ func TestQueuesBecomeQuorumQueuesWhereTheyAre(t *testing.T) {
 	}
 	must(t, api.PutExchange(t.Context(), broker.Exchange{VHost: "/", Name: "work", Type: "direct", Durable: true}))
 	must(t, api.PutBinding(t.Context(), broker.Binding{VHost: "/", Source: "work", Destination: "jobs", RoutingKey: "j"}))
-	must(t, api.(broker.Accounts).PutLimit(t.Context(), broker.Limit{Of: "/", Name: broker.MaxConnections, Value: 500}))
+	must(t, api.PutLimit(t.Context(), broker.Limit{Of: "/", Name: broker.MaxConnections, Value: 500}))
 	var closed atomic.Int32
 	there.Clients("somebody", "/", func() { closed.Add(1) })
 
@@ -95,7 +95,7 @@ func TestAVhostThatWasLeftClosedIsOpened(t *testing.T) {
 	must(t, kube.Create(t.Context(), m))
 	movesTo(t, m, "H", "retry to hold nothing")
 
-	must(t, api.(broker.Accounts).PutLimit(t.Context(), broker.Limit{Of: "/", Name: broker.MaxConnections}))
+	must(t, api.PutLimit(t.Context(), broker.Limit{Of: "/", Name: broker.MaxConnections}))
 	must(t, api.PutExchange(t.Context(), migration.GateOf("/", string(m.UID), nil)))
 	must(t, api.DeleteQueue(t.Context(), "/", "jobs"))
 	eventually(t, "the queue is there, and the vhost open", func() error {

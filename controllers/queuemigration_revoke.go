@@ -46,7 +46,7 @@ func removeAccess(ctx context.Context, m *v1alpha1.QueueMigration, end observe.E
 	shovels, err := end.Shovels(ctx)
 	for _, s := range shovels {
 		if _, owned := owner(s.Name); owned && s.VHost == m.Spec.VHost {
-			err = errors.Join(err, unlessGone(end.Client.(broker.Fetcher).DeleteShovel(ctx, s.VHost, s.Name)))
+			err = errors.Join(err, broker.UnlessGone(end.Client.DeleteShovel(ctx, s.VHost, s.Name)))
 		}
 	}
 	return errors.Join(err, removeUsers(ctx, end, owner))

@@ -11,6 +11,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/reconciler"
 )
 
 // fetchAtOnce is how many messages may be on their way between two clusters, and so come twice when the connection breaks.
@@ -26,7 +27,7 @@ func (r *QueueMigrationReconciler) obey(ctx context.Context, m *v1alpha1.QueueMi
 	}
 	if o.Verb == migration.DeleteShovel {
 		if !m.Spec.InPlace() {
-			if err := unlessGone(source.Client.(broker.Guest).DeleteUser(ctx, o.Name)); err != nil {
+			if err := broker.UnlessGone(source.Client.DeleteUser(ctx, o.Name)); err != nil {
 				return err
 			}
 		}
@@ -44,40 +45,40 @@ func (r *QueueMigrationReconciler) obey(ctx context.Context, m *v1alpha1.QueueMi
 		Prefetch: fetchAtOnce, Most: o.Most, Mirrored: o.Mirrored, Target: in.Target.Capabilities,
 	}
 	if m.Spec.InPlace() { // which needs no user
-		return target.Client.(broker.Fetcher).PutFetch(ctx, fetch)
+		return target.Client.PutFetch(ctx, fetch)
 	}
 	if err := fetchAsUser(ctx, fetch, source, target, in.Trust); err != nil || o.Again {
 		return err
 	}
 	r.Events.Eventf(m, nil, corev1.EventTypeNormal, "FetchingQueue", string(o.Verb), "%s",
-		note(fmt.Sprintf("%s fetches queue %q: %s", target.Where.Name, o.Queue, o.Why)))
+		reconciler.Note(fmt.Sprintf("%s fetches queue %q: %s", target.Where.Name, o.Queue, o.Why)))
 	return nil
 }
 
 // fetchAsUser starts a shovel with its own read-only user on the source. The password is new each time and is not stored.
 func fetchAsUser(ctx context.Context, fetch broker.Fetch, source, target observe.End, trust migration.Trust) error {
 	password := rand.Text()
-	if err := source.Client.(broker.Guest).PutUser(ctx, broker.User{Name: fetch.Name, Password: password}); err != nil {
+	if err := source.Client.PutUser(ctx, broker.User{Name: fetch.Name, Password: password}); err != nil {
 		return err
 	}
-	if err := source.Client.(broker.Fetcher).PermitReading(ctx, fetch.Name, fetch.VHost); err != nil {
+	if err := source.Client.PermitReading(ctx, fetch.Name, fetch.VHost); err != nil {
 		return err
 	}
 	fetch.From = source.Where.Addresses(fetch.Name, password, trust)
 	if fetch.Most > 0 {
 		fetch.Prefetch = int(min(fetch.Most, fetchAtOnce))
 	}
-	return target.Client.(broker.Fetcher).PutFetch(ctx, fetch)
+	return target.Client.PutFetch(ctx, fetch)
 }
 
 func stopShovel(ctx context.Context, m *v1alpha1.QueueMigration, o migration.ShovelOrder, target observe.End) error {
-	return unlessGone(target.Client.(broker.Fetcher).DeleteShovel(ctx, m.Spec.VHost, o.Name))
+	return broker.UnlessGone(target.Client.DeleteShovel(ctx, m.Spec.VHost, o.Name))
 }
 
 func deleteInlet(ctx context.Context, m *v1alpha1.QueueMigration, o migration.ShovelOrder, target observe.End) error {
 	inlet, binding := o.Inlet(m.Spec.VHost)
-	if err := unlessGone(target.DeleteBinding(ctx, binding)); err != nil {
+	if err := broker.UnlessGone(target.DeleteBinding(ctx, binding)); err != nil {
 		return err
 	}
-	return unlessGone(target.DeleteUnusedExchange(ctx, m.Spec.VHost, inlet.Name)) // one that was never bound does not delete itself
+	return broker.UnlessGone(target.DeleteUnusedExchange(ctx, m.Spec.VHost, inlet.Name)) // one that was never bound does not delete itself
 }

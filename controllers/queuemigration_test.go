@@ -236,7 +236,7 @@ func TestQueuesMoveToAnotherCluster(t *testing.T) {
 			if err != nil {
 				return err
 			}
-			users, err := admin(t, old).(broker.Guest).Users(t.Context())
+			users, err := admin(t, old).Users(t.Context())
 			if err != nil {
 				return err
 			}
@@ -366,7 +366,7 @@ func TestUsersAreKeptOut(t *testing.T) {
 		}
 		return nil
 	})
-	guest := admin(t, old).(broker.Guest)
+	guest := admin(t, old)
 	must(t, guest.PutUser(t.Context(), broker.User{Name: "shop", Password: "x"}))
 	limited := func(want string) {
 		t.Helper()

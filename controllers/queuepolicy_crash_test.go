@@ -30,6 +30,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker/brokertest"
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/reconciler"
 )
 
 // life of a Warren with a clock of its own, that may die before and after each write.
@@ -104,7 +105,7 @@ func (m *mortal) begin() {
 }
 
 // options of a new process.
-func (m *life) options(connector broker.Connector) controllers.Options {
+func (m *life) options(connector broker.Connector) reconciler.Options {
 	cached := interceptor.NewClient(m.kube, interceptor.Funcs{
 		Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, into client.Object, options ...client.GetOption) error {
 			err := c.Get(ctx, key, into, options...)
@@ -115,7 +116,7 @@ func (m *life) options(connector broker.Connector) controllers.Options {
 		},
 	})
 	m.events = events.NewFakeRecorder(10_000)
-	return controllers.Options{
+	return reconciler.Options{
 		Reader: observe.Reader{Cached: cached, Direct: m.kube, Connector: connector, Snapshots: observe.NewSnapshots(m.now, mortalPoll)},
 		Writer: apply.Writer{Client: interceptor.NewClient(m.kube, interceptor.Funcs{
 			Patch: func(ctx context.Context, c client.WithWatch, object client.Object, patch client.Patch, options ...client.PatchOption) error {

@@ -12,6 +12,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/reconciler"
 )
 
 const eventDeadLettersKept = "DeadLettersKept"
@@ -58,13 +59,13 @@ func (v *visit) tidy(ctx context.Context) error {
 }
 
 // takeAway carries out what was decided about a record of before.
-func (v *visit) takeAway(ctx context.Context, left *v1alpha1.OwnedDeadLetter, actions []policy.Action) error {
+func (v *visit) takeAway(ctx context.Context, left *v1alpha1.OwnedDeadLetter, actions []broker.Action) error {
 	for _, action := range actions {
-		err := send(ctx, v.api, action)
+		err := broker.Send(ctx, v.api, action)
 		v.r.wrote(v.object, v.api.UID)
 		v.out.LookAgain = settleInterval
 		if broker.IsInvalid(err) { // it got a message or a user since it was looked at
-			left.Stays, v.out.LookAgain = subject(action)+" stays: "+err.Error(), 0
+			left.Stays, v.out.LookAgain = broker.Subject(action)+" stays: "+err.Error(), 0
 			return nil
 		}
 		if err != nil {
@@ -82,7 +83,7 @@ func (v *visit) toldToStay(before, left v1alpha1.OwnedDeadLetter) {
 	}
 	v.out.Warnings = append(v.out.Warnings, "of deadLetter as it was before: "+left.Stays)
 	if before.Stays != left.Stays {
-		v.r.Events.Eventf(v.object, nil, corev1.EventTypeNormal, eventDeadLettersKept, "TidyDeadLetters", "%s", note(left.Stays))
+		v.r.Events.Eventf(v.object, nil, corev1.EventTypeNormal, eventDeadLettersKept, "TidyDeadLetters", "%s", reconciler.Note(left.Stays))
 	}
 }
 
@@ -110,7 +111,7 @@ func (r *QueuePolicyReconciler) removeDeadLetters(ctx context.Context, p *v1alph
 		}
 		seen, err := api.Vhost(ctx, leave.Owned.VHost, topologyAndCounts, r.Now())
 		if err != nil {
-			return unlessGone(err)
+			return broker.UnlessGone(err)
 		}
 		departure := policy.DepartDeadLetters(o, *seen, false, false)
 		for _, action := range departure.Actions {
@@ -121,7 +122,7 @@ func (r *QueuePolicyReconciler) removeDeadLetters(ctx context.Context, p *v1alph
 		kept = append(kept, departure.Kept...)
 	}
 	if len(kept) > 0 {
-		r.Events.Eventf(p, nil, corev1.EventTypeNormal, eventDeadLettersKept, "DeletePolicy", "%s", note(strings.Join(kept, "; ")))
+		r.Events.Eventf(p, nil, corev1.EventTypeNormal, eventDeadLettersKept, "DeletePolicy", "%s", reconciler.Note(strings.Join(kept, "; ")))
 	}
 	return nil
 }

@@ -10,9 +10,11 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/policy/rollout"
+	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
 )
 
@@ -27,7 +29,7 @@ func (r *QueuePolicyReconciler) finalize(ctx context.Context, p *v1alpha1.QueueP
 		return r.blocked(ctx, p, left)
 	}
 	if err := r.Writer.RemoveFinalizer(ctx, p, v1alpha1.FinalizerQueuePolicy); err != nil {
-		return afterWrite(err)
+		return reconciler.AfterWrite(err)
 	}
 	r.memory.left(p, "")
 	r.Metrics.forget(p.Namespace, p.Name)
@@ -74,7 +76,7 @@ func (r *QueuePolicyReconciler) leave(ctx context.Context, p *v1alpha1.QueuePoli
 	if decision.Event == policy.EventOrphaned {
 		kind = corev1.EventTypeWarning
 	}
-	r.Events.Eventf(p, nil, kind, decision.Event, "DeletePolicy", "%s", note(fmt.Sprintf("policy %q in vhost %q of %s: %s", leave.Owned.Name, leave.Owned.VHost, leave.Key, decision.Why)))
+	r.Events.Eventf(p, nil, kind, decision.Event, "DeletePolicy", "%s", reconciler.Note(fmt.Sprintf("policy %q in vhost %q of %s: %s", leave.Owned.Name, leave.Owned.VHost, leave.Key, decision.Why)))
 	return "", nil
 }
 
@@ -98,14 +100,14 @@ func (r *QueuePolicyReconciler) remove(ctx context.Context, p *v1alpha1.QueuePol
 		seen, err = api.Vhost(ctx, leave.Owned.VHost, parts, r.Now())
 	}
 	if err != nil {
-		return unlessGone(err)
+		return broker.UnlessGone(err)
 	}
 	departure := rollout.Leave(rollout.Input{
 		Object: p, Vhost: seen, State: policy.RolloutOf(p, leave.Key), OwnsOperator: leave.Owned.Operator, Now: r.Now(),
 	}, keep)
 	defer r.wrote(p, api.UID)
 	for _, action := range departure.Actions {
-		if err := send(ctx, api, action); err != nil {
+		if err := broker.Send(ctx, api, action); err != nil {
 			return err
 		}
 	}
@@ -125,8 +127,8 @@ func (r *QueuePolicyReconciler) blocked(ctx context.Context, p *v1alpha1.QueuePo
 	outcome.DeletionBlocked = fmt.Sprintf("%s. To leave the broker's policy behind, set the annotation %s=true; that happens by itself %s after the deletion",
 		why, v1alpha1.AnnotationOrphan, policy.OrphanAfter)
 	if _, err := r.Writer.PolicyStatus(ctx, p, status.ForPolicy(outcome, r.Now())); err != nil {
-		return afterWrite(err)
+		return reconciler.AfterWrite(err)
 	}
 	waited := r.Now().Sub(p.DeletionTimestamp.Time)
-	return ctrl.Result{RequeueAfter: jitter(min(max(time.Second, waited/2), r.PollInterval))}, nil
+	return ctrl.Result{RequeueAfter: reconciler.Jitter(min(max(time.Second, waited/2), r.PollInterval))}, nil
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/policy/rollout"
+	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
 )
 
@@ -98,7 +99,7 @@ func (v *visit) pass(ctx context.Context) error {
 }
 
 // question asks the broker, once for each spec, whether a pattern that nobody else can read is one.
-func (v *visit) question(decision rollout.Decision) []policy.Action {
+func (v *visit) question(decision rollout.Decision) []broker.Action {
 	if decision.Reason != v1alpha1.ReasonCannotStage || policy.Says(v.object, v.target.Key, decision.Reason) {
 		return nil
 	}
@@ -261,7 +262,7 @@ func (v *visit) settled() bool {
 }
 
 // recordFirst records what is not recorded yet; the write comes in the next pass.
-func (v *visit) recordFirst(before []policy.Action) bool {
+func (v *visit) recordFirst(before []broker.Action) bool {
 	recorded := v.out.Owned
 	if recorded != nil && !v.moved() {
 		v.owned.DeadLetters = recorded.DeadLetters
@@ -281,7 +282,7 @@ func (v *visit) recordFirst(before []policy.Action) bool {
 		v.out.Rollout = former.Rollout.DeepCopy()
 		v.out.Rollout.ObservedGeneration = 0 // that was of another object
 	}
-	v.out.Why, v.out.LookAgain = "about to be written: ownership is recorded first", cacheDelay
+	v.out.Why, v.out.LookAgain = "about to be written: ownership is recorded first", reconciler.CacheDelay
 	return true
 }
 
@@ -306,7 +307,7 @@ func (v *visit) overlaps(ctx context.Context) error {
 
 // decide what to write; before are the objects that the policy points at. What is dangerous refuses it, unless the broker has
 // it already or it is being taken back.
-func (v *visit) decide(ctx context.Context) (decision rollout.Decision, before []policy.Action, err error) {
+func (v *visit) decide(ctx context.Context) (decision rollout.Decision, before []broker.Action, err error) {
 	earlier, err := v.earlier(ctx)
 	if err != nil {
 		return decision, nil, err

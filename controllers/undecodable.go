@@ -6,6 +6,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/tools/events"
 	ctrl "sigs.k8s.io/controller-runtime"
+
+	"github.com/warren-mq/warren/internal/reconciler"
 )
 
 // Undecodable reports stored objects that the caches skip because their Go type cannot decode them.
@@ -34,6 +36,6 @@ func (u *Undecodable) Report(object *metav1.PartialObjectMetadata, err error) {
 	u.objects.WithLabelValues(object.Kind, object.Namespace, object.Name).Set(1)
 	ctrl.Log.Error(err, "skipping an object that cannot be decoded", "kind", object.Kind, "namespace", object.Namespace, "name",
 		object.Name)
-	u.Events.Eventf(object, nil, corev1.EventTypeWarning, "Undecodable", "Decode", "%s", note(
+	u.Events.Eventf(object, nil, corev1.EventTypeWarning, "Undecodable", "Decode", "%s", reconciler.Note(
 		"the object is not reconciled, because a value cannot be decoded: "+err.Error()+". Correct the value (7 days are 168h)"))
 }

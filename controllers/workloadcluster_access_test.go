@@ -40,7 +40,7 @@ func TestAMigrationNeedsItsOwnGrantAndLosesItsShovelsWithIt(t *testing.T) {
 		return func() error {
 			shovels, err := admin(t, target).Shovels(t.Context())
 			must(t, err)
-			users, err := admin(t, source).(broker.Guest).Users(t.Context())
+			users, err := admin(t, source).Users(t.Context())
 			must(t, err)
 			login := slices.ContainsFunc(users, func(u broker.User) bool {
 				return strings.HasPrefix(u.Name, migration.Prefix(string(m.UID)))

@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"slices"
@@ -9,10 +10,11 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/apply"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
 )
 
@@ -24,7 +26,7 @@ func (r *WorkloadClusterReconciler) keepAdmin(ctx context.Context, c *v1alpha1.W
 	if identity.Source != nil && identity.Source.Fault != "" {
 		out.Problem = &status.Problem{Reason: v1alpha1.ReasonSecretMissing, Message: identity.Source.Fault + "; the credentials of before stay in force"}
 	}
-	wanted, next := identity.WantedLogin(c, apply.FreshSecrets().Admin.Password), identity.NextLogin()
+	wanted, next := identity.WantedLogin(c, FreshSecrets().Admin.Password), identity.NextLogin()
 	switch {
 	case !identity.MayChangeAdmin(c) || next == nil && wanted == nil:
 		return out, false, nil
@@ -38,7 +40,7 @@ func (r *WorkloadClusterReconciler) keepAdmin(ctx context.Context, c *v1alpha1.W
 		return out, false, nil
 	}
 	edit := desired.StageLogin(c, identity.Admin, *wanted)
-	if err := r.Writer.Edits(ctx, []desired.Edit{edit}); err != nil {
+	if err := r.Writer.Edits(ctx, []object.Edit{edit}); err != nil {
 		return out, true, err
 	}
 	identity.Admin = edit.After.(*corev1.Secret)
@@ -57,16 +59,16 @@ func (r *WorkloadClusterReconciler) changeLogin(ctx context.Context, c *v1alpha1
 	err = r.tellBroker(ctx, c, identity, next)
 	switch {
 	case errors.Is(err, errUnwanted) || errors.Is(err, errLost):
-		return out, true, r.Writer.Edits(ctx, []desired.Edit{desired.DropLogin(identity.Admin)})
+		return out, true, r.Writer.Edits(ctx, []object.Edit{desired.DropLogin(identity.Admin)})
 	case err != nil:
 		out.Problem = loginProblem(err)
 		return out, false, nil
 	}
-	if err := r.Writer.Edits(ctx, []desired.Edit{desired.SettleLogin(identity.Admin, next)}); err != nil {
+	if err := r.Writer.Edits(ctx, []object.Edit{desired.SettleLogin(identity.Admin, next)}); err != nil {
 		return out, true, err
 	}
 	r.Events.Eventf(c, nil, corev1.EventTypeNormal, "CredentialsChanged", "ChangeLogin", "%s",
-		note(fmt.Sprintf("the administrator %s has new credentials in the broker and in Secret %s; those of before are valid no more", next.Username, identity.Admin.Name)))
+		reconciler.Note(fmt.Sprintf("the administrator %s has new credentials in the broker and in Secret %s; those of before are valid no more", next.Username, identity.Admin.Name)))
 	return out, true, nil
 }
 
@@ -152,14 +154,8 @@ func (r *WorkloadClusterReconciler) accepted(ctx context.Context, c *v1alpha1.Wo
 	return err == nil && slices.Contains(me.Tags, broker.Administrator), err
 }
 
-// administration is what a change of the administrator needs.
-type administration interface {
-	broker.Accounts
-	VHosts(ctx context.Context) ([]string, error)
-}
-
 // accounts speaks to the broker as somebody else than the Secret says, over connections of its own: those of the others stay.
-func (r *WorkloadClusterReconciler) accounts(c *v1alpha1.WorkloadCluster, identity desired.Identity, login desired.Login) (administration, error) {
+func (r *WorkloadClusterReconciler) accounts(c *v1alpha1.WorkloadCluster, identity desired.Identity, login desired.Login) (broker.Client, error) {
 	target, err := observe.Target(c, identity.Admin)
 	if err != nil {
 		return nil, err
@@ -167,23 +163,11 @@ func (r *WorkloadClusterReconciler) accounts(c *v1alpha1.WorkloadCluster, identi
 	target.Key += "/login"
 	defer r.Connector.Forget(target.Key) // calls are few and far between
 	target.Username, target.Password = login.Username, login.Password
-	client, err := r.Connector.Connect(target)
-	if err != nil {
-		return nil, err
-	}
-	api, ok := client.(administration)
-	if !ok {
-		return nil, errors.New("the adapter of the management API cannot change users")
-	}
-	return api, nil
+	return r.Connector.Connect(target)
 }
 
 func loginProblem(err error) *status.Problem {
-	reason := v1alpha1.ReasonUnreachable
-	if broker.IsInvalid(err) {
-		reason = v1alpha1.ReasonRefusedByServer
-	}
-	return &status.Problem{Reason: reason, Message: "the administrator's credentials stay as they are for now: " + err.Error()}
+	return reconciler.WriteProblem(fmt.Errorf("the administrator's credentials stay as they are for now: %w", err))
 }
 
 // mendLogin has the nodes themselves take the credentials of the Secret when the broker refuses them: somebody changed the password
@@ -208,4 +192,10 @@ func (r *WorkloadClusterReconciler) mendLogin(ctx context.Context, c *v1alpha1.W
 	}
 	waits, err := r.act(ctx, c, seen, action)
 	return "they are set through a node: " + waits, false, err
+}
+
+// FreshSecrets are new random secrets for a new cluster, of letters and digits only: they stand in configuration files
+// and addresses.
+func FreshSecrets() desired.Secrets {
+	return desired.Secrets{ErlangCookie: rand.Text(), Admin: desired.Login{Username: desired.AdminUser, Password: rand.Text()}, Salt: rand.Text()}
 }

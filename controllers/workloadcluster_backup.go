@@ -8,6 +8,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
 )
 
@@ -57,7 +58,7 @@ func (r *WorkloadClusterReconciler) saveDefinitions(ctx context.Context, c *v1al
 			return "", err
 		}
 		name, backups = backup.Name, append(backups, backup)
-		r.Events.Eventf(c, nil, corev1.EventTypeNormal, "DefinitionsSaved", "Save", "%s", note("the broker's definitions are in Secret "+name))
+		r.Events.Eventf(c, nil, corev1.EventTypeNormal, "DefinitionsSaved", "Save", "%s", reconciler.Note("the broker's definitions are in Secret "+name))
 	}
 	return name, r.Writer.Delete(ctx, desired.SurplusBackups(c, backups, named)...)
 }

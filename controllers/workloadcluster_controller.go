@@ -12,7 +12,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/client-go/tools/events"
 	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
@@ -23,42 +22,18 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/apply"
-	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/gate"
+	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
 	"github.com/warren-mq/warren/internal/tuning"
 )
 
-// Options are what every reconciler is given.
-type Options struct {
-	Reader    observe.Reader
-	Writer    apply.Writer
-	Connector broker.Connector
-	Events    events.EventRecorder
-	// Now is the clock.
-	Now func() time.Time
-	// PollInterval between two looks at a broker, which sends no events of its own.
-	PollInterval time.Duration
-	// Concurrency is how many objects of a Kind are reconciled at once.
-	Concurrency int
-	// ImageTemplate is the image that a version stands for, with {version} in it.
-	ImageTemplate string
-	// PullSecrets are for the images of clusters that name none themselves.
-	PullSecrets []string
-	// Build tells one build of Warren from another: what only another build changes in pods may wait for approval.
-	Build string
-	// Manager is what Warren knows of its own pod.
-	Manager desired.Manager
-	// Wrap is middleware around each reconciler; it may be nil.
-	Wrap func(reconcile.Reconciler) reconcile.Reconciler
-}
-
 // WorkloadClusterReconciler keeps RabbitMQ clusters as their specs say.
 type WorkloadClusterReconciler struct {
-	Options
+	reconciler.Options
 	// Metrics may be nil.
 	Metrics *ClusterMetrics
 	// PassTimeout bounds one pass over one cluster, so that a broker that hangs takes a worker for no longer. It must be set.
@@ -92,7 +67,7 @@ func (r *WorkloadClusterReconciler) Reconcile(ctx context.Context, request ctrl.
 	}
 	ownsData, err := r.hold(ctx, &cluster, seen)
 	if err != nil {
-		return afterWrite(err)
+		return reconciler.AfterWrite(err)
 	}
 	return r.pass(ctx, &cluster, seen, ownsData)
 }
@@ -110,7 +85,7 @@ func (r *WorkloadClusterReconciler) pass(reporting context.Context, cluster *v1a
 		admin.Mending, outdated, err = r.mendLogin(ctx, cluster, seen, answered)
 	}
 	if outdated || err != nil {
-		return soon(err)
+		return reconciler.Soon(err)
 	}
 	stop, whole := gate.NextStop(observe.Stop(cluster, seen, answered)), begun(cluster, seen)
 	if cluster.Spec.Stopped() {
@@ -123,7 +98,7 @@ func (r *WorkloadClusterReconciler) pass(reporting context.Context, cluster *v1a
 		made.changed, err = r.renew(ctx, cluster, seen, made)
 	}
 	if apierrors.IsConflict(err) {
-		return afterWrite(err)
+		return reconciler.AfterWrite(err)
 	}
 	changed := made.changed
 	if err != nil && problem == nil {
@@ -201,7 +176,7 @@ func (r *WorkloadClusterReconciler) reconcileObjects(ctx context.Context, c *v1a
 	if problem != nil || err != nil || c.Spec.Paused {
 		return out, problem, err
 	}
-	secrets, missing := seen.Identity.CarryOver(c, apply.FreshSecrets())
+	secrets, missing := seen.Identity.CarryOver(c, FreshSecrets())
 	if missing != "" {
 		reason := v1alpha1.ReasonSecretMissing
 		if seen.Identity.Leaving {
@@ -256,7 +231,7 @@ func (r *WorkloadClusterReconciler) reconcileObjects(ctx context.Context, c *v1a
 }
 
 // planProblem says which objects of other owners are in the way; nil for none.
-func planProblem(plan desired.Plan) *status.Problem {
+func planProblem(plan object.Plan) *status.Problem {
 	switch {
 	case len(plan.Taken) > 0:
 		return &status.Problem{Reason: v1alpha1.ReasonNameTaken, Message: strings.Join(plan.Taken, "; ") +
@@ -275,17 +250,17 @@ func (r *WorkloadClusterReconciler) report(ctx context.Context, c *v1alpha1.Work
 	before, edited := c.Status.Conditions, c.Status.ObservedGeneration != c.Generation
 	written, err := r.Writer.ClusterStatus(ctx, c, next)
 	if err != nil {
-		return afterWrite(err)
+		return reconciler.AfterWrite(err)
 	}
 	if edited {
 		r.warnOfDeprecations(c)
 	}
 	if len(changed) > 0 {
-		r.Events.Eventf(c, nil, corev1.EventTypeNormal, "Applied", "Apply", "%s", note("applied "+strings.Join(changed, ", ")))
+		r.Events.Eventf(c, nil, corev1.EventTypeNormal, "Applied", "Apply", "%s", reconciler.Note("applied "+strings.Join(changed, ", ")))
 	}
 	if written {
 		if before != nil || len(changed) == 0 { // what was just created has been told
-			announce(r.Events, c, before, next.Conditions)
+			reconciler.Announce(r.Events, c, before, next.Conditions)
 		}
 		r.announceCertificate(c, before, next.Conditions)
 	}
@@ -294,9 +269,9 @@ func (r *WorkloadClusterReconciler) report(ctx context.Context, c *v1alpha1.Work
 	}
 	searches := written && next.SchedulerSearch != nil && next.SchedulerSearch.EndedAt == nil
 	if status.IsTrue(next.Conditions, v1alpha1.ConditionReady, c.Generation) && next.Scaling == nil && !searches || status.IsStopped(next) {
-		return ctrl.Result{RequeueAfter: jitter(r.PollInterval)}, nil
+		return ctrl.Result{RequeueAfter: reconciler.Jitter(r.PollInterval)}, nil
 	}
-	return ctrl.Result{RequeueAfter: jitter(min(r.PollInterval, unreadyInterval))}, nil
+	return ctrl.Result{RequeueAfter: reconciler.Jitter(min(r.PollInterval, reconciler.UnreadyInterval))}, nil
 }
 
 func (r *WorkloadClusterReconciler) warnOfDeprecations(c *v1alpha1.WorkloadCluster) {
@@ -305,12 +280,9 @@ func (r *WorkloadClusterReconciler) warnOfDeprecations(c *v1alpha1.WorkloadClust
 	}
 }
 
-// unreadyInterval is how soon a cluster that is not ready, whose queues move, or whose tuning has come a step further, is looked at again.
-const unreadyInterval = 3 * time.Second
-
 // SetupWithManager registers the reconciler.
 func (r *WorkloadClusterReconciler) SetupWithManager(manager ctrl.Manager) error {
-	options := r.controllerOptions()
+	options := r.ControllerOptions()
 	options.ReconciliationTimeout = r.PassTimeout + reportTimeout
 	notStatus := predicate.Or(predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{}, predicate.LabelChangedPredicate{})
 	controller := ctrl.NewControllerManagedBy(manager).For(&v1alpha1.WorkloadCluster{}, builder.WithPredicates(notStatus))
@@ -318,7 +290,7 @@ func (r *WorkloadClusterReconciler) SetupWithManager(manager ctrl.Manager) error
 		if err := manager.GetFieldIndexer().IndexField(context.Background(), kind, observe.IndexCluster, observe.ClusterOf); err != nil {
 			return err
 		}
-		controller = controller.Watches(kind, together{handler.EnqueueRequestsFromMapFunc(clusterOf)})
+		controller = controller.Watches(kind, reconciler.Together{EventHandler: handler.EnqueueRequestsFromMapFunc(reconciler.ClusterOf)})
 	}
 	if err := manager.GetFieldIndexer().IndexField(context.Background(), &policyv1.PodDisruptionBudget{}, observe.IndexForeign, observe.IsForeign); err != nil {
 		return err
@@ -329,13 +301,5 @@ func (r *WorkloadClusterReconciler) SetupWithManager(manager ctrl.Manager) error
 	gone := handler.Funcs{DeleteFunc: func(_ context.Context, e event.DeleteEvent, _ workqueue.TypedRateLimitingInterface[reconcile.Request]) {
 		r.Connector.Forget(string(e.Object.GetUID()))
 	}}
-	return controller.Watches(&v1alpha1.WorkloadCluster{}, gone).WithOptions(options).Complete(queued{r.wrapped(r)})
-}
-
-// clusterOf asks for the cluster that an object belongs to.
-func clusterOf(_ context.Context, object client.Object) (out []reconcile.Request) {
-	for _, name := range observe.ClusterOf(object) {
-		out = append(out, reconcile.Request{NamespacedName: client.ObjectKey{Namespace: object.GetNamespace(), Name: name}})
-	}
-	return out
+	return controller.Watches(&v1alpha1.WorkloadCluster{}, gone).WithOptions(options).Complete(r.Wrapped(r))
 }

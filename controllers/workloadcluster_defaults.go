@@ -9,6 +9,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
 )
 
@@ -20,10 +21,8 @@ func (r *WorkloadClusterReconciler) keepDefaults(ctx context.Context, c *v1alpha
 	plan, err := r.tryDefaults(ctx, c, answered, held)
 	out := &status.Defaults{Written: len(plan.Actions), Waits: plan.Waits, Warnings: plan.Warnings}
 	switch {
-	case err != nil && !broker.IsInvalid(err):
-		out.Problem = &status.Problem{Reason: v1alpha1.ReasonUnreachable, Message: err.Error()}
 	case err != nil:
-		out.Problem = &status.Problem{Reason: v1alpha1.ReasonRefusedByServer, Message: err.Error()}
+		out.Problem = reconciler.WriteProblem(err)
 	case len(plan.Refusals) > 0:
 		out.Problem = &status.Problem{Reason: plan.Refusals[0].Reason, Message: plan.Refusals[0].Message}
 	case held && len(plan.Actions) > 0:
@@ -49,10 +48,10 @@ func (r *WorkloadClusterReconciler) tryDefaults(ctx context.Context, c *v1alpha1
 		return plan, nil
 	}
 	for _, action := range plan.Actions {
-		if err := send(ctx, api, action); err != nil {
+		if err := broker.Send(ctx, api, action); err != nil {
 			return plan, err
 		}
-		r.Events.Eventf(c, nil, corev1.EventTypeNormal, "DefaultsWritten", string(action.Verb), "%s", note(fmt.Sprintf("%s: %s", subject(action), action.Why)))
+		r.Events.Eventf(c, nil, corev1.EventTypeNormal, "DefaultsWritten", string(action.Verb), "%s", reconciler.Note(fmt.Sprintf("%s: %s", broker.Subject(action), action.Why)))
 	}
 	return plan, nil
 }

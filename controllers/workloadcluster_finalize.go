@@ -13,7 +13,9 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/reconciler"
 )
 
 // +kubebuilder:rbac:groups=admissionregistration.k8s.io,resources=validatingadmissionpolicybindings,resourceNames=kept-data.rabbitmq.warren.dev,verbs=get
@@ -84,15 +86,15 @@ func (r *WorkloadClusterReconciler) finalize(ctx context.Context, c *v1alpha1.Wo
 			err = r.adoptVolumes(ctx, c, seen, true)
 		}
 		if err != nil {
-			return afterWrite(err)
+			return reconciler.AfterWrite(err)
 		}
-		for _, unsettled := range []func(context.Context, *v1alpha1.WorkloadCluster) ([]desired.Edit, string, error){r.Reader.Ownerless, r.Reader.Unsettled} {
+		for _, unsettled := range []func(context.Context, *v1alpha1.WorkloadCluster) ([]object.Edit, string, error){r.Reader.Ownerless, r.Reader.Unsettled} {
 			edits, waits, err := unsettled(ctx, c)
 			if err == nil {
 				err = r.Writer.Edits(ctx, edits)
 			}
 			if err != nil {
-				return afterWrite(err)
+				return reconciler.AfterWrite(err)
 			}
 			if len(edits) > 0 || waits != "" {
 				ctrl.LoggerFrom(ctx).Info("deletion waits until what becomes of pods and data is as the spec says", "because", waits)
@@ -100,5 +102,5 @@ func (r *WorkloadClusterReconciler) finalize(ctx context.Context, c *v1alpha1.Wo
 			}
 		}
 	}
-	return afterWrite(r.Writer.RemoveFinalizer(ctx, c, v1alpha1.FinalizerWorkloadCluster, v1alpha1.FinalizerPods))
+	return reconciler.AfterWrite(r.Writer.RemoveFinalizer(ctx, c, v1alpha1.FinalizerWorkloadCluster, v1alpha1.FinalizerPods))
 }

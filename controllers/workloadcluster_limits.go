@@ -2,7 +2,6 @@ package controllers
 
 import (
 	"context"
-	"errors"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -10,6 +9,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
 )
 
@@ -20,11 +20,8 @@ func (r *WorkloadClusterReconciler) keepLimits(ctx context.Context, c *v1alpha1.
 	}
 	plan, err := r.tryLimits(ctx, c, seen, held)
 	out := &status.Limits{Plan: plan}
-	switch {
-	case err != nil && !broker.IsInvalid(err):
-		out.Problem = &status.Problem{Reason: v1alpha1.ReasonUnreachable, Message: err.Error()}
-	case err != nil:
-		out.Problem = &status.Problem{Reason: v1alpha1.ReasonRefusedByServer, Message: err.Error()}
+	if err != nil {
+		out.Problem = reconciler.WriteProblem(err)
 	}
 	return out
 }
@@ -35,11 +32,7 @@ func (r *WorkloadClusterReconciler) tryLimits(ctx context.Context, c *v1alpha1.W
 	if err != nil {
 		return unchanged, err
 	}
-	accounts, ok := api.(broker.Accounts)
-	if !ok {
-		return unchanged, errors.New("the adapter of the management API cannot limit vhosts and users")
-	}
-	have, err := r.Reader.Quotas(ctx, c, api, accounts)
+	have, err := r.Reader.Quotas(ctx, c, api)
 	if err != nil || have.Closed {
 		return unchanged, err
 	}
@@ -48,15 +41,15 @@ func (r *WorkloadClusterReconciler) tryLimits(ctx context.Context, c *v1alpha1.W
 		return plan, nil
 	}
 	for _, limit := range plan.Put {
-		if err := accounts.PutLimit(ctx, limit); err != nil {
+		if err := api.PutLimit(ctx, limit); err != nil {
 			return plan, err
 		}
 	}
 	for _, limit := range plan.Delete {
-		if err := accounts.DeleteLimit(ctx, limit); err != nil && !broker.IsNotFound(err) {
+		if err := api.DeleteLimit(ctx, limit); err != nil && !broker.IsNotFound(err) {
 			return plan, err
 		}
 	}
-	r.Events.Eventf(c, nil, corev1.EventTypeNormal, "LimitsWritten", "Limit", "%s", note(plan.Describe()))
+	r.Events.Eventf(c, nil, corev1.EventTypeNormal, "LimitsWritten", "Limit", "%s", reconciler.Note(plan.Describe()))
 	return plan, nil
 }

@@ -25,7 +25,7 @@ func TestLimitsAreKept(t *testing.T) {
 	must(t, kube.Create(t.Context(), c))
 	server := brokertest.New(t, brokertest.V4)
 	brokers.set(c.Namespace, c.Name, server)
-	api := admin(t, server).(broker.Accounts)
+	api := admin(t, server)
 	theirs := broker.Limit{Of: "/", Name: broker.MaxQueues, Value: 50}
 	must(t, api.PutLimit(t.Context(), theirs)) // by hand, and as the spec says
 	playKubelet(t, c, server)

@@ -11,6 +11,7 @@ import (
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/gate"
 	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
 )
 
@@ -56,7 +57,7 @@ func (r *WorkloadClusterReconciler) enablePlugins(ctx context.Context, c *v1alph
 	}
 	if out.Refused != "" {
 		r.Events.Eventf(c, nil, corev1.EventTypeWarning, "PluginsNeedRestart", "EnablePlugins", "%s",
-			note("running nodes could not enable "+strings.Join(plugins, ", ")+", and restart for it, one at a time: "+out.Refused))
+			reconciler.Note("running nodes could not enable "+strings.Join(plugins, ", ")+", and restart for it, one at a time: "+out.Refused))
 	}
 	return out, err
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/gate"
 	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
 )
 
@@ -69,7 +70,7 @@ func (r *WorkloadClusterReconciler) carryOut(ctx context.Context, c *v1alpha1.Wo
 		if err := r.Writer.Replace(ctx, pod); err != nil {
 			return next, err
 		}
-		r.Events.Eventf(c, pod, corev1.EventTypeNormal, "PodReplaced", "Replace", "%s", note("replaced pod "+pod.Name+": "+next.Why))
+		r.Events.Eventf(c, pod, corev1.EventTypeNormal, "PodReplaced", "Replace", "%s", reconciler.Note("replaced pod "+pod.Name+": "+next.Why))
 		return next, nil
 	}
 	refused, err := r.Writer.Evict(ctx, pod)
@@ -80,6 +81,6 @@ func (r *WorkloadClusterReconciler) carryOut(ctx context.Context, c *v1alpha1.Wo
 		next.Verb, next.Why = gate.Wait, "it may not be evicted now: "+refused
 		return next, nil
 	}
-	r.Events.Eventf(c, pod, corev1.EventTypeNormal, "PodEvicted", "Evict", "%s", note("pod "+pod.Name+" restarts with the latest template: "+next.Why))
+	r.Events.Eventf(c, pod, corev1.EventTypeNormal, "PodEvicted", "Evict", "%s", reconciler.Note("pod "+pod.Name+" restarts with the latest template: "+next.Why))
 	return next, nil
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/gate"
 	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
 )
 
@@ -122,7 +123,7 @@ func (r *WorkloadClusterReconciler) takeStep(ctx context.Context, c *v1alpha1.Wo
 	case gate.ScaleStop:
 		err = r.Writer.Edits(ctx, desired.SetNodes(c, seen.StatefulSet, next.Index))
 		if err == nil {
-			r.Events.Eventf(c, nil, corev1.EventTypeNormal, "NodeLeaves", "ScaleIn", "%s", note("node "+next.Node+" stops for ever: "+next.Why))
+			r.Events.Eventf(c, nil, corev1.EventTypeNormal, "NodeLeaves", "ScaleIn", "%s", reconciler.Note("node "+next.Node+" stops for ever: "+next.Why))
 		}
 	}
 	if waits != "" {
@@ -140,7 +141,7 @@ func (r *WorkloadClusterReconciler) bringBack(ctx context.Context, c *v1alpha1.W
 	if err := r.Writer.Edits(ctx, desired.SetNodes(c, seen.StatefulSet, next.Index+1)); err != nil {
 		return next.Waits("the StatefulSet cannot be changed now"), err
 	}
-	r.Events.Eventf(c, nil, corev1.EventTypeWarning, "NodeReturns", "ScaleIn", "%s", note("node "+next.Node+" is started again: "+next.Why))
+	r.Events.Eventf(c, nil, corev1.EventTypeWarning, "NodeReturns", "ScaleIn", "%s", reconciler.Note("node "+next.Node+" is started again: "+next.Why))
 	return next, nil
 }
 
@@ -240,7 +241,7 @@ func (r *WorkloadClusterReconciler) removeVolumes(ctx context.Context, c *v1alph
 		if err := r.Writer.Delete(ctx, claim); err != nil {
 			return err
 		}
-		r.Events.Eventf(c, nil, corev1.EventTypeNormal, "VolumeDeleted", "ScaleIn", "%s", note("deleted volume claim "+claim.Name+" of a node that has left"))
+		r.Events.Eventf(c, nil, corev1.EventTypeNormal, "VolumeDeleted", "ScaleIn", "%s", reconciler.Note("deleted volume claim "+claim.Name+" of a node that has left"))
 	}
 	return nil
 }

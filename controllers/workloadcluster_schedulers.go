@@ -11,6 +11,7 @@ import (
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/gate"
 	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
 	"github.com/warren-mq/warren/internal/tuning"
 )
@@ -46,7 +47,7 @@ func (r *WorkloadClusterReconciler) searchSchedulers(ctx context.Context, c *v1a
 	}
 	if change := next.Change; change != nil {
 		r.Events.Eventf(c, nil, corev1.EventTypeNormal, "Schedulers"+string(change.Verdict), "CompareSchedulers", "%s",
-			note(fmt.Sprintf("schedulers %s -> %s: %s", change.From, change.To, change.Reason)))
+			reconciler.Note(fmt.Sprintf("schedulers %s -> %s: %s", change.From, change.To, change.Reason)))
 	}
 	return next, err
 }

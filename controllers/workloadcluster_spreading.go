@@ -11,6 +11,7 @@ import (
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/gate"
 	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
 )
 
@@ -55,7 +56,7 @@ func (r *WorkloadClusterReconciler) spreadNow(ctx context.Context, c *v1alpha1.W
 		return r.lead(ctx, c, seen, next)
 	case gate.ScaleRest:
 		if recorded {
-			r.Events.Eventf(c, nil, corev1.EventTypeNormal, "QueuesSpread", "ScaleOut", "%s", note("quorum queues have their members and leaders on all nodes"))
+			r.Events.Eventf(c, nil, corev1.EventTypeNormal, "QueuesSpread", "ScaleOut", "%s", reconciler.Note("quorum queues have their members and leaders on all nodes"))
 		}
 	}
 	if waits != "" {
@@ -73,7 +74,7 @@ func (r *WorkloadClusterReconciler) lead(ctx context.Context, c *v1alpha1.Worklo
 	action := desired.Lead(next.Through, leaders)
 	if r.inVain(c, seen, action) {
 		next.Verb = gate.ScaleRest
-		r.Events.Eventf(c, nil, corev1.EventTypeWarning, "LeadersStay", "ScaleOut", "%s", note("queues keep their leaders although others were asked for: "+next.Why))
+		r.Events.Eventf(c, nil, corev1.EventTypeWarning, "LeadersStay", "ScaleOut", "%s", reconciler.Note("queues keep their leaders although others were asked for: "+next.Why))
 		return next, nil
 	}
 	waits, err := r.act(ctx, c, seen, action)

@@ -10,6 +10,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
 )
 
@@ -46,7 +47,7 @@ func (r *WorkloadClusterReconciler) announceCertificate(c *v1alpha1.WorkloadClus
 	} {
 		is := meta.FindStatusCondition(after, condition)
 		if is != nil && is.Status == bad && !meta.IsStatusConditionPresentAndEqual(before, condition, bad) {
-			r.Events.Eventf(c, nil, corev1.EventTypeWarning, is.Reason, "RenewCertificate", "%s", note(is.Message))
+			r.Events.Eventf(c, nil, corev1.EventTypeWarning, is.Reason, "RenewCertificate", "%s", reconciler.Note(is.Message))
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/gate"
 	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
 )
 
@@ -33,7 +34,7 @@ func (r *WorkloadClusterReconciler) mayUpgrade(ctx context.Context, c *v1alpha1.
 		if err := r.saveBefore(ctx, c); err != nil {
 			return &status.Problem{Reason: v1alpha1.ReasonUpgradeWaits, Message: err.Error()}
 		}
-		r.Events.Eventf(c, nil, corev1.EventTypeNormal, "Upgrade", "Upgrade", "%s", note("the nodes get another version: "+next.Why))
+		r.Events.Eventf(c, nil, corev1.EventTypeNormal, "Upgrade", "Upgrade", "%s", reconciler.Note("the nodes get another version: "+next.Why))
 	}
 	return nil
 }
@@ -100,7 +101,7 @@ func (r *WorkloadClusterReconciler) keepFlags(ctx context.Context, c *v1alpha1.W
 			out.Problem = err.Error()
 			return out
 		}
-		r.Events.Eventf(c, nil, corev1.EventTypeNormal, "FeatureFlagEnabled", "Enable", "%s", note("enabled the feature flag "+name+" of RabbitMQ "+version))
+		r.Events.Eventf(c, nil, corev1.EventTypeNormal, "FeatureFlagEnabled", "Enable", "%s", reconciler.Note("enabled the feature flag "+name+" of RabbitMQ "+version))
 	}
 	return out
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/broker/brokertest"
 	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/object"
 )
 
 func clusterSays(t *testing.T, c *v1alpha1.WorkloadCluster, name string, want metav1.ConditionStatus, reason, text string) {
@@ -41,7 +42,7 @@ func imageOf(t *testing.T, c *v1alpha1.WorkloadCluster) string {
 func makeClaim(t *testing.T, c *v1alpha1.WorkloadCluster, index int32) *corev1.PersistentVolumeClaim {
 	t.Helper()
 	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: desired.ClaimName(c.Name, index), Labels: desired.SelectorLabels(c.Name)}}
-	claim.Labels[desired.LabelManagedBy] = desired.ManagedBy
+	claim.Labels[object.LabelManagedBy] = object.ManagedBy
 	claim.Spec.AccessModes = []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce}
 	claim.Spec.Resources.Requests = corev1.ResourceList{corev1.ResourceStorage: c.Spec.Storage.Size}
 	must(t, kube.Create(t.Context(), claim))

@@ -10,7 +10,9 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
 )
 
@@ -30,7 +32,7 @@ func (r *WorkloadClusterReconciler) adoptVolumes(ctx context.Context, c *v1alpha
 		name, check := desired.ClaimOfPod(pod.Name), desired.DataCheckOf(pod)
 		unprotected := func(claim corev1.PersistentVolumeClaim) bool { return claim.Name == name && !desired.Protected(&claim) }
 		if check.Foreign != "" && slices.ContainsFunc(seen.Claims, unprotected) {
-			r.Events.Eventf(c, nil, corev1.EventTypeWarning, v1alpha1.ReasonForeignData, "Protect", "%s", note(
+			r.Events.Eventf(c, nil, corev1.EventTypeWarning, v1alpha1.ReasonForeignData, "Protect", "%s", reconciler.Note(
 				"PersistentVolumeClaim "+name+" holds the data of another node in the directory "+check.Foreign+", and is never deleted"))
 		}
 	}
@@ -41,7 +43,7 @@ func (r *WorkloadClusterReconciler) adoptVolumes(ctx context.Context, c *v1alpha
 // claim has been accepted by the API server: a refusal leaves the cluster as it was.
 func (r *WorkloadClusterReconciler) growVolumes(ctx context.Context, c *v1alpha1.WorkloadCluster, seen observe.Cluster, growth desired.Growth) (changed []string, problem *status.Problem, err error) {
 	for _, edit := range growth.Claims {
-		err := r.Writer.Edits(ctx, []desired.Edit{edit})
+		err := r.Writer.Edits(ctx, []object.Edit{edit})
 		switch {
 		case apierrors.IsConflict(err): // decided on what it is no more; the informer's event brings the next pass
 			return changed, nil, nil

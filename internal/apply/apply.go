@@ -4,7 +4,6 @@ package apply
 
 import (
 	"context"
-	"crypto/rand"
 	"encoding/json"
 	"fmt"
 
@@ -18,7 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/object"
 )
 
 // FieldManager is the name under which Warren owns fields.
@@ -28,7 +27,7 @@ const FieldManager = "warren"
 type Writer struct{ Client client.Client }
 
 // Objects carries out a plan and returns what it changed, as "StatefulSet runtime". It stops at the first error.
-func (w Writer) Objects(ctx context.Context, plan desired.Plan) (changed []string, err error) {
+func (w Writer) Objects(ctx context.Context, plan object.Plan) (changed []string, err error) {
 	for _, intent := range plan.Apply {
 		u := &unstructured.Unstructured{Object: intent}
 		err := w.Client.Apply(ctx, client.ApplyConfigurationFromUnstructured(u), client.FieldOwner(FieldManager), client.ForceOwnership)
@@ -55,7 +54,7 @@ func (w Writer) Create(ctx context.Context, object client.Object) error {
 }
 
 // Delete deletes objects; those that are gone are no error.
-func (w Writer) Delete(ctx context.Context, objects ...desired.Object) error {
+func (w Writer) Delete(ctx context.Context, objects ...object.Object) error {
 	for _, object := range objects {
 		if err := w.delete(ctx, object); err != nil {
 			return err
@@ -65,7 +64,7 @@ func (w Writer) Delete(ctx context.Context, objects ...desired.Object) error {
 }
 
 // delete an object, and what it owns: a Job would leave its pods behind by default.
-func (w Writer) delete(ctx context.Context, object desired.Object) error {
+func (w Writer) delete(ctx context.Context, object object.Object) error {
 	uid := object.GetUID()
 	err := w.Client.Delete(ctx, object, client.Preconditions{UID: &uid}, client.PropagationPolicy(metav1.DeletePropagationBackground))
 	if client.IgnoreNotFound(err) != nil {
@@ -193,7 +192,7 @@ func (w Writer) patchStatus(ctx context.Context, object, before client.Object) e
 }
 
 // Edits carries out changes of objects that are there. Their versions guard them: what was decided on another is void.
-func (w Writer) Edits(ctx context.Context, edits []desired.Edit) error {
+func (w Writer) Edits(ctx context.Context, edits []object.Edit) error {
 	for _, edit := range edits {
 		before, after := edit.Before.(client.Object), edit.After.(client.Object)
 		patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
@@ -202,10 +201,4 @@ func (w Writer) Edits(ctx context.Context, edits []desired.Edit) error {
 		}
 	}
 	return nil
-}
-
-// FreshSecrets are new random secrets for a new cluster, of letters and digits only: they stand in configuration files
-// and addresses.
-func FreshSecrets() desired.Secrets {
-	return desired.Secrets{ErlangCookie: rand.Text(), Admin: desired.Login{Username: desired.AdminUser, Password: rand.Text()}, Salt: rand.Text()}
 }

@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/object"
 )
 
 // evictTime is how long one attempt to evict may take.
@@ -42,12 +42,12 @@ func (w Writer) Evict(ctx context.Context, pod *corev1.Pod) (refused string, err
 }
 
 // Make applies one object that Warren makes for a while.
-func (w Writer) Make(ctx context.Context, object desired.Object) error {
-	intent, err := desired.Intent(object)
+func (w Writer) Make(ctx context.Context, obj object.Object) error {
+	intent, err := object.Intent(obj)
 	if err != nil {
 		return err
 	}
-	_, err = w.Objects(ctx, desired.Plan{Apply: []map[string]any{intent}})
+	_, err = w.Objects(ctx, object.Plan{Apply: []map[string]any{intent}})
 	return err
 }
 

@@ -39,6 +39,7 @@ import (
 	"github.com/warren-mq/warren/internal/egress"
 	"github.com/warren-mq/warren/internal/notify"
 	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/undecodable"
 )
 
@@ -188,7 +189,7 @@ func runManager(ctx context.Context, f managerFlags) error {
 	if err != nil {
 		return err
 	}
-	options := controllers.Options{
+	options := reconciler.Options{
 		Reader: observe.Reader{
 			Cached: manager.GetClient(), Direct: manager.GetAPIReader(), Connector: connector, Snapshots: observe.NewSnapshots(time.Now, f.poll), Logs: logs,
 			Namespaced: len(f.namespaces) > 0, ClusterSchema: clusterSchema, Kinds: &observe.Kinds{},
@@ -218,7 +219,7 @@ func softMemoryLimit(container int64, variable string) int64 {
 	return container - container/10
 }
 
-func (f managerFlags) addControllers(ctx context.Context, manager ctrl.Manager, options controllers.Options, webhook notify.Webhook) error {
+func (f managerFlags) addControllers(ctx context.Context, manager ctrl.Manager, options reconciler.Options, webhook notify.Webhook) error {
 	clusters, clusterErr := controllers.NewClusterMetrics(metrics.Registry)
 	sums, policyErr := controllers.NewPolicyMetrics(metrics.Registry)
 	moves, migrationErr := controllers.NewMigrationMetrics(metrics.Registry)

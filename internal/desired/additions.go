@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/object"
 )
 
 // with is what users add and what Warren says, which wins.
@@ -23,7 +24,7 @@ func with(theirs, own map[string]string) map[string]string {
 }
 
 // inherit gives an object the labels and annotations of the cluster that the spec names. What it has itself wins.
-func inherit(c *v1alpha1.WorkloadCluster, o Object) {
+func inherit(c *v1alpha1.WorkloadCluster, o object.Object) {
 	if labels := named(c.Labels, c.Spec.Inherit.Labels); len(labels) > 0 {
 		o.SetLabels(with(labels, o.GetLabels()))
 	}

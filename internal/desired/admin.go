@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/object"
 )
 
 // The administrator's Secret has the credentials that are in force. Those that are to follow stand beside them, under keys of their own,
@@ -109,26 +110,26 @@ func (i Identity) WantedLogin(c *v1alpha1.WorkloadCluster, fresh string) *Login 
 }
 
 // StageLogin is the change of the administrator's Secret that writes down what is to follow, and for which rotation.
-func StageLogin(c *v1alpha1.WorkloadCluster, secret *corev1.Secret, next Login) Edit {
+func StageLogin(c *v1alpha1.WorkloadCluster, secret *corev1.Secret, next Login) object.Edit {
 	after := secret.DeepCopy()
 	after.Data[keyNextUser], after.Data[keyNextPassword] = []byte(next.Username), []byte(next.Password)
 	if spec := c.Spec.Admin; spec != nil && spec.Rotation != "" {
 		after.Annotations = with(after.Annotations, map[string]string{v1alpha1.AnnotationRotation: spec.Rotation})
 	}
-	return Edit{Before: secret, After: after}
+	return object.Edit{Before: secret, After: after}
 }
 
 // DropLogin takes back what was to follow.
-func DropLogin(secret *corev1.Secret) Edit {
+func DropLogin(secret *corev1.Secret) object.Edit {
 	after := secret.DeepCopy()
 	delete(after.Data, keyNextUser)
 	delete(after.Data, keyNextPassword)
 	delete(after.Annotations, v1alpha1.AnnotationRotation)
-	return Edit{Before: secret, After: after}
+	return object.Edit{Before: secret, After: after}
 }
 
 // SettleLogin is the change by which what was to follow is in force. It is one write, so that nobody reads half of it.
-func SettleLogin(secret *corev1.Secret, login Login) Edit {
+func SettleLogin(secret *corev1.Secret, login Login) object.Edit {
 	after := secret.DeepCopy()
 	delete(after.Data, keyNextUser)
 	delete(after.Data, keyNextPassword)
@@ -139,5 +140,5 @@ func SettleLogin(secret *corev1.Secret, login Login) Edit {
 	} else { // the rest follows from these two when the objects are applied
 		after.Data[KeyAdminUser], after.Data[KeyAdminPassword] = []byte(login.Username), []byte(login.Password)
 	}
-	return Edit{Before: secret, After: after}
+	return object.Edit{Before: secret, After: after}
 }

@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/object"
 )
 
 const advanced = `[{rabbit, [{tcp_listen_options, [{backlog, 4096}]}]}].`
@@ -30,7 +31,7 @@ func TestAdvancedConfigAndVariablesAreOfTheRevision(t *testing.T) {
 	k := newKubernetes(t)
 	before := asJSON(t, k.set.Spec.Template)
 	good := k.apply(t, withAdvanced)
-	data := k.live[Key{Kind: "ConfigMap", Name: ConfigMapName(k.c.Name)}].(*corev1.ConfigMap).Data
+	data := k.live[object.Key{Kind: "ConfigMap", Name: ConfigMapName(k.c.Name)}].(*corev1.ConfigMap).Data
 	if got := data[keyAdvanced+good.slot]; got != advanced+"\n" {
 		t.Errorf("advanced.config: %q", got)
 	}

@@ -12,11 +12,12 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/schedule"
 )
 
 // IsBackup tells whether an object is a Secret with saved definitions. It is no part of the cluster that Build knows of.
-func IsBackup(o Object) bool { return o.GetLabels()[v1alpha1.LabelBackup] != "" }
+func IsBackup(o object.Object) bool { return o.GetLabels()[v1alpha1.LabelBackup] != "" }
 
 // BackupDue tells whether the definitions are to be read by the clock. A time that passed while nobody could is made up for.
 func BackupDue(c *v1alpha1.WorkloadCluster, now time.Time) bool {
@@ -50,12 +51,12 @@ func Backup(c *v1alpha1.WorkloadCluster, export []byte, now time.Time) (*corev1.
 }
 
 // UnlabelBackups removes the instance label that an older operator put on backups: see keptMeta.
-func UnlabelBackups(c *v1alpha1.WorkloadCluster, backups []*corev1.Secret) (edits []Edit) {
+func UnlabelBackups(c *v1alpha1.WorkloadCluster, backups []*corev1.Secret) (edits []object.Edit) {
 	for _, backup := range backups {
 		if backup.Labels[labelInstance] == c.Name && taken(c, backup) == "" {
 			after := backup.DeepCopy()
 			delete(after.Labels, labelInstance)
-			edits = append(edits, Edit{Before: backup, After: after})
+			edits = append(edits, object.Edit{Before: backup, After: after})
 		}
 	}
 	return edits
@@ -67,8 +68,8 @@ func SameBackup(a, b *corev1.Secret) bool {
 }
 
 // SurplusBackups are the oldest of those that there are, so that not more than wanted stay. Those that definitionsFrom of some cluster names stay.
-func SurplusBackups(c *v1alpha1.WorkloadCluster, backups []*corev1.Secret, named map[string]bool) []Object {
-	var out []Object
+func SurplusBackups(c *v1alpha1.WorkloadCluster, backups []*corev1.Secret, named map[string]bool) []object.Object {
+	var out []object.Object
 	sorted := slices.SortedFunc(slices.Values(backups), func(a, b *corev1.Secret) int { return strings.Compare(a.Name, b.Name) })
 	for _, backup := range sorted[:max(0, len(sorted)-int(c.Spec.DefinitionsBackup.Keep))] {
 		if !named[backup.Name] && taken(c, backup) == "" {

@@ -4,19 +4,12 @@ package desired
 
 import (
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/tuning"
 )
-
-// Object is any Kubernetes object.
-type Object interface {
-	metav1.Object
-	runtime.Object
-}
 
 // Input is all that the objects depend on.
 type Input struct {
@@ -79,12 +72,12 @@ type Login struct{ Username, Password string }
 const AdminUser = "warren"
 
 // Build returns the objects in the order in which they are to be applied: what pods need comes before the pods.
-func Build(in Input) []Object {
+func Build(in Input) []object.Object {
 	if in.Configuration == nil {
 		first := PlanConfiguration(in, nil, nil, nil)
 		in.Configuration = &first
 	}
-	objects := []Object{serviceAccount(in)}
+	objects := []object.Object{serviceAccount(in)}
 	if in.Capabilities.PeerDiscoveryNeedsAPI {
 		objects = append(objects, role(in), roleBinding(in))
 	}

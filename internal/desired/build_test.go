@@ -24,6 +24,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/golden"
+	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/tuning"
 )
 
@@ -59,13 +60,13 @@ func input(t testing.TB, c *v1alpha1.WorkloadCluster) Input {
 	return Input{Cluster: c, Image: resolved.Image, Capabilities: resolved.Capabilities, Tuning: tuning.Decide(c.Spec), Secrets: secrets}
 }
 
-func build(t testing.TB, name string, edits ...func(*v1alpha1.WorkloadCluster)) []Object {
+func build(t testing.TB, name string, edits ...func(*v1alpha1.WorkloadCluster)) []object.Object {
 	t.Helper()
 	return Build(input(t, read(t, name, edits...)))
 }
 
 // find is the one object of a type with a name.
-func find[T Object](t testing.TB, objects []Object, name string) T {
+func find[T object.Object](t testing.TB, objects []object.Object, name string) T {
 	t.Helper()
 	for _, o := range objects {
 		if typed, ok := o.(T); ok && o.GetName() == name {
@@ -77,7 +78,7 @@ func find[T Object](t testing.TB, objects []Object, name string) T {
 	return none
 }
 
-func set(t testing.TB, objects []Object) *appsv1.StatefulSet {
+func set(t testing.TB, objects []object.Object) *appsv1.StatefulSet {
 	t.Helper()
 	for _, o := range objects {
 		if s, ok := o.(*appsv1.StatefulSet); ok {
@@ -105,7 +106,7 @@ func TestObjects(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var out bytes.Buffer
 			for _, o := range build(t, name) {
-				data, err := plain(o)
+				data, err := object.Plain(o)
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -329,10 +330,10 @@ func TestSecretsStayInSecrets(t *testing.T) {
 		_, secret := o.(*corev1.Secret)
 		text := asJSON(t, o)
 		if !secret && (strings.Contains(text, "COOKIE-SECRET") || strings.Contains(text, "ADMIN-SECRET")) {
-			t.Errorf("%s %s holds a secret", KeyOf(o).Kind, o.GetName())
+			t.Errorf("%s %s holds a secret", object.KeyOf(o).Kind, o.GetName())
 		}
 		if same := text == asJSON(t, second[i]); same == secret {
-			t.Errorf("%s %s: equal with other secrets: %v", KeyOf(o).Kind, o.GetName(), same)
+			t.Errorf("%s %s: equal with other secrets: %v", object.KeyOf(o).Kind, o.GetName(), same)
 		}
 	}
 }
@@ -425,7 +426,7 @@ func TestPodsAreRestricted(t *testing.T) {
 func TestAccessToTheAPIServerIsOnlyGivenWhereItIsNeeded(t *testing.T) {
 	for version, needed := range map[string]bool{"3.10": true, "3.13": true, "4.0": true, "4.1": false, "4.3": false} {
 		objects := build(t, "minimal", func(c *v1alpha1.WorkloadCluster) { c.Spec.Version = version })
-		roles := slices.ContainsFunc(objects, func(o Object) bool { return KeyOf(o).Kind == "Role" })
+		roles := slices.ContainsFunc(objects, func(o object.Object) bool { return object.KeyOf(o).Kind == "Role" })
 		token := *set(t, objects).Spec.Template.Spec.AutomountServiceAccountToken
 		if roles != needed || token != needed {
 			t.Errorf("%s: Role %v, token %v, want %v", version, roles, token, needed)
@@ -437,7 +438,7 @@ func TestAccessToTheAPIServerIsOnlyGivenWhereItIsNeeded(t *testing.T) {
 func TestDisruptionBudgets(t *testing.T) {
 	for replicas, want := range map[int32]bool{1: false, 2: true, 3: true, 5: true} {
 		objects := build(t, "minimal", func(c *v1alpha1.WorkloadCluster) { c.Spec.Replicas = &replicas })
-		if got := slices.ContainsFunc(objects, func(o Object) bool { return KeyOf(o).Kind == "PodDisruptionBudget" }); got != want {
+		if got := slices.ContainsFunc(objects, func(o object.Object) bool { return object.KeyOf(o).Kind == "PodDisruptionBudget" }); got != want {
 			t.Errorf("B8: %d nodes: budget %v, want %v", replicas, got, want)
 		}
 	}
@@ -475,7 +476,7 @@ func TestEveryOtherObjectBelongsToItsCluster(t *testing.T) {
 			}
 			owners := o.GetOwnerReferences()
 			if len(owners) != 1 || owners[0].UID != c.UID || owners[0].Controller == nil || !*owners[0].Controller {
-				t.Errorf("%s: %s %s has owners %v", name, KeyOf(o).Kind, o.GetName(), owners)
+				t.Errorf("%s: %s %s has owners %v", name, object.KeyOf(o).Kind, o.GetName(), owners)
 			}
 		}
 	}
@@ -485,7 +486,7 @@ func TestEveryOtherObjectBelongsToItsCluster(t *testing.T) {
 func TestTheStatefulSetComesLast(t *testing.T) {
 	for _, name := range examples {
 		objects := build(t, name)
-		if kind := KeyOf(objects[len(objects)-1]).Kind; kind != "StatefulSet" {
+		if kind := object.KeyOf(objects[len(objects)-1]).Kind; kind != "StatefulSet" {
 			t.Errorf("%s ends with a %s", name, kind)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/object"
 )
 
 // keepsData tells whether volumes, and the Secrets without which they are of no use, outlive the cluster.
@@ -90,19 +91,16 @@ func (in Input) whenDeleted() appsv1.PersistentVolumeClaimRetentionPolicyType {
 	return whenDeleted(in.Cluster)
 }
 
-// Edit is a change of an object that is there.
-type Edit struct{ Before, After Object }
-
 // SettleData are the changes after which a cluster that is being deleted keeps or takes along its data as its spec
 // says, and nothing else. Objects of others, and those that are absent (nil), are left out.
-func SettleData(c *v1alpha1.WorkloadCluster, set *appsv1.StatefulSet, secrets ...*corev1.Secret) []Edit {
-	var edits []Edit
+func SettleData(c *v1alpha1.WorkloadCluster, set *appsv1.StatefulSet, secrets ...*corev1.Secret) []object.Edit {
+	var edits []object.Edit
 	if set != nil && metav1.IsControlledBy(set, c) && retention(set) != whenDeleted(c) {
 		after := set.DeepCopy()
 		after.Spec.PersistentVolumeClaimRetentionPolicy = &appsv1.StatefulSetPersistentVolumeClaimRetentionPolicy{
 			WhenDeleted: whenDeleted(c), WhenScaled: appsv1.RetainPersistentVolumeClaimRetentionPolicyType,
 		}
-		edits = append(edits, Edit{Before: set, After: after})
+		edits = append(edits, object.Edit{Before: set, After: after})
 	}
 	for _, secret := range secrets {
 		if secret == nil || taken(c, secret) != "" || metav1.IsControlledBy(secret, c) != keepsData(c) {
@@ -113,15 +111,15 @@ func SettleData(c *v1alpha1.WorkloadCluster, set *appsv1.StatefulSet, secrets ..
 		if !keepsData(c) {
 			after.OwnerReferences = []metav1.OwnerReference{ownerReference(c)}
 		}
-		edits = append(edits, Edit{Before: secret, After: after})
+		edits = append(edits, object.Edit{Before: secret, After: after})
 	}
 	return edits
 }
 
 // SettleClaims are the changes after which the volume claims of a cluster that is being deleted stay or go with its StatefulSet, as the spec says. Its controller
 // does so for claims whose pods are there, and for no others.
-func SettleClaims(c *v1alpha1.WorkloadCluster, set *appsv1.StatefulSet, claims []corev1.PersistentVolumeClaim) []Edit {
-	var edits []Edit
+func SettleClaims(c *v1alpha1.WorkloadCluster, set *appsv1.StatefulSet, claims []corev1.PersistentVolumeClaim) []object.Edit {
+	var edits []object.Edit
 	if c.Spec.Storage.Ephemeral { // they are an earlier cluster's, and kept
 		return nil
 	}
@@ -138,18 +136,18 @@ func SettleClaims(c *v1alpha1.WorkloadCluster, set *appsv1.StatefulSet, claims [
 			owner.BlockOwnerDeletion = nil // or Warren would need a right on StatefulSets for it
 			after.OwnerReferences = append(after.OwnerReferences, *owner)
 		}
-		edits = append(edits, Edit{Before: claim, After: after})
+		edits = append(edits, object.Edit{Before: claim, After: after})
 	}
 	return edits
 }
 
 // TakeAlong are the changes after which pods that belong to nobody go with the cluster, and volume claims if its spec says so.
-func TakeAlong(c *v1alpha1.WorkloadCluster, pods []corev1.Pod, claims []corev1.PersistentVolumeClaim) []Edit {
-	var edits []Edit
-	own := func(object, after Object) {
-		if len(object.GetOwnerReferences()) == 0 && object.GetDeletionTimestamp().IsZero() {
+func TakeAlong(c *v1alpha1.WorkloadCluster, pods []corev1.Pod, claims []corev1.PersistentVolumeClaim) []object.Edit {
+	var edits []object.Edit
+	own := func(obj, after object.Object) {
+		if len(obj.GetOwnerReferences()) == 0 && obj.GetDeletionTimestamp().IsZero() {
 			after.SetOwnerReferences([]metav1.OwnerReference{ownerReference(c)})
-			edits = append(edits, Edit{Before: object, After: after})
+			edits = append(edits, object.Edit{Before: obj, After: after})
 		}
 	}
 	for i := range pods {
@@ -162,7 +160,7 @@ func TakeAlong(c *v1alpha1.WorkloadCluster, pods []corev1.Pod, claims []corev1.P
 			own(&claims[i], after)
 		case metav1.IsControlledBy(after, c): // the spec said otherwise a moment ago
 			after.OwnerReferences = nil
-			edits = append(edits, Edit{Before: &claims[i], After: after})
+			edits = append(edits, object.Edit{Before: &claims[i], After: after})
 		}
 	}
 	return edits
@@ -170,13 +168,13 @@ func TakeAlong(c *v1alpha1.WorkloadCluster, pods []corev1.Pod, claims []corev1.P
 
 // TakeOver are the changes of a StatefulSet that Kubernetes itself rolls, after which it can be applied: what Kubernetes filled
 // in for its own way of rolling is refused together with another one, and an apply does not take it away.
-func TakeOver(c *v1alpha1.WorkloadCluster, set *appsv1.StatefulSet) []Edit {
+func TakeOver(c *v1alpha1.WorkloadCluster, set *appsv1.StatefulSet) []object.Edit {
 	if set == nil || !metav1.IsControlledBy(set, c) || set.Spec.UpdateStrategy.RollingUpdate == nil {
 		return nil
 	}
 	after := set.DeepCopy()
 	after.Spec.UpdateStrategy = appsv1.StatefulSetUpdateStrategy{Type: appsv1.OnDeleteStatefulSetStrategyType}
-	return []Edit{{Before: set, After: after}}
+	return []object.Edit{{Before: set, After: after}}
 }
 
 func retention(set *appsv1.StatefulSet) appsv1.PersistentVolumeClaimRetentionPolicyType {

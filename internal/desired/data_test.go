@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/object"
 )
 
 // The deletion policy may have changed a moment before the deletion: what the objects still say is not what is done.
@@ -19,8 +20,8 @@ func TestDataIsSettledByTheSpecOfTheMoment(t *testing.T) {
 			t.Run(string(was)+" to "+string(is), func(t *testing.T) {
 				in.Cluster.Spec.Storage.DeletionPolicy = was
 				live := stored(t, Build(in))
-				set := live[Key{"StatefulSet", StatefulSetName(in.Cluster.Name)}].(*appsv1.StatefulSet)
-				cookie := live[Key{"Secret", CookieSecretName(in.Cluster.Name)}].(*corev1.Secret)
+				set := live[object.Key{"StatefulSet", StatefulSetName(in.Cluster.Name)}].(*appsv1.StatefulSet)
+				cookie := live[object.Key{"Secret", CookieSecretName(in.Cluster.Name)}].(*corev1.Secret)
 				in.Cluster.Spec.Storage.DeletionPolicy = is
 				edits := SettleData(in.Cluster, set, cookie, nil)
 				if was == is {

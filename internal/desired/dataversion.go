@@ -7,13 +7,14 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/object"
 )
 
 // RecordVersions are the changes by which each volume claim says which version of RabbitMQ runs on it: a cluster that is made
 // anew on kept volumes has no other memory of it. Nodes say it some seconds after they have started, and the one that answers says it
 // at once: a cluster that is deleted in between has left its version too.
-func RecordVersions(c *v1alpha1.WorkloadCluster, claims []corev1.PersistentVolumeClaim, nodes []broker.Node, answers broker.Overview) []Edit {
-	var edits []Edit
+func RecordVersions(c *v1alpha1.WorkloadCluster, claims []corev1.PersistentVolumeClaim, nodes []broker.Node, answers broker.Overview) []object.Edit {
+	var edits []object.Edit
 	for i := range claims {
 		claim := &claims[i]
 		pod := strings.TrimPrefix(claim.Name, volumeData+"-")
@@ -31,7 +32,7 @@ func RecordVersions(c *v1alpha1.WorkloadCluster, claims []corev1.PersistentVolum
 				after.Annotations = map[string]string{}
 			}
 			after.Annotations[v1alpha1.AnnotationDataVersion] = version
-			edits = append(edits, Edit{Before: claim, After: after})
+			edits = append(edits, object.Edit{Before: claim, After: after})
 		}
 	}
 	return edits

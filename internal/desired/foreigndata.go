@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/object"
 )
 
 // foreignPrefix begins the termination message of an init container that has found the data of another node.
@@ -75,7 +76,7 @@ func Protected(claim *corev1.PersistentVolumeClaim) bool {
 
 // PlanClaims are the changes that protect a claim with the data of another node, and one that the StatefulSet did not create until its
 // pod has checked it. With adopt, a claim that has passed the check becomes the cluster's.
-func PlanClaims(c *v1alpha1.WorkloadCluster, pods []corev1.Pod, claims []corev1.PersistentVolumeClaim, adopt bool) (edits []Edit) {
+func PlanClaims(c *v1alpha1.WorkloadCluster, pods []corev1.Pod, claims []corev1.PersistentVolumeClaim, adopt bool) (edits []object.Edit) {
 	for _, pod := range pods {
 		i := slices.IndexFunc(claims, func(claim corev1.PersistentVolumeClaim) bool { return claim.Name == ClaimOfPod(pod.Name) })
 		if i < 0 {
@@ -95,7 +96,7 @@ func PlanClaims(c *v1alpha1.WorkloadCluster, pods []corev1.Pod, claims []corev1.
 			after.Labels = labels
 		}
 		if Protected(after) != Protected(claim) || !maps.Equal(after.Labels, claim.Labels) {
-			edits = append(edits, Edit{Before: claim, After: after})
+			edits = append(edits, object.Edit{Before: claim, After: after})
 		}
 	}
 	return edits

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/object"
 )
 
 // keyPeers are the authorities that nodes check one another's certificates against.
@@ -21,7 +22,7 @@ type peerTrust struct {
 }
 
 // peersIn the Secret of the nodes; nil if there are none.
-func peersIn(c *v1alpha1.WorkloadCluster, live map[Key]Object) *peerTrust {
+func peersIn(c *v1alpha1.WorkloadCluster, live map[object.Key]object.Object) *peerTrust {
 	secret := certificateSecret(c, live)
 	if secret == nil || len(secret.Data[keyPeers]) == 0 {
 		return nil

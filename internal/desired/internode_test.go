@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/test/authority"
 )
 
@@ -77,7 +78,7 @@ func TestNodesTakeAnotherAuthorityInSteps(t *testing.T) {
 		return TLSSecrets{Certificate: tlsSecret("runtime-tls", crt, key, ca.PEM)}
 	}
 	first, renewed, another := certificate(old), certificate(old), certificate(next)
-	var live map[Key]Object
+	var live map[object.Key]object.Object
 	now := today
 	step := func(after time.Duration, named TLSSecrets, serves TLSSecrets, trusts ...[]byte) {
 		t.Helper()
@@ -95,7 +96,7 @@ func TestNodesTakeAnotherAuthorityInSteps(t *testing.T) {
 		if wanted := named.Certificate != nil && !bytes.Equal(named.Certificate.Data["tls.crt"], serves.Certificate.Data["tls.crt"]); plan.Waits != wanted {
 			t.Errorf("at %s the new certificate waits: %t", now, plan.Waits)
 		}
-		live = map[Key]Object{KeyOf(secret): secret}
+		live = map[object.Key]object.Object{object.KeyOf(secret): secret}
 	}
 	step(0, first, first, old.PEM)
 	step(time.Hour, renewed, renewed, old.PEM)

@@ -17,6 +17,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/object"
 )
 
 // Action is what only RabbitMQ's command line can do: one Job, whose name follows from what it does.
@@ -313,11 +314,11 @@ func JobEnd(job *batchv1.Job) (at time.Time, failed bool) {
 }
 
 // SetNodes is the change of the StatefulSet by which the node with the highest index stops, or the next one starts.
-func SetNodes(c *v1alpha1.WorkloadCluster, set *appsv1.StatefulSet, nodes int) []Edit {
+func SetNodes(c *v1alpha1.WorkloadCluster, set *appsv1.StatefulSet, nodes int) []object.Edit {
 	if set == nil || !metav1.IsControlledBy(set, c) {
 		return nil
 	}
 	after, n := set.DeepCopy(), int32(nodes)
 	after.Spec.Replicas = &n
-	return []Edit{{Before: set, After: after}}
+	return []object.Edit{{Before: set, After: after}}
 }

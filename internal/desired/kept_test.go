@@ -5,6 +5,8 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/warren-mq/warren/internal/object"
 )
 
 // Argo CD with label tracking prunes an object that has the instance label, has no owner, and is not in Git.
@@ -16,7 +18,7 @@ func TestObjectsWithoutAnOwnerHaveNoInstanceLabel(t *testing.T) {
 	}
 	for _, o := range append(Build(input(t, c)), backup) {
 		if _, has := o.GetLabels()[labelInstance]; has && len(o.GetOwnerReferences()) == 0 {
-			t.Errorf("%v has it", KeyOf(o))
+			t.Errorf("%v has it", object.KeyOf(o))
 		}
 	}
 	older := backup.DeepCopy()

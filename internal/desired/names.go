@@ -1,13 +1,12 @@
 package desired
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
 	"fmt"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/object"
 )
 
 // Names of labels that every object has.
@@ -15,23 +14,9 @@ const (
 	labelName      = "app.kubernetes.io/name"
 	labelInstance  = "app.kubernetes.io/instance"
 	labelComponent = "app.kubernetes.io/component"
-	// LabelManagedBy marks what Warren made; its caches hold nothing else.
-	LabelManagedBy = "app.kubernetes.io/managed-by"
-	// ManagedBy is the value of LabelManagedBy.
-	ManagedBy = "warren"
 
 	component = "rabbitmq"
 )
-
-// LabelValue is a name as the value of a label, which may have 63 characters. Of a longer one the end is a hash.
-func LabelValue(name string) string {
-	const most, hashed = 63, 10
-	if len(name) <= most {
-		return name
-	}
-	sum := sha256.Sum256([]byte(name))
-	return name[:most-hashed-1] + "-" + hex.EncodeToString(sum[:])[:hashed]
-}
 
 // StatefulSetName is the cluster's own name, as that of the client Service is.
 func StatefulSetName(cluster string) string { return cluster }
@@ -113,7 +98,7 @@ func labels(c *v1alpha1.WorkloadCluster) map[string]string {
 		labelName:                   "rabbitmq",
 		labelInstance:               c.Name,
 		labelComponent:              component,
-		LabelManagedBy:              ManagedBy,
+		object.LabelManagedBy:       object.ManagedBy,
 		v1alpha1.LabelCluster:       c.Name,
 		v1alpha1.LabelWorkloadClass: c.Spec.WorkloadClass,
 	}
@@ -122,7 +107,7 @@ func labels(c *v1alpha1.WorkloadCluster) map[string]string {
 // claimLabels are fewer than other objects have, and must never change: a StatefulSet's claim templates cannot.
 func claimLabels(c *v1alpha1.WorkloadCluster) map[string]string {
 	out := SelectorLabels(c.Name)
-	out[LabelManagedBy] = ManagedBy
+	out[object.LabelManagedBy] = object.ManagedBy
 	return out
 }
 

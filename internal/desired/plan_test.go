@@ -16,15 +16,16 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/object"
 )
 
 // stored are the objects as an informer has them after they were applied: typed, without their kind, with what the
 // server adds.
-func stored(t testing.TB, objects []Object) map[Key]Object {
+func stored(t testing.TB, objects []object.Object) map[object.Key]object.Object {
 	t.Helper()
-	out := map[Key]Object{}
+	out := map[object.Key]object.Object{}
 	for _, o := range objects {
-		intent, err := intentOf(o)
+		intent, err := object.Intent(o)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -32,7 +33,7 @@ func stored(t testing.TB, objects []Object) map[Key]Object {
 		if err != nil {
 			t.Fatal(err)
 		}
-		there := reflect.New(reflect.TypeOf(o).Elem()).Interface().(Object)
+		there := reflect.New(reflect.TypeOf(o).Elem()).Interface().(object.Object)
 		if err := json.Unmarshal(text, there); err != nil {
 			t.Fatal(err)
 		}
@@ -41,14 +42,14 @@ func stored(t testing.TB, objects []Object) map[Key]Object {
 		there.SetCreationTimestamp(metav1.Unix(1_800_000_000, 0))
 		there.SetManagedFields([]metav1.ManagedFieldsEntry{{Manager: "warren"}})
 		serverDefaults(there)
-		out[KeyOf(o)] = there
+		out[object.KeyOf(o)] = there
 		there.GetObjectKind().SetGroupVersionKind(o.GetObjectKind().GroupVersionKind())
 	}
 	return out
 }
 
 // serverDefaults adds what the API server and the controllers set by themselves.
-func serverDefaults(o Object) {
+func serverDefaults(o object.Object) {
 	switch o := o.(type) {
 	case *appsv1.StatefulSet:
 		pod := &o.Spec.Template.Spec
@@ -91,7 +92,7 @@ func serverDefaults(o Object) {
 }
 
 // applied are the kinds and names that a plan applies.
-func applied(p Plan) []string {
+func applied(p object.Plan) []string {
 	var out []string
 	for _, intent := range p.Apply {
 		out = append(out, intent["kind"].(string)+" "+intent["metadata"].(map[string]any)["name"].(string))
@@ -99,15 +100,15 @@ func applied(p Plan) []string {
 	return out
 }
 
-func deleted(p Plan) []string {
+func deleted(p object.Plan) []string {
 	var out []string
 	for _, o := range p.Delete {
-		out = append(out, KeyOf(o).Kind+" "+o.GetName())
+		out = append(out, object.KeyOf(o).Kind+" "+o.GetName())
 	}
 	return out
 }
 
-func plan(t testing.TB, c *v1alpha1.WorkloadCluster, wanted []Object, live map[Key]Object) Plan {
+func plan(t testing.TB, c *v1alpha1.WorkloadCluster, wanted []object.Object, live map[object.Key]object.Object) object.Plan {
 	t.Helper()
 	p, err := PlanObjects(c, wanted, live, nil)
 	if err != nil {
@@ -176,51 +177,53 @@ func TestAdditionsOfOthersAreLeftAlone(t *testing.T) {
 		o.SetLabels(labels)
 		o.SetFinalizers([]string{"example.org/keep"})
 	}
-	s := live[Key{"StatefulSet", "runtime"}].(*appsv1.StatefulSet)
+	s := live[object.Key{"StatefulSet", "runtime"}].(*appsv1.StatefulSet)
 	pod := &s.Spec.Template.Spec
 	pod.Containers = append([]corev1.Container{{Name: "sidecar", Image: "mesh"}}, pod.Containers...)
 	pod.Containers[1].Env = append([]corev1.EnvVar{{Name: "ADDED", Value: "1"}}, pod.Containers[1].Env...)
 	pod.Containers[1].VolumeMounts = append(pod.Containers[1].VolumeMounts, corev1.VolumeMount{Name: "home", MountPath: "/second"})
 	pod.Volumes = append(pod.Volumes, corev1.Volume{Name: "mesh"})
 	s.Spec.Template.Annotations["mesh/injected"] = "true"
-	live[Key{"Secret", "runtime-admin"}].(*corev1.Secret).Data["extra"] = []byte("x")
-	live[Key{"ServiceAccount", "runtime-rabbitmq"}].(*corev1.ServiceAccount).ImagePullSecrets = []corev1.LocalObjectReference{{Name: "registry"}}
+	live[object.Key{"Secret", "runtime-admin"}].(*corev1.Secret).Data["extra"] = []byte("x")
+	live[object.Key{"ServiceAccount", "runtime-rabbitmq"}].(*corev1.ServiceAccount).ImagePullSecrets = []corev1.LocalObjectReference{{Name: "registry"}}
 	expect(t, "applied", applied(plan(t, c, wanted, live)))
 }
 
 // E6: a field that differs from what is wanted is put back.
 func TestDriftIsPutBack(t *testing.T) {
-	statefulSet, client, nodes := Key{"StatefulSet", "runtime"}, Key{"Service", "runtime"}, Key{"Service", "runtime-nodes"}
-	pod := func(o Object) *corev1.PodSpec { return &o.(*appsv1.StatefulSet).Spec.Template.Spec }
+	statefulSet, client, nodes := object.Key{"StatefulSet", "runtime"}, object.Key{"Service", "runtime"}, object.Key{"Service", "runtime-nodes"}
+	pod := func(o object.Object) *corev1.PodSpec { return &o.(*appsv1.StatefulSet).Spec.Template.Spec }
 	for _, c := range []struct {
 		name  string
-		key   Key
-		drift func(Object)
+		key   object.Key
+		drift func(object.Object)
 	}{
-		{"B5: replicas scaled by hand", statefulSet, func(o Object) { n := int32(1); o.(*appsv1.StatefulSet).Spec.Replicas = &n }},
-		{"an image", statefulSet, func(o Object) { pod(o).Containers[0].Image = "other" }},
-		{"A1: a CPU limit taken off", statefulSet, func(o Object) { delete(pod(o).Containers[0].Resources.Limits, corev1.ResourceCPU) }},
-		{"A1: Erlang flags", statefulSet, func(o Object) {
+		{"B5: replicas scaled by hand", statefulSet, func(o object.Object) { n := int32(1); o.(*appsv1.StatefulSet).Spec.Replicas = &n }},
+		{"an image", statefulSet, func(o object.Object) { pod(o).Containers[0].Image = "other" }},
+		{"A1: a CPU limit taken off", statefulSet, func(o object.Object) { delete(pod(o).Containers[0].Resources.Limits, corev1.ResourceCPU) }},
+		{"A1: Erlang flags", statefulSet, func(o object.Object) {
 			env := pod(o).Containers[0].Env
 			env[slices.IndexFunc(env, func(e corev1.EnvVar) bool { return e.Name == "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS" })].Value = "+S 36"
 		}},
-		{"an environment variable taken off", statefulSet, func(o Object) { pod(o).Containers[0].Env = pod(o).Containers[0].Env[1:] }},
-		{"another kind of volume", statefulSet, func(o Object) {
+		{"an environment variable taken off", statefulSet, func(o object.Object) { pod(o).Containers[0].Env = pod(o).Containers[0].Env[1:] }},
+		{"another kind of volume", statefulSet, func(o object.Object) {
 			pod(o).Volumes[0].VolumeSource = corev1.VolumeSource{HostPath: &corev1.HostPathVolumeSource{Path: "/tmp"}}
 		}},
-		{"a command", statefulSet, func(o Object) { pod(o).InitContainers[0].Command = append(pod(o).InitContainers[0].Command, "x") }},
-		{"A6: tolerations taken off", statefulSet, func(o Object) { pod(o).Tolerations = nil }},
-		{"A6: affinity taken off", statefulSet, func(o Object) { pod(o).Affinity = nil }},
-		{"a grace period", statefulSet, func(o Object) { n := int64(1); pod(o).TerminationGracePeriodSeconds = &n }},
-		{"B9: names before readiness switched off", nodes, func(o Object) { o.(*corev1.Service).Spec.PublishNotReadyAddresses = false }},
-		{"B9: a selector", client, func(o Object) { o.(*corev1.Service).Spec.Selector = map[string]string{"a": "b"} }},
-		{"a port taken off", client, func(o Object) { o.(*corev1.Service).Spec.Ports = o.(*corev1.Service).Spec.Ports[1:] }},
-		{"a port's number", client, func(o Object) { o.(*corev1.Service).Spec.Ports[0].Port = 1 }},
-		{"a label taken off", client, func(o Object) { o.SetLabels(nil) }},
-		{"the hash taken off", client, func(o Object) { o.SetAnnotations(nil) }},
-		{"configuration", Key{"ConfigMap", "runtime-config"}, func(o Object) { o.(*corev1.ConfigMap).Data[keyConfig] = "" }},
-		{"configuration taken off", Key{"ConfigMap", "runtime-config"}, func(o Object) { o.(*corev1.ConfigMap).Data = nil }},
-		{"B8: a disruption budget", Key{"PodDisruptionBudget", "runtime"}, func(o Object) {
+		{"a command", statefulSet, func(o object.Object) {
+			pod(o).InitContainers[0].Command = append(pod(o).InitContainers[0].Command, "x")
+		}},
+		{"A6: tolerations taken off", statefulSet, func(o object.Object) { pod(o).Tolerations = nil }},
+		{"A6: affinity taken off", statefulSet, func(o object.Object) { pod(o).Affinity = nil }},
+		{"a grace period", statefulSet, func(o object.Object) { n := int64(1); pod(o).TerminationGracePeriodSeconds = &n }},
+		{"B9: names before readiness switched off", nodes, func(o object.Object) { o.(*corev1.Service).Spec.PublishNotReadyAddresses = false }},
+		{"B9: a selector", client, func(o object.Object) { o.(*corev1.Service).Spec.Selector = map[string]string{"a": "b"} }},
+		{"a port taken off", client, func(o object.Object) { o.(*corev1.Service).Spec.Ports = o.(*corev1.Service).Spec.Ports[1:] }},
+		{"a port's number", client, func(o object.Object) { o.(*corev1.Service).Spec.Ports[0].Port = 1 }},
+		{"a label taken off", client, func(o object.Object) { o.SetLabels(nil) }},
+		{"the hash taken off", client, func(o object.Object) { o.SetAnnotations(nil) }},
+		{"configuration", object.Key{"ConfigMap", "runtime-config"}, func(o object.Object) { o.(*corev1.ConfigMap).Data[keyConfig] = "" }},
+		{"configuration taken off", object.Key{"ConfigMap", "runtime-config"}, func(o object.Object) { o.(*corev1.ConfigMap).Data = nil }},
+		{"B8: a disruption budget", object.Key{"PodDisruptionBudget", "runtime"}, func(o object.Object) {
 			o.(*policyv1.PodDisruptionBudget).Spec.MaxUnavailable = nil
 		}},
 	} {
@@ -251,7 +254,7 @@ func TestAnIntentThatShrankIsApplied(t *testing.T) {
 // D5: Secrets that were kept with their volumes are taken over by a new cluster of the same name.
 func TestKeptSecretsAreAdopted(t *testing.T) {
 	old := read(t, "minimal")
-	kept := map[Key]Object{}
+	kept := map[object.Key]object.Object{}
 	for key, o := range stored(t, Build(input(t, old))) {
 		if key.Kind == "Secret" {
 			kept[key] = o
@@ -278,7 +281,7 @@ func TestWhatAnEarlierClusterLeftIsWaitedFor(t *testing.T) {
 	earlier := read(t, "minimal", func(c *v1alpha1.WorkloadCluster) { c.UID = "earlier" })
 	c := read(t, "minimal")
 	left := stored(t, Build(input(t, earlier)))
-	delete(left, Key{"ConfigMap", ConfigMapName(c.Name)})
+	delete(left, object.Key{"ConfigMap", ConfigMapName(c.Name)})
 	p := plan(t, c, Build(input(t, c)), left)
 	expect(t, "taken", p.Taken)
 	if len(p.Leaving) == 0 || !slices.Contains(p.Leaving, "StatefulSet runtime") || len(p.Apply)+len(p.Delete) > 0 {
@@ -292,7 +295,7 @@ func TestTheHashOfASecretIsNotOfItsValues(t *testing.T) {
 	hashes := map[string]bool{}
 	for _, password := range []string{"rabbit", "sesame"} {
 		in.Secrets.Admin.Password = password
-		intent, err := intentOf(adminSecret(in))
+		intent, err := object.Intent(adminSecret(in))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -330,29 +333,29 @@ func TestAnObjectOfSomebodyElsesStopsEverything(t *testing.T) {
 	ours := Build(input(t, c))
 	for _, test := range []struct {
 		name   string
-		change func(Object)
+		change func(object.Object)
 		says   string
 	}{
-		{"made by nobody we know", func(o Object) { o.SetOwnerReferences(nil); o.SetLabels(nil) }, "exists and was not made by Warren"},
-		{"only the cluster's label", func(o Object) {
+		{"made by nobody we know", func(o object.Object) { o.SetOwnerReferences(nil); o.SetLabels(nil) }, "exists and was not made by Warren"},
+		{"only the cluster's label", func(o object.Object) {
 			o.SetOwnerReferences(nil)
 			o.SetLabels(map[string]string{v1alpha1.LabelCluster: "runtime"})
 		}, "exists and was not made by Warren"},
-		{"of another cluster", func(o Object) {
+		{"of another cluster", func(o object.Object) {
 			o.SetOwnerReferences(nil)
-			o.SetLabels(map[string]string{v1alpha1.LabelCluster: "other", LabelManagedBy: ManagedBy})
+			o.SetLabels(map[string]string{v1alpha1.LabelCluster: "other", object.LabelManagedBy: object.ManagedBy})
 		}, "exists and was not made by Warren"},
-		{"controlled by a chart's object", func(o Object) {
+		{"controlled by a chart's object", func(o object.Object) {
 			yes := true
 			o.SetOwnerReferences([]metav1.OwnerReference{{Kind: "Release", Name: "mine", UID: "x", Controller: &yes}})
 		}, "belongs to Release mine (UID x)"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			live := stored(t, ours[:3])
-			key := Key{"Service", "runtime"}
+			key := object.Key{"Service", "runtime"}
 			live[key] = stored(t, ours)[key]
 			test.change(live[key])
-			live[Key{"Role", "old"}] = controlled(c, &rbacv1.Role{}, "Role", "old")
+			live[object.Key{"Role", "old"}] = controlled(c, &rbacv1.Role{}, "Role", "old")
 			p := plan(t, c, ours, live)
 			if len(p.Taken) != 1 || !strings.Contains(p.Taken[0], "Service runtime "+test.says) {
 				t.Errorf("taken %q, want %q", p.Taken, test.says)
@@ -373,7 +376,7 @@ func TestClustersWhoseNamesCollide(t *testing.T) {
 	}
 }
 
-func controlled[T Object](c *v1alpha1.WorkloadCluster, o T, kind, name string) T {
+func controlled[T object.Object](c *v1alpha1.WorkloadCluster, o T, kind, name string) T {
 	o.SetName(name)
 	o.SetOwnerReferences([]metav1.OwnerReference{ownerReference(c)})
 	o.GetObjectKind().SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind(kind))
@@ -395,18 +398,18 @@ func TestWhatIsWantedNoMoreIsDeleted(t *testing.T) {
 		c := read(t, "minimal")
 		other := read(t, "minimal", func(c *v1alpha1.WorkloadCluster) { c.UID = "another" })
 		live := stored(t, Build(input(t, c)))
-		live[Key{"Secret", "by-hand"}] = &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "by-hand", Labels: labels(c)}}
-		live[Key{"PersistentVolumeClaim", "data-runtime-0"}] = &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: "data-runtime-0", Labels: labels(c)}}
-		live[Key{"Role", "of-another"}] = controlled(other, &rbacv1.Role{}, "Role", "of-another")
+		live[object.Key{"Secret", "by-hand"}] = &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "by-hand", Labels: labels(c)}}
+		live[object.Key{"PersistentVolumeClaim", "data-runtime-0"}] = &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: "data-runtime-0", Labels: labels(c)}}
+		live[object.Key{"Role", "of-another"}] = controlled(other, &rbacv1.Role{}, "Role", "of-another")
 		expect(t, "deleted", deleted(plan(t, c, Build(input(t, c)), live)))
 	})
 	t.Run("in one order, also when names are equal", func(t *testing.T) {
 		c := read(t, "minimal")
-		live := map[Key]Object{}
+		live := map[object.Key]object.Object{}
 		for _, name := range []string{"b", "a"} {
-			live[Key{"RoleBinding", name}] = controlled(c, &rbacv1.RoleBinding{}, "RoleBinding", name)
-			live[Key{"Role", name}] = controlled(c, &rbacv1.Role{}, "Role", name)
-			live[Key{"Service", name}] = controlled(c, &corev1.Service{}, "Service", name)
+			live[object.Key{"RoleBinding", name}] = controlled(c, &rbacv1.RoleBinding{}, "RoleBinding", name)
+			live[object.Key{"Role", name}] = controlled(c, &rbacv1.Role{}, "Role", name)
+			live[object.Key{"Service", name}] = controlled(c, &corev1.Service{}, "Service", name)
 		}
 		for range 20 {
 			expect(t, "deleted", deleted(plan(t, c, nil, live)),

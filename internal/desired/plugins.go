@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/warren-mq/warren/internal/object"
 )
 
 // keyBegan is the list of plugins that a revision began with, when running nodes have enabled others since. The revision is named by it. No
@@ -64,16 +66,16 @@ func (c Configuration) Enabling() []string {
 }
 
 // HurryPlugins are the changes of pods by which their kubelets show them a changed list of plugins at once, and not within a minute or two.
-func HurryPlugins(pods []corev1.Pod, c Configuration) []Edit {
+func HurryPlugins(pods []corev1.Pod, c Configuration) []object.Edit {
 	list := strings.Join(c.Enabling(), ",")
-	var edits []Edit
+	var edits []object.Edit
 	for i := range pods {
 		if !pods[i].DeletionTimestamp.IsZero() || pods[i].Annotations[annotationPlugins] == list {
 			continue
 		}
 		after := pods[i].DeepCopy()
 		after.Annotations = with(after.Annotations, map[string]string{annotationPlugins: list})
-		edits = append(edits, Edit{Before: &pods[i], After: after})
+		edits = append(edits, object.Edit{Before: &pods[i], After: after})
 	}
 	return edits
 }

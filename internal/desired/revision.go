@@ -13,6 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/object"
 )
 
 // Configuration is what the nodes read only when they start, and where it stands in the ConfigMap. Each revision has keys of its own: a
@@ -66,7 +67,7 @@ func (f files) hash(salt string) string {
 }
 
 // PlanConfiguration answers which revision the nodes are to have, given what is there.
-func PlanConfiguration(in Input, set *appsv1.StatefulSet, live map[Key]Object, pods []corev1.Pod) Configuration {
+func PlanConfiguration(in Input, set *appsv1.StatefulSet, live map[object.Key]object.Object, pods []corev1.Pod) Configuration {
 	there := storedConfig(in.Cluster, set, live)
 	there.salt = cmp.Or(there.salt, in.Secrets.Salt)
 	current, refused := there.current, ""
@@ -147,14 +148,14 @@ type configStore struct {
 	exists               bool
 }
 
-func storedConfig(c *v1alpha1.WorkloadCluster, set *appsv1.StatefulSet, live map[Key]Object) (out configStore) {
-	if object, ok := live[Key{Kind: "ConfigMap", Name: ConfigMapName(c.Name)}].(*corev1.ConfigMap); ok && taken(c, object) == "" {
-		out.data, out.base = object.Data, object.Annotations[v1alpha1.AnnotationBaseConfig]
+func storedConfig(c *v1alpha1.WorkloadCluster, set *appsv1.StatefulSet, live map[object.Key]object.Object) (out configStore) {
+	if obj, ok := live[object.Key{Kind: "ConfigMap", Name: ConfigMapName(c.Name)}].(*corev1.ConfigMap); ok && taken(c, obj) == "" {
+		out.data, out.base = obj.Data, obj.Annotations[v1alpha1.AnnotationBaseConfig]
 	}
-	if object, ok := live[Key{Kind: "Secret", Name: ConfigSecretName(c.Name)}].(*corev1.Secret); ok && taken(c, object) == "" {
-		out.salt = string(object.Data[keySalt])
+	if obj, ok := live[object.Key{Kind: "Secret", Name: ConfigSecretName(c.Name)}].(*corev1.Secret); ok && taken(c, obj) == "" {
+		out.salt = string(obj.Data[keySalt])
 		if out.data != nil {
-			out.data = withSecrets(out.data, object)
+			out.data = withSecrets(out.data, obj)
 		}
 	}
 	if set == nil || taken(c, set) != "" {

@@ -10,13 +10,14 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/object"
 )
 
 // kubernetes has what was applied last, and pods of the configuration that they were made for.
 type kubernetes struct {
 	c    *v1alpha1.WorkloadCluster
 	set  *appsv1.StatefulSet
-	live map[Key]Object
+	live map[object.Key]object.Object
 	pods []corev1.Pod
 	// sourced is what Secrets and ConfigMaps hold.
 	sourced Sourced
@@ -33,11 +34,11 @@ func (k *kubernetes) apply(t *testing.T, edits ...func(*v1alpha1.WorkloadCluster
 	in.Sourced, in.Nodes = k.sourced, k.nodes
 	configuration := PlanConfiguration(in, k.set, k.live, k.pods)
 	in.Configuration = &configuration
-	k.live = map[Key]Object{}
-	for _, object := range Build(in) {
-		k.live[KeyOf(object)] = object
+	k.live = map[object.Key]object.Object{}
+	for _, obj := range Build(in) {
+		k.live[object.KeyOf(obj)] = obj
 	}
-	k.set = k.live[Key{Kind: "StatefulSet", Name: k.c.Name}].(*appsv1.StatefulSet)
+	k.set = k.live[object.Key{Kind: "StatefulSet", Name: k.c.Name}].(*appsv1.StatefulSet)
 	k.check(t)
 	return configuration
 }
@@ -94,7 +95,7 @@ func TestPodsReadTheConfigurationThatTheyWereMadeFor(t *testing.T) {
 		t.Errorf("the template is not that of before: %+v", back)
 	}
 	k.restart(2)
-	if k.apply(t); len(k.live[Key{Kind: "ConfigMap", Name: ConfigMapName(k.c.Name)}].(*corev1.ConfigMap).Data) != 3 {
+	if k.apply(t); len(k.live[object.Key{Kind: "ConfigMap", Name: ConfigMapName(k.c.Name)}].(*corev1.ConfigMap).Data) != 3 {
 		t.Error("keys that nobody needs stay")
 	}
 
@@ -125,14 +126,14 @@ func TestPodsReadTheConfigurationThatTheyWereMadeFor(t *testing.T) {
 
 func (k *kubernetes) slots(t *testing.T) int {
 	t.Helper()
-	return (len(k.live[Key{Kind: "ConfigMap", Name: ConfigMapName(k.c.Name)}].(*corev1.ConfigMap).Data) - 1) / 2
+	return (len(k.live[object.Key{Kind: "ConfigMap", Name: ConfigMapName(k.c.Name)}].(*corev1.ConfigMap).Data) - 1) / 2
 }
 
 func TestNoWayBackToWhatIsNotThere(t *testing.T) {
 	for name, spoil := range map[string]func(*kubernetes){
 		"nothing was good yet": func(k *kubernetes) { k.c.Status.Configuration.LastGood = "" },
 		"its files were edited": func(k *kubernetes) {
-			k.live[Key{Kind: "ConfigMap", Name: ConfigMapName(k.c.Name)}].(*corev1.ConfigMap).Data[keyConfig] += "x = y\n"
+			k.live[object.Key{Kind: "ConfigMap", Name: ConfigMapName(k.c.Name)}].(*corev1.ConfigMap).Data[keyConfig] += "x = y\n"
 		},
 		"less memory": func(k *kubernetes) { k.c.Spec.Memory.HighWatermark = 0.1 },
 	} {
@@ -170,7 +171,7 @@ func TestFewerNodesChangeNothingBeforeTheVerdict(t *testing.T) {
 		if got := k.apply(t).files.value(keyPartitions); got != step.want {
 			t.Errorf("%+v: %s, want %s", step.said, got, step.want)
 		}
-		if k.live[Key{Kind: "PodDisruptionBudget", Name: k.c.Name}] == nil {
+		if k.live[object.Key{Kind: "PodDisruptionBudget", Name: k.c.Name}] == nil {
 			t.Errorf("%+v: three nodes have no budget", step.said)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/object"
 )
 
 const keySeedNode = "cluster_formation.k8s.seed_node"
@@ -16,7 +17,7 @@ const keySeedNode = "cluster_formation.k8s.seed_node"
 // a lost disk it would form a cluster of its own behind the same Services. So another one takes its place while it is away, and keeps it until
 // that is away. A broker that is silent, or does not know the present one, changes nothing. No running node reads it; but one of another
 // version that starts again may not know the line, so there is none while images differ. Nodes that lose their disk at every restart all know it: their line stays.
-func PlanSeed(c *v1alpha1.WorkloadCluster, image string, live map[Key]Object, pods []corev1.Pod, nodes []broker.Node) string {
+func PlanSeed(c *v1alpha1.WorkloadCluster, image string, live map[object.Key]object.Object, pods []corev1.Pod, nodes []broker.Node) string {
 	var names []string
 	for i := range max(1, int(c.Spec.Nodes())) {
 		names = append(names, NodeName(c.Namespace, c.Name, PodName(c.Name, i)))
@@ -25,8 +26,8 @@ func PlanSeed(c *v1alpha1.WorkloadCluster, image string, live map[Key]Object, po
 	if !c.Spec.Storage.Ephemeral && slices.ContainsFunc(pods, func(p corev1.Pod) bool { return ImageOf(p.Spec.Containers) != image }) {
 		return seed
 	}
-	if object, ok := live[Key{Kind: "ConfigMap", Name: ConfigMapName(c.Name)}].(*corev1.ConfigMap); ok {
-		for line := range strings.Lines(object.Data[keySizeHint]) {
+	if obj, ok := live[object.Key{Kind: "ConfigMap", Name: ConfigMapName(c.Name)}].(*corev1.ConfigMap); ok {
+		for line := range strings.Lines(obj.Data[keySizeHint]) {
 			if value, found := strings.CutPrefix(strings.TrimSpace(line), keySeedNode+" = "); found && slices.Contains(names, value) {
 				seed = value
 			}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/object"
 )
 
 // TestPlanSeed: whoever has lost its disk finds a node to join that is not itself, and nothing changes while all is well.
@@ -44,7 +45,7 @@ func TestPlanSeed(t *testing.T) {
 			if row.seed >= 0 {
 				in.Seed = node(row.seed)
 			}
-			live := map[Key]Object{{Kind: "ConfigMap", Name: "runtime-config"}: &corev1.ConfigMap{Data: map[string]string{keySizeHint: sizeHint(in)}}}
+			live := map[object.Key]object.Object{{Kind: "ConfigMap", Name: "runtime-config"}: &corev1.ConfigMap{Data: map[string]string{keySizeHint: sizeHint(in)}}}
 			var pods []corev1.Pod
 			for i, is := range strings.Split(row.pods, "") {
 				pod := corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: PodName("runtime", i)}}

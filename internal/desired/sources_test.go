@@ -8,6 +8,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/object"
 )
 
 const password = "hunter2"
@@ -79,7 +80,7 @@ func TestRevisionsWithLinesOfSecrets(t *testing.T) {
 	if !made.CanGoBack || !made.HasSources() {
 		t.Errorf("%+v", made)
 	}
-	secretKey := Key{Kind: "Secret", Name: ConfigSecretName(k.c.Name)}
+	secretKey := object.Key{Kind: "Secret", Name: ConfigSecretName(k.c.Name)}
 	for key, object := range k.live {
 		if strings.Contains(asJSON(t, object), password) {
 			t.Errorf("%s %s holds the password", key.Kind, key.Name)
@@ -143,12 +144,12 @@ func TestRevisionsWithVariablesOfSecrets(t *testing.T) {
 	if !made.HasSources() {
 		t.Errorf("%+v", made)
 	}
-	for key, object := range k.live {
-		if strings.Contains(asJSON(t, object), password) {
+	for key, obj := range k.live {
+		if strings.Contains(asJSON(t, obj), password) {
 			t.Errorf("%s %s holds the password", key.Kind, key.Name)
 		}
 	}
-	held, pod := k.live[Key{Kind: "Secret", Name: ConfigSecretName(k.c.Name)}].(*corev1.Secret).Data, k.set.Spec.Template.Spec
+	held, pod := k.live[object.Key{Kind: "Secret", Name: ConfigSecretName(k.c.Name)}].(*corev1.Secret).Data, k.set.Spec.Template.Spec
 	read := map[string]string{}
 	for _, v := range pod.Containers[0].Env {
 		if v.ValueFrom != nil && v.ValueFrom.SecretKeyRef != nil {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/object"
 )
 
 // CertificateSecretName holds what the nodes serve. It is a copy of what spec.tls names, made once that was found right: a broken or
@@ -46,7 +47,7 @@ type TLS struct {
 //
 // Nodes with other listeners come one by one, and clients, and Warren, must reach each of them all the while. So a plain listener stays as
 // long as there is a node with nothing else, and so does one with TLS.
-func PlanTLS(c *v1alpha1.WorkloadCluster, named TLSSecrets, live map[Key]Object, pods []corev1.Pod, now time.Time) (TLS, error) {
+func PlanTLS(c *v1alpha1.WorkloadCluster, named TLSSecrets, live map[object.Key]object.Object, pods []corev1.Pod, now time.Time) (TLS, error) {
 	out, used := waysBetween(c.Spec.TLS, pods)
 	out.trusted = []byte(value(named.Admin, KeyCA))
 	served := servedCertificate(c, live)
@@ -90,12 +91,12 @@ func pauseFault(c *v1alpha1.WorkloadCluster, served *Certificate, fresh Certific
 
 // Renewal brings the certificate to nodes that have one, and its authority to their clients, and changes nothing else. It is for a cluster whose spec is
 // refused: that may last longer than a certificate does.
-func (t TLS) Renewal(c *v1alpha1.WorkloadCluster, live map[Key]Object) (Plan, error) {
+func (t TLS) Renewal(c *v1alpha1.WorkloadCluster, live map[object.Key]object.Object) (object.Plan, error) {
 	if c.Spec.TLS == nil || t.Certificate == nil || certificateSecret(c, live) == nil {
-		return Plan{}, nil
+		return object.Plan{}, nil
 	}
-	var wanted []Object
-	admin, _ := live[Key{Kind: "Secret", Name: AdminSecretName(c.Name)}].(*corev1.Secret)
+	var wanted []object.Object
+	admin, _ := live[object.Key{Kind: "Secret", Name: AdminSecretName(c.Name)}].(*corev1.Secret)
 	if has, want := value(admin, KeyCA), t.authorities(); has != "" && want != nil && has != string(want) {
 		after := secret(metav1.ObjectMeta{
 			Namespace: admin.Namespace, Name: admin.Name, Labels: admin.Labels, Annotations: admin.Annotations, OwnerReferences: admin.OwnerReferences,
@@ -107,7 +108,7 @@ func (t TLS) Renewal(c *v1alpha1.WorkloadCluster, live map[Key]Object) (Plan, er
 	served := t.secret(Input{Cluster: c})
 	inherit(c, served)
 	plan, err := PlanObjects(c, append(wanted, served), live, nil)
-	return Plan{Apply: plan.Apply}, err
+	return object.Plan{Apply: plan.Apply}, err
 }
 
 // waysBetween are those of new nodes, which the nodes that there are and those that are wanted share. used tells whether a node has TLS.
@@ -145,7 +146,7 @@ func namedCertificate(c *v1alpha1.WorkloadCluster, named TLSSecrets, now time.Ti
 }
 
 // servedCertificate is what the nodes were given before; nil if there is none.
-func servedCertificate(c *v1alpha1.WorkloadCluster, live map[Key]Object) *Certificate {
+func servedCertificate(c *v1alpha1.WorkloadCluster, live map[object.Key]object.Object) *Certificate {
 	secret := certificateSecret(c, live)
 	if secret == nil {
 		return nil
@@ -158,8 +159,8 @@ func servedCertificate(c *v1alpha1.WorkloadCluster, live map[Key]Object) *Certif
 }
 
 // certificateSecret is what the nodes have now; nil if there is none of Warren's.
-func certificateSecret(c *v1alpha1.WorkloadCluster, live map[Key]Object) *corev1.Secret {
-	secret, ok := live[Key{Kind: "Secret", Name: CertificateSecretName(c.Name)}].(*corev1.Secret)
+func certificateSecret(c *v1alpha1.WorkloadCluster, live map[object.Key]object.Object) *corev1.Secret {
+	secret, ok := live[object.Key{Kind: "Secret", Name: CertificateSecretName(c.Name)}].(*corev1.Secret)
 	if !ok || taken(c, secret) != "" {
 		return nil
 	}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/golden"
+	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/test/authority"
 )
 
@@ -124,7 +125,7 @@ func TestRenewal(t *testing.T) {
 	in.TLS = plan
 	objects := Build(in)
 	served, admin := find[*corev1.Secret](t, objects, "runtime-served-certificate"), find[*corev1.Secret](t, objects, "runtime-admin")
-	live := map[Key]Object{KeyOf(served): served}
+	live := map[object.Key]object.Object{object.KeyOf(served): served}
 	for name, broken := range map[string]*corev1.Secret{"gone": nil, "half": tlsSecret("runtime-tls", newer, key, next.PEM)} {
 		plan, err = PlanTLS(c, TLSSecrets{Certificate: broken, Admin: admin}, live, nil, today)
 		if err != nil || plan.Refused == "" || plan.Certificate.Fingerprint != in.TLS.Certificate.Fingerprint {
@@ -157,7 +158,7 @@ func TestListenersChangeInStepsThatOverlap(t *testing.T) {
 	named := TLSSecrets{Certificate: tlsSecret("runtime-tls", crt, key, ca.PEM)}
 	plain, both, only := ways{plain: true}, ways{plain: true, tls: true}, ways{tls: true}
 	served := tlsSecret("runtime-served-certificate", crt, key, ca.PEM)
-	served.Labels = map[string]string{v1alpha1.LabelCluster: "runtime", LabelManagedBy: ManagedBy}
+	served.Labels = map[string]string{v1alpha1.LabelCluster: "runtime", object.LabelManagedBy: object.ManagedBy}
 	served.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("Secret"))
 	for _, test := range []struct {
 		name    string
@@ -185,7 +186,7 @@ func TestListenersChangeInStepsThatOverlap(t *testing.T) {
 			for _, has := range test.pods {
 				pods = append(pods, corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: ContainerName, Ports: containerPorts(has)}}}})
 			}
-			plan, err := PlanTLS(c, named, map[Key]Object{KeyOf(served): served}, pods, today)
+			plan, err := PlanTLS(c, named, map[object.Key]object.Object{object.KeyOf(served): served}, pods, today)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -221,9 +222,9 @@ func TestTLSIsTakenBackWhole(t *testing.T) {
 	}
 	in := input(t, c)
 	in.TLS = plan
-	live := map[Key]Object{}
+	live := map[object.Key]object.Object{}
 	for _, o := range before {
-		live[KeyOf(o)] = o
+		live[object.KeyOf(o)] = o
 	}
 	old := find[*appsv1.StatefulSet](t, before, "runtime")
 	good := old.Spec.Template.Annotations[annotationConfig]
@@ -258,7 +259,7 @@ func TestTLSObjects(t *testing.T) {
 						}
 					}
 				}
-				data, err := plain(o)
+				data, err := object.Plain(o)
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -11,6 +11,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/schedule"
 )
 
@@ -21,7 +22,7 @@ type Update struct {
 	// Window says that it will go on in the maintenance window, too.
 	Window string
 	// Remember has the StatefulSet that stays say what this version makes of the same spec, or any later edit would seem to be one of the pods.
-	Remember []Edit
+	Remember []object.Edit
 }
 
 // rendering says of what a pod template was made. It stands in an annotation of the StatefulSet.
@@ -52,14 +53,14 @@ func OfAnotherBuild(set *appsv1.StatefulSet, build string) bool {
 }
 
 // withSpec is the change by which the StatefulSet of r has another digest of the spec; none if it has that.
-func (r rendering) withSpec(spec string, set *appsv1.StatefulSet) []Edit {
+func (r rendering) withSpec(spec string, set *appsv1.StatefulSet) []object.Edit {
 	if r.spec == spec {
 		return nil
 	}
 	r.spec = spec
 	after := set.DeepCopy()
 	after.Annotations[v1alpha1.AnnotationRendering] = r.String()
-	return []Edit{{Before: set, After: after}}
+	return []object.Edit{{Before: set, After: after}}
 }
 
 // remember annotates a StatefulSet with what its pod template was made of.
@@ -93,7 +94,7 @@ func digest(value any) string {
 
 // PlanUpdate tells whether the pods would restart for nothing but another version of Warren, and what that waits for. Whether
 // a person changed the spec is told by its generation as well as its content: a new version fills in new defaults.
-func PlanUpdate(c *v1alpha1.WorkloadCluster, wanted []Object, live *appsv1.StatefulSet, now time.Time) Update {
+func PlanUpdate(c *v1alpha1.WorkloadCluster, wanted []object.Object, live *appsv1.StatefulSet, now time.Time) Update {
 	update := c.Spec.Update
 	if live == nil || taken(c, live) != "" || update.Approval == v1alpha1.ApproveNever {
 		return Update{}
@@ -119,7 +120,7 @@ func PlanUpdate(c *v1alpha1.WorkloadCluster, wanted []Object, live *appsv1.State
 }
 
 // renderingIn is that of the StatefulSet among the objects.
-func renderingIn(wanted []Object) (rendering, bool) {
+func renderingIn(wanted []object.Object) (rendering, bool) {
 	for _, object := range wanted {
 		if set, ok := object.(*appsv1.StatefulSet); ok {
 			return renderingOf(set)
@@ -130,11 +131,11 @@ func renderingIn(wanted []Object) (rendering, bool) {
 
 // Holds are the objects that stay as they are while an update waits: the pods' template, and the files that a pod which restarts
 // by itself would read.
-func (u Update) Holds(c *v1alpha1.WorkloadCluster) map[Key]bool {
+func (u Update) Holds(c *v1alpha1.WorkloadCluster) map[object.Key]bool {
 	if u.Pending == "" {
 		return nil
 	}
-	return map[Key]bool{
+	return map[object.Key]bool{
 		{Kind: "StatefulSet", Name: StatefulSetName(c.Name)}: true,
 		{Kind: "ConfigMap", Name: ConfigMapName(c.Name)}:     true,
 		{Kind: "Secret", Name: ConfigSecretName(c.Name)}:     true,

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/object"
 )
 
 // Only what no person asked for waits: a template that another build of Warren makes of the same spec.
@@ -69,24 +70,24 @@ func TestPlanUpdate(t *testing.T) {
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			object := read(t, "minimal", func(c *v1alpha1.WorkloadCluster) { c.UID, c.Generation = "one", 1 })
-			live := made("one", object)
+			obj := read(t, "minimal", func(c *v1alpha1.WorkloadCluster) { c.UID, c.Generation = "one", 1 })
+			live := made("one", obj)
 			if c.live != nil {
-				live = c.live(object)
+				live = c.live(obj)
 			}
 			if c.edit != nil {
-				c.edit(object)
+				c.edit(obj)
 			}
 			now := saturday
 			if !c.now.IsZero() {
 				now = c.now
 			}
-			wanted := []Object{made(c.build, object, another)}
-			got := PlanUpdate(object, wanted, live, now)
+			wanted := []object.Object{made(c.build, obj, another)}
+			got := PlanUpdate(obj, wanted, live, now)
 			if (got.Pending != "") != c.pending || got.Window != c.window {
 				t.Fatalf("got %+v", got)
 			}
-			if held := got.Holds(object); (len(held) > 0) != c.pending {
+			if held := got.Holds(obj); (len(held) > 0) != c.pending {
 				t.Errorf("holds %v", held)
 			}
 			if !c.pending {
@@ -95,17 +96,17 @@ func TestPlanUpdate(t *testing.T) {
 			for _, edit := range got.Remember {
 				live = edit.After.(*appsv1.StatefulSet)
 			}
-			object.Generation, object.Spec.PolicyNamespaces = object.Generation+1, []string{"more"}
-			wanted = []Object{made(c.build, object, another)}
-			if later := PlanUpdate(object, wanted, live, now); later.Pending == "" || len(later.Remember) > 0 {
+			obj.Generation, obj.Spec.PolicyNamespaces = obj.Generation+1, []string{"more"}
+			wanted = []object.Object{made(c.build, obj, another)}
+			if later := PlanUpdate(obj, wanted, live, now); later.Pending == "" || len(later.Remember) > 0 {
 				t.Errorf("after an edit that no pod knows of: %+v", later)
 			}
-			object.Annotations = map[string]string{v1alpha1.AnnotationApproveUpdate: "an earlier one"}
-			if PlanUpdate(object, wanted, live, now).Pending == "" {
+			obj.Annotations = map[string]string{v1alpha1.AnnotationApproveUpdate: "an earlier one"}
+			if PlanUpdate(obj, wanted, live, now).Pending == "" {
 				t.Error("the approval of an earlier update counts")
 			}
-			object.Annotations[v1alpha1.AnnotationApproveUpdate] = got.Pending
-			if PlanUpdate(object, wanted, live, now).Pending != "" {
+			obj.Annotations[v1alpha1.AnnotationApproveUpdate] = got.Pending
+			if PlanUpdate(obj, wanted, live, now).Pending != "" {
 				t.Error("it waits although it is approved")
 			}
 		})
@@ -116,9 +117,9 @@ func TestPlanUpdate(t *testing.T) {
 func TestHeldObjectsStay(t *testing.T) {
 	c := read(t, "minimal")
 	wanted := Build(input(t, c))
-	live := map[Key]Object{}
-	for _, object := range wanted {
-		live[KeyOf(object)] = object // without the hash of an apply
+	live := map[object.Key]object.Object{}
+	for _, obj := range wanted {
+		live[object.KeyOf(obj)] = obj // without the hash of an apply
 	}
 	held := Update{Pending: "x"}.Holds(c)
 	p, err := PlanObjects(c, wanted, live, held)
@@ -128,7 +129,7 @@ func TestHeldObjectsStay(t *testing.T) {
 	if len(p.Delete) > 0 || len(p.Apply) != len(wanted)-2 { // the StatefulSet and the ConfigMap
 		t.Errorf("%d of %d are applied, deleted %v", len(p.Apply), len(wanted), deleted(p))
 	}
-	if p, err = PlanObjects(c, wanted, map[Key]Object{}, held); err != nil || len(p.Apply) != len(wanted) {
+	if p, err = PlanObjects(c, wanted, map[object.Key]object.Object{}, held); err != nil || len(p.Apply) != len(wanted) {
 		t.Errorf("what is missing is made: %d of %d, %v", len(p.Apply), len(wanted), err)
 	}
 }

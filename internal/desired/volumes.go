@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/object"
 )
 
 // ClaimTemplate is what a StatefulSet's claim template says of the nodes' volumes. Nobody can change it in a StatefulSet
@@ -56,7 +57,7 @@ type Volumes struct {
 }
 
 // PlanVolumes decides what to do about the volumes.
-func PlanVolumes(c *v1alpha1.WorkloadCluster, set *appsv1.StatefulSet, claims []corev1.PersistentVolumeClaim, live map[Key]Object) Volumes {
+func PlanVolumes(c *v1alpha1.WorkloadCluster, set *appsv1.StatefulSet, claims []corev1.PersistentVolumeClaim, live map[object.Key]object.Object) Volumes {
 	if c.Spec.Storage.Ephemeral {
 		return Volumes{Spec: c.Spec, Growth: Growth{Template: templateOfSpec(c)}, Faults: unused(claims)}
 	}
@@ -88,12 +89,12 @@ func unused(claims []corev1.PersistentVolumeClaim) []string {
 }
 
 // recordedSize is what the ConfigMap says of the size that the volumes had.
-func recordedSize(c *v1alpha1.WorkloadCluster, live map[Key]Object) (resource.Quantity, bool) {
-	object, ok := live[Key{Kind: "ConfigMap", Name: ConfigMapName(c.Name)}]
-	if !ok || taken(c, object) != "" {
+func recordedSize(c *v1alpha1.WorkloadCluster, live map[object.Key]object.Object) (resource.Quantity, bool) {
+	obj, ok := live[object.Key{Kind: "ConfigMap", Name: ConfigMapName(c.Name)}]
+	if !ok || taken(c, obj) != "" {
 		return resource.Quantity{}, false
 	}
-	size, err := resource.ParseQuantity(object.GetAnnotations()[v1alpha1.AnnotationVolumeSize])
+	size, err := resource.ParseQuantity(obj.GetAnnotations()[v1alpha1.AnnotationVolumeSize])
 	return size, err == nil && size.Sign() > 0
 }
 
@@ -103,7 +104,7 @@ type Growth struct {
 	// Template that the StatefulSet is to have for now. The other fields may change meanwhile.
 	Template ClaimTemplate
 	// Claims that are to ask for more.
-	Claims []Edit
+	Claims []object.Edit
 	// Replace says that all claims ask for enough, so that the StatefulSet is to be deleted without its pods and made anew.
 	Replace bool
 	// Waiting says what the next step waits for; "" if for nothing.
@@ -169,7 +170,7 @@ func (g *Growth) growClaims(c *v1alpha1.WorkloadCluster, claims []corev1.Persist
 		default:
 			after := claim.DeepCopy()
 			after.Spec.Resources.Requests[corev1.ResourceStorage] = c.Spec.Storage.Size
-			g.Claims = append(g.Claims, Edit{Before: claim, After: after})
+			g.Claims = append(g.Claims, object.Edit{Before: claim, After: after})
 		}
 	}
 	g.Waiting = strings.Join(waiting, "; ")

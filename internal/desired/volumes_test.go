@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/tuning"
 )
 
@@ -19,7 +20,7 @@ import (
 type server struct {
 	t       *testing.T
 	cluster *v1alpha1.WorkloadCluster
-	live    map[Key]Object
+	live    map[object.Key]object.Object
 	claims  []corev1.PersistentVolumeClaim
 	left    int
 	pods    string // the hash of the template that the pods were made from
@@ -27,7 +28,7 @@ type server struct {
 }
 
 func newServer(t *testing.T, c *v1alpha1.WorkloadCluster) *server {
-	s := &server{t: t, cluster: c, live: map[Key]Object{}, left: 1000}
+	s := &server{t: t, cluster: c, live: map[object.Key]object.Object{}, left: 1000}
 	s.pass()
 	set := s.set()
 	s.pods = set.Spec.Template.Annotations[annotationConfig]
@@ -42,7 +43,7 @@ func newServer(t *testing.T, c *v1alpha1.WorkloadCluster) *server {
 }
 
 func (s *server) set() *appsv1.StatefulSet {
-	set, _ := s.live[Key{Kind: "StatefulSet", Name: s.cluster.Name}].(*appsv1.StatefulSet)
+	set, _ := s.live[object.Key{Kind: "StatefulSet", Name: s.cluster.Name}].(*appsv1.StatefulSet)
 	return set
 }
 
@@ -72,15 +73,15 @@ func (s *server) pass() (idle bool) {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	byKey := map[Key]Object{}
-	for _, object := range wanted {
-		byKey[KeyOf(object)] = object
+	byKey := map[object.Key]object.Object{}
+	for _, obj := range wanted {
+		byKey[object.KeyOf(obj)] = obj
 	}
 	for _, intent := range plan.Apply {
 		if !s.write() {
 			return false
 		}
-		key := Key{Kind: intent["kind"].(string), Name: intent["metadata"].(map[string]any)["name"].(string)}
+		key := object.Key{Kind: intent["kind"].(string), Name: intent["metadata"].(map[string]any)["name"].(string)}
 		object := byKey[key]
 		if set, ok := object.(*appsv1.StatefulSet); ok {
 			s.apply(set)
@@ -146,7 +147,7 @@ func (s *server) remove() {
 		}
 	}
 	s.deleted++
-	delete(s.live, Key{Kind: "StatefulSet", Name: s.cluster.Name})
+	delete(s.live, object.Key{Kind: "StatefulSet", Name: s.cluster.Name})
 }
 
 // settle lets Warren run until it has nothing to do.

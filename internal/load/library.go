@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/client"
-
 	"github.com/warren-mq/warren/internal/bench"
 )
 

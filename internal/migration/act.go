@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/policy"
 )
 
 // act is what the recorded steps need to be done.
@@ -94,28 +93,28 @@ func short(queue string) string {
 }
 
 // preparations are what the target lacks so that publishers find the queue there as on the source.
-func (p *pass) preparations(i int) []policy.Action {
+func (p *pass) preparations(i int) []broker.Action {
 	spec := p.in.Object.Spec.Queues[i]
 	has := p.source[spec.Name]
 	if has == nil {
 		return nil
 	}
-	var out []policy.Action
+	var out []broker.Action
 	want, _ := onTarget(has, spec.Type, p.in.Target)
 	if there := p.target[spec.Name]; there == nil {
-		out = append(out, policy.Action{Verb: policy.DeclareQueue, Queue: want, Absent: true, Why: "as on " + p.in.SourceName})
+		out = append(out, broker.Action{Verb: broker.DeclareQueue, Queue: want, Absent: true, Why: "as on " + p.in.SourceName})
 	} else if p.silent(there) && p.ledger[i] != Prepares && p.at(i) > silentFor {
-		out = append(out, policy.Action{Verb: policy.DeclareQueue, Queue: want, Why: "it has no leader: whoever declared it was cut off"})
+		out = append(out, broker.Action{Verb: broker.DeclareQueue, Queue: want, Why: "it has no leader: whoever declared it was cut off"})
 	}
 	exchanges, bindings := p.into.leadTo(spec.Name, p.in.Source.Exchanges)
 	for _, e := range exchanges {
 		if !slices.ContainsFunc(p.in.Target.Exchanges, func(there broker.Exchange) bool { return there.Name == e.Name }) {
-			out = append(out, policy.Action{Verb: policy.DeclareExchange, Exchange: e, Absent: true, Why: "as on " + p.in.SourceName})
+			out = append(out, broker.Action{Verb: broker.DeclareExchange, Exchange: e, Absent: true, Why: "as on " + p.in.SourceName})
 		}
 	}
 	for _, b := range bindings {
 		if !slices.ContainsFunc(p.there[endOf(b)], func(there broker.Binding) bool { return sameBinding(b, there) }) {
-			out = append(out, policy.Action{Verb: policy.Bind, Binding: b, Absent: true, Why: "as on " + p.in.SourceName})
+			out = append(out, broker.Action{Verb: broker.Bind, Binding: b, Absent: true, Why: "as on " + p.in.SourceName})
 		}
 	}
 	return out
@@ -186,12 +185,12 @@ func sameBinding(a, b broker.Binding) bool {
 }
 
 // unique drops what several queues need.
-func unique(actions []policy.Action) (out []policy.Action) {
+func unique(actions []broker.Action) (out []broker.Action) {
 	type name struct{ queue, exchange, source, destination string }
-	seen := map[name][]policy.Action{}
+	seen := map[name][]broker.Action{}
 	for _, a := range actions {
 		of := name{a.Queue.Name, a.Exchange.Name, a.Binding.Source, a.Binding.Destination}
-		same := func(b policy.Action) bool {
+		same := func(b broker.Action) bool {
 			return a.Verb == b.Verb && sameBinding(a.Binding, b.Binding)
 		}
 		if !slices.ContainsFunc(seen[of], same) {

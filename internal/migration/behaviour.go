@@ -129,7 +129,7 @@ func (p *pass) transitionOf(i int) (t transition, known bool) {
 }
 
 // behaviour returns the policies that a queue needs in order to behave as before, without name and pattern, or why it cannot.
-func (p *pass) behaviour(i int) (carry []policy.Action, blocker string) {
+func (p *pass) behaviour(i int) (carry []broker.Action, blocker string) {
 	t, known := p.transitionOf(i)
 	if !known {
 		return nil, "Warren cannot tell which policy will apply to it: two matching policies have the same priority, or a pattern is " +
@@ -137,7 +137,7 @@ func (p *pass) behaviour(i int) (carry []policy.Action, blocker string) {
 	}
 	if p.carries(t) {
 		t.after.user = carried(t, p.in.Target.Capabilities, p.in.Object.Spec.InPlace())
-		carry = append(carry, policy.Action{Verb: policy.PutPolicy, Policy: t.after.user, Why: "the queue keeps its settings"})
+		carry = append(carry, broker.Action{Verb: broker.PutPolicy, Policy: t.after.user, Why: "the queue keeps its settings"})
 	}
 	was, will := t.was(), t.will()
 	if lost := definitions.Lost(was, will, t.next.Type); lost != "" {
@@ -155,7 +155,7 @@ func (p *pass) behaviour(i int) (carry []policy.Action, blocker string) {
 			"(-1 for none) in operator policy %s or in a policy", *p.in.Target.Capabilities.DefaultDeliveryLimit, name)
 	}
 	unlimited := broker.Policy{Priority: lowestPriority, Definition: map[string]any{deliveryLimit: int64(-1)}}
-	return append(carry, policy.Action{Verb: policy.PutOperatorPolicy, Policy: unlimited, Why: "the queue had no delivery limit"}), ""
+	return append(carry, broker.Action{Verb: broker.PutOperatorPolicy, Policy: unlimited, Why: "the queue had no delivery limit"}), ""
 }
 
 // planned reports whether the migration belongs to a ClusterSplit, whose approved plan has made its own checks.
@@ -239,13 +239,13 @@ func gainsDeliveryLimit(t transition, source, target broker.Capabilities) bool {
 }
 
 // carryOver returns the missing policies of some queues. Queues that need the same policy share it.
-func (p *pass) carryOver(queues []int) (out []policy.Action) {
-	var wanted []policy.Action
+func (p *pass) carryOver(queues []int) (out []broker.Action) {
+	var wanted []broker.Action
 	var names [][]string
 	for _, i := range queues {
 		actions, _ := p.behaviour(i)
 		for _, a := range actions {
-			at := slices.IndexFunc(wanted, func(b policy.Action) bool {
+			at := slices.IndexFunc(wanted, func(b broker.Action) bool {
 				return a.Verb == b.Verb && a.Policy.Priority == b.Policy.Priority &&
 					broker.EqualDefinitions(a.Policy.Definition, b.Policy.Definition)
 			})

@@ -9,7 +9,6 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/policy"
 )
 
 type table = map[string]any
@@ -32,9 +31,9 @@ func prepared(t *testing.T, in Input) (out string) {
 		in.Object.Status.Ledger = d.Ledger
 		for _, a := range d.Prepare {
 			switch a.Verb {
-			case policy.PutPolicy:
+			case broker.PutPolicy:
 				in.Target.Policies = putPolicy(in.Target.Policies, a.Policy)
-			case policy.PutOperatorPolicy:
+			case broker.PutOperatorPolicy:
 				in.Target.OperatorPolicies = putPolicy(in.Target.OperatorPolicies, a.Policy)
 			default:
 				continue

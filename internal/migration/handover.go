@@ -8,7 +8,6 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/policy"
 )
 
 // With ordering Strict the publishers of a group of queues go to the target at one moment. They learn it from the source, by an exchange
@@ -96,7 +95,7 @@ func (p *pass) hasExchange(name string) bool {
 func (p *pass) mark(g group) {
 	if p.strict() && p.ledger[g.queues[0]] == Prepares && !p.marked(g) {
 		name := p.helpers.markerOf(p.in.Object, g)
-		p.out.Mark = append(p.out.Mark, policy.Action{Verb: policy.DeclareExchange, Absent: true, Why: "its publishers will watch it", Exchange: broker.Exchange{
+		p.out.Mark = append(p.out.Mark, broker.Action{Verb: broker.DeclareExchange, Absent: true, Why: "its publishers will watch it", Exchange: broker.Exchange{
 			VHost: p.in.Object.Spec.VHost, Name: name, Type: "fanout", Durable: true,
 			// Its own, so that no policy names one, in which a hold would be heard when no publisher is left.
 			Arguments: map[string]any{"alternate-exchange": name},

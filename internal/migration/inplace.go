@@ -379,10 +379,10 @@ func (p *pass) keeper(i int, q, t *broker.Queue) error {
 	switch step := p.ledger[i]; {
 	case step == Prepares && t == nil:
 		wanted, err := transit(p.shovelOf(q.Name), q, p.in.Source.Capabilities)
-		p.out.Prepare = append(p.out.Prepare, policy.Action{Verb: policy.DeclareQueue, Queue: wanted, Absent: true, Why: "it keeps messages of " + q.Name})
+		p.out.Prepare = append(p.out.Prepare, broker.Action{Verb: broker.DeclareQueue, Queue: wanted, Absent: true, Why: "it keeps messages of " + q.Name})
 		return err
 	case step == Closes && t != nil && !p.carried(i):
-		p.out.Remove = append(p.out.Remove, policy.Action{Verb: policy.DeleteQueue, Queue: broker.Queue{VHost: t.VHost, Name: t.Name}, Why: "all messages are back in " + p.name(i)})
+		p.out.Remove = append(p.out.Remove, broker.Action{Verb: broker.DeleteQueue, Queue: broker.Queue{VHost: t.VHost, Name: t.Name}, Why: "all messages are back in " + p.name(i)})
 	}
 	return nil
 }

@@ -284,30 +284,30 @@ func (v *vhost) pass() {
 	dead()
 }
 
-func (v *vhost) do(a policy.Action) {
+func (v *vhost) do(a broker.Action) {
 	name := a.Queue.Name
 	switch a.Verb {
-	case policy.PutOperatorPolicy:
+	case broker.PutOperatorPolicy:
 		v.note("PutOperatorPolicy %s", a.Policy.Pattern)
 		v.operators = putPolicy(v.operators, a.Policy)
-	case policy.DeclareQueue:
+	case broker.DeclareQueue:
 		v.note("DeclareQueue %s, %s", name, a.Queue.Type)
 		if v.queues[name] == nil {
 			v.queues[name] = &stored{Queue: a.Queue}
 		}
-	case policy.DeleteQueue:
+	case broker.DeleteQueue:
 		if q := v.queues[name]; q != nil && len(q.ready)+len(q.unacked) == 0 {
 			v.note("DeleteQueue %s", name)
 			v.drop(name)
 		}
-	case policy.Bind:
+	case broker.Bind:
 		if v.queues[a.Binding.Destination] == nil {
 			v.fault("%s is bound, which is not there", a.Binding.Destination)
 		}
 		if !slices.ContainsFunc(v.bindings, func(b broker.Binding) bool { return sameBinding(a.Binding, b) }) {
 			v.bindings = append(slices.Clone(v.bindings), a.Binding)
 		}
-	case policy.Unbind:
+	case broker.Unbind:
 		v.bindings = slices.DeleteFunc(slices.Clone(v.bindings), func(b broker.Binding) bool { return sameBinding(a.Binding, b) })
 	}
 }
@@ -346,7 +346,7 @@ func (v *vhost) replace(r *Replacement, dead func() bool) bool {
 
 func (v *vhost) stage(s Stage, r *Replacement, dead func() bool) (well, alive bool) {
 	gate := GateOf("/", r.Owner, v.limit)
-	var actions []policy.Action
+	var actions []broker.Action
 	switch s {
 	case Claim:
 		v.exchanges[gate.Name] = gate

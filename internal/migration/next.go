@@ -71,11 +71,11 @@ type Decision struct {
 	InFlight []v1alpha1.MovingQueue
 	Recorded bool
 	// Prepare are declarations on the target.
-	Prepare []policy.Action
+	Prepare []broker.Action
 	// Mark are declarations on the source.
-	Mark []policy.Action
+	Mark []broker.Action
 	// Remove are old queues to delete on the source, and Old says what becomes of all of them; nil while that is not asked for, or queues move.
-	Remove []policy.Action
+	Remove []broker.Action
 	Old    *Old
 	// Shovels to put, restart or delete on the target.
 	Shovels []ShovelOrder

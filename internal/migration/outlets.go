@@ -154,7 +154,7 @@ func (p *pass) unreachable(o outlet, missing []string) string {
 }
 
 // provisions are the declarations that the target lacks for some queues and for all that is downstream of them.
-func (p *pass) provisions(queues []int) (out []policy.Action) {
+func (p *pass) provisions(queues []int) (out []broker.Action) {
 	done := map[int]bool{}
 	for _, i := range queues {
 		if done[i] {
@@ -174,14 +174,14 @@ func (p *pass) provisions(queues []int) (out []policy.Action) {
 }
 
 // alternates declares an exchange and its chain of alternate exchanges. No binding leads from one to the next.
-func (p *pass) alternates(name string) (out []policy.Action) {
+func (p *pass) alternates(name string) (out []broker.Action) {
 	source, target := p.routers()
 	for seen := map[string]bool{}; !seen[name] && source.Exchange(name) != nil; {
 		e := *source.Exchange(name)
 		seen[name] = true
 		name, _ = source.Alternate(&e)
 		if e.Policy = nil; target.Exchange(e.Name) == nil && !strings.HasPrefix(e.Name, "amq.") {
-			out = append(out, policy.Action{Verb: policy.DeclareExchange, Exchange: e, Absent: true, Why: "as on " + p.in.SourceName})
+			out = append(out, broker.Action{Verb: broker.DeclareExchange, Exchange: e, Absent: true, Why: "as on " + p.in.SourceName})
 		}
 	}
 	return out

@@ -10,7 +10,6 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/policy"
 )
 
 // Old is what becomes of the queues that have moved, on their source.
@@ -46,7 +45,7 @@ func (p *pass) remove() {
 		if why := p.needed(old); why != "" {
 			p.out.Old.Kept = append(p.out.Old.Kept, v1alpha1.BlockedQueue{Name: old.Name, Why: why})
 		} else if !p.in.Object.Spec.Paused {
-			p.out.Remove = append(p.out.Remove, policy.Action{Verb: policy.DeleteQueue, Queue: broker.Queue{VHost: old.VHost, Name: old.Name}, Why: "it has moved, and nobody uses it"})
+			p.out.Remove = append(p.out.Remove, broker.Action{Verb: broker.DeleteQueue, Queue: broker.Queue{VHost: old.VHost, Name: old.Name}, Why: "it has moved, and nobody uses it"})
 		}
 	}
 }

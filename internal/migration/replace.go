@@ -138,12 +138,12 @@ func transit(name string, q *broker.Queue, can broker.Capabilities) (broker.Queu
 }
 
 // Diversions give the bindings of queues to their transit queues. For a moment both have one, so that no message finds neither.
-func Diversions(queues map[string]string, bindings []broker.Binding) (out []policy.Action) {
+func Diversions(queues map[string]string, bindings []broker.Binding) (out []broker.Action) {
 	for _, b := range bindings {
 		if to := queues[b.Destination]; to != "" && !b.ToExchange && b.Source != "" && !IsInlet(b.Source) {
 			there := b
 			there.Destination = to
-			out = append(out, policy.Action{Verb: policy.Bind, Binding: there}, policy.Action{Verb: policy.Unbind, Binding: b})
+			out = append(out, broker.Action{Verb: broker.Bind, Binding: there}, broker.Action{Verb: broker.Unbind, Binding: b})
 		}
 	}
 	return out
@@ -151,12 +151,12 @@ func Diversions(queues map[string]string, bindings []broker.Binding) (out []poli
 
 // Restoration is what makes a vhost whole again: queues that are gone while their transit queues are there, and bindings, which go back from those. It may be
 // repeated, and does nothing where nothing was removed. as is the type that the queues get.
-func Restoration(queues []broker.Queue, bindings []broker.Binding, can broker.Capabilities, as broker.QueueType) ([]policy.Action, error) {
+func Restoration(queues []broker.Queue, bindings []broker.Binding, can broker.Capabilities, as broker.QueueType) ([]broker.Action, error) {
 	there := map[string]bool{}
 	for _, q := range queues {
 		there[q.Name] = true
 	}
-	var out []policy.Action
+	var out []broker.Action
 	for _, t := range queues {
 		text, _ := t.Arguments[standsFor].(string)
 		if !helperName.MatchString(t.Name) || text == "" {
@@ -171,7 +171,7 @@ func Restoration(queues []broker.Queue, bindings []broker.Binding, can broker.Ca
 			if as == broker.Quorum {
 				old = becomes(&old, can)
 			}
-			out = append(out, policy.Action{Verb: policy.DeclareQueue, Queue: old})
+			out = append(out, broker.Action{Verb: broker.DeclareQueue, Queue: old})
 		}
 		for _, b := range bindings {
 			if b.Destination != t.Name || b.ToExchange || b.Source == "" || IsInlet(b.Source) {
@@ -179,7 +179,7 @@ func Restoration(queues []broker.Queue, bindings []broker.Binding, can broker.Ca
 			}
 			back := b
 			back.Destination = was.Name
-			out = append(out, policy.Action{Verb: policy.Bind, Binding: back}, policy.Action{Verb: policy.Unbind, Binding: b})
+			out = append(out, broker.Action{Verb: broker.Bind, Binding: back}, broker.Action{Verb: broker.Unbind, Binding: b})
 		}
 	}
 	return out, nil

@@ -8,7 +8,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/policy"
 )
 
@@ -120,7 +120,7 @@ func ConfigMap(m *v1alpha1.QueueMigration, routes string) *corev1.ConfigMap {
 	out := &corev1.ConfigMap{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
 		ObjectMeta: metav1.ObjectMeta{Namespace: m.Namespace, Name: RoutesName(m), Labels: map[string]string{
-			"app.kubernetes.io/name": "warren-migration", "app.kubernetes.io/instance": desired.LabelValue(m.Name), desired.LabelManagedBy: desired.ManagedBy, v1alpha1.LabelMigration: desired.LabelValue(m.Name),
+			"app.kubernetes.io/name": "warren-migration", "app.kubernetes.io/instance": object.LabelValue(m.Name), object.LabelManagedBy: object.ManagedBy, v1alpha1.LabelMigration: object.LabelValue(m.Name),
 		}},
 		Data: map[string]string{KeyRoutes: routes},
 	}
@@ -131,14 +131,14 @@ func ConfigMap(m *v1alpha1.QueueMigration, routes string) *corev1.ConfigMap {
 }
 
 // PlanRoutes says how the ConfigMap that is there becomes the one that is wanted. One that somebody else made is left alone.
-func PlanRoutes(m *v1alpha1.QueueMigration, wanted *corev1.ConfigMap, live map[desired.Key]desired.Object) (desired.Plan, error) {
-	there, _ := live[desired.KeyOf(wanted)].(*corev1.ConfigMap)
+func PlanRoutes(m *v1alpha1.QueueMigration, wanted *corev1.ConfigMap, live map[object.Key]object.Object) (object.Plan, error) {
+	there, _ := live[object.KeyOf(wanted)].(*corev1.ConfigMap)
 	switch {
-	case there != nil && there.Labels[v1alpha1.LabelMigration] != desired.LabelValue(m.Name):
-		return desired.Plan{}, &policy.Refusal{Reason: v1alpha1.ReasonNameTaken, Message: "ConfigMap " + wanted.Name + " exists and was not made for this QueueMigration"}
+	case there != nil && there.Labels[v1alpha1.LabelMigration] != object.LabelValue(m.Name):
+		return object.Plan{}, &policy.Refusal{Reason: v1alpha1.ReasonNameTaken, Message: "ConfigMap " + wanted.Name + " exists and was not made for this QueueMigration"}
 	case there != nil && there.Data[KeyRoutes] == wanted.Data[KeyRoutes] && len(there.OwnerReferences) >= len(wanted.OwnerReferences):
-		return desired.Plan{}, nil
+		return object.Plan{}, nil
 	}
-	intent, err := desired.Intent(wanted)
-	return desired.Plan{Apply: []map[string]any{intent}}, err
+	intent, err := object.Intent(wanted)
+	return object.Plan{Apply: []map[string]any{intent}}, err
 }

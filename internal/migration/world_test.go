@@ -588,19 +588,19 @@ func (w *world) pass() {
 	dead()
 }
 
-func (w *world) declare(a policy.Action) {
+func (w *world) declare(a broker.Action) {
 	fmt.Fprintf(&w.log, "%4.0f s  %s %s%s%s\n", w.now.Sub(w.begun).Seconds(), a.Verb, a.Queue.Name, a.Exchange.Name,
 		a.Binding.RoutingKey+a.Policy.Pattern)
 	switch a.Verb {
-	case policy.PutOperatorPolicy:
+	case broker.PutOperatorPolicy:
 		w.target.operators = putPolicy(w.target.operators, a.Policy)
-	case policy.DeclareQueue:
+	case broker.DeclareQueue:
 		if there := w.target.queues[a.Queue.Name]; there == nil || there.hollow {
 			w.target.queues[a.Queue.Name] = &queue{kind: a.Queue.Type}
 		}
-	case policy.DeclareExchange:
+	case broker.DeclareExchange:
 		w.target.exchanges[a.Exchange.Name] = true
-	case policy.Bind:
+	case broker.Bind:
 		if !w.target.exchanges[a.Binding.Source] || w.target.queues[a.Binding.Destination] == nil {
 			w.fault("binding %v has no ends", a.Binding)
 		}

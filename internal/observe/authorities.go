@@ -10,13 +10,14 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/migration"
+	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/policy"
 )
 
 // Authorities are those of clusters from which the nodes of c fetch queues by TLS, by the names of their files. What cannot be read now stays as it
 // is, since queues may be on their way.
-func (r Reader) Authorities(ctx context.Context, c *v1alpha1.WorkloadCluster, live map[desired.Key]desired.Object) (map[string]string, error) {
-	has, _ := live[desired.Key{Kind: "ConfigMap", Name: desired.AuthoritiesName(c.Name)}].(*corev1.ConfigMap)
+func (r Reader) Authorities(ctx context.Context, c *v1alpha1.WorkloadCluster, live map[object.Key]object.Object) (map[string]string, error) {
+	has, _ := live[object.Key{Kind: "ConfigMap", Name: desired.AuthoritiesName(c.Name)}].(*corev1.ConfigMap)
 	if !r.Kinds.Has("QueueMigration") {
 		if has == nil {
 			return nil, nil

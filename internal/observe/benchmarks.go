@@ -18,7 +18,7 @@ import (
 	"github.com/warren-mq/warren/internal/bench"
 	"github.com/warren-mq/warren/internal/bench/job"
 	"github.com/warren-mq/warren/internal/bench/plan"
-	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/policy"
 )
 
@@ -38,12 +38,12 @@ type Benchmark struct {
 	Job  *batchv1.Job
 	Pods []corev1.Pod
 	// Live objects of all its runs, without the data of ConfigMaps.
-	Live map[desired.Key]desired.Object
+	Live map[object.Key]object.Object
 }
 
 // Benchmark reads what Kubernetes has of b.
 func (r Reader) Benchmark(ctx context.Context, b *v1alpha1.Benchmark) (Benchmark, error) {
-	out := Benchmark{Live: map[desired.Key]desired.Object{}}
+	out := Benchmark{Live: map[object.Key]object.Object{}}
 	var cluster v1alpha1.WorkloadCluster
 	err := r.Cached.Get(ctx, client.ObjectKey{Namespace: b.Namespace, Name: b.Spec.ClusterRef.Name}, &cluster)
 	if client.IgnoreNotFound(err) != nil {
@@ -112,7 +112,7 @@ func (r Reader) claim(ctx context.Context, b *v1alpha1.Benchmark) (*corev1.Persi
 // run adds the Job and the pods of the active run. A Job that the informers do not have may just have been made.
 func (r Reader) run(ctx context.Context, b *v1alpha1.Benchmark, out *Benchmark) error {
 	name := job.RunName(b.Name, b.Status.Active.ID)
-	out.Job, _ = out.Live[desired.Key{Kind: "Job", Name: name}].(*batchv1.Job)
+	out.Job, _ = out.Live[object.Key{Kind: "Job", Name: name}].(*batchv1.Job)
 	if out.Job == nil && b.Status.Active.Step != v1alpha1.RunStarting {
 		var there batchv1.Job
 		found, err := r.direct(ctx, b.Namespace, name, &there)
@@ -223,16 +223,16 @@ const mostHistory = 10
 
 // History are the newest results of a scenario that are kept, but for that of the active run, oldest first. What cannot be
 // read is left out.
-func (r Reader) History(ctx context.Context, b *v1alpha1.Benchmark, live map[desired.Key]desired.Object, scenario string) ([]bench.Result, error) {
-	var kept []desired.Object
-	for key, object := range live {
-		labels := object.GetLabels()
-		mine := metav1.IsControlledBy(object, b) // what somebody made that looks alike would decide what is a regression
+func (r Reader) History(ctx context.Context, b *v1alpha1.Benchmark, live map[object.Key]object.Object, scenario string) ([]bench.Result, error) {
+	var kept []object.Object
+	for key, obj := range live {
+		labels := obj.GetLabels()
+		mine := metav1.IsControlledBy(obj, b) // what somebody made that looks alike would decide what is a regression
 		if key.Kind == "ConfigMap" && mine && labels[v1alpha1.LabelResult] == scenario && labels[v1alpha1.LabelRun] != b.Status.Active.ID {
-			kept = append(kept, object)
+			kept = append(kept, obj)
 		}
 	}
-	slices.SortFunc(kept, func(a, b desired.Object) int { return cmp.Compare(job.NumberOf(a), job.NumberOf(b)) })
+	slices.SortFunc(kept, func(a, b object.Object) int { return cmp.Compare(job.NumberOf(a), job.NumberOf(b)) })
 	var out []bench.Result
 	for _, object := range kept[max(0, len(kept)-mostHistory):] {
 		var stored corev1.ConfigMap

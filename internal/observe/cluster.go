@@ -26,6 +26,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/status"
 	"github.com/warren-mq/warren/internal/stored"
 	"github.com/warren-mq/warren/internal/tuning"
@@ -60,9 +61,9 @@ type Cluster struct {
 	Budgets     []string                       // disruption budgets of others that select the pods too
 	Backups     []*corev1.Secret               // of definitions, sorted by name and so by time, without what they hold
 	// Live objects that carry the cluster's label, but for backups.
-	Live map[desired.Key]desired.Object
+	Live map[object.Key]object.Object
 	// Absent are those that the API server itself does not have.
-	Absent map[desired.Key]bool
+	Absent map[object.Key]bool
 
 	// through is the pod whose management API lists the queues; "" is the client Service.
 	through string
@@ -71,7 +72,7 @@ type Cluster struct {
 // Cluster reads what Kubernetes has of c.
 func (r Reader) Cluster(ctx context.Context, c *v1alpha1.WorkloadCluster) (Cluster, error) {
 	var err error
-	out := Cluster{Live: map[desired.Key]desired.Object{}, Absent: map[desired.Key]bool{}}
+	out := Cluster{Live: map[object.Key]object.Object{}, Absent: map[object.Key]bool{}}
 	for _, list := range []client.ObjectList{
 		&appsv1.StatefulSetList{}, &corev1.ServiceList{}, &corev1.ConfigMapList{}, &corev1.SecretList{},
 		&corev1.ServiceAccountList{}, &policyv1.PodDisruptionBudgetList{}, &networkingv1.NetworkPolicyList{}, &rbacv1.RoleList{}, &rbacv1.RoleBindingList{},
@@ -80,8 +81,8 @@ func (r Reader) Cluster(ctx context.Context, c *v1alpha1.WorkloadCluster) (Clust
 			return Cluster{}, err
 		}
 	}
-	for key, object := range out.Live {
-		if secret, ok := object.(*corev1.Secret); ok && desired.IsBackup(secret) {
+	for key, obj := range out.Live {
+		if secret, ok := obj.(*corev1.Secret); ok && desired.IsBackup(secret) {
 			out.Backups = append(out.Backups, secret)
 			delete(out.Live, key)
 		}
@@ -107,7 +108,7 @@ func (r Reader) Cluster(ctx context.Context, c *v1alpha1.WorkloadCluster) (Clust
 	if out.Budgets, err = r.otherBudgets(ctx, c, out.Pods); err != nil {
 		return Cluster{}, err
 	}
-	out.StatefulSet, _ = out.Live[desired.Key{Kind: "StatefulSet", Name: desired.StatefulSetName(c.Name)}].(*appsv1.StatefulSet)
+	out.StatefulSet, _ = out.Live[object.Key{Kind: "StatefulSet", Name: desired.StatefulSetName(c.Name)}].(*appsv1.StatefulSet)
 	out.Identity, err = r.identity(ctx, c, &out)
 	return out, err
 }
@@ -151,7 +152,7 @@ func (r Reader) identity(ctx context.Context, c *v1alpha1.WorkloadCluster, seen 
 		desired.CookieSecretName(c.Name): &out.Cookie,
 		desired.AdminSecretName(c.Name):  &out.Admin,
 	} {
-		key := desired.Key{Kind: "Secret", Name: name}
+		key := object.Key{Kind: "Secret", Name: name}
 		if *into, _ = seen.Live[key].(*corev1.Secret); *into != nil {
 			continue
 		}
@@ -198,7 +199,7 @@ func (r Reader) direct(ctx context.Context, namespace, name string, into client.
 }
 
 // live adds to into what the informers have of a list.
-func (r Reader) live(ctx context.Context, list client.ObjectList, into map[desired.Key]desired.Object, options ...client.ListOption) error {
+func (r Reader) live(ctx context.Context, list client.ObjectList, into map[object.Key]object.Object, options ...client.ListOption) error {
 	if err := r.Cached.List(ctx, list, options...); err != nil {
 		return fmt.Errorf("list %T: %w", list, err)
 	}
@@ -207,9 +208,9 @@ func (r Reader) live(ctx context.Context, list client.ObjectList, into map[desir
 		return err
 	}
 	gvk.Kind = strings.TrimSuffix(gvk.Kind, "List")
-	return eachItem(list, func(o desired.Object) {
+	return eachItem(list, func(o object.Object) {
 		o.GetObjectKind().SetGroupVersionKind(gvk)
-		into[desired.KeyOf(o)] = o
+		into[object.KeyOf(o)] = o
 	})
 }
 
@@ -225,7 +226,7 @@ func (r Reader) dependents(ctx context.Context, c *v1alpha1.WorkloadCluster, see
 		if err != nil {
 			return false, false, err
 		}
-		seen.Absent[desired.Key{Kind: "StatefulSet", Name: name}] = !found
+		seen.Absent[object.Key{Kind: "StatefulSet", Name: name}] = !found
 		if !found || set.Labels[v1alpha1.LabelCluster] != c.Name { // somebody else's of the same name
 			set = nil
 		}
@@ -271,7 +272,7 @@ func (r Reader) UnseenClaims(ctx context.Context, c *v1alpha1.WorkloadCluster, s
 
 // Unsettled is what becomes of a cluster's data against its spec if the cluster goes now: the changes that make it right, or else what
 // Kubernetes has yet to carry out. The API server is asked, since informers may lag behind, and what is deleted does not come back.
-func (r Reader) Unsettled(ctx context.Context, c *v1alpha1.WorkloadCluster) (edits []desired.Edit, waits string, err error) {
+func (r Reader) Unsettled(ctx context.Context, c *v1alpha1.WorkloadCluster) (edits []object.Edit, waits string, err error) {
 	set := &appsv1.StatefulSet{}
 	found, err := r.direct(ctx, c.Namespace, desired.StatefulSetName(c.Name), set)
 	if err != nil {
@@ -291,7 +292,7 @@ func (r Reader) Unsettled(ctx context.Context, c *v1alpha1.WorkloadCluster) (edi
 	return r.unsettled(ctx, c, set)
 }
 
-func (r Reader) unsettled(ctx context.Context, c *v1alpha1.WorkloadCluster, set *appsv1.StatefulSet) (edits []desired.Edit, waits string, err error) {
+func (r Reader) unsettled(ctx context.Context, c *v1alpha1.WorkloadCluster, set *appsv1.StatefulSet) (edits []object.Edit, waits string, err error) {
 	secrets, err := r.secretsOfData(ctx, c)
 	if err != nil {
 		return nil, "", err
@@ -342,7 +343,7 @@ func (r Reader) secretsOfData(ctx context.Context, c *v1alpha1.WorkloadCluster) 
 
 // Ownerless are the changes after which pods and volumes that belong to nobody, while their StatefulSet is made anew, go with the cluster as its spec says;
 // or else what Kubernetes has yet to carry out.
-func (r Reader) Ownerless(ctx context.Context, c *v1alpha1.WorkloadCluster) (edits []desired.Edit, waits string, err error) {
+func (r Reader) Ownerless(ctx context.Context, c *v1alpha1.WorkloadCluster) (edits []object.Edit, waits string, err error) {
 	set := &appsv1.StatefulSet{}
 	found, err := r.direct(ctx, c.Namespace, desired.StatefulSetName(c.Name), set)
 	if err != nil {
@@ -367,13 +368,13 @@ func (r Reader) Ownerless(ctx context.Context, c *v1alpha1.WorkloadCluster) (edi
 
 // Unseen adds to live those wanted objects that exist although the informers do not have them: somebody else's, or ours
 // with a label taken off, or just created. The API server is not asked again for those that it said are absent.
-func (r Reader) Unseen(ctx context.Context, namespace string, wanted []desired.Object, live map[desired.Key]desired.Object, absent map[desired.Key]bool) error {
-	for _, object := range wanted {
-		key := desired.KeyOf(object)
+func (r Reader) Unseen(ctx context.Context, namespace string, wanted []object.Object, live map[object.Key]object.Object, absent map[object.Key]bool) error {
+	for _, obj := range wanted {
+		key := object.KeyOf(obj)
 		if live[key] != nil || absent[key] {
 			continue
 		}
-		gvk := object.GetObjectKind().GroupVersionKind()
+		gvk := obj.GetObjectKind().GroupVersionKind()
 		empty, err := scheme.New(gvk)
 		if err != nil {
 			return err

@@ -22,6 +22,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker/brokertest"
 	"github.com/warren-mq/warren/internal/broker/management"
 	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/status"
 )
 
@@ -99,7 +100,7 @@ func TestBudgetsOfOthers(t *testing.T) {
 			Spec:       policyv1.PodDisruptionBudgetSpec{Selector: &metav1.LabelSelector{MatchLabels: selects}},
 		}
 	}
-	own := map[string]string{v1alpha1.LabelCluster: "runtime", desired.LabelManagedBy: desired.ManagedBy}
+	own := map[string]string{v1alpha1.LabelCluster: "runtime", object.LabelManagedBy: object.ManagedBy}
 	seen, err := readerOf([]client.Object{
 		&corev1.Pod{ObjectMeta: inCluster("runtime-0")},
 		budget("runtime", own, desired.SelectorLabels("runtime")), budget("theirs", nil, desired.SelectorLabels("runtime")),
@@ -202,11 +203,11 @@ func TestWhatIsAbsentIsAskedOnce(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	typed := func(o desired.Object, kind string) desired.Object {
+	typed := func(o object.Object, kind string) object.Object {
 		o.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{Version: "v1", Kind: kind})
 		return o
 	}
-	wanted := []desired.Object{
+	wanted := []object.Object{
 		typed(&corev1.Secret{ObjectMeta: inCluster("runtime-erlang-cookie")}, "Secret"),
 		typed(&corev1.Secret{ObjectMeta: inCluster("runtime-admin")}, "Secret"),
 		typed(&corev1.ConfigMap{ObjectMeta: inCluster("runtime-config")}, "ConfigMap"),

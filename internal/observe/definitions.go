@@ -17,7 +17,6 @@ import (
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/internal/policy"
-	"github.com/warren-mq/warren/internal/status"
 )
 
 // export is all that a broker has, and how long it took to say so.
@@ -86,8 +85,8 @@ func (r Reader) DefinitionsSource(ctx context.Context, c *v1alpha1.WorkloadClust
 }
 
 // Importable is what of a document the broker of c can have and Warren may put there, and what was said of the rest.
-func (r Reader) Importable(ctx context.Context, c *v1alpha1.WorkloadCluster, answered status.Broker, document definitions.Document) (definitions.Document, []definitions.Finding, error) {
-	version, err := broker.ParseVersion(answered.Overview.RabbitMQVersion)
+func (r Reader) Importable(ctx context.Context, c *v1alpha1.WorkloadCluster, overview broker.Overview, document definitions.Document) (definitions.Document, []definitions.Finding, error) {
+	version, err := broker.ParseVersion(overview.RabbitMQVersion)
 	if err != nil {
 		return document, nil, err
 	}

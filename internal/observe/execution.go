@@ -13,6 +13,7 @@ import (
 	"github.com/warren-mq/warren/internal/definitions"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/migration"
+	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/execution"
@@ -26,7 +27,7 @@ func (r Reader) MigrationsOf(ctx context.Context, s *v1alpha1.ClusterSplit, newe
 		from = r.Direct
 	}
 	var list v1alpha1.QueueMigrationList
-	if err := from.List(ctx, &list, client.InNamespace(s.Namespace), client.MatchingLabels{v1alpha1.LabelSplit: desired.LabelValue(s.Name)}); err != nil {
+	if err := from.List(ctx, &list, client.InNamespace(s.Namespace), client.MatchingLabels{v1alpha1.LabelSplit: object.LabelValue(s.Name)}); err != nil {
 		return nil, fmt.Errorf("list QueueMigrations: %w", err)
 	}
 	var out []*v1alpha1.QueueMigration
@@ -95,7 +96,7 @@ func (r Reader) SplitRoutes(ctx context.Context, s *v1alpha1.ClusterSplit, migra
 // UndoneRoutes are the routes that the applications of a split have whose queues a migration brings back. It has to be deleted, since it would write them too.
 func (r Reader) UndoneRoutes(ctx context.Context, m *v1alpha1.QueueMigration) (*corev1.ConfigMap, error) {
 	refuse := func(why string) error {
-		return &policy.Refusal{Reason: v1alpha1.ReasonInvalidSpec, Message: "undoneSplit: " + why}
+		return &status.Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: "undoneSplit: " + why}
 	}
 	s := execution.Undone(m)
 	name := execution.RoutesName(s)
@@ -133,7 +134,7 @@ func (r Reader) SplitLogin(ctx context.Context, s *v1alpha1.ClusterSplit, class 
 	var login corev1.Secret
 	found, err := r.direct(ctx, s.Namespace, class.LoginSecretRef.Name, &login)
 	if err == nil && !found {
-		err = &policy.Refusal{Reason: v1alpha1.ReasonSecretMissing, Message: fmt.Sprintf("Secret %s does not exist, with which applications of class %s log in", class.LoginSecretRef.Name, class.Name)}
+		err = &status.Problem{Reason: v1alpha1.ReasonSecretMissing, Message: fmt.Sprintf("Secret %s does not exist, with which applications of class %s log in", class.LoginSecretRef.Name, class.Name)}
 	}
 	return login.Data, err
 }
@@ -176,7 +177,7 @@ func (r Reader) Wanted(ctx context.Context, s *v1alpha1.ClusterSplit, c *v1alpha
 	if err != nil {
 		return needs, err
 	}
-	me, err := source.Client.(broker.Guest).WhoAmI(ctx)
+	me, err := source.Client.WhoAmI(ctx)
 	if err != nil {
 		return needs, err
 	}
@@ -198,6 +199,6 @@ func (r Reader) Wanted(ctx context.Context, s *v1alpha1.ClusterSplit, c *v1alpha
 	if err != nil {
 		return needs, err
 	}
-	needs, _, err = r.Importable(ctx, c, status.Broker{Overview: overview}, needs)
+	needs, _, err = r.Importable(ctx, c, overview, needs)
 	return needs, err
 }

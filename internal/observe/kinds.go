@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/object"
 )
 
 // KindsOfClusters are those of which clusters have objects. They carry the cluster's label, are watched, and are found by IndexCluster.
@@ -29,8 +29,8 @@ const IndexCluster = "cluster"
 const IndexForeign = "foreign"
 
 // IsForeign makes the values of IndexForeign.
-func IsForeign(object client.Object) []string {
-	if object.GetLabels()[desired.LabelManagedBy] == desired.ManagedBy {
+func IsForeign(obj client.Object) []string {
+	if obj.GetLabels()[object.LabelManagedBy] == object.ManagedBy {
 		return nil
 	}
 	return []string{"true"}

@@ -17,7 +17,9 @@ import (
 	"github.com/warren-mq/warren/internal/definitions"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/migration"
+	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/status"
 )
 
 // End is one of the two clusters of a QueueMigration.
@@ -52,7 +54,7 @@ func (r Reader) Ends(ctx context.Context, m *v1alpha1.QueueMigration) (source, t
 		}
 		old.Where.Name += "-old"
 	}
-	refuse := func(why string) error { return &policy.Refusal{Reason: v1alpha1.ReasonInvalidSpec, Message: why} }
+	refuse := func(why string) error { return &status.Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: why} }
 	one, err := source.is(ctx, target.Broker)
 	if err == nil && one {
 		err = refuse("source and target are one cluster: without target, its classic queues become quorum queues there")
@@ -63,7 +65,7 @@ func (r Reader) Ends(ctx context.Context, m *v1alpha1.QueueMigration) (source, t
 func (r Reader) end(ctx context.Context, m *v1alpha1.QueueMigration, ref v1alpha1.SplitSource, which string, clusters []*v1alpha1.WorkloadCluster) (End, error) {
 	at := policy.From(m.Namespace, ref, clusters)
 	if at.Reason != "" {
-		return End{}, &policy.Refusal{Reason: at.Reason, Message: which + ": " + at.Message}
+		return End{}, &status.Problem{Reason: at.Reason, Message: which + ": " + at.Message}
 	}
 	b, err := r.Open(ctx, m.Namespace, at, false)
 	if errors.Is(err, policy.ErrNoSecret) && !m.DeletionTimestamp.IsZero() { // as when the namespace is deleted
@@ -177,7 +179,7 @@ func (r Reader) Migration(ctx context.Context, m *v1alpha1.QueueMigration, sourc
 	if in.Strangers, err = source.strangers(ctx); err != nil {
 		return in, err
 	}
-	running, err := target.Client.(broker.Fetcher).RunningShovels(ctx, m.Spec.VHost)
+	running, err := target.Client.RunningShovels(ctx, m.Spec.VHost)
 	for _, s := range running {
 		is := in.Shovels[s.Name]
 		is.State, is.Reason = s.State, s.Reason
@@ -190,7 +192,7 @@ func (r Reader) Migration(ctx context.Context, m *v1alpha1.QueueMigration, sourc
 func (e End) Holders(ctx context.Context, vhost string, queues []string) map[string]string {
 	out := map[string]string{}
 	for _, name := range queues {
-		if consumers, err := e.Client.(broker.Fetcher).ConsumersOf(ctx, vhost, name); err == nil {
+		if consumers, err := e.Client.ConsumersOf(ctx, vhost, name); err == nil {
 			out[name] = migration.Holders(consumers)
 		}
 	}
@@ -202,7 +204,7 @@ func (b Broker) LimitsOf(ctx context.Context, users []string) (map[string]int, e
 	if len(users) == 0 {
 		return nil, nil
 	}
-	accounts := b.Client.(broker.Guest)
+	accounts := b.Client
 	all, err := accounts.Users(ctx)
 	if err != nil {
 		return nil, err
@@ -234,8 +236,8 @@ func (b Broker) strangers(ctx context.Context) (bool, error) {
 }
 
 // RoutesOf is the ConfigMap with the routes of a QueueMigration, by name.
-func (r Reader) RoutesOf(ctx context.Context, m *v1alpha1.QueueMigration) (map[desired.Key]desired.Object, error) {
-	live := map[desired.Key]desired.Object{}
-	err := r.live(ctx, &corev1.ConfigMapList{}, live, client.InNamespace(m.Namespace), client.MatchingLabels{v1alpha1.LabelMigration: desired.LabelValue(m.Name)})
+func (r Reader) RoutesOf(ctx context.Context, m *v1alpha1.QueueMigration) (map[object.Key]object.Object, error) {
+	live := map[object.Key]object.Object{}
+	err := r.live(ctx, &corev1.ConfigMapList{}, live, client.InNamespace(m.Namespace), client.MatchingLabels{v1alpha1.LabelMigration: object.LabelValue(m.Name)})
 	return live, err
 }

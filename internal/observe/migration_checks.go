@@ -49,7 +49,7 @@ const channelsAge = 10 * time.Second
 func (b Broker) globalQoS(ctx context.Context, vhost string) (map[string]broker.Consumer, error) {
 	s := b.snapshots
 	read := func(ctx context.Context) (map[string]broker.Consumer, error) {
-		return b.Client.(broker.Fetcher).GlobalQoS(ctx, vhost)
+		return b.Client.GlobalQoS(ctx, vhost)
 	}
 	found, _, err := s.vhost(b.shared, vhost).globalQoS.get(ctx, s, s.now().Add(-min(channelsAge, s.poll)), anything, read)
 	return found, err

@@ -10,8 +10,8 @@ import (
 )
 
 // Quotas asks the broker for the limits of vhosts and users, and for who there is only when something differs.
-func (r Reader) Quotas(ctx context.Context, c *v1alpha1.WorkloadCluster, api broker.Client, accounts broker.Accounts) (out policy.Quotas, err error) {
-	if out.Limits, err = accounts.Limits(ctx); err != nil {
+func (r Reader) Quotas(ctx context.Context, c *v1alpha1.WorkloadCluster, api broker.Client) (out policy.Quotas, err error) {
+	if out.Limits, err = api.Limits(ctx); err != nil {
 		return out, err
 	}
 	if out.Closed, err = closed(ctx, api, out.Limits); err != nil || out.Closed || !out.NamesNeeded(c) {
@@ -20,7 +20,7 @@ func (r Reader) Quotas(ctx context.Context, c *v1alpha1.WorkloadCluster, api bro
 	if out.VHosts, err = api.VHosts(ctx); err != nil {
 		return out, err
 	}
-	users, err := accounts.Users(ctx)
+	users, err := api.Users(ctx)
 	for _, user := range users {
 		out.Users = append(out.Users, user.Name)
 	}

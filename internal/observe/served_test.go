@@ -9,6 +9,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/object"
 )
 
 // What nobody can read is not taken for nothing: nodes keep the authorities that they may fetch queues by, and policies may be somebody's.
@@ -16,7 +17,7 @@ func TestWhatIsNotServedIsUnknown(t *testing.T) {
 	r, c := Reader{Kinds: &Kinds{}}, &v1alpha1.WorkloadCluster{}
 	c.Name = "runtime"
 	has := map[string]string{"a.pem": "authority"}
-	live := map[desired.Key]desired.Object{{Kind: "ConfigMap", Name: desired.AuthoritiesName(c.Name)}: &corev1.ConfigMap{Data: has}}
+	live := map[object.Key]object.Object{{Kind: "ConfigMap", Name: desired.AuthoritiesName(c.Name)}: &corev1.ConfigMap{Data: has}}
 	if got, err := r.Authorities(t.Context(), c, live); err != nil || !maps.Equal(got, has) {
 		t.Errorf("authorities are %v, %v", got, err)
 	}

@@ -255,11 +255,7 @@ func silentOnAlarms(n broker.Node) bool {
 // alarmsInto says for nodes without statistics what the cluster as a whole knows: what collects a node's statistics can crash for good. Alarms
 // that nobody says stay unknown.
 func (b Broker) alarmsInto(ctx context.Context, nodes []broker.Node) {
-	api, has := b.Client.(broker.AlarmReader)
-	if !has {
-		return
-	}
-	alarms, err := api.Alarms(ctx)
+	alarms, err := b.Alarms(ctx)
 	if err != nil {
 		return
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/object"
 )
 
 // Sources are what the configuration of the nodes is taken from, at most a poll old; one that does not exist is asked for each time.
@@ -72,7 +73,7 @@ func (r Reader) readSource(ctx context.Context, namespace string, out desired.So
 // ConfigSecret has the API server asked for the Secret with what the sources hold when the informers do not have it: one that is taken
 // for absent would be made anew with another salt, and restart the nodes.
 func (r Reader) ConfigSecret(ctx context.Context, c *v1alpha1.WorkloadCluster, seen Cluster) error {
-	key := desired.Key{Kind: "Secret", Name: desired.ConfigSecretName(c.Name)}
+	key := object.Key{Kind: "Secret", Name: desired.ConfigSecretName(c.Name)}
 	if !desired.ReadsSources(c, seen.StatefulSet) || seen.Live[key] != nil || seen.Absent[key] {
 		return nil
 	}

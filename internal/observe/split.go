@@ -14,9 +14,10 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
-	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/status"
 )
 
 // Split reads the source and the targets of a ClusterSplit: for each vhost of the source six lists of it, and of each target that has a
@@ -29,7 +30,7 @@ func (r Reader) Split(ctx context.Context, s *v1alpha1.ClusterSplit, notOlderTha
 	}
 	from := policy.From(s.Namespace, s.Spec.Source, clusters)
 	if from.Reason != "" {
-		return in, &policy.Refusal{Reason: from.Reason, Message: "source: " + from.Message}
+		return in, &status.Problem{Reason: from.Reason, Message: "source: " + from.Message}
 	}
 	source, b, err := r.source(ctx, s.Namespace, from, notOlderThan)
 	if err != nil {
@@ -45,7 +46,7 @@ func (r Reader) Split(ctx context.Context, s *v1alpha1.ClusterSplit, notOlderTha
 		to := policy.Named(s.Namespace, split.RefOf(class), clusters)
 		if class.Target.Template != nil {
 			target.Made = true
-			ours := to.Cluster != nil && to.Cluster.Labels[v1alpha1.LabelSplit] == desired.LabelValue(s.Name)
+			ours := to.Cluster != nil && to.Cluster.Labels[v1alpha1.LabelSplit] == object.LabelValue(s.Name)
 			if !ours || to.Cluster.Status.Version == "" { // it is about to start for the first time: nobody has to decide anything
 				in.Targets[key] = r.toBeMade(s, class, target, to.Cluster != nil && !ours)
 				continue
@@ -122,7 +123,7 @@ func (r Reader) source(ctx context.Context, namespace string, from policy.Target
 		}
 		maps.DeleteFunc(out.Unreadable, func(vhost, _ string) bool { return !slices.Contains(names, vhost) })
 	}
-	me, err := b.Client.(broker.Guest).WhoAmI(ctx)
+	me, err := b.Client.WhoAmI(ctx)
 	if err != nil {
 		return out, b, err
 	}
@@ -251,8 +252,8 @@ func room(t *split.Target, nodes []broker.Node) {
 }
 
 // SplitPages are the ConfigMaps that hold the current or the approved plan of s, by name, without their data.
-func (r Reader) SplitPages(ctx context.Context, s *v1alpha1.ClusterSplit, which string) (map[desired.Key]desired.Object, error) {
-	live := map[desired.Key]desired.Object{}
-	err := r.live(ctx, &corev1.ConfigMapList{}, live, client.InNamespace(s.Namespace), client.MatchingLabels{v1alpha1.LabelSplit: desired.LabelValue(s.Name), v1alpha1.LabelPlan: which})
+func (r Reader) SplitPages(ctx context.Context, s *v1alpha1.ClusterSplit, which string) (map[object.Key]object.Object, error) {
+	live := map[object.Key]object.Object{}
+	err := r.live(ctx, &corev1.ConfigMapList{}, live, client.InNamespace(s.Namespace), client.MatchingLabels{v1alpha1.LabelSplit: object.LabelValue(s.Name), v1alpha1.LabelPlan: which})
 	return live, err
 }

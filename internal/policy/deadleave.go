@@ -17,14 +17,14 @@ import (
 const deadLetterGrace = 15 * time.Second
 
 // RecordDeadLetters adds to what is recorded what a pass is about to make, and keeps what was made before: it may still be there.
-func RecordDeadLetters(recorded []v1alpha1.OwnedDeadLetter, dead *DeadLetter, actions []Action) []v1alpha1.OwnedDeadLetter {
+func RecordDeadLetters(recorded []v1alpha1.OwnedDeadLetter, dead *DeadLetter, actions []broker.Action) []v1alpha1.OwnedDeadLetter {
 	out := slices.Clone(recorded)
 	if dead == nil {
 		return out
 	}
 	var key *string
 	for _, a := range actions {
-		if a.Verb == Bind {
+		if a.Verb == broker.Bind {
 			key = &a.Binding.RoutingKey
 		}
 	}
@@ -64,7 +64,7 @@ func FormerDeadLetters(recorded []v1alpha1.OwnedDeadLetter, dead *DeadLetter) []
 // DeadDeparture is what becomes of something that was made for dead messages.
 type DeadDeparture struct {
 	// Actions in order. What they cannot do yet is decided again when they are carried out.
-	Actions []Action
+	Actions []broker.Action
 	// Kept says why something of Warren's stays.
 	Kept []string
 }
@@ -129,7 +129,7 @@ func (d *leaver) leaveQueue() bool {
 		d.keep("the dead-letter queue %q stays, since it holds messages", q.Name)
 		return false
 	}
-	d.out.Actions = append(d.out.Actions, Action{Verb: DeleteQueue, Queue: *q, Why: "no policy sends dead messages there any more, and it is empty"})
+	d.out.Actions = append(d.out.Actions, broker.Action{Verb: broker.DeleteQueue, Queue: *q, Why: "no policy sends dead messages there any more, and it is empty"})
 	return true
 }
 
@@ -150,7 +150,7 @@ func (d *leaver) unbind() bool {
 			return false
 		}
 	}
-	d.out.Actions = append(d.out.Actions, Action{Verb: Unbind, Binding: b, Why: "no policy sends dead messages that way any more"})
+	d.out.Actions = append(d.out.Actions, broker.Action{Verb: broker.Unbind, Binding: b, Why: "no policy sends dead messages that way any more"})
 	return true
 }
 
@@ -182,7 +182,7 @@ func (d *leaver) leaveExchange(unbound bool) {
 			return
 		}
 	}
-	d.out.Actions = append(d.out.Actions, Action{Verb: DeleteExchange, Exchange: *d.exchange, Why: "no policy sends dead messages there any more"})
+	d.out.Actions = append(d.out.Actions, broker.Action{Verb: broker.DeleteExchange, Exchange: *d.exchange, Why: "no policy sends dead messages there any more"})
 }
 
 func made(arguments map[string]any) bool {
@@ -252,7 +252,7 @@ func SharesExchange(records []v1alpha1.OwnedDeadLetter, i int, dead *DeadLetter)
 
 // TidyDeadLetters is what a pass does about one record of before, once the policy is in force: the record to keep, or nil when
 // nothing is left of it, and the actions. rollBack: a definition that rollout.rollBack may bring back; nil for none.
-func TidyDeadLetters(o v1alpha1.OwnedDeadLetter, v Vhost, shared bool, rollBack map[string]any, now time.Time) (*v1alpha1.OwnedDeadLetter, []Action) {
+func TidyDeadLetters(o v1alpha1.OwnedDeadLetter, v Vhost, shared bool, rollBack map[string]any, now time.Time) (*v1alpha1.OwnedDeadLetter, []broker.Action) {
 	if o.UnusedSince == nil {
 		since := metav1.NewTime(now.Truncate(time.Second))
 		o.UnusedSince = &since

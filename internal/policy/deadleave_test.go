@@ -70,13 +70,15 @@ func TestDeadLettersAreRecorded(t *testing.T) {
 		}
 		return dead
 	}
-	bind := func(key string) []Action { return []Action{{Verb: Bind, Binding: bound("dlx", "dead", key)}} }
+	bind := func(key string) []broker.Action {
+		return []broker.Action{{Verb: broker.Bind, Binding: bound("dlx", "dead", key)}}
+	}
 	first := of(func(*v1alpha1.DeadLetterSpec) {})
 	records := RecordDeadLetters(nil, first, bind("dead"))
 	for _, c := range []struct {
 		name          string
 		dead          *DeadLetter
-		actions       []Action
+		actions       []broker.Action
 		records, gone int
 	}{
 		{"the same, bound already", first, nil, 1, 0},

@@ -12,7 +12,7 @@ import (
 // DeadPlan is what has to happen so that dead messages arrive.
 type DeadPlan struct {
 	// Actions come before the policy, in order: exchange, queue, binding.
-	Actions []Action
+	Actions []broker.Action
 	// Refusals say why the policy must not be sent.
 	Refusals []Refusal
 	Warnings []string
@@ -94,7 +94,7 @@ func (d deadPlanner) exchange(present *broker.Exchange) bool {
 		d.plan.refuse(v1alpha1.ReasonDeadLetterUnusable, "deadLetter.exchange %q does not exist, and RabbitMQ lets nobody make exchanges called amq.*: choose another name", dead.Exchange.Name)
 		return false
 	default:
-		d.plan.Actions = append(d.plan.Actions, Action{Verb: DeclareExchange, Exchange: dead.Exchange, Why: "dead messages need an exchange before a policy names it", Absent: true})
+		d.plan.Actions = append(d.plan.Actions, broker.Action{Verb: broker.DeclareExchange, Exchange: dead.Exchange, Why: "dead messages need an exchange before a policy names it", Absent: true})
 	}
 	return true
 }
@@ -114,7 +114,7 @@ func (d deadPlanner) queue() {
 	wanted := *d.want.DeadLetter.Queue
 	i := slices.IndexFunc(d.v.Queues, func(q broker.Queue) bool { return q.Name == wanted.Name })
 	if i < 0 {
-		d.plan.Actions = append(d.plan.Actions, Action{Verb: DeclareQueue, Queue: wanted, Why: "dead messages need a queue before a policy sends them there", Absent: true})
+		d.plan.Actions = append(d.plan.Actions, broker.Action{Verb: broker.DeclareQueue, Queue: wanted, Why: "dead messages need a queue before a policy sends them there", Absent: true})
 		return
 	}
 	q := d.v.Queues[i]
@@ -154,7 +154,7 @@ func (d deadPlanner) bind(present *broker.Exchange) {
 			return
 		}
 	}
-	d.plan.Actions = append(d.plan.Actions, Action{Verb: Bind, Binding: binding, Why: "dead messages need a way from their exchange to their queue", Absent: true})
+	d.plan.Actions = append(d.plan.Actions, broker.Action{Verb: broker.Bind, Binding: binding, Why: "dead messages need a way from their exchange to their queue", Absent: true})
 }
 
 // self refuses a dead-letter queue that the policy may be in force on. Where it surely would be, the pattern leaves it out.

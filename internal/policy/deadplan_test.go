@@ -54,14 +54,14 @@ func topology(v Vhost, parts ...any) Vhost {
 }
 
 // actionsOf as `DeclareExchange dlx`.
-func actionsOf(actions []Action) (out []string) {
+func actionsOf(actions []broker.Action) (out []string) {
 	for _, a := range actions {
 		switch a.Verb {
-		case DeclareExchange, DeleteExchange:
+		case broker.DeclareExchange, broker.DeleteExchange:
 			out = append(out, fmt.Sprintf("%s %s", a.Verb, a.Exchange.Name))
-		case DeclareQueue, DeleteQueue:
+		case broker.DeclareQueue, broker.DeleteQueue:
 			out = append(out, fmt.Sprintf("%s %s", a.Verb, a.Queue.Name))
-		case Bind, Unbind:
+		case broker.Bind, broker.Unbind:
 			out = append(out, fmt.Sprintf("%s %s -> %s by %q", a.Verb, a.Binding.Source, a.Binding.Destination, a.Binding.RoutingKey))
 		default:
 			out = append(out, string(a.Verb))

@@ -95,8 +95,8 @@ func PlanDefaults(c *v1alpha1.WorkloadCluster, seen DefaultsSeen) DefaultsPlan {
 	if kind := defaultTypeOf(c); kind != "" && kind != seen.QueueType {
 		switch {
 		case seen.QueueType != "":
-			out.Actions = append(out.Actions, Action{
-				Verb: SetDefaultQueueType, Queue: broker.Queue{VHost: vhost, Type: kind},
+			out.Actions = append(out.Actions, broker.Action{
+				Verb: broker.SetDefaultQueueType, Queue: broker.Queue{VHost: vhost, Type: kind},
 				Why: fmt.Sprintf("queues that are declared without a type are to be %s, not %s", kind, seen.QueueType),
 			})
 		case kind != broker.Classic: // which is what they are where there is nothing to set

@@ -10,12 +10,12 @@ import (
 
 // GrowQueues adds members to quorum queues that have the policy want and fewer members than it asks for, one member a queue
 // and at most so many: each new member copies what the queue holds.
-func GrowQueues(p *v1alpha1.QueuePolicy, want Rendered, v Vhost, most int) []Action {
+func GrowQueues(p *v1alpha1.QueuePolicy, want Rendered, v Vhost, most int) []broker.Action {
 	wanted := copies(p.Spec.Replication)
 	if p.Spec.Replication.Mode != v1alpha1.ReplicationQuorum || !v.Capabilities.GrowsOnRequest {
 		return nil
 	}
-	var out []Action
+	var out []broker.Action
 	for _, m := range broker.Grow(v.Queues, v.Nodes, broker.LoadOf(v.Queues), func(q *broker.Queue) int {
 		if q.Policy == nil || *q.Policy != want.Policy.Name {
 			return 0
@@ -25,14 +25,14 @@ func GrowQueues(p *v1alpha1.QueuePolicy, want Rendered, v Vhost, most int) []Act
 		if len(out) == most {
 			break
 		}
-		out = append(out, Action{Verb: GrowQueue, Queue: *m.Queue, Node: m.Node, Why: fmt.Sprintf("the queue has %d of %d members", len(m.Queue.Members), wanted)})
+		out = append(out, broker.Action{Verb: broker.GrowQueue, Queue: *m.Queue, Node: m.Node, Why: fmt.Sprintf("the queue has %d of %d members", len(m.Queue.Members), wanted)})
 	}
 	return out
 }
 
 // OnlyReplicas tells whether actions change nothing but who has the messages of queues, so that what was read of policies is still true.
-func OnlyReplicas(actions []Action) bool {
-	return !slices.ContainsFunc(actions, func(a Action) bool { return a.Verb != GrowQueue && a.Verb != SyncQueue })
+func OnlyReplicas(actions []broker.Action) bool {
+	return !slices.ContainsFunc(actions, func(a broker.Action) bool { return a.Verb != broker.GrowQueue && a.Verb != broker.SyncQueue })
 }
 
 // MembersAsked answers how many members the policies in force, or its own arguments, ask for of a quorum queue; 0 for none.

@@ -13,7 +13,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
-	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/object"
 )
 
 // KeyPlan of the ConfigMaps with a plan.
@@ -44,7 +44,7 @@ func PageName(split, which string, i int) string {
 }
 
 // Pages are the ConfigMaps that hold a plan. One after another they are one file of gzip.
-func Pages(s *v1alpha1.ClusterSplit, which string, p *Plan) ([]desired.Object, error) {
+func Pages(s *v1alpha1.ClusterSplit, which string, p *Plan) ([]object.Object, error) {
 	text, err := json.Marshal(p)
 	if err != nil {
 		return nil, err
@@ -56,14 +56,14 @@ func Pages(s *v1alpha1.ClusterSplit, which string, p *Plan) ([]desired.Object, e
 	if err != nil {
 		return nil, err
 	}
-	var out []desired.Object
+	var out []object.Object
 	for i, part := range parts {
 		out = append(out, &corev1.ConfigMap{
 			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
 			ObjectMeta: metav1.ObjectMeta{
 				Namespace: s.Namespace, Name: PageName(s.Name, which, i), Annotations: map[string]string{v1alpha1.AnnotationPlanRevision: p.Revision},
 				Labels: map[string]string{
-					"app.kubernetes.io/name": "warren-split", "app.kubernetes.io/instance": desired.LabelValue(s.Name), desired.LabelManagedBy: desired.ManagedBy, v1alpha1.LabelSplit: desired.LabelValue(s.Name), v1alpha1.LabelPlan: which,
+					"app.kubernetes.io/name": "warren-split", "app.kubernetes.io/instance": object.LabelValue(s.Name), object.LabelManagedBy: object.ManagedBy, v1alpha1.LabelSplit: object.LabelValue(s.Name), v1alpha1.LabelPlan: which,
 				},
 				OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(s, v1alpha1.GroupVersion.WithKind("ClusterSplit"))},
 			},
@@ -111,12 +111,12 @@ func pack(text []byte, most int) ([][]byte, error) {
 }
 
 // Settled tells whether the ConfigMaps that the status names are there, with this revision, and no others.
-func Settled(s *v1alpha1.ClusterSplit, live map[desired.Key]desired.Object, revision string) bool {
+func Settled(s *v1alpha1.ClusterSplit, live map[object.Key]object.Object, revision string) bool {
 	if s.Status.Plan == nil || len(live) != len(s.Status.Plan.ConfigMaps) {
 		return false
 	}
 	for _, name := range s.Status.Plan.ConfigMaps {
-		page := live[desired.Key{Kind: "ConfigMap", Name: name}]
+		page := live[object.Key{Kind: "ConfigMap", Name: name}]
 		if page == nil || !metav1.IsControlledBy(page, s) || page.GetAnnotations()[v1alpha1.AnnotationPlanRevision] != revision {
 			return false
 		}
@@ -125,37 +125,37 @@ func Settled(s *v1alpha1.ClusterSplit, live map[desired.Key]desired.Object, revi
 }
 
 // ownPage reports whether a page belongs to the split. A restore from a backup may drop owner references.
-func ownPage(s *v1alpha1.ClusterSplit, page desired.Object) bool {
+func ownPage(s *v1alpha1.ClusterSplit, page object.Object) bool {
 	labels := page.GetLabels()
-	restored := metav1.GetControllerOf(page) == nil && labels[v1alpha1.LabelSplit] == desired.LabelValue(s.Name) &&
+	restored := metav1.GetControllerOf(page) == nil && labels[v1alpha1.LabelSplit] == object.LabelValue(s.Name) &&
 		labels[v1alpha1.LabelPlan] != ""
 	return restored || metav1.IsControlledBy(page, s)
 }
 
 // Replace says how the pages that are there become those that are wanted. A ConfigMap of such a name that somebody else made is left
 // alone, and then nothing is written.
-func Replace(s *v1alpha1.ClusterSplit, wanted []desired.Object, live map[desired.Key]desired.Object) (desired.Plan, error) {
-	var out desired.Plan
-	keep := map[desired.Key]bool{}
-	for _, object := range wanted {
-		key := desired.KeyOf(object)
+func Replace(s *v1alpha1.ClusterSplit, wanted []object.Object, live map[object.Key]object.Object) (object.Plan, error) {
+	var out object.Plan
+	keep := map[object.Key]bool{}
+	for _, obj := range wanted {
+		key := object.KeyOf(obj)
 		keep[key] = true
 		if there := live[key]; there != nil && !ownPage(s, there) {
 			out.Taken = append(out.Taken, fmt.Sprintf("%s %s exists and does not belong to this ClusterSplit", key.Kind, key.Name))
 		}
-		intent, err := desired.Intent(object)
+		intent, err := object.Intent(obj)
 		if err != nil {
-			return desired.Plan{}, err
+			return object.Plan{}, err
 		}
 		out.Apply = append(out.Apply, intent)
 	}
-	for key, object := range live {
-		if !keep[key] && ownPage(s, object) {
-			out.Delete = append(out.Delete, object)
+	for key, obj := range live {
+		if !keep[key] && ownPage(s, obj) {
+			out.Delete = append(out.Delete, obj)
 		}
 	}
 	if len(out.Taken) > 0 {
-		return desired.Plan{Taken: out.Taken}, nil
+		return object.Plan{Taken: out.Taken}, nil
 	}
 	return out, nil
 }

@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/object"
 )
 
 // A plan that is too large for one ConfigMap is in several, which one after another are one file.
@@ -62,14 +62,14 @@ func TestReplacePages(t *testing.T) {
 	if err != nil || len(pages) != 1 {
 		t.Fatalf("%v %v", pages, err)
 	}
-	live := map[desired.Key]desired.Object{}
+	live := map[object.Key]object.Object{}
 	plan, err := Replace(s, pages, live)
 	if err != nil || len(plan.Apply) != 1 || Settled(s, live, "one") {
 		t.Errorf("first: %+v %v", plan, err)
 	}
-	second := pages[0].DeepCopyObject().(desired.Object)
+	second := pages[0].DeepCopyObject().(object.Object)
 	second.SetName(PageName("s", Current, 1))
-	live[desired.KeyOf(pages[0])], live[desired.KeyOf(second)] = pages[0], second
+	live[object.KeyOf(pages[0])], live[object.KeyOf(second)] = pages[0], second
 	s.Status.Plan = &v1alpha1.SplitPlan{ConfigMaps: []string{"s-plan", "s-plan-2"}}
 	if !Settled(s, live, "one") || Settled(s, live, "two") {
 		t.Error("two pages of revision one are settled, and no others")

@@ -9,6 +9,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/tuning"
 )
@@ -67,7 +68,7 @@ func Manifest(namespace, split string, c v1alpha1.SplitClass) ([]byte, error) {
 	}
 	return json.Marshal(map[string]any{
 		"apiVersion": v1alpha1.GroupVersion.String(), "kind": "WorkloadCluster", "spec": spec,
-		"metadata": map[string]any{"namespace": namespace, "name": c.Name, "labels": map[string]any{v1alpha1.LabelSplit: desired.LabelValue(split)}},
+		"metadata": map[string]any{"namespace": namespace, "name": c.Name, "labels": map[string]any{v1alpha1.LabelSplit: object.LabelValue(split)}},
 	})
 }
 

@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/policy"
 )
 
 // verdict is the value of one condition.
@@ -31,12 +32,7 @@ func unknown(reason, message string) verdict {
 }
 
 // Problem is why a pass could not do what the spec says, and what to do about it.
-type Problem struct {
-	// Reason for a condition, in CamelCase.
-	Reason string
-	// Message for a person.
-	Message string
-}
+type Problem = policy.Refusal
 
 // setter writes conditions of one generation at one time.
 type setter struct {

@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/policy/rollout"
 )
@@ -43,7 +44,7 @@ type PolicyOn struct {
 	Overlap *policy.Overlap
 	// Actions that were decided, Wrote whether any was carried out, and Done whether the broker has all as it should be. Why
 	// says what is waited for when not, with a reason for a condition.
-	Actions        []policy.Action
+	Actions        []broker.Action
 	Wrote, Done    bool
 	Why, WhyReason string
 	// ReadAt is when the broker was asked for what was decided on, and LookAgain how soon to look again; 0 is at the next poll.

@@ -12,17 +12,17 @@ import (
 // of the user changes.
 func testAccounts(t *testing.T, s *subject) {
 	ctx := context.Background()
-	admin := s.client(t).(broker.Accounts)
+	admin := s.client(t)
 	const name = prefix + "admin ö"
 	t.Cleanup(func() {
 		if err := admin.DeleteUser(ctx, name); err != nil && !broker.IsNotFound(err) {
 			t.Errorf("clean up: %v", err)
 		}
 	})
-	as := func(password string) broker.Accounts {
+	as := func(password string) broker.Client {
 		target := s.target()
 		target.Username, target.Password = name, password
-		return connect(t, target, s.options()).(broker.Accounts)
+		return connect(t, target, s.options())
 	}
 	refused := func(password string) {
 		t.Helper()
@@ -56,7 +56,7 @@ func testAccounts(t *testing.T, s *subject) {
 		if !slices.Contains(all, limit) {
 			t.Errorf("the user's limit is gone: %+v", all)
 		}
-		if _, err := as("third").(broker.Client).Policies(ctx, "/"); err != nil {
+		if _, err := as("third").Policies(ctx, "/"); err != nil {
 			t.Errorf("the user's permissions are gone: %v", err)
 		}
 	})
@@ -73,7 +73,7 @@ func testAccounts(t *testing.T, s *subject) {
 // testLimits: limits of vhosts and users come and go by name, and nothing is made for those that do not exist.
 func testLimits(t *testing.T, s *subject) {
 	ctx, client := context.Background(), s.client(t)
-	admin := client.(broker.Accounts)
+	admin := client
 	vhost := s.vhost(t, client, "/limits")
 	const user = prefix + "limited"
 	must(t, admin.PutUser(ctx, broker.User{Name: user, Password: "a secret of its own"}))

@@ -12,7 +12,7 @@ import (
 func testDefaultQueueType(t *testing.T, s *subject) {
 	ctx, client := context.Background(), s.client(t)
 	vhost := s.vhost(t, client, "/d")
-	guest := client.(broker.Guest)
+	guest := client
 	must(t, guest.PutDescribedVHost(ctx, broker.VHost{Name: vhost, Description: "a, b", Tags: []string{"x", "y"}}))
 	kind, err := client.DefaultQueueType(ctx, vhost)
 	must(t, err)

@@ -11,10 +11,7 @@ import (
 // testGuests: a tenant's vhost and user carry a tag by which they are told from those that only have such a name.
 func testGuests(t *testing.T, s *subject) {
 	ctx, client := context.Background(), s.client(t)
-	guest, ok := client.(broker.Guest)
-	if !ok {
-		t.Fatal("the client is not a guest")
-	}
+	var guest broker.Guest = client
 	name := s.vhost(t, client, "-guest")
 	find := func() (vhost broker.VHost) {
 		t.Helper()

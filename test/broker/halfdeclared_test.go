@@ -51,7 +51,7 @@ func proveHalfDeclared(t *testing.T, s *subject, at *brokers.Broker) {
 	w.queue(t, half, broker.Quorum)
 	w.fill(t, half, 3)
 	w.queue(t, half, broker.Quorum) // one that works stays what it is
-	if nothing, err := w.client.(broker.Fetcher).HoldsNothing(t.Context(), w.vhost, half); nothing || err != nil {
+	if nothing, err := w.client.HoldsNothing(t.Context(), w.vhost, half); nothing || err != nil {
 		t.Errorf("its messages are gone (%v)", err)
 	}
 }

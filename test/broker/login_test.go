@@ -17,7 +17,7 @@ func proveLogin(t *testing.T, w world) {
 	nodes, err := w.client.Nodes(t.Context())
 	must(t, err)
 	const name, file = prefix + "lost it", "/tmp/warren-password"
-	accounts := w.client.(broker.Accounts)
+	accounts := w.client
 	t.Cleanup(func() { must(t, accounts.DeleteUser(context.Background(), name)) })
 	for _, password := range []string{"first", `a # "b" 'c' $(d) ö`, `a # "b" 'c' $(d) ö`} {
 		for _, command := range desired.SetLogin(nodes[0].Name, name, "1").Commands {
@@ -32,7 +32,7 @@ func proveLogin(t *testing.T, w world) {
 		target := w.s.target()
 		target.Username, target.Password = name, password
 		as := connect(t, target, w.s.options())
-		if me, err := as.(broker.Accounts).WhoAmI(t.Context()); err != nil || len(me.Tags) != 1 || me.Tags[0] != broker.Administrator {
+		if me, err := as.WhoAmI(t.Context()); err != nil || len(me.Tags) != 1 || me.Tags[0] != broker.Administrator {
 			t.Errorf("with %s: %+v, %v", password, me, err)
 		}
 		if _, err := as.Policies(t.Context(), "/"); err != nil {

@@ -135,11 +135,11 @@ func (w world) bring(t *testing.T, p *v1alpha1.QueuePolicy) policy.Rendered {
 	ctx := context.Background()
 	for _, action := range plan.Actions {
 		switch action.Verb {
-		case policy.DeclareExchange:
+		case broker.DeclareExchange:
 			must(t, w.client.PutExchange(ctx, action.Exchange))
-		case policy.DeclareQueue:
+		case broker.DeclareQueue:
 			must(t, w.client.PutQueue(ctx, action.Queue))
-		case policy.Bind:
+		case broker.Bind:
 			must(t, w.client.PutBinding(ctx, action.Binding))
 		default:
 			t.Fatalf("unexpected action %+v", action)
@@ -407,7 +407,7 @@ func proveDeadLetters(t *testing.T, w world) {
 	if got := len(w.drain(t, "dead")); got != 400 {
 		t.Errorf("%d dead letters", got)
 	}
-	var actions []policy.Action
+	var actions []broker.Action
 	eventually(t, func() (bool, string) {
 		leaves := policy.DepartDeadLetters(record, w.snapshot(t), true, false)
 		actions = leaves.Actions
@@ -427,7 +427,7 @@ func proveDefaultDeadLetters(t *testing.T, w world) {
 	cluster := &v1alpha1.WorkloadCluster{Spec: v1alpha1.WorkloadClusterSpec{
 		WorkloadClass: "runtime", Defaults: &v1alpha1.ClusterDefaults{VHosts: []string{w.vhost}, DeadLetter: &v1alpha1.DefaultDeadLetter{}},
 	}}
-	plan := func() []policy.Action {
+	plan := func() []broker.Action {
 		got := policy.PlanDefaults(cluster, policy.DefaultsSeen{Vhost: w.snapshot(t), Complete: true})
 		if len(got.Refusals)+len(got.Warnings) > 0 {
 			t.Errorf("refused or warned: %+v", got)
@@ -436,11 +436,11 @@ func proveDefaultDeadLetters(t *testing.T, w world) {
 	}
 	for _, a := range plan() {
 		switch a.Verb {
-		case policy.DeclareExchange:
+		case broker.DeclareExchange:
 			must(t, w.client.PutExchange(ctx, a.Exchange))
-		case policy.DeclareQueue:
+		case broker.DeclareQueue:
 			must(t, w.client.PutQueue(ctx, a.Queue))
-		case policy.Bind:
+		case broker.Bind:
 			must(t, w.client.PutBinding(ctx, a.Binding))
 		default:
 			t.Errorf("not expected: %+v", a)

@@ -17,7 +17,7 @@ import (
 // proveClosedVhost: what the replacement of a queue rests on. While a vhost lets nobody in, those who are there go on until they are disconnected, and not for a message longer; queues can
 // be declared, bound and deleted; a shovel that runs goes on. A queue with messages or consumers is not deleted.
 func proveClosedVhost(t *testing.T, w world) {
-	ctx, api := context.Background(), w.client.(broker.Replacer)
+	ctx, api := context.Background(), w.client
 	const user = prefix + "publisher"
 	must(t, api.PutUser(ctx, broker.User{Name: user, Password: "secret"}))
 	t.Cleanup(func() { must(t, api.DeleteUser(ctx, user)) })

@@ -14,7 +14,7 @@ import (
 func testTelling(t *testing.T, s *subject) {
 	ctx, client := context.Background(), s.client(t)
 	vhost := s.vhost(t, client, "/x") // 4.3 cannot say that an exchange is in use where the name is not ASCII
-	fetcher := client.(broker.Fetcher)
+	fetcher := client
 	_, err := fetcher.Tell(ctx, vhost, "x", "1")
 	if kind := broker.KindOf(err); kind != broker.NotFound && kind != broker.Invalid {
 		t.Errorf("an exchange that is not there: %v", err)
@@ -58,7 +58,7 @@ func testTelling(t *testing.T, s *subject) {
 func testShovels(t *testing.T, s *subject) {
 	ctx, client := context.Background(), s.client(t)
 	vhost := s.vhost(t, client, "/ö")
-	guest, fetcher := client.(broker.Guest), client.(broker.Fetcher)
+	guest, fetcher := client, client
 	const user, name = "warren-contract-reader", "warren-contract"
 	must(t, guest.PutUser(ctx, broker.User{Name: user, Password: "a secret"}))
 	t.Cleanup(func() { must(t, guest.DeleteUser(ctx, user)) })
@@ -115,14 +115,14 @@ func testConsumers(t *testing.T, s *subject) {
 	vhost := s.vhost(t, client, "/ö")
 	must(t, client.PutQueue(ctx, broker.Queue{VHost: vhost, Name: "q/ö", Durable: true}))
 	s.publish(t, vhost, "q/ö", 3)
-	if consumers, err := client.(broker.Fetcher).ConsumersOf(ctx, vhost, "q/ö"); len(consumers) > 0 || err != nil {
+	if consumers, err := client.ConsumersOf(ctx, vhost, "q/ö"); len(consumers) > 0 || err != nil {
 		t.Errorf("nobody consumes: %+v, %v", consumers, err)
 	}
 	s.hold(t, vhost, "q/ö", 2)
 	eventually(t, func() (bool, string) {
-		consumers, err := client.(broker.Fetcher).ConsumersOf(ctx, vhost, "q/ö")
+		consumers, err := client.ConsumersOf(ctx, vhost, "q/ö")
 		return err == nil && len(consumers) == 1 && consumers[0].Tag != "" && consumers[0].User != "" && strings.Contains(consumers[0].Connection, " -> "), fmt.Sprintf("%+v, %v", consumers, err)
 	})
-	_, err := client.(broker.Fetcher).ConsumersOf(ctx, vhost, "absent")
+	_, err := client.ConsumersOf(ctx, vhost, "absent")
 	s.wantKind(t, err, broker.NotFound)
 }

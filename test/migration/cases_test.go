@@ -173,7 +173,7 @@ func globalQoS(t *testing.T) {
 	must(t, err)
 	connection := ""
 	until(t, "the statistics show the consumer", func() bool {
-		found, err := v.api.(broker.Fetcher).GlobalQoS(t.Context(), v.vhost)
+		found, err := v.api.GlobalQoS(t.Context(), v.vhost)
 		must(t, err)
 		connection = found["q"].Connection
 		return connection != ""
@@ -234,7 +234,7 @@ func earlierRelease(t *testing.T) {
 		"dest-queue": transit})
 	until(t, "the transit queue has the messages", func() bool { return v.ready(transit) == 400 })
 	must(t, v.api.PutExchange(t.Context(), migration.GateOf(v.vhost, string(m.object.UID), nil)))
-	must(t, v.api.(broker.Guest).PutLimit(t.Context(), broker.Limit{Of: v.vhost, Name: broker.MaxConnections}))
+	must(t, v.api.PutLimit(t.Context(), broker.Limit{Of: v.vhost, Name: broker.MaxConnections}))
 	m.object.Status = v1alpha1.QueueMigrationStatus{Ledger: "H", InFlight: []v1alpha1.MovingQueue{{Name: "q", Since: metav1.Now()}}}
 	must(t, lab.Kube.Status().Update(t.Context(), m.object))
 	m.start()
@@ -299,7 +299,7 @@ func appliedAgain(t *testing.T) {
 func secretDeleted(t *testing.T) {
 	from, to := tenants(t, old, now)
 	from.queue("q", nil)
-	guest, user := from.api.(broker.Guest), from.vhost+"-fenced"
+	guest, user := from.api, from.vhost+"-fenced"
 	must(t, guest.PutUser(t.Context(), broker.User{Name: user, Password: "secret"}))
 	m := newMove(from, to, "q")
 	m.object.Spec.FencedUsers = []string{user}

@@ -41,11 +41,11 @@ func (g *ground) checks(t *testing.T) {
 		must(t, api.PutQueue(t.Context(), broker.Queue{VHost: "/", Name: queue, Durable: true}))
 		must(t, api.PutBinding(t.Context(), broker.Binding{VHost: "/", Source: "amq.fanout", Destination: queue}))
 	}
-	_, err := source.(broker.Fetcher).Tell(t.Context(), "/", "amq.fanout", "hello")
+	_, err := source.Tell(t.Context(), "/", "amq.fanout", "hello")
 	must(t, err)
 	fetch := func(hosts string) {
 		at := migration.Where{Hosts: strings.Split(hosts, ","), VHost: "/", TLS: true}
-		must(t, target.(broker.Fetcher).PutFetch(t.Context(),
+		must(t, target.PutFetch(t.Context(),
 			broker.Fetch{VHost: "/", Name: queue, Queue: queue, Exchange: "amq.fanout", Prefetch: 10,
 				Target: broker.Capabilities{PredeclaredShovels: true},
 				From:   at.Addresses(to.Username, to.Password, migration.Trust{File: to.AuthoritiesFile})}))
@@ -57,16 +57,16 @@ func (g *ground) checks(t *testing.T) {
 			return err == nil && strings.Contains(string(log), "hostname_check_failed")
 		})
 	})
-	nothing, err := source.(broker.Fetcher).HoldsNothing(t.Context(), "/", queue)
+	nothing, err := source.HoldsNothing(t.Context(), "/", queue)
 	if nothing || err != nil {
 		t.Errorf("the message has gone (%v)", err)
 	}
 	fetch(to.told.Hosts)
 	until(t, "the target has the message", func() bool {
-		nothing, err := target.(broker.Fetcher).HoldsNothing(t.Context(), "/", queue)
+		nothing, err := target.HoldsNothing(t.Context(), "/", queue)
 		return !nothing && err == nil
 	})
-	must(t, target.(broker.Fetcher).DeleteShovel(t.Context(), "/", queue))
+	must(t, target.DeleteShovel(t.Context(), "/", queue))
 }
 
 // fault is what happens while the target fetches. It is over when it returns.
@@ -197,7 +197,7 @@ func named(address string) string { return strings.Replace(address, "127.0.0.1",
 
 // login of Warren, as it is told.
 func (e end) login(t *testing.T) error {
-	return connect(t, e.Target).(broker.Guest).PutUser(t.Context(), broker.User{Name: e.told.Username, Password: e.told.Password, Tags: []string{broker.Administrator}})
+	return connect(t, e.Target).PutUser(t.Context(), broker.User{Name: e.told.Username, Password: e.told.Password, Tags: []string{broker.Administrator}})
 }
 
 // survive faults, one after the other, with one move for each ordering.
@@ -403,13 +403,13 @@ func (g *ground) meddle(ctx context.Context, scenes ...*scene) error {
 		if err := errors.Join(source.PutQueue(ctx, broker.Queue{VHost: s.vhost, Name: spy.Destination, Durable: true}), source.PutBinding(ctx, spy)); err != nil {
 			return err
 		}
-		users, err := source.(broker.Guest).Users(ctx)
+		users, err := source.Users(ctx)
 		if err != nil {
 			return err
 		}
 		for _, user := range users {
 			if strings.HasPrefix(user.Name, migration.Prefix(string(s.object.UID))) { // the shovel has the same name
-				err := errors.Join(source.(broker.Guest).DeleteUser(ctx, user.Name), target.(broker.Fetcher).DeleteShovel(ctx, s.vhost, user.Name))
+				err := errors.Join(source.DeleteUser(ctx, user.Name), target.DeleteShovel(ctx, s.vhost, user.Name))
 				if err != nil && !broker.IsNotFound(err) {
 					return err
 				}

@@ -24,7 +24,7 @@ import (
 func TestOrderIsKeptWithAPlainPublisher(t *testing.T) {
 	t.Parallel()
 	const user, password = "legacy-shop", "secret"
-	guest := admin(t, old).(broker.Guest)
+	guest := admin(t, old)
 	must(t, guest.PutUser(t.Context(), broker.User{Name: user, Password: password}))
 	s := newScene(t, "fenced", func(m *v1alpha1.QueueMigration) {
 		m.Spec.Strategy, m.Spec.Ordering, m.Spec.FencedUsers = v1alpha1.StrategyShovel, v1alpha1.OrderingStrict, []string{user}

@@ -57,10 +57,10 @@ func newTenant(t *testing.T, at *brokers.Broker, name string) *tenant {
 	v := &tenant{t: t, at: at, vhost: name, target: at.Target()}
 	v.target.Key, v.target.Username, v.target.Password = name, name, "secret"
 	user := broker.User{Name: name, Password: v.target.Password, Tags: []string{broker.Administrator}}
-	must(t, admin(t, at).(broker.Guest).PutUser(t.Context(), user))
+	must(t, admin(t, at).PutUser(t.Context(), user))
 	v.api = connect(t, v.target)
 	must(t, v.api.PutVHost(t.Context(), name))
-	must(t, v.api.(broker.Guest).PermitAll(t.Context(), name, name))
+	must(t, v.api.PermitAll(t.Context(), name, name))
 	return v
 }
 

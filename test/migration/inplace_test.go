@@ -81,7 +81,7 @@ var placeQueues = []string{"worker.jobs", "worker.mail", "worker.plain", "worker
 func newPlace(t *testing.T, at *brokers.Broker) *place {
 	t.Helper()
 	name, ctx := "place-"+strings.ReplaceAll(at.Version, ".", "-"), t.Context()
-	guest := admin(t, at).(broker.Guest)
+	guest := admin(t, at)
 	target := at.Target()
 	target.Key, target.Username, target.Password = name, name, "of its own"
 	must(t, guest.PutUser(ctx, broker.User{Name: name, Password: target.Password, Tags: []string{broker.Administrator}}))
@@ -89,8 +89,8 @@ func newPlace(t *testing.T, at *brokers.Broker) *place {
 	api, err := management.NewConnector(management.Options{CallTimeout: time.Minute}).Connect(target)
 	must(t, err)
 	must(t, api.PutVHost(ctx, name))
-	must(t, api.(broker.Guest).PermitAll(ctx, name, name))
-	must(t, api.(broker.Guest).PermitAll(ctx, name+"-app", name))
+	must(t, api.PermitAll(ctx, name, name))
+	must(t, api.PermitAll(ctx, name+"-app", name))
 	p := &place{at: at, vhost: name, api: api, object: &v1alpha1.QueueMigration{ObjectMeta: metav1.ObjectMeta{Namespace: name, Name: "to-quorum"}, Spec: v1alpha1.QueueMigrationSpec{
 		Source: v1alpha1.SplitSource{ConnectionSecretRef: &v1alpha1.LocalSecretReference{Name: "rabbit"}}, VHost: name, Strategy: v1alpha1.StrategyShovel,
 	}}}
@@ -193,7 +193,7 @@ func (p *place) whole(t *testing.T) {
 	if len(bindings) != 1 || bindings[0].Destination != "worker.mail" || bindings[0].RoutingKey != "m" {
 		t.Errorf("bindings are %+v", bindings)
 	}
-	limits, err := p.api.(broker.Accounts).Limits(t.Context())
+	limits, err := p.api.Limits(t.Context())
 	must(t, err)
 	for _, l := range limits {
 		if l.Of == p.vhost {

@@ -213,7 +213,7 @@ func newSceneBetween(t *testing.T, source, target end, name string, edit func(*v
 		api := connect(t, at.Target)
 		must(t, api.PutVHost(t.Context(), name))
 		for _, user := range []string{at.Username, at.told.Username} {
-			must(t, api.(broker.Guest).PermitAll(t.Context(), user, name))
+			must(t, api.PermitAll(t.Context(), user, name))
 		}
 		must(t, lab.Secret(t.Context(), name, secret, at.told))
 	}
@@ -298,7 +298,7 @@ func (s *scene) nothingLeft() {
 	}
 	shovels, err := connect(s.t, s.target.Target).Shovels(s.t.Context())
 	must(s.t, err)
-	users, err := connect(s.t, s.source.Target).(broker.Guest).Users(s.t.Context())
+	users, err := connect(s.t, s.source.Target).Users(s.t.Context())
 	must(s.t, err)
 	prefix := migration.Prefix(string(s.object.UID))
 	for _, shovel := range shovels {

@@ -44,7 +44,7 @@ func TestAShovelBringsItsPortionAndEnds(t *testing.T) {
 			must(t, ends[1].ExchangeDeclare(queue, "fanout", true, false, false, false, nil))
 			must(t, ends[1].QueueBind(queue, "", queue, false, nil))
 			from := url.URL{Scheme: "amqp", User: url.UserPassword(way[0].Username, way[0].Password), Host: way[0].Target().Hosts}
-			must(t, target.(broker.Fetcher).PutFetch(t.Context(),
+			must(t, target.PutFetch(t.Context(),
 				broker.Fetch{VHost: "/", Name: queue, From: []string{from.String()}, Queue: queue, Exchange: queue, Prefetch: 2,
 					Most: portion, Target: capabilities}))
 			for began := time.Now(); ; time.Sleep(200 * time.Millisecond) {

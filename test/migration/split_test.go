@@ -140,9 +140,9 @@ func (s *splitScene) approve(move int32) {
 func (s *splitScene) fillSource() {
 	api, ctx, vhost := admin(s.t, old), s.t.Context(), s.object.Namespace
 	must(s.t, api.PutVHost(ctx, vhost))
-	must(s.t, api.(broker.Guest).PermitAll(ctx, old.Username, vhost))
-	must(s.t, api.(broker.Guest).PutUser(ctx, broker.User{Name: "app", Password: "secret"}))
-	must(s.t, api.(broker.Guest).PermitAll(ctx, "app", vhost))
+	must(s.t, api.PermitAll(ctx, old.Username, vhost))
+	must(s.t, api.PutUser(ctx, broker.User{Name: "app", Password: "secret"}))
+	must(s.t, api.PermitAll(ctx, "app", vhost))
 	for _, class := range []string{"runtime", "worker"} {
 		s.object.Spec.Classes = append(s.object.Spec.Classes, v1alpha1.SplitClass{
 			Name: class, Queues: []string{"^" + class + `\.`}, VHosts: []string{vhost}, ClientsDeclareQuorum: true,

@@ -66,7 +66,7 @@ func TestASplitKeepsRetriesAndClients(t *testing.T) {
 	if shovelled != 300 {
 		t.Errorf("%d of 300 retries moved while they waited and came back with their routing key", shovelled)
 	}
-	accepts, err := to.api.(broker.Fetcher).Redeclaration(t.Context(), name, "probe")
+	accepts, err := to.api.Redeclaration(t.Context(), name, "probe")
 	if err != nil || accepts != (broker.Redeclaration{Untyped: true, Classic: true}) {
 		t.Errorf("the probe reports %+v (%v)", accepts, err)
 	}
@@ -148,7 +148,7 @@ func TestRelaxedChecksNeedADefaultQueueTypeBefore4(t *testing.T) {
 					return err == nil
 				}
 				seen := broker.Redeclaration{Untyped: declares(nil), Classic: declares(amqp.Table{"x-queue-type": "classic"})}
-				probed, err := v.api.(broker.Fetcher).Redeclaration(t.Context(), v.vhost, "probe")
+				probed, err := v.api.Redeclaration(t.Context(), v.vhost, "probe")
 				if err != nil || seen != want || probed != want {
 					t.Errorf("clients see %+v and the probe %+v, want %+v (%v)", seen, probed, want, err)
 				}

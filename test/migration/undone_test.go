@@ -76,7 +76,7 @@ func (s *splitScene) wayBack() (back []*v1alpha1.QueueMigration) {
 		}}
 		if m.Spec.WorkloadClass == "worker" {
 			from := s.address[fmt.Sprintf("%s:%d", desired.ClientHost(was.Namespace, "worker"), desired.PortAMQP)]
-			must(s.t, admin(s.t, from).(broker.Guest).PermitAll(s.t.Context(), from.Username, was.Spec.VHost))
+			must(s.t, admin(s.t, from).PermitAll(s.t.Context(), from.Username, was.Spec.VHost))
 			must(s.t, lab.Secret(s.t.Context(), was.Namespace, "worker", from.Target()))
 			m.Spec.Strategy, m.Spec.Source = v1alpha1.StrategyShovel, v1alpha1.SplitSource{ConnectionSecretRef: &v1alpha1.LocalSecretReference{Name: "worker"}}
 		}

@@ -16,7 +16,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"sigs.k8s.io/yaml"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
@@ -24,9 +23,9 @@ import (
 	"github.com/warren-mq/warren/internal/bench/benchtest"
 	"github.com/warren-mq/warren/internal/bench/plan"
 	"github.com/warren-mq/warren/internal/bench/report"
-	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/golden"
 	"github.com/warren-mq/warren/internal/load"
+	"github.com/warren-mq/warren/internal/object"
 )
 
 func input() Input {
@@ -155,19 +154,19 @@ func TestMissingAndObsolete(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	live := map[desired.Key]desired.Object{}
+	live := map[object.Key]object.Object{}
 	all, err := Missing(in.Benchmark, wanted, live)
 	if err != nil || len(all.Apply) != len(wanted) {
 		t.Fatalf("%d of %d objects are made, error %v", len(all.Apply), len(wanted), err)
 	}
 	for _, o := range wanted {
-		live[desired.KeyOf(o)] = o
+		live[object.KeyOf(o)] = o
 	}
 	if none, err := Missing(in.Benchmark, wanted, live); err != nil || len(none.Apply)+len(none.Taken) > 0 {
 		t.Errorf("%+v, error %v", none, err)
 	}
 	name := RunName("baseline", in.Run.ID)
-	foreign := map[desired.Key]desired.Object{{Kind: "Role", Name: name}: &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: name}}}
+	foreign := map[object.Key]object.Object{{Kind: "Role", Name: name}: &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: name}}}
 	if taken, err := Missing(in.Benchmark, wanted, foreign); err != nil || len(taken.Taken) != 1 || len(taken.Apply) > 0 {
 		t.Errorf("%+v, error %v", taken, err)
 	}
@@ -175,12 +174,12 @@ func TestMissingAndObsolete(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	live[desired.KeyOf(kept)] = kept
+	live[object.KeyOf(kept)] = kept
 	page, err := Report(in, report.Input{Results: []bench.Result{{Scenario: in.Scenarios[0]}}})
 	if err != nil || page.Immutable == nil || !*page.Immutable || page.Name != name+"-report" {
 		t.Fatalf("%+v, error %v", page, err)
 	}
-	live[desired.KeyOf(page)] = page
+	live[object.KeyOf(page)] = page
 	record := []v1alpha1.RunRecord{{ID: in.Run.ID}}
 	for what, c := range map[string]struct {
 		started int64

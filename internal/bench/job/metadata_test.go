@@ -6,13 +6,13 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/object"
 )
 
 func TestTheJobHasTheMetadataOfTheGenerator(t *testing.T) {
 	in := input()
 	in.Benchmark.Spec.Generator.Jobs = v1alpha1.JobMetadata{
-		Labels:      map[string]string{"team": "a", desired.LabelManagedBy: "me"},
+		Labels:      map[string]string{"team": "a", object.LabelManagedBy: "me"},
 		Annotations: map[string]string{"linkerd.io/inject": "disabled"},
 	}
 	objects, err := Build(in, NewPlan(in))
@@ -21,7 +21,7 @@ func TestTheJobHasTheMetadataOfTheGenerator(t *testing.T) {
 	}
 	run := objects[len(objects)-1].(*batchv1.Job)
 	pod := run.Spec.Template
-	if run.Labels["team"] != "a" || pod.Labels["team"] != "a" || pod.Labels[desired.LabelManagedBy] != desired.ManagedBy ||
+	if run.Labels["team"] != "a" || pod.Labels["team"] != "a" || pod.Labels[object.LabelManagedBy] != object.ManagedBy ||
 		len(pod.Annotations) != 1 {
 		t.Errorf("the Job has %v, and its pods %+v", run.Labels, pod.ObjectMeta)
 	}

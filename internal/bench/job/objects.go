@@ -18,6 +18,7 @@ import (
 	"github.com/warren-mq/warren/internal/bench/plan"
 	"github.com/warren-mq/warren/internal/bench/report"
 	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/object"
 )
 
 // Input is all that the objects of a run depend on.
@@ -74,7 +75,7 @@ func owned(b *v1alpha1.Benchmark) []metav1.OwnerReference {
 
 // Build returns the objects of a run in the order in which they are to be applied: what pods need comes before the pods. All is
 // made of the plan, which is recorded first: when what comes after it is made later, the spec may have been edited.
-func Build(in Input, p Plan) ([]desired.Object, error) {
+func Build(in Input, p Plan) ([]object.Object, error) {
 	run := RunName(in.Benchmark.Name, in.Run.ID)
 	text, err := json.Marshal(p)
 	if err != nil {
@@ -84,7 +85,7 @@ func Build(in Input, p Plan) ([]desired.Object, error) {
 	made := configMap(in, PlanName(run))
 	made.Data, made.Immutable = map[string]string{KeyPlan: string(text)}, &immutable
 	// The role comes early: when the manager may not give its rights, nothing but the plan is made.
-	objects := []desired.Object{made, role(in, run, p), roleBinding(in, run), serviceAccount(in, run, p), configMap(in, p.Control)}
+	objects := []object.Object{made, role(in, run, p), roleBinding(in, run), serviceAccount(in, run, p), configMap(in, p.Control)}
 	if p.Exchange != "" {
 		objects = append(objects, configMap(in, p.Exchange))
 	}
@@ -98,7 +99,7 @@ func Build(in Input, p Plan) ([]desired.Object, error) {
 func Labels(b *v1alpha1.Benchmark, runID string) map[string]string {
 	return map[string]string{
 		"app.kubernetes.io/name": "warren-benchmark", "app.kubernetes.io/instance": b.Name,
-		desired.LabelManagedBy: desired.ManagedBy, v1alpha1.LabelBenchmark: b.Name, v1alpha1.LabelRun: runID,
+		object.LabelManagedBy: object.ManagedBy, v1alpha1.LabelBenchmark: b.Name, v1alpha1.LabelRun: runID,
 	}
 }
 

@@ -6,13 +6,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/object"
 )
 
 var runIDPattern = regexp.MustCompile(`^[0-9a-f]{32}$`)
 
 // Interrupted returns the ID of a run whose Job was created for an earlier Benchmark of this name; "" for none.
-func Interrupted(b *v1alpha1.Benchmark, live map[desired.Key]desired.Object) (first string) {
+func Interrupted(b *v1alpha1.Benchmark, live map[object.Key]object.Object) (first string) {
 	for key, object := range live {
 		id := object.GetLabels()[v1alpha1.LabelRun]
 		isRun := key.Kind == "Job" && runIDPattern.MatchString(id) && key.Name == RunName(b.Name, id)
@@ -24,7 +24,7 @@ func Interrupted(b *v1alpha1.Benchmark, live map[desired.Key]desired.Object) (fi
 }
 
 // Inherited returns the objects of such a run, except its results.
-func Inherited(b *v1alpha1.Benchmark, live map[desired.Key]desired.Object, runID string) (out []desired.Object) {
+func Inherited(b *v1alpha1.Benchmark, live map[object.Key]object.Object, runID string) (out []object.Object) {
 	for _, object := range live {
 		labels := object.GetLabels()
 		_, isResult := labels[v1alpha1.LabelResult]
@@ -37,7 +37,7 @@ func Inherited(b *v1alpha1.Benchmark, live map[desired.Key]desired.Object, runID
 }
 
 // ofPredecessor reports whether a restore has left an object without a controller, or with the Benchmark's former UID.
-func ofPredecessor(b *v1alpha1.Benchmark, object desired.Object) bool {
+func ofPredecessor(b *v1alpha1.Benchmark, object object.Object) bool {
 	owner := metav1.GetControllerOf(object)
 	inherited := owner == nil || (owner.Kind == "Benchmark" && owner.Name == b.Name && owner.UID != b.UID)
 	return inherited && object.GetDeletionTimestamp().IsZero()

@@ -33,7 +33,7 @@ func TestOtherVersionsAreNotImitated(t *testing.T) {
 
 func TestAlarmsOfTheFake(t *testing.T) {
 	server := brokertest.New(t, brokertest.V4)
-	guest := connect(t, server.Connector(), server.URL()).(broker.Guest)
+	guest := connect(t, server.Connector(), server.URL())
 	if alarms, err := guest.Alarms(t.Context()); err != nil || len(alarms) > 0 {
 		t.Errorf("got %v, %v", alarms, err)
 	}

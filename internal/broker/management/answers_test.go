@@ -98,7 +98,7 @@ func TestAlarmsAreOnlyTheBrokersWord(t *testing.T) {
 			w.WriteHeader(c.status)
 			_, _ = w.Write([]byte(c.body))
 		}))
-		alarms, err := clientAt(t, server.URL, management.Options{}).(broker.Guest).Alarms(t.Context())
+		alarms, err := clientAt(t, server.URL, management.Options{}).Alarms(t.Context())
 		got := ""
 		switch {
 		case err != nil:

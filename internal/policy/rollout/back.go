@@ -67,16 +67,16 @@ func (f *facts) lossBack(before, operator *broker.Policy) *policy.Refusal {
 }
 
 // beforeWrite is the write that makes the policy what it was before, or nil.
-func (f *facts) beforeWrite(before *broker.Policy) *policy.Action {
+func (f *facts) beforeWrite(before *broker.Policy) *broker.Action {
 	switch {
 	case before == nil && f.stored == nil:
 		return nil
 	case before == nil:
-		return &policy.Action{Verb: policy.DeletePolicy, Policy: *f.stored, Why: "rolled back: there was no such policy before"}
+		return &broker.Action{Verb: broker.DeletePolicy, Policy: *f.stored, Why: "rolled back: there was no such policy before"}
 	case policy.Same(*before, f.stored):
 		return nil
 	}
-	return &policy.Action{Verb: policy.PutPolicy, Policy: *before, Why: "rolled back to the policy of before", Absent: f.stored == nil}
+	return &broker.Action{Verb: broker.PutPolicy, Policy: *before, Why: "rolled back to the policy of before", Absent: f.stored == nil}
 }
 
 // restore makes the policy what it was before; first every queue that has it gets a temporary policy of the same content, so
@@ -118,22 +118,22 @@ func halfWay(before broker.Policy, have *broker.Policy) bool {
 }
 
 // bring carries out a write that brings back a policy, or takes one away: on queues to which its limits are new, what happens at them comes first.
-func (f *facts) bring(write policy.Action, have *broker.Policy, removal policy.Removal) *Decision {
+func (f *facts) bring(write broker.Action, have *broker.Policy, removal policy.Removal) *Decision {
 	limited := f.overflowFirst(removal)
 	write.Drift = f.state.Batch > 0 // it was back already
 	var d Decision
-	if first, ok := policy.BeforeLimits(write.Policy); len(limited) > 0 && write.Verb != policy.DeletePolicy {
+	if first, ok := policy.BeforeLimits(write.Policy); len(limited) > 0 && write.Verb != broker.DeletePolicy {
 		open := f.unprotected(limited)
 		if ok && len(open) > 0 && !policy.Same(first, have) {
 			write.Policy = first
-			d = f.actAnew([]policy.Action{write}, "overflow comes before the limits of before")
+			d = f.actAnew([]broker.Action{write}, "overflow comes before the limits of before")
 			return &d
 		}
 		if wait := f.protect(open); wait != nil {
 			return wait
 		}
 	}
-	d = f.act([]policy.Action{write}, write.Why)
+	d = f.act([]broker.Action{write}, write.Why)
 	return &d
 }
 
@@ -150,7 +150,7 @@ func (f *facts) dropHard() *Decision {
 	if d := f.shelterFirst(nil, f.operator, policy.Removal{Leaves: leaves(nil), Operator: f.want.Name, Back: true}); d != nil {
 		return d
 	}
-	d := f.act([]policy.Action{{Verb: policy.DeleteOperatorPolicy, Policy: *f.operator, Why: "rolled back: these hard limits came with the policy"}}, "the hard limits are taken back first")
+	d := f.act([]broker.Action{{Verb: broker.DeleteOperatorPolicy, Policy: *f.operator, Why: "rolled back: these hard limits came with the policy"}}, "the hard limits are taken back first")
 	return &d
 }
 
@@ -159,7 +159,7 @@ func (f *facts) hardBack(before *broker.Policy) Decision {
 	if before == nil {
 		return *f.dropHard()
 	}
-	write := policy.Action{Verb: policy.PutOperatorPolicy, Policy: *before, Why: "rolled back to the hard limits of before", Absent: f.operator == nil}
+	write := broker.Action{Verb: broker.PutOperatorPolicy, Policy: *before, Why: "rolled back to the hard limits of before", Absent: f.operator == nil}
 	return *f.bring(write, f.operator, policy.Removal{Leaves: leaves(nil), Operator: f.want.Name, NextOperator: before, Back: true})
 }
 
@@ -241,13 +241,13 @@ func (f *facts) release(operator *broker.Policy) Decision {
 }
 
 // hidden are temporary policies of former IDs whose every queue the present ID names too.
-func (f *facts) hidden(groups [][]temporary) []policy.Action {
+func (f *facts) hidden(groups [][]temporary) []broker.Action {
 	for _, group := range groups {
-		var out []policy.Action
+		var out []broker.Action
 		for _, t := range group {
 			bare := slices.ContainsFunc(f.live(t.names), func(q broker.Queue) bool { _, named := f.named[q.Name]; return !named })
 			if t.id != f.current() && !bare && t.names != nil {
-				out = append(out, policy.Action{Verb: policy.DeletePolicy, Policy: t.policy, Why: "it is in force nowhere"})
+				out = append(out, broker.Action{Verb: broker.DeletePolicy, Policy: t.policy, Why: "it is in force nowhere"})
 			}
 		}
 		if len(out) > 0 {
@@ -262,7 +262,7 @@ func (f *facts) takeAway(group []temporary) Decision {
 	t := group[len(group)-1]
 	queues := f.live(t.names)
 	if len(queues) == 0 {
-		return f.act([]policy.Action{{Verb: policy.DeletePolicy, Policy: t.policy, Why: "its queues are gone"}}, "rolling back")
+		return f.act([]broker.Action{{Verb: broker.DeletePolicy, Policy: t.policy, Why: "its queues are gone"}}, "rolling back")
 	}
 	if d := f.protectBack(t); d != nil {
 		return *d
@@ -273,7 +273,7 @@ func (f *facts) takeAway(group []temporary) Decision {
 		return f.wait(v1alpha1.ReasonSynchronising, fmt.Sprintf("of the vhost's queues %d synchronise, or may do, and maxUnsynchronised is %d", busy, most), again)
 	}
 	if free >= len(queues) {
-		return f.act([]policy.Action{{Verb: policy.DeletePolicy, Policy: t.policy, Why: fmt.Sprintf("batch %d is taken back", t.batch)}}, "rolling back")
+		return f.act([]broker.Action{{Verb: broker.DeletePolicy, Policy: t.policy, Why: fmt.Sprintf("batch %d is taken back", t.batch)}}, "rolling back")
 	}
 	var rest []string
 	for _, q := range queues[:len(queues)-free] {
@@ -281,7 +281,7 @@ func (f *facts) takeAway(group []temporary) Decision {
 	}
 	p := t.policy
 	p.Pattern = policy.ExactPatterns(rest)[0]
-	return f.act([]policy.Action{{Verb: policy.PutPolicy, Policy: p, Why: fmt.Sprintf("%s of batch %d are taken back", many(free, "queue"), t.batch)}}, "rolling back")
+	return f.act([]broker.Action{{Verb: broker.PutPolicy, Policy: p, Why: fmt.Sprintf("%s of batch %d are taken back", many(free, "queue"), t.batch)}}, "rolling back")
 }
 
 // protectBack: when limits come back into force on a classic queue, what happens at them comes first. nil means go on.
@@ -295,7 +295,7 @@ func (f *facts) protectBack(t temporary) *Decision {
 		p := t.policy
 		p.Definition = withOverflow(p.Definition)
 		first, _ := policy.BeforeLimits(p)
-		d := f.actAnew([]policy.Action{{Verb: policy.PutPolicy, Policy: first, Why: "limits come back: overflow comes before them"}}, "overflow comes before the limits of before")
+		d := f.actAnew([]broker.Action{{Verb: broker.PutPolicy, Policy: first, Why: "limits come back: overflow comes before them"}}, "overflow comes before the limits of before")
 		return &d
 	}
 	return f.protect(open)

@@ -352,7 +352,7 @@ func TestHardLimitsFollowTheirOverflow(t *testing.T) {
 	}
 	in.State = d.State
 	d = Next(in)
-	if len(d.Actions) != 1 || d.Actions[0].Verb != policy.PutPolicy || !refusesAtLimit(d.Actions[0].Policy.Definition) {
+	if len(d.Actions) != 1 || d.Actions[0].Verb != broker.PutPolicy || !refusesAtLimit(d.Actions[0].Policy.Definition) {
 		t.Fatalf("the first write is not the overflow: %s", describe(d))
 	}
 	w.carryOut(d.Actions[0])
@@ -365,7 +365,7 @@ func TestHardLimitsFollowTheirOverflow(t *testing.T) {
 		in.State = d.State
 		w.sleep(6 * time.Second)
 	}
-	if len(d.Actions) != 1 || d.Actions[0].Verb != policy.PutOperatorPolicy || in.State.Phase != v1alpha1.RolloutFinal {
+	if len(d.Actions) != 1 || d.Actions[0].Verb != broker.PutOperatorPolicy || in.State.Phase != v1alpha1.RolloutFinal {
 		t.Errorf("the limit does not follow: %s", describe(d))
 	}
 	in.Vhost.OperatorPolicies = []broker.Policy{*rendered.Operator}
@@ -384,7 +384,7 @@ func TestHardLimitsFollowTheirOverflow(t *testing.T) {
 		d = Next(in)
 		removed := false
 		for _, action := range d.Actions {
-			removed = removed || action.Verb == policy.DeleteOperatorPolicy
+			removed = removed || action.Verb == broker.DeleteOperatorPolicy
 		}
 		if removed != owns {
 			t.Errorf("an operator policy that is ours (%v) is removed: %v", owns, removed)
@@ -451,7 +451,7 @@ func TestSmallQuorumQueuesGetMembers(t *testing.T) {
 			grown := func() map[string]bool {
 				names := map[string]bool{}
 				for _, action := range w.last.Actions {
-					if action.Verb != policy.GrowQueue || names[action.Queue.Name] {
+					if action.Verb != broker.GrowQueue || names[action.Queue.Name] {
 						t.Errorf("not expected: %+v", action)
 					}
 					names[action.Queue.Name] = true

@@ -12,7 +12,7 @@ import (
 
 // lastWrites are the writes that make the broker's policy, and operator policy, what is wanted. bounded are the queues that
 // limits among them may reach.
-func (f *facts) lastWrites() (writes []policy.Action, bounded []broker.Queue) {
+func (f *facts) lastWrites() (writes []broker.Action, bounded []broker.Queue) {
 	if f.idle() {
 		return nil, nil
 	}
@@ -21,9 +21,9 @@ func (f *facts) lastWrites() (writes []policy.Action, bounded []broker.Queue) {
 	switch {
 	case operator == nil && len(f.lifted()) > 0:
 	case operator == nil && f.operator != nil && f.OwnsOperator:
-		writes = append(writes, policy.Action{Verb: policy.DeleteOperatorPolicy, Policy: *f.operator, Why: "there are no hard limits any more"})
+		writes = append(writes, broker.Action{Verb: broker.DeleteOperatorPolicy, Policy: *f.operator, Why: "there are no hard limits any more"})
 	case operator != nil && !policy.Same(*operator, f.operator):
-		writes = append(writes, f.put(policy.PutOperatorPolicy, *operator, f.operator))
+		writes = append(writes, f.put(broker.PutOperatorPolicy, *operator, f.operator))
 		_, bounds := policy.BeforeLimits(broker.Policy{Definition: withOverflow(operator.Definition)})
 		risky = risky || bounds && (refusesAtLimit(f.want.Definition) || refusesAtLimit(operator.Definition))
 	}
@@ -35,7 +35,7 @@ func (f *facts) lastWrites() (writes []policy.Action, bounded []broker.Queue) {
 
 // lifted takes our hard limits away before the policy leaves queues, or its overflow goes, that these limits rely on: the oldest messages
 // would be dropped at them until the operator policy follows.
-func (f *facts) lifted() []policy.Action {
+func (f *facts) lifted() []broker.Action {
 	if f.stored == nil || !refusesAtLimit(f.stored.Definition) {
 		return nil
 	}
@@ -46,28 +46,28 @@ func (f *facts) lifted() []policy.Action {
 }
 
 // liftedFor is lifted before queues get a definition.
-func (f *facts) liftedFor(definition map[string]any) []policy.Action {
+func (f *facts) liftedFor(definition map[string]any) []broker.Action {
 	if f.operator == nil || !f.OwnsOperator || refusesAtLimit(f.operator.Definition) || refusesAtLimit(definition) {
 		return nil
 	}
-	return []policy.Action{{Verb: policy.DeleteOperatorPolicy, Policy: *f.operator, Why: "what happens at its limits goes with the policy of before"}}
+	return []broker.Action{{Verb: broker.DeleteOperatorPolicy, Policy: *f.operator, Why: "what happens at its limits goes with the policy of before"}}
 }
 
 // lastOfPolicy are those of lastWrites that are about the policy itself; risky: limits are among them.
-func (f *facts) lastOfPolicy() (writes []policy.Action, risky bool) {
+func (f *facts) lastOfPolicy() (writes []broker.Action, risky bool) {
 	switch {
 	case !f.wanted() && f.stored != nil:
-		return append(f.lifted(), policy.Action{Verb: policy.DeletePolicy, Policy: *f.stored, Why: "only the operator policy is left of it"}), false
+		return append(f.lifted(), broker.Action{Verb: broker.DeletePolicy, Policy: *f.stored, Why: "only the operator policy is left of it"}), false
 	case f.wanted() && !policy.Same(f.want, f.stored):
 		_, limited := inSteps(f.want)
-		return append(f.lifted(), f.put(policy.PutPolicy, f.want, f.stored)), limited
+		return append(f.lifted(), f.put(broker.PutPolicy, f.want, f.stored)), limited
 	}
 	return nil, false
 }
 
-func (f *facts) put(verb policy.ActionVerb, want broker.Policy, have *broker.Policy) policy.Action {
+func (f *facts) put(verb broker.ActionVerb, want broker.Policy, have *broker.Policy) broker.Action {
 	change := policy.Plan(&want, have, true, f.Settled)
-	return policy.Action{Verb: verb, Policy: want, Why: change.Why, Drift: change.Drift, Absent: change.Absent}
+	return broker.Action{Verb: verb, Policy: want, Why: change.Why, Drift: change.Drift, Absent: change.Absent}
 }
 
 // bounded are the queues that limits among the last writes may reach.
@@ -81,16 +81,16 @@ func (f *facts) bounded() []broker.Queue {
 }
 
 // firstWrites are lastWrites without what has to follow on these queues.
-func (f *facts) firstWrites(bounded []broker.Queue) []policy.Action {
-	var out []policy.Action
+func (f *facts) firstWrites(bounded []broker.Queue) []broker.Action {
+	var out []broker.Action
 	if f.wanted() && !policy.Same(f.want, f.stored) {
 		if first, _ := f.initial(bounded); !policy.Same(first, f.stored) {
-			out = append(f.lifted(), f.put(policy.PutPolicy, first, f.stored))
+			out = append(f.lifted(), f.put(broker.PutPolicy, first, f.stored))
 		}
 	}
 	if operator := f.Rendered.Operator; operator != nil && !policy.Same(*operator, f.operator) {
 		if first, ok := policy.BeforeLimits(*operator); ok && !policy.Same(first, f.operator) {
-			out = append(out, f.put(policy.PutOperatorPolicy, first, f.operator))
+			out = append(out, f.put(broker.PutOperatorPolicy, first, f.operator))
 		}
 	}
 	for i := range out {
@@ -196,12 +196,12 @@ func (f *facts) cleanup() Decision {
 		return f.wait(gate.reason, gate.message, again)
 	}
 	one := f.temps[0]
-	var out []policy.Action
+	var out []broker.Action
 	var leaving []broker.Policy
 	for _, t := range f.temps {
 		if t.id == one.id && t.batch == one.batch {
 			leaving = append(leaving, t.policy)
-			out = append(out, policy.Action{Verb: policy.DeletePolicy, Policy: t.policy, Why: fmt.Sprintf("batch %d has the policy itself", t.batch)})
+			out = append(out, broker.Action{Verb: broker.DeletePolicy, Policy: t.policy, Why: fmt.Sprintf("batch %d has the policy itself", t.batch)})
 		}
 	}
 	if d := f.shelterFirst(leaving, nil, policy.Removal{Leaves: leaves(leaving), Next: f.stored}); d != nil {

@@ -212,13 +212,13 @@ func (f *facts) replicates() bool {
 }
 
 // temporaries are the writes of a batch.
-func (f *facts) temporaries(number int, names []string, content broker.Policy, priority int) []policy.Action {
-	var out []policy.Action
+func (f *facts) temporaries(number int, names []string, content broker.Policy, priority int) []broker.Action {
+	var out []broker.Action
 	for i, pattern := range policy.ExactPatterns(names) {
 		p := content
 		p.Name, p.Pattern, p.Priority = policy.TemporaryName(f.want.Name, f.current(), number, i+1), pattern, priority
-		out = append(out, policy.Action{
-			Verb: policy.PutPolicy, Policy: p, Absent: policy.Find(f.Vhost.Policies, p.Name) == nil,
+		out = append(out, broker.Action{
+			Verb: broker.PutPolicy, Policy: p, Absent: policy.Find(f.Vhost.Policies, p.Name) == nil,
 			Why: fmt.Sprintf("batch %d/%d", number, f.state.Batches),
 		})
 	}
@@ -231,7 +231,7 @@ func (f *facts) holds(t temporary) bool { return t.id == f.id && f.wanted() }
 // raise brings batches from their first step to all of the policy; nil when there is none.
 func (f *facts) raise() *Decision {
 	var queues []broker.Queue
-	var writes []policy.Action
+	var writes []broker.Action
 	for _, t := range f.temps {
 		if !f.holds(t) || broker.EqualDefinitions(t.policy.Definition, f.want.Definition) {
 			continue
@@ -239,7 +239,7 @@ func (f *facts) raise() *Decision {
 		queues = append(queues, f.live(t.names)...)
 		p := t.policy
 		p.Definition = f.want.Definition
-		writes = append(writes, policy.Action{Verb: policy.PutPolicy, Policy: p, Why: fmt.Sprintf("batch %d/%d: the first step is in force, the rest follows", t.batch, f.state.Batches)})
+		writes = append(writes, broker.Action{Verb: broker.PutPolicy, Policy: p, Why: fmt.Sprintf("batch %d/%d: the first step is in force, the rest follows", t.batch, f.state.Batches)})
 	}
 	inOverflow := f.state.Phase == v1alpha1.RolloutOverflow
 	if len(writes) == 0 && !inOverflow {
@@ -266,15 +266,15 @@ func (f *facts) raise() *Decision {
 
 // repairs bring back temporary policies that somebody changed. One whose names are lost is removed: its queues join a batch
 // again.
-func (f *facts) repairs() []policy.Action {
+func (f *facts) repairs() []broker.Action {
 	priority := f.priority()
-	var out []policy.Action
+	var out []broker.Action
 	for _, t := range f.temps {
 		if !f.holds(t) {
 			continue
 		}
 		if t.names == nil {
-			out = append(out, policy.Action{Verb: policy.DeletePolicy, Policy: t.policy, Why: "somebody changed its pattern", Drift: true})
+			out = append(out, broker.Action{Verb: broker.DeletePolicy, Policy: t.policy, Why: "somebody changed its pattern", Drift: true})
 			continue
 		}
 		p := t.policy
@@ -287,7 +287,7 @@ func (f *facts) repairs() []policy.Action {
 			}
 		}
 		if !policy.Same(p, &t.policy) {
-			out = append(out, policy.Action{Verb: policy.PutPolicy, Policy: p, Why: "somebody changed a temporary policy", Drift: true})
+			out = append(out, broker.Action{Verb: broker.PutPolicy, Policy: p, Why: "somebody changed a temporary policy", Drift: true})
 		}
 	}
 	return out

@@ -382,7 +382,7 @@ func (f *facts) protected(queues []broker.Queue) bool {
 }
 
 // actAnew is act for what comes before limits: how long queues have been protected is counted anew from it.
-func (f *facts) actAnew(actions []policy.Action, why string) Decision {
+func (f *facts) actAnew(actions []broker.Action, why string) Decision {
 	if f.state.ProtectedSince == nil {
 		return f.act(actions, why)
 	}

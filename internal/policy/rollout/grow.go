@@ -18,7 +18,7 @@ const (
 )
 
 // grow adds members to quorum queues that have the policy, or a temporary one, and fewer members than it asks for.
-func (f *facts) grow() []policy.Action {
+func (f *facts) grow() []broker.Action {
 	if len(f.Vhost.Alarms) > 0 || !f.Vhost.AlarmsKnown || f.Vhost.Capabilities.MembershipReconciliation && !f.growsLate() {
 		return nil
 	}

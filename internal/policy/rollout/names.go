@@ -92,12 +92,12 @@ func order(last bool) int {
 
 // Ask has the broker judge a pattern that nobody else can: as that of a policy for exchanges, to which it says nothing, below all others. One
 // that the broker takes goes at once.
-func Ask(want broker.Policy) []policy.Action {
+func Ask(want broker.Policy) []broker.Action {
 	p := broker.Policy{VHost: want.VHost, Name: want.Name, Pattern: want.Pattern, ApplyTo: broker.ApplyToExchanges, Priority: math.MinInt32,
 		Definition: map[string]any{"overflow": "reject-publish"}}
 	p.Name = policy.TemporaryName(want.Name, ID(p), 1, 1)
-	return []policy.Action{{Verb: policy.PutPolicy, Policy: p, Why: "only the broker can tell whether the pattern is one", Absent: true},
-		{Verb: policy.DeletePolicy, Policy: p, Why: "the broker takes the pattern"}}
+	return []broker.Action{{Verb: broker.PutPolicy, Policy: p, Why: "only the broker can tell whether the pattern is one", Absent: true},
+		{Verb: broker.DeletePolicy, Policy: p, Why: "the broker takes the pattern"}}
 }
 
 // ofSomeRollout tells whether a policy of anybody is a temporary one on exact names, and so one above its rollout's final

@@ -56,7 +56,7 @@ type Input struct {
 // Decision is what to do in this pass.
 type Decision struct {
 	// Actions to carry out in order. With any, State differs from the recorded one in nothing that decides.
-	Actions []policy.Action
+	Actions []broker.Action
 	// State to record; nil when nothing is staged about the policy.
 	State *v1alpha1.RolloutStatus
 	// Reason and Message for a condition say what is waited for, "" and "" for nothing.
@@ -179,7 +179,7 @@ func (f *facts) fresh() *v1alpha1.RolloutStatus {
 }
 
 // act answers a decision that carries out the recorded step.
-func (f *facts) act(actions []policy.Action, why string) Decision {
+func (f *facts) act(actions []broker.Action, why string) Decision {
 	next := f.state.DeepCopy()
 	if next != nil {
 		next.Since = stamp(f.Now)

@@ -824,14 +824,14 @@ func (w *world) leftAfterDeletion(keep bool) []string {
 	if departure.Waits != "" {
 		for _, action := range departure.Actions {
 			_, theirs := w.foreign[action.Policy.Name]
-			if theirs || !slices.Contains([]policy.ActionVerb{policy.PutPolicy, policy.PutOperatorPolicy, policy.DeleteOperatorPolicy}, action.Verb) {
+			if theirs || !slices.Contains([]broker.ActionVerb{broker.PutPolicy, broker.PutOperatorPolicy, broker.DeleteOperatorPolicy}, action.Verb) {
 				w.t.Fatalf("not expected before it can leave: %+v", action)
 			}
 		}
 		return w.staying(keep)
 	}
 	for _, action := range departure.Actions {
-		name := map[policy.ActionVerb]string{policy.DeletePolicy: "", policy.DeleteOperatorPolicy: "operator "}[action.Verb] + action.Policy.Name
+		name := map[broker.ActionVerb]string{broker.DeletePolicy: "", broker.DeleteOperatorPolicy: "operator "}[action.Verb] + action.Policy.Name
 		if !left[name] {
 			w.t.Fatalf("not expected: %+v", action)
 		}

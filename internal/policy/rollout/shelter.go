@@ -31,7 +31,7 @@ func (f *facts) overflowFirst(removal policy.Removal) []broker.Queue {
 }
 
 // shelter answers the writes that do so, and why the policies, with an operator policy or nil, cannot leave yet; nothing when they can.
-func (f *facts) shelter(leaving []broker.Policy, operator *broker.Policy, removal policy.Removal) (writes []policy.Action, why string) {
+func (f *facts) shelter(leaving []broker.Policy, operator *broker.Policy, removal policy.Removal) (writes []broker.Action, why string) {
 	const first = "its queues come under limits of another policy: what happens at them comes first"
 	open := f.unprotected(f.overflowFirst(removal))
 	if len(open) == 0 {
@@ -40,13 +40,13 @@ func (f *facts) shelter(leaving []broker.Policy, operator *broker.Policy, remova
 	for _, p := range leaving {
 		if !refusesAtLimit(p.Definition) {
 			p.Definition = withOverflow(p.Definition)
-			writes = append(writes, policy.Action{Verb: policy.PutPolicy, Policy: p, Why: first})
+			writes = append(writes, broker.Action{Verb: broker.PutPolicy, Policy: p, Why: first})
 		}
 	}
 	if operator != nil && !refusesAtLimit(operator.Definition) && f.Vhost.Capabilities.KnowsOperatorKey("overflow") {
 		p := *operator
 		p.Definition = withOverflow(p.Definition)
-		writes = append(writes, policy.Action{Verb: policy.PutOperatorPolicy, Policy: p, Why: first})
+		writes = append(writes, broker.Action{Verb: broker.PutOperatorPolicy, Policy: p, Why: first})
 	}
 	return writes, fmt.Sprintf("%s will come under a length limit of another policy: first the processes have to say, in the broker's statistics, that they refuse publishers at one: %s",
 		many(len(open), "queue"), examples(open))
@@ -93,7 +93,7 @@ func (f *facts) shelterFirst(leaving []broker.Policy, operator *broker.Policy, r
 
 // Departure is what has to happen in a broker so that nothing of a QueuePolicy is left there.
 type Departure struct {
-	Actions []policy.Action
+	Actions []broker.Action
 	// Waits says why not all of it can happen yet; "" when these actions are the last.
 	Waits string
 }
@@ -106,8 +106,8 @@ func Leave(in Input, keep bool) Departure {
 	f.id = ID(f.want)
 	var leaving []broker.Policy
 	var out Departure
-	remove := func(verb policy.ActionVerb, p broker.Policy) {
-		out.Actions = append(out.Actions, policy.Action{Verb: verb, Policy: p, Why: "the QueuePolicy is being deleted"})
+	remove := func(verb broker.ActionVerb, p broker.Policy) {
+		out.Actions = append(out.Actions, broker.Action{Verb: verb, Policy: p, Why: "the QueuePolicy is being deleted"})
 	}
 	operator := policy.Find(in.Vhost.OperatorPolicies, f.want.Name)
 	if keep || !in.OwnsOperator {
@@ -130,10 +130,10 @@ func Leave(in Input, keep bool) Departure {
 		return Departure{Actions: writes, Waits: why}
 	}
 	if operator != nil { // limits go before what happens at them
-		remove(policy.DeleteOperatorPolicy, *operator)
+		remove(broker.DeleteOperatorPolicy, *operator)
 	}
 	for _, p := range leaving {
-		remove(policy.DeletePolicy, p)
+		remove(broker.DeletePolicy, p)
 	}
 	return out
 }

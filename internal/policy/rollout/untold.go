@@ -25,7 +25,7 @@ const (
 )
 
 // rematch has the broker match all queues of the vhost anew when some have stayed behind for a while; nil when there is no need.
-func (f *facts) rematch() []policy.Action {
+func (f *facts) rematch() []broker.Action {
 	if !f.late() {
 		return nil
 	}
@@ -45,12 +45,12 @@ func (f *facts) late() bool {
 }
 
 // matchAnew has the broker match all queues of the vhost anew.
-func (f *facts) matchAnew(why string) []policy.Action {
+func (f *facts) matchAnew(why string) []broker.Action {
 	p := broker.Policy{
 		VHost: f.want.VHost, Name: policy.TemporaryName(f.want.Name, f.id, f.lastBatch()+1, 1), Pattern: policy.ExactPatterns([]string{nobody})[0],
 		ApplyTo: broker.ApplyToQueues, Priority: f.want.Priority, Definition: map[string]any{"max-length": int64(1)},
 	}
-	return []policy.Action{{Verb: policy.PutPolicy, Policy: p, Why: why, Absent: true}, {Verb: policy.DeletePolicy, Policy: p, Why: "no queue has it"}}
+	return []broker.Action{{Verb: broker.PutPolicy, Policy: p, Why: why, Absent: true}, {Verb: broker.DeletePolicy, Policy: p, Why: "no queue has it"}}
 }
 
 // waitsLong: without a rollout, queues have been without the policy for some time.

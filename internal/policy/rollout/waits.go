@@ -1,6 +1,7 @@
 package rollout
 
 import (
+	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/policy"
 )
 
@@ -10,7 +11,7 @@ func (f *facts) withoutLimits() Decision {
 	d := f.wait(f.Waits.Reason, f.Waits.Message, again)
 	if operator := f.Rendered.Operator; operator != nil && !policy.Same(*operator, f.operator) {
 		if rest := policy.WithoutLimits(*operator, f.operator, true); len(rest.Definition) > 0 && !policy.Same(rest, f.operator) {
-			d.Actions = append(d.Actions, f.put(policy.PutOperatorPolicy, rest, f.operator))
+			d.Actions = append(d.Actions, f.put(broker.PutOperatorPolicy, rest, f.operator))
 		}
 	}
 	if !f.wanted() || policy.Same(f.want, f.stored) {
@@ -23,7 +24,7 @@ func (f *facts) withoutLimits() Decision {
 	if first := f.sheltered(); first != nil {
 		return *first
 	}
-	d.Actions = append(d.Actions, f.put(policy.PutPolicy, rest, f.stored))
+	d.Actions = append(d.Actions, f.put(broker.PutPolicy, rest, f.stored))
 	if d.State != nil {
 		d.State.ProtectedSince = nil
 	}

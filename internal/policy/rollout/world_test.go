@@ -462,10 +462,10 @@ func step(s *v1alpha1.RolloutStatus) string {
 	return fmt.Sprintf("%s %s %d", s.ID, s.Phase, s.Batch)
 }
 
-func (w *world) carryOut(a policy.Action) {
+func (w *world) carryOut(a broker.Action) {
 	w.writes++
 	theirs := w.foreign
-	if a.Verb == policy.PutOperatorPolicy || a.Verb == policy.DeleteOperatorPolicy {
+	if a.Verb == broker.PutOperatorPolicy || a.Verb == broker.DeleteOperatorPolicy {
 		theirs = w.foreignOperators
 	}
 	if _, foreign := theirs[a.Policy.Name]; foreign {
@@ -475,30 +475,30 @@ func (w *world) carryOut(a policy.Action) {
 		w.fault("a pattern of %d bytes", len(a.Policy.Pattern))
 	}
 	switch a.Verb {
-	case policy.PutPolicy:
+	case broker.PutPolicy:
 		if faults := w.caps.ValidateDefinition(a.Policy.Definition); len(faults) > 0 {
 			w.fault("policy %q would be refused: %v", a.Policy.Name, faults)
 		}
 		w.store(a.Policy)
-	case policy.DeletePolicy:
+	case broker.DeletePolicy:
 		w.remove(a.Policy.Name)
-	case policy.PutOperatorPolicy:
+	case broker.PutOperatorPolicy:
 		if faults := w.caps.ValidateOperatorDefinition(a.Policy.Definition); len(faults) > 0 {
 			w.fault("operator policy %q would be refused: %v", a.Policy.Name, faults)
 		}
 		a.Policy.Definition = broker.NormalizeDefinition(a.Policy.Definition)
 		w.operators[a.Policy.Name] = a.Policy
 		w.apply()
-	case policy.DeleteOperatorPolicy:
+	case broker.DeleteOperatorPolicy:
 		delete(w.operators, a.Policy.Name)
 		w.apply()
-	case policy.GrowQueue:
+	case broker.GrowQueue:
 		w.writes--
 		if q := w.queues[a.Queue.Name]; q.members < len(w.nodes) && w.nodes[q.members] == a.Node {
 			q.members++
 			q.joinedAt = w.now.Add(w.later(20000) * time.Millisecond)
 		}
-	case policy.SyncQueue:
+	case broker.SyncQueue:
 		w.writes--
 		w.queues[a.Queue.Name].forgotten = false
 	default:
@@ -527,23 +527,23 @@ func describe(d Decision) string {
 	return fmt.Sprintf("%s %v %s %s\n%s", state, err, d.Reason, d.Message, describeActions(d.Actions))
 }
 
-func describeActions(actions []policy.Action) string {
+func describeActions(actions []broker.Action) string {
 	var out strings.Builder
 	for _, a := range actions {
 		drift := ""
 		if a.Drift {
 			drift = " (drift)"
 		}
-		if a.Verb == policy.GrowQueue {
+		if a.Verb == broker.GrowQueue {
 			fmt.Fprintf(&out, "         grow %s onto %s: %s\n", a.Queue.Name, a.Node, a.Why)
 			continue
 		}
-		if a.Verb == policy.SyncQueue {
+		if a.Verb == broker.SyncQueue {
 			fmt.Fprintf(&out, "         synchronise %s: %s\n", a.Queue.Name, a.Why)
 			continue
 		}
-		sort := map[policy.ActionVerb]string{policy.PutOperatorPolicy: "operator policy ", policy.DeleteOperatorPolicy: "operator policy "}[a.Verb]
-		if a.Verb == policy.DeletePolicy || a.Verb == policy.DeleteOperatorPolicy {
+		sort := map[broker.ActionVerb]string{broker.PutOperatorPolicy: "operator policy ", broker.DeleteOperatorPolicy: "operator policy "}[a.Verb]
+		if a.Verb == broker.DeletePolicy || a.Verb == broker.DeleteOperatorPolicy {
 			fmt.Fprintf(&out, "         delete %s%s%s\n", sort, a.Policy.Name, drift)
 			continue
 		}

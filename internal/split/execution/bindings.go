@@ -13,6 +13,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/migration"
+	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/policy"
 )
 
@@ -64,15 +65,15 @@ func Binding(s *v1alpha1.ClusterSplit, class v1alpha1.SplitClass, live *corev1.S
 }
 
 // PlanBinding says how the Secret that is there becomes the one that is wanted. One that somebody else made is left alone.
-func PlanBinding(live, wanted *corev1.Secret) (desired.Plan, error) {
+func PlanBinding(live, wanted *corev1.Secret) (object.Plan, error) {
 	switch {
 	case wanted == nil:
-		return desired.Plan{}, nil
+		return object.Plan{}, nil
 	case live != nil && live.Labels[v1alpha1.LabelRoutes] != wanted.Labels[v1alpha1.LabelRoutes]:
-		return desired.Plan{}, &policy.Refusal{Reason: v1alpha1.ReasonNameTaken, Message: "Secret " + wanted.Name + " exists and was not made for this ClusterSplit"}
+		return object.Plan{}, &policy.Refusal{Reason: v1alpha1.ReasonNameTaken, Message: "Secret " + wanted.Name + " exists and was not made for this ClusterSplit"}
 	case live != nil && maps.EqualFunc(live.Data, wanted.Data, slices.Equal[[]byte]):
-		return desired.Plan{}, nil
+		return object.Plan{}, nil
 	}
-	intent, err := desired.Intent(wanted)
-	return desired.Plan{Apply: []map[string]any{intent}}, err
+	intent, err := object.Intent(wanted)
+	return object.Plan{Apply: []map[string]any{intent}}, err
 }

@@ -16,8 +16,8 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/migration"
+	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/split"
 )
 
@@ -29,7 +29,7 @@ func Of(s *v1alpha1.ClusterSplit, all []*v1alpha1.QueueMigration) []*v1alpha1.Qu
 	classes := places(s)
 	out := slices.DeleteFunc(slices.Clone(all), func(m *v1alpha1.QueueMigration) bool {
 		// A restore from a backup may drop owner references.
-		restored := metav1.GetControllerOf(m) == nil && m.Labels[v1alpha1.LabelSplit] == desired.LabelValue(s.Name) && number(s, m) > 0
+		restored := metav1.GetControllerOf(m) == nil && m.Labels[v1alpha1.LabelSplit] == object.LabelValue(s.Name) && number(s, m) > 0
 		return !metav1.IsControlledBy(m, s) && !restored
 	})
 	slices.SortFunc(out, func(a, b *v1alpha1.QueueMigration) int {
@@ -331,7 +331,7 @@ func newMigration(s *v1alpha1.ClusterSplit, class v1alpha1.SplitClass, vhost str
 	m := &v1alpha1.QueueMigration{
 		TypeMeta: metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "QueueMigration"},
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: s.Namespace, Name: fmt.Sprint(prefix(s, class.Name), n), Labels: map[string]string{v1alpha1.LabelSplit: desired.LabelValue(s.Name)},
+			Namespace: s.Namespace, Name: fmt.Sprint(prefix(s, class.Name), n), Labels: map[string]string{v1alpha1.LabelSplit: object.LabelValue(s.Name)},
 			OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(s, v1alpha1.GroupVersion.WithKind("ClusterSplit"))},
 		},
 		Spec: v1alpha1.QueueMigrationSpec{

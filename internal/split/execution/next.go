@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/split"
 )
 
@@ -61,7 +61,7 @@ func Judge(s *v1alpha1.ClusterSplit, kept, now *split.Plan, migrations []*v1alph
 // Decision of a pass that has a plan.
 type Decision struct {
 	// Edits of migrations that are there, before new ones are made.
-	Edits []desired.Edit
+	Edits []object.Edit
 	Make  []*v1alpha1.QueueMigration
 	// Left is how many queues of the plan are in no migration then.
 	Left int

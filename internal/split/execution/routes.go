@@ -12,8 +12,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/migration"
+	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/split"
 )
@@ -156,18 +156,18 @@ func complete(routes *corev1.ConfigMap) (err error) {
 // routesLabels are on what applications of a split are told.
 func routesLabels(s *v1alpha1.ClusterSplit) map[string]string {
 	return map[string]string{
-		"app.kubernetes.io/name": "warren-split", "app.kubernetes.io/instance": desired.LabelValue(s.Name), desired.LabelManagedBy: desired.ManagedBy, v1alpha1.LabelRoutes: desired.LabelValue(s.Name),
+		"app.kubernetes.io/name": "warren-split", "app.kubernetes.io/instance": object.LabelValue(s.Name), object.LabelManagedBy: object.ManagedBy, v1alpha1.LabelRoutes: object.LabelValue(s.Name),
 	}
 }
 
 // PlanRoutes says how the ConfigMap that is there becomes the one that is wanted. One that somebody else made is left alone.
-func PlanRoutes(live, wanted *corev1.ConfigMap) (desired.Plan, error) {
+func PlanRoutes(live, wanted *corev1.ConfigMap) (object.Plan, error) {
 	switch {
 	case live != nil && live.Labels[v1alpha1.LabelRoutes] != wanted.Labels[v1alpha1.LabelRoutes]:
-		return desired.Plan{}, &policy.Refusal{Reason: v1alpha1.ReasonNameTaken, Message: "ConfigMap " + wanted.Name + " exists and was not made for this ClusterSplit"}
+		return object.Plan{}, &policy.Refusal{Reason: v1alpha1.ReasonNameTaken, Message: "ConfigMap " + wanted.Name + " exists and was not made for this ClusterSplit"}
 	case live != nil && maps.Equal(live.Data, wanted.Data) && maps.EqualFunc(live.BinaryData, wanted.BinaryData, slices.Equal[[]byte]):
-		return desired.Plan{}, nil
+		return object.Plan{}, nil
 	}
-	intent, err := desired.Intent(wanted)
-	return desired.Plan{Apply: []map[string]any{intent}}, err
+	intent, err := object.Intent(wanted)
+	return object.Plan{Apply: []map[string]any{intent}}, err
 }

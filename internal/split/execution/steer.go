@@ -11,21 +11,21 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/migration"
+	"github.com/warren-mq/warren/internal/object"
 )
 
 // Steer hands the spec's limits to the migrations, in their order: together they have no more queues on their way than the split may have. With hold
 // none begins. cancel are those that are to give back what has not begun. left is how many queues of the plan are in none of them: no old queue goes before
 // all have moved, since dead letters of others may come to it.
-func Steer(s *v1alpha1.ClusterSplit, migrations, cancel []*v1alpha1.QueueMigration, hold bool, left int) []desired.Edit {
+func Steer(s *v1alpha1.ClusterSplit, migrations, cancel []*v1alpha1.QueueMigration, hold bool, left int) []object.Edit {
 	total := int(s.Spec.Migration.MaxInFlight)
 	if hold {
 		total = 0
 	}
 	shares := shares(migrations, total)
 	rates := rates(s, migrations, shares)
-	var out []desired.Edit
+	var out []object.Edit
 	far := ProgressOf(migrations)
 	for i, m := range migrations {
 		after := m.DeepCopy()
@@ -39,7 +39,7 @@ func Steer(s *v1alpha1.ClusterSplit, migrations, cancel []*v1alpha1.QueueMigrati
 			after.OwnerReferences = append(after.OwnerReferences, *metav1.NewControllerRef(s, v1alpha1.GroupVersion.WithKind("ClusterSplit")))
 		}
 		if !equality.Semantic.DeepEqual(m, after) {
-			out = append(out, desired.Edit{Before: m, After: after})
+			out = append(out, object.Edit{Before: m, After: after})
 		}
 	}
 	return out

@@ -146,7 +146,7 @@ func (p *pair) round(ctx context.Context, vhost string, messages int, begin move
 // prepare a vhost on both brokers, with queues on the old one.
 func (p *pair) prepare(ctx context.Context, vhost string, queues ...string) error {
 	for _, e := range []end{p.old, p.now} {
-		if err := errors.Join(e.api.PutVHost(ctx, vhost), e.api.(broker.Guest).PermitAll(ctx, e.Username, vhost)); err != nil {
+		if err := errors.Join(e.api.PutVHost(ctx, vhost), e.api.PermitAll(ctx, e.Username, vhost)); err != nil {
 			return err
 		}
 	}

@@ -1,4 +1,4 @@
-package controllers
+package reconciler
 
 import (
 	"strings"
@@ -25,7 +25,7 @@ func TestTheTypeOfAnEventFollowsWhatHappened(t *testing.T) {
 		{v1alpha1.ReasonNodeNotReady, v1alpha1.ReasonReady, "Normal"},
 	} {
 		recorder := events.NewFakeRecorder(1)
-		announce(recorder, &v1alpha1.WorkloadCluster{}, ready(c.from), ready(c.to))
+		Announce(recorder, &v1alpha1.WorkloadCluster{}, ready(c.from), ready(c.to))
 		if got := <-recorder.Events; !strings.HasPrefix(got, c.want+" "+c.to) {
 			t.Errorf("from %s to %s: %s", c.from, c.to, got)
 		}

@@ -1,4 +1,4 @@
-package controllers
+package reconciler
 
 import (
 	"context"
@@ -26,14 +26,14 @@ import (
 func TestJitter(t *testing.T) {
 	least, most := time.Minute, time.Minute
 	for range 1000 {
-		d := jitter(time.Minute)
+		d := Jitter(time.Minute)
 		least, most = min(least, d), max(most, d)
 	}
 	if least < 54*time.Second || least > 55*time.Second || most < 65*time.Second || most > 66*time.Second {
 		t.Errorf("a minute becomes %s to %s", least, most)
 	}
 	for _, d := range []time.Duration{0, time.Nanosecond} {
-		if got := jitter(d); got != d {
+		if got := Jitter(d); got != d {
 			t.Errorf("%s becomes %s", d, got)
 		}
 	}
@@ -44,7 +44,7 @@ func TestEventsInARowAreOnePass(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		queue := workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[reconcile.Request]())
 		defer queue.ShutDown()
-		h := together{handler.EnqueueRequestsFromMapFunc(clusterOf)}
+		h := Together{EventHandler: handler.EnqueueRequestsFromMapFunc(ClusterOf)}
 		pod := func(name string) *corev1.Pod {
 			return &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name, Labels: map[string]string{v1alpha1.LabelCluster: "runtime"}}}
 		}

@@ -1,13 +1,38 @@
-package controllers
+package reconciler
 
 import (
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/tools/events"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 )
+
+// Announce says in an event that an object became ready, stopped being so, or is unready for another reason.
+func Announce(recorder events.EventRecorder, object client.Object, before, after []metav1.Condition) {
+	was, is := meta.FindStatusCondition(before, v1alpha1.ConditionReady), meta.FindStatusCondition(after, v1alpha1.ConditionReady)
+	if is == nil || was != nil && was.Status == is.Status && was.Reason == is.Reason {
+		return
+	}
+	recorder.Eventf(object, nil, eventType(*is), is.Reason, "Observe", "%s", Note(is.Message))
+}
+
+// noteMost is how long an event's text may be; the API server refuses longer ones, and the event is lost.
+const noteMost = 1024
+
+// Note is text, cut so that an event may carry it.
+func Note(text string) string {
+	if len(text) <= noteMost {
+		return text
+	}
+	const more = "…"
+	return strings.ToValidUTF8(text[:noteMost-len(more)], "") + more
+}
 
 // routineReasons are those for which an object is not ready while work goes as planned, or because a user asked for it.
 var routineReasons = []string{

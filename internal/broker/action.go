@@ -1,0 +1,121 @@
+package broker
+
+import (
+	"context"
+	"fmt"
+)
+
+// ActionVerb is what to do with one object of the broker.
+type ActionVerb string
+
+// The action verbs. All may be repeated.
+const (
+	PutPolicy            ActionVerb = "PutPolicy"
+	DeletePolicy         ActionVerb = "DeletePolicy"
+	PutOperatorPolicy    ActionVerb = "PutOperatorPolicy"
+	DeleteOperatorPolicy ActionVerb = "DeleteOperatorPolicy"
+	DeclareExchange      ActionVerb = "DeclareExchange"
+	DeclareQueue         ActionVerb = "DeclareQueue"
+	Bind                 ActionVerb = "Bind"
+	// DeleteQueue and DeleteExchange only if it holds nothing and nobody uses it: the broker's refusal is no failure.
+	DeleteQueue    ActionVerb = "DeleteQueue"
+	DeleteExchange ActionVerb = "DeleteExchange"
+	Unbind         ActionVerb = "Unbind"
+	// GrowQueue adds a member on a node to a quorum queue.
+	GrowQueue ActionVerb = "GrowQueue"
+	// SyncQueue copies what a mirrored queue holds to the mirrors that lack it.
+	SyncQueue ActionVerb = "SyncQueue"
+	// SetDefaultQueueType of the queue's vhost to the queue's type.
+	SetDefaultQueueType ActionVerb = "SetDefaultQueueType"
+)
+
+// Action is one write to a broker, decided, with its reason. Actions are carried out in order; a failure ends the pass.
+type Action struct {
+	Verb ActionVerb
+	// Policy of the policy verbs.
+	Policy   Policy
+	Exchange Exchange
+	Queue    Queue
+	Binding  Binding
+	// Node of GrowQueue.
+	Node string
+	// Why, in words a person can read.
+	Why string
+	// Drift is true when the broker had what was wanted before and somebody changed it.
+	Drift bool
+	// Absent is true when the broker has no such object.
+	Absent bool
+}
+
+// Send executes one action.
+func Send(ctx context.Context, api Client, a Action) error {
+	switch a.Verb {
+	case PutPolicy:
+		return api.PutPolicy(ctx, a.Policy)
+	case DeletePolicy:
+		return UnlessGone(api.DeletePolicy(ctx, a.Policy.VHost, a.Policy.Name))
+	case PutOperatorPolicy:
+		return api.PutOperatorPolicy(ctx, a.Policy)
+	case DeleteOperatorPolicy:
+		return UnlessGone(api.DeleteOperatorPolicy(ctx, a.Policy.VHost, a.Policy.Name))
+	case DeclareExchange:
+		return api.PutExchange(ctx, a.Exchange)
+	case DeclareQueue:
+		return api.PutQueue(ctx, a.Queue)
+	case Bind:
+		return api.PutBinding(ctx, a.Binding)
+	case Unbind:
+		return UnlessGone(api.DeleteBinding(ctx, a.Binding))
+	case GrowQueue:
+		return api.GrowQueue(ctx, a.Queue.VHost, a.Queue.Name, a.Node)
+	case SyncQueue:
+		return UnlessGone(api.SynchroniseQueue(ctx, a.Queue.VHost, a.Queue.Name))
+	case SetDefaultQueueType:
+		return api.SetDefaultQueueType(ctx, a.Queue.VHost, a.Queue.Type)
+	case DeleteQueue:
+		return UnlessGone(api.DeleteEmptyQueue(ctx, a.Queue.VHost, a.Queue.Name))
+	case DeleteExchange:
+		return UnlessGone(api.DeleteUnusedExchange(ctx, a.Exchange.VHost, a.Exchange.Name))
+	}
+	return fmt.Errorf("nobody knows how to carry out %q", a.Verb)
+}
+
+// SendAll executes actions in order, and stops at the first error.
+func SendAll(ctx context.Context, api Client, actions []Action) error {
+	for _, a := range actions {
+		if err := Send(ctx, api, a); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// UnlessGone ignores an error of kind NotFound.
+func UnlessGone(err error) error {
+	if IsNotFound(err) {
+		return nil
+	}
+	return err
+}
+
+// Subject names what an action is about.
+func Subject(a Action) string {
+	what, name, vhost := "policy", a.Policy.Name, a.Policy.VHost
+	switch a.Verb {
+	case PutOperatorPolicy, DeleteOperatorPolicy:
+		what = "operator policy"
+	case DeclareExchange, DeleteExchange:
+		what, name, vhost = "exchange", a.Exchange.Name, a.Exchange.VHost
+	case DeclareQueue, DeleteQueue:
+		what, name, vhost = "queue", a.Queue.Name, a.Queue.VHost
+	case GrowQueue:
+		what, name, vhost = "member on "+a.Node+" of queue", a.Queue.Name, a.Queue.VHost
+	case SyncQueue:
+		what, name, vhost = "mirrors of queue", a.Queue.Name, a.Queue.VHost
+	case SetDefaultQueueType:
+		what, name, vhost = "default queue type", string(a.Queue.Type), a.Queue.VHost
+	case Bind, Unbind:
+		what, name, vhost = "binding of exchange "+a.Binding.Source+" to", a.Binding.Destination, a.Binding.VHost
+	}
+	return fmt.Sprintf("%s %q in vhost %q", what, name, vhost)
+}

@@ -1,0 +1,105 @@
+package reconciler
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/definitions"
+	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/policy"
+)
+
+// Importer brings definitions into one broker.
+type Importer struct {
+	Reader   observe.Reader
+	API      broker.Client
+	Cluster  *v1alpha1.WorkloadCluster
+	Want     definitions.Document
+	Together bool
+	// Missing are not in force, Fixed exist in another form, and Waits is what a part of Missing waits for: all as of the last Look.
+	Missing, Fixed []definitions.Finding
+	Waits          string
+	// refusals are the broker's own words about objects that it did not take.
+	refusals map[definitions.Object]string
+	splits   int
+}
+
+// Look records what is not in force, and answers what of it can be put now.
+func (i *Importer) Look(ctx context.Context, fresh bool) (definitions.Difference, error) {
+	have, err := i.Reader.Definitions(ctx, i.Cluster, i.API, i.Want, fresh)
+	if err != nil {
+		return definitions.Difference{}, err
+	}
+	now := definitions.Compare(i.Want, policy.Unmarked(have))
+	i.Missing, i.Fixed, i.Waits = slices.Clone(now.Why), now.Fixed, ""
+	for at, finding := range i.Missing {
+		if why := i.refusals[finding.Object]; why != "" {
+			i.Missing[at].What += ": " + why
+		}
+	}
+	if i.Together {
+		return now, nil
+	}
+	now, later := now.Later(definitions.KindQueue, definitions.KindBinding) // a quorum queue gets its members when it is made
+	if len(later) > 0 {
+		i.Waits = "queues and bindings wait until all nodes run"
+	}
+	return now, nil
+}
+
+const (
+	// importBatch is how many objects are sent at once.
+	importBatch = 200
+	// importTime is how long one pass goes on with it. The next one goes on from what is there then.
+	importTime = 20 * time.Second
+	// mostSplits is how often one pass divides what was refused, to find out what of it.
+	mostSplits = 100
+)
+
+// Send puts the document in parts, in the order in which the broker can take them.
+func (i *Importer) Send(ctx context.Context, put definitions.Document, now func() time.Time) error {
+	i.refusals, i.splits = map[definitions.Object]string{}, mostSplits
+	// A broker that is busy with a part goes on with it when nobody waits any more; the status has to be written in this pass.
+	ctx, cancel := context.WithTimeout(ctx, 3*importTime/2)
+	defer cancel()
+	until := now().Add(importTime)
+	for _, batch := range put.Batches(importBatch) {
+		if now().After(until) {
+			return nil
+		}
+		if err := i.sendBatch(ctx, batch); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// sendBatch halves what is refused until the refusal is about one object: the broker stops at the first policy that it does not take.
+func (i *Importer) sendBatch(ctx context.Context, batch definitions.Document) error {
+	text, err := batch.JSON()
+	if err != nil {
+		return err
+	}
+	switch err := i.API.Import(ctx, text); {
+	case !broker.IsInvalid(err):
+		return err
+	case batch.Len() > 1 && i.splits > 0:
+		i.splits--
+		for _, half := range batch.Batches((batch.Len() + 1) / 2) {
+			if err := i.sendBatch(ctx, half); err != nil {
+				return err
+			}
+		}
+	default:
+		for _, object := range batch.Objects() {
+			i.refusals[object] = "the broker refuses it, and its log says why"
+			if !object.Secret() {
+				i.refusals[object] = err.Error()
+			}
+		}
+	}
+	return nil
+}
