@@ -165,7 +165,7 @@ test-api: ## Run the tests against a real etcd and kube-apiserver
 	@mkdir -p $(OUT)
 	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets) GOGC=$${GOGC:-300}; \
 	units=$$(grep -L '^//go:build' controllers/*_test.go | xargs sed -n 's/^func \(Test[A-Za-z0-9_]*\)(.*/\1/p' | paste -sd '|' -); \
-	go test -tags api -vet off -timeout 30m -parallel 16 -count 1 -skip "^($$units)$$" $(ARGS) ./controllers/... 2>&1 | tee $(OUT)/test-api.log
+	go test -tags api -vet off -timeout 30m -parallel 16 -count 1 -skip "^($$units)$$" $(ARGS) ./controllers 2>&1 | tee $(OUT)/test-api.log
 
 .PHONY: test-broker
 test-broker: ## Run the tests against real RabbitMQ 3.10 and 4.3

@@ -29,6 +29,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/controllers/benchmark"
 	"github.com/warren-mq/warren/internal/apply"
 	"github.com/warren-mq/warren/internal/bench"
 	"github.com/warren-mq/warren/internal/bench/job"
@@ -560,15 +561,15 @@ func TestMachinesOfACluster(t *testing.T) {
 		must(t, kube.Status().Update(t.Context(), node))
 		c.Status.Nodes = append(c.Status.Nodes, v1alpha1.NodeStatus{Name: name, HostNode: name})
 	}
-	hosts, err := observe.Reader{Direct: kube}.Hosts(t.Context(), c)
+	hosts, err := benchmark.Hosts(t.Context(), observe.Reader{Direct: kube}, c)
 	if err != nil || len(hosts) != 2 || hosts[1].Status.NodeInfo.KernelVersion != "6.12-machine-b" {
 		t.Errorf("hosts %+v, error %v", hosts, err)
 	}
-	if hosts, err = (observe.Reader{Direct: kube, Namespaced: true}).Hosts(t.Context(), c); len(hosts) > 0 || err != nil {
+	if hosts, err = benchmark.Hosts(t.Context(), observe.Reader{Direct: kube, Namespaced: true}, c); len(hosts) > 0 || err != nil {
 		t.Errorf("a Warren for some namespaces sees %d hosts, error %v", len(hosts), err)
 	}
 	c.Status.Nodes[0].HostNode = "machine-gone"
-	if hosts, err = (observe.Reader{Direct: kube}).Hosts(t.Context(), c); len(hosts) > 0 || err != nil {
+	if hosts, err = benchmark.Hosts(t.Context(), observe.Reader{Direct: kube}, c); len(hosts) > 0 || err != nil {
 		t.Errorf("of a host that is gone: %d, error %v", len(hosts), err)
 	}
 }

@@ -21,6 +21,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/warren-mq/warren/controllers"
+	"github.com/warren-mq/warren/controllers/benchmark"
+	"github.com/warren-mq/warren/controllers/clustersplit"
+	"github.com/warren-mq/warren/controllers/queuemigration"
+	"github.com/warren-mq/warren/controllers/queuepolicy"
+	"github.com/warren-mq/warren/controllers/workloadcluster"
 	"github.com/warren-mq/warren/internal/apply"
 	"github.com/warren-mq/warren/internal/broker/brokertest"
 	"github.com/warren-mq/warren/internal/broker/management"
@@ -77,9 +82,9 @@ type managerFactory struct {
 	writer        client.Client
 	logs          func(ctx context.Context, namespace, pod, container string) (string, error)
 	clusterSchema stored.Schema
-	clusters      *controllers.ClusterMetrics
-	policies      *controllers.PolicyMetrics
-	benchmarks    *controllers.BenchmarkMetrics
+	clusters      *workloadcluster.Metrics
+	policies      *queuepolicy.Metrics
+	benchmarks    *benchmark.Metrics
 	// reserved holds the namespaces that have their own manager. The shared one skips them.
 	reserved sync.Map
 	// sharedCache is that of the shared manager.
@@ -99,9 +104,9 @@ func newManagerFactory(config *rest.Config) (*managerFactory, error) {
 	var errs [5]error
 	f.logs, errs[0] = observe.LogsFrom(config)
 	f.clusterSchema, errs[1] = stored.SchemaOf(definition)
-	f.clusters, errs[2] = controllers.NewClusterMetrics(metricsOfTest)
-	f.policies, errs[3] = controllers.NewPolicyMetrics(metricsOfTest)
-	f.benchmarks, errs[4] = controllers.NewBenchmarkMetrics(metricsOfTest)
+	f.clusters, errs[2] = workloadcluster.NewMetrics(metricsOfTest)
+	f.policies, errs[3] = queuepolicy.NewMetrics(metricsOfTest)
+	f.benchmarks, errs[4] = benchmark.NewMetrics(metricsOfTest)
 	return f, errors.Join(errs[:]...)
 }
 
@@ -120,11 +125,11 @@ func (f *managerFactory) start(namespaces []string, now func() time.Time, worker
 		options.Wrap = func(r reconcile.Reconciler) reconcile.Reconciler { return f.skipReserved(reconciles.record(r)) }
 	}
 	for _, r := range []interface{ SetupWithManager(ctrl.Manager) error }{
-		&controllers.WorkloadClusterReconciler{Options: options, Metrics: f.clusters, PassTimeout: time.Minute},
-		&controllers.QueuePolicyReconciler{Options: options, Metrics: f.policies},
-		&controllers.ClusterSplitReconciler{Options: options},
-		&controllers.QueueMigrationReconciler{Options: options},
-		&controllers.BenchmarkReconciler{Options: options, Image: "warren:test", Channel: &channel, Metrics: f.benchmarks},
+		&workloadcluster.Reconciler{Options: options, Metrics: f.clusters, PassTimeout: time.Minute},
+		&queuepolicy.Reconciler{Options: options, Metrics: f.policies},
+		&clustersplit.Reconciler{Options: options},
+		&queuemigration.Reconciler{Options: options},
+		&benchmark.Reconciler{Options: options, Image: "warren:test", Channel: &channel, Metrics: f.benchmarks},
 	} {
 		if err := r.SetupWithManager(manager); err != nil {
 			return nil, err

@@ -19,7 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/controllers"
+	"github.com/warren-mq/warren/controllers/queuemigration"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/broker/brokertest"
 	"github.com/warren-mq/warren/internal/broker/management"
@@ -31,7 +31,7 @@ type moving struct {
 	life
 	old, target *brokertest.Server
 	oldAPI, api broker.Client // of somebody else
-	warren      *controllers.QueueMigrationReconciler
+	warren      *queuemigration.Reconciler
 	m           *v1alpha1.QueueMigration
 	published   int
 	deaths      int
@@ -88,7 +88,7 @@ func (g *moving) begin() {
 			g.boundary()
 		}
 	}})
-	g.warren = &controllers.QueueMigrationReconciler{Options: g.options(connector)}
+	g.warren = &queuemigration.Reconciler{Options: g.options(connector)}
 }
 
 // route of a queue, as applications read it.

@@ -22,11 +22,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/controllers/queuemigration"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/broker/brokertest"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/migration"
-	"github.com/warren-mq/warren/internal/status"
 	"github.com/warren-mq/warren/test/authority"
 )
 
@@ -138,7 +138,7 @@ func TestTheLargestQueueMigration(t *testing.T) {
 	}
 	eventually(t, "its status is written", func() error {
 		must(t, get(t, namespace, m.Name, m))
-		m.Status = status.ForMigration(status.Migration{Object: m, Decision: &d}, time.Now())
+		m.Status = queuemigration.ForMigration(queuemigration.Migration{Object: m, Decision: &d}, time.Now())
 		return kube.Status().Update(t.Context(), m)
 	})
 	edit(t, m, func() { m.Spec.MaxInFlight = new(int32(20)) })

@@ -24,7 +24,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/controllers"
+	"github.com/warren-mq/warren/controllers/queuepolicy"
 	"github.com/warren-mq/warren/internal/apply"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/broker/brokertest"
@@ -50,7 +50,7 @@ type mortal struct {
 	life
 	server *brokertest.Server
 	api    broker.Client // of somebody else
-	warren *controllers.QueuePolicyReconciler
+	warren *queuepolicy.Reconciler
 	writes int
 }
 
@@ -101,7 +101,7 @@ func newMortal(t *testing.T, version string) *mortal {
 
 // begin is a new process, that remembers nothing.
 func (m *mortal) begin() {
-	m.warren = &controllers.QueuePolicyReconciler{Options: m.options(mortalConnector{m.server.Connector(), m})}
+	m.warren = &queuepolicy.Reconciler{Options: m.options(mortalConnector{m.server.Connector(), m})}
 }
 
 // options of a new process.

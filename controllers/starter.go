@@ -1,3 +1,4 @@
+// Package controllers starts the controllers, which are in one subpackage for each Kind, and configures their cache.
 package controllers
 
 import (

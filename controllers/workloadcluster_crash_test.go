@@ -36,7 +36,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/controllers"
+	"github.com/warren-mq/warren/controllers/workloadcluster"
 	"github.com/warren-mq/warren/internal/apply"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/broker/brokertest"
@@ -54,7 +54,7 @@ type operated struct {
 	chance *rand.Rand
 	server *brokertest.Server
 	api    broker.Client // of somebody else
-	warren *controllers.WorkloadClusterReconciler
+	warren *workloadcluster.Reconciler
 	key    client.ObjectKey
 	// informers have what there was a while ago.
 	informers client.Client
@@ -180,7 +180,7 @@ func (o *operated) begin() {
 		},
 	})}
 	options.ImageTemplate, options.Build = "rabbitmq:{version}", "test"
-	o.warren = &controllers.WorkloadClusterReconciler{Options: options, PassTimeout: time.Minute}
+	o.warren = &workloadcluster.Reconciler{Options: options, PassTimeout: time.Minute}
 }
 
 // counted has a StatefulSet's generation grow with its spec.

@@ -33,6 +33,11 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/controllers"
+	"github.com/warren-mq/warren/controllers/benchmark"
+	"github.com/warren-mq/warren/controllers/clustersplit"
+	"github.com/warren-mq/warren/controllers/queuemigration"
+	"github.com/warren-mq/warren/controllers/queuepolicy"
+	"github.com/warren-mq/warren/controllers/workloadcluster"
 	"github.com/warren-mq/warren/internal/apply"
 	"github.com/warren-mq/warren/internal/broker/management"
 	"github.com/warren-mq/warren/internal/desired"
@@ -220,10 +225,10 @@ func softMemoryLimit(container int64, variable string) int64 {
 }
 
 func (f managerFlags) addControllers(ctx context.Context, manager ctrl.Manager, options reconciler.Options, webhook notify.Webhook) error {
-	clusters, clusterErr := controllers.NewClusterMetrics(metrics.Registry)
-	sums, policyErr := controllers.NewPolicyMetrics(metrics.Registry)
-	moves, migrationErr := controllers.NewMigrationMetrics(metrics.Registry)
-	gauges, benchmarkErr := controllers.NewBenchmarkMetrics(metrics.Registry)
+	clusters, clusterErr := workloadcluster.NewMetrics(metrics.Registry)
+	sums, policyErr := queuepolicy.NewMetrics(metrics.Registry)
+	moves, migrationErr := queuemigration.NewMetrics(metrics.Registry)
+	gauges, benchmarkErr := benchmark.NewMetrics(metrics.Registry)
 	api, err := discovery.NewDiscoveryClientForConfig(manager.GetConfig())
 	if err := errors.Join(clusterErr, policyErr, migrationErr, benchmarkErr, err); err != nil {
 		return err
@@ -231,11 +236,11 @@ func (f managerFlags) addControllers(ctx context.Context, manager ctrl.Manager, 
 	starter := controllers.Starter{
 		Manager: manager, API: api, Kinds: options.Reader.Kinds, SchemaOf: schemaOf, Interval: min(f.poll, 10*time.Second),
 		SetUp: map[string]func(ctrl.Manager) error{
-			"WorkloadCluster": (&controllers.WorkloadClusterReconciler{Options: options, Metrics: clusters, PassTimeout: f.passTimeout}).SetupWithManager,
-			"QueuePolicy":     (&controllers.QueuePolicyReconciler{Options: options, Metrics: sums}).SetupWithManager,
-			"QueueMigration":  (&controllers.QueueMigrationReconciler{Options: options, Metrics: moves}).SetupWithManager,
-			"ClusterSplit":    (&controllers.ClusterSplitReconciler{Options: options}).SetupWithManager,
-			"Benchmark": (&controllers.BenchmarkReconciler{
+			"WorkloadCluster": (&workloadcluster.Reconciler{Options: options, Metrics: clusters, PassTimeout: f.passTimeout}).SetupWithManager,
+			"QueuePolicy":     (&queuepolicy.Reconciler{Options: options, Metrics: sums}).SetupWithManager,
+			"QueueMigration":  (&queuemigration.Reconciler{Options: options, Metrics: moves}).SetupWithManager,
+			"ClusterSplit":    (&clustersplit.Reconciler{Options: options}).SetupWithManager,
+			"Benchmark": (&benchmark.Reconciler{
 				Options: options, Image: f.ownImage, MayExec: f.brokerCgroups, Channel: webhook, Metrics: gauges,
 			}).SetupWithManager,
 		},

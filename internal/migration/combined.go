@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/status"
 )
 
 // Layout says where the queues of several migrations from one cluster go, all of one vhost.
@@ -104,7 +104,7 @@ func (f *file) wayBack(back file) (way class, classes []string, err error) {
 	slices.Sort(classes)
 	for _, name := range classes {
 		if was, known := f.Classes[name]; known && !was.between(way) {
-			return way, nil, &policy.Refusal{Reason: v1alpha1.ReasonInvalidSpec, Message: fmt.Sprintf(
+			return way, nil, &status.Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: fmt.Sprintf(
 				"undoneSplit: applications know the clusters of class %s as %s and %s, and this would bring it from %s to %s: give a Secret with a connection the name that they know its cluster by",
 				name, was.Cluster, was.Old, way.Old, way.Cluster)}
 		}

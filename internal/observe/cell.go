@@ -9,9 +9,9 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 )
 
-// cell is one answer of a broker that many passes share. Whoever asks says how old it may be; one asks the broker at a time,
+// Cell is one answer of a broker that many passes share. Whoever asks says how old it may be; one asks the broker at a time,
 // and the others wait for its answer.
-type cell[T any] struct {
+type Cell[T any] struct {
 	mu     sync.Mutex
 	value  T
 	begun  time.Time // when the value was asked for; zero for none
@@ -29,8 +29,8 @@ const (
 	mostSlower = 8
 )
 
-// get answers a value asked for at notOlderThan or later that is enough, asking by read when there is none.
-func (c *cell[T]) get(ctx context.Context, s *Snapshots, notOlderThan time.Time, enough func(T) bool, read func(context.Context) (T, error)) (T, time.Time, error) {
+// Get answers a value asked for at notOlderThan or later that is enough, asking by read when there is none.
+func (c *Cell[T]) Get(ctx context.Context, s *Snapshots, notOlderThan time.Time, enough func(T) bool, read func(context.Context) (T, error)) (T, time.Time, error) {
 	var none T
 	for {
 		c.mu.Lock()
@@ -58,7 +58,7 @@ func (c *cell[T]) get(ctx context.Context, s *Snapshots, notOlderThan time.Time,
 }
 
 // ask is called with the lock held and gives it back.
-func (c *cell[T]) ask(ctx context.Context, s *Snapshots, read func(context.Context) (T, error)) (T, time.Time, error) {
+func (c *Cell[T]) ask(ctx context.Context, s *Snapshots, read func(context.Context) (T, error)) (T, time.Time, error) {
 	flight := make(chan struct{})
 	c.flight = flight
 	begun := s.now()
@@ -94,7 +94,7 @@ func tooSlow(err error) bool {
 }
 
 // asked is when the value was last asked for.
-func (c *cell[T]) asked() time.Time {
+func (c *Cell[T]) asked() time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.err != nil {
@@ -104,7 +104,7 @@ func (c *cell[T]) asked() time.Time {
 }
 
 // last is the value that was read last, however old.
-func (c *cell[T]) last() T {
+func (c *Cell[T]) last() T {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.value

@@ -43,15 +43,15 @@ func (r Reader) Connect(ctx context.Context, c *v1alpha1.WorkloadCluster) (broke
 }
 
 func (r Reader) targetOf(ctx context.Context, c *v1alpha1.WorkloadCluster) (broker.Target, error) {
-	admin, err := r.adminSecret(ctx, c)
+	admin, err := r.AdminSecret(ctx, c)
 	if err != nil {
 		return broker.Target{}, err
 	}
 	return Target(c, admin)
 }
 
-// adminSecret is the administrator's as the informers have it; an empty one when they have none.
-func (r Reader) adminSecret(ctx context.Context, c *v1alpha1.WorkloadCluster) (*corev1.Secret, error) {
+// AdminSecret is the administrator's as the informers have it; an empty one when they have none.
+func (r Reader) AdminSecret(ctx context.Context, c *v1alpha1.WorkloadCluster) (*corev1.Secret, error) {
 	var admin corev1.Secret
 	key := client.ObjectKey{Namespace: c.Namespace, Name: desired.AdminSecretName(c.Name)}
 	if err := r.Cached.Get(ctx, key, &admin); client.IgnoreNotFound(err) != nil {
@@ -108,9 +108,9 @@ func (r Reader) open(t policy.Target, target broker.Target, err error) (Broker, 
 // those that are to follow may be in force a moment before they are the Secret's. All who were refused at once ask once.
 func (r Reader) newestAdmin(ctx context.Context, c *v1alpha1.WorkloadCluster) (broker.Target, error) {
 	s, name := r.Snapshots, desired.AdminSecretName(c.Name)
-	read, _, err := cellOf(s, s.secrets, c.Namespace+"/"+name).get(ctx, s, s.now().Add(-min(s.poll, time.Second)), anything[secret], func(ctx context.Context) (secret, error) {
+	read, _, err := cellOf(s, s.secrets, c.Namespace+"/"+name).Get(ctx, s, s.now().Add(-min(s.poll, time.Second)), anything[secret], func(ctx context.Context) (secret, error) {
 		var admin corev1.Secret
-		if _, err := r.direct(ctx, c.Namespace, name, &admin); err != nil {
+		if _, err := r.Get(ctx, c.Namespace, name, &admin); err != nil {
 			return secret{}, err
 		}
 		target, err := Target(c, &admin)
@@ -120,6 +120,14 @@ func (r Reader) newestAdmin(ctx context.Context, c *v1alpha1.WorkloadCluster) (b
 		return secret{target: target}, err
 	})
 	return read.target, err
+}
+
+// Target is how the broker is reached; zero if it could not be opened.
+func (b Broker) Target() broker.Target {
+	if b.shared == nil {
+		return broker.Target{}
+	}
+	return b.shared.target
 }
 
 // Plain tells whether the broker is spoken to without TLS.
@@ -147,7 +155,7 @@ func (r Reader) connection(ctx context.Context, namespace, name string, fresh bo
 	}
 	shared := cellOf(s, s.secrets, namespace+"/"+name)
 	before := shared.last()
-	read, _, err := shared.get(ctx, s, notOlderThan, anything[secret], func(ctx context.Context) (secret, error) {
+	read, _, err := shared.Get(ctx, s, notOlderThan, anything[secret], func(ctx context.Context) (secret, error) {
 		read, err := r.readConnection(ctx, namespace, name)
 		if errors.Is(read.fault, policy.ErrNoSecret) {
 			read.target = before.target
@@ -159,7 +167,7 @@ func (r Reader) connection(ctx context.Context, namespace, name string, fresh bo
 
 func (r Reader) readConnection(ctx context.Context, namespace, name string) (secret, error) {
 	var object corev1.Secret
-	found, err := r.direct(ctx, namespace, name, &object)
+	found, err := r.Get(ctx, namespace, name, &object)
 	switch {
 	case err != nil:
 		return secret{}, err
@@ -206,4 +214,32 @@ func hostsOf(said, management string) string {
 		return ""
 	}
 	return net.JoinHostPort(parsed.Hostname(), strconv.Itoa(desired.PortAMQP))
+}
+
+// Target says how to reach the cluster's management API, or an error if its credentials are not there.
+func Target(c *v1alpha1.WorkloadCluster, admin *corev1.Secret) (broker.Target, error) {
+	if admin == nil || len(admin.Data[desired.KeyAdminPassword]) == 0 {
+		return broker.Target{}, fmt.Errorf("Secret %s with the administrator's credentials does not exist yet", desired.AdminSecretName(c.Name))
+	}
+	return broker.Target{
+		Key:      string(c.UID),
+		URL:      desired.ManagementURL(c.Namespace, c.Name, len(admin.Data[desired.KeyCA]) > 0),
+		Username: string(admin.Data[desired.KeyAdminUser]),
+		Password: string(admin.Data[desired.KeyAdminPassword]),
+		CABundle: string(admin.Data[desired.KeyCA]),
+		Hosts:    fmt.Sprintf("%s:%d", desired.ClientHost(c.Namespace, c.Name), desired.PortAMQP),
+	}, nil
+}
+
+// Is tells whether two brokers are one cluster, by whatever address each was found.
+func (b Broker) Is(ctx context.Context, other Broker) (bool, error) {
+	if b.UID == other.UID {
+		return true, nil
+	}
+	ours, _, err := b.Facts(ctx)
+	if err != nil {
+		return false, err
+	}
+	theirs, _, err := other.Facts(ctx)
+	return err == nil && ours.ofOne(theirs), err
 }

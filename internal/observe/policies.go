@@ -67,7 +67,7 @@ func joined(words ...string) string {
 // indexed are the QueuePolicies under any of the values. They are the informer's own and must not be changed.
 func (r Reader) indexed(ctx context.Context, index string, values ...string) ([]*v1alpha1.QueuePolicy, error) {
 	if !r.Kinds.Has("QueuePolicy") {
-		return nil, fmt.Errorf("list QueuePolicies: %w", errNotServed)
+		return nil, fmt.Errorf("list QueuePolicies: %w", ErrNotServed)
 	}
 	var out []*v1alpha1.QueuePolicy
 	seen := map[client.ObjectKey]bool{}

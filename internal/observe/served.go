@@ -19,8 +19,8 @@ import (
 // there is of them is unknown, and may be there again with the definition.
 type Kinds struct{ names sync.Map }
 
-// errNotServed is no error for who can do without the objects of a Kind.
-var errNotServed = errors.New("its CustomResourceDefinition is missing")
+// ErrNotServed is no error for who can do without the objects of a Kind.
+var ErrNotServed = errors.New("its CustomResourceDefinition is missing")
 
 // Add a Kind that has an informer, with the indexes that are asked for.
 func (k *Kinds) Add(kind string) { k.names.Store(kind, true) }

@@ -3,7 +3,6 @@ package observe
 import (
 	"context"
 	"encoding/json"
-	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -22,49 +21,48 @@ type Snapshots struct {
 	mu      sync.Mutex
 	brokers map[string]*brokerSnapshot // by cluster UID
 	swept   time.Time
-	secrets map[string]*cell[secret] // by namespace/name
-	// critical nodes by cluster UID.
-	critical map[string]*cell[criticalNodes]
-	// looked says when something was last done that is not done in every poll, by cluster UID and what it is.
-	looked map[string]time.Time
-	// worked is how busy nodes were, by cluster UID.
-	worked map[string]*worked
+	secrets map[string]*Cell[secret] // by namespace/name
 	// sources by kind and namespace/name.
-	sources map[string]*cell[desired.Source]
+	sources map[string]*Cell[desired.Source]
 	// exports of brokers by cluster UID.
-	exports map[string]*cell[export]
+	exports map[string]*Cell[export]
 }
 
 // NewSnapshots shares answers for a poll interval.
 func NewSnapshots(now func() time.Time, poll time.Duration) *Snapshots {
 	return &Snapshots{
-		now: now, poll: poll, brokers: map[string]*brokerSnapshot{}, secrets: map[string]*cell[secret]{},
-		critical: map[string]*cell[criticalNodes]{}, looked: map[string]time.Time{}, sources: map[string]*cell[desired.Source]{},
-		exports: map[string]*cell[export]{}, worked: map[string]*worked{},
+		now: now, poll: poll, brokers: map[string]*brokerSnapshot{}, secrets: map[string]*Cell[secret]{},
+		sources: map[string]*Cell[desired.Source]{}, exports: map[string]*Cell[export]{},
 	}
 }
+
+// Now is the clock by which answers age.
+func (s *Snapshots) Now() time.Time { return s.now() }
+
+// Poll is for how long answers are shared.
+func (s *Snapshots) Poll() time.Duration { return s.poll }
 
 // brokerSnapshot is what one broker cluster said to one user.
 type brokerSnapshot struct {
 	target broker.Target
-	facts  cell[clusterFacts]
+	Facts  Cell[ClusterFacts]
 	vhosts map[string]*vhostSnapshot
 	used   time.Time
 }
 
 type vhostSnapshot struct {
-	policies, operators cell[[]broker.Policy]
-	queues              cell[*listing]
-	exchanges           cell[[]broker.Exchange]
-	bindings            cell[[]broker.Binding]
-	globalQoS           cell[map[string]broker.Consumer]
+	policies, operators Cell[[]broker.Policy]
+	queues              Cell[*listing]
+	exchanges           Cell[[]broker.Exchange]
+	bindings            Cell[[]broker.Binding]
+	globalQoS           Cell[map[string]broker.Consumer]
 	used                time.Time
 }
 
-// clusterFacts are those that all vhosts of a cluster share.
-type clusterFacts struct {
-	capabilities broker.Capabilities
-	nodes        []broker.Node
+// ClusterFacts are those that all vhosts of a cluster share.
+type ClusterFacts struct {
+	Capabilities broker.Capabilities
+	Nodes        []broker.Node
 	// id of the cluster; anonymous: this user may not read it.
 	id        string
 	anonymous bool
@@ -75,9 +73,9 @@ const clusterID = "internal_cluster_id"
 
 // ofOne tells whether two answers are of one cluster: the names of nodes have their hosts in them, and where two networks have the same
 // hosts the ids of the clusters differ. Where an id cannot be read, the names alone say so.
-func (f clusterFacts) ofOne(other clusterFacts) bool {
-	return (f.anonymous || other.anonymous || f.id == other.id) && slices.ContainsFunc(f.nodes, func(one broker.Node) bool {
-		return slices.ContainsFunc(other.nodes, func(other broker.Node) bool { return one.Name == other.Name })
+func (f ClusterFacts) ofOne(other ClusterFacts) bool {
+	return (f.anonymous || other.anonymous || f.id == other.id) && slices.ContainsFunc(f.Nodes, func(one broker.Node) bool {
+		return slices.ContainsFunc(other.Nodes, func(other broker.Node) bool { return one.Name == other.Name })
 	})
 }
 
@@ -115,8 +113,8 @@ type Parts struct {
 	Operators bool
 }
 
-// evictAfter is how many polls may pass until what nobody asks for is dropped.
-const evictAfter = 4
+// EvictAfter is how many polls may pass until what nobody asks for is dropped.
+const EvictAfter = 4
 
 // of is the snapshot of a broker; one for other credentials than before starts anew.
 func (s *Snapshots) of(target broker.Target) *brokerSnapshot {
@@ -151,7 +149,7 @@ func (s *Snapshots) sweep(now time.Time) {
 		return
 	}
 	s.swept = now
-	oldest := now.Add(-evictAfter * s.poll)
+	oldest := now.Add(-EvictAfter * s.poll)
 	for key, b := range s.brokers {
 		if b.used.Before(oldest) {
 			delete(s.brokers, key)
@@ -163,16 +161,13 @@ func (s *Snapshots) sweep(now time.Time) {
 			}
 		}
 	}
-	forget(s.secrets, oldest)
-	forget(s.critical, oldest)
-	maps.DeleteFunc(s.looked, func(_ string, at time.Time) bool { return now.Sub(at) >= lookEvery*s.poll })
-	maps.DeleteFunc(s.worked, func(_ string, w *worked) bool { return w.at.Before(oldest) })
-	forget(s.sources, oldest)
-	forget(s.exports, oldest)
+	Forget(s.secrets, oldest)
+	Forget(s.sources, oldest)
+	Forget(s.exports, oldest)
 }
 
-// forget what nobody asked for since then.
-func forget[T any](cells map[string]*cell[T], oldest time.Time) {
+// Forget what nobody asked for since then.
+func Forget[T any](cells map[string]*Cell[T], oldest time.Time) {
 	for key, c := range cells {
 		if c.asked().Before(oldest) {
 			delete(cells, key)
@@ -181,13 +176,13 @@ func forget[T any](cells map[string]*cell[T], oldest time.Time) {
 }
 
 // cellOf is the cell under a key.
-func cellOf[T any](s *Snapshots, cells map[string]*cell[T], key string) *cell[T] {
+func cellOf[T any](s *Snapshots, cells map[string]*Cell[T], key string) *Cell[T] {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.sweep(s.now())
 	c := cells[key]
 	if c == nil {
-		c = &cell[T]{}
+		c = &Cell[T]{}
 		cells[key] = c
 	}
 	return c
@@ -204,31 +199,32 @@ type Broker struct {
 
 // Capabilities of the cluster's version, at most a poll old.
 func (b Broker) Capabilities(ctx context.Context) (broker.Capabilities, error) {
-	facts, _, err := b.facts(ctx)
-	return facts.capabilities, err
+	facts, _, err := b.Facts(ctx)
+	return facts.Capabilities, err
 }
 
-func (b Broker) facts(ctx context.Context) (clusterFacts, time.Time, error) {
+// Facts of the cluster, at most a poll old, and when they were read.
+func (b Broker) Facts(ctx context.Context) (ClusterFacts, time.Time, error) {
 	s := b.snapshots
-	return b.shared.facts.get(ctx, s, s.now().Add(-s.poll), anything[clusterFacts], func(ctx context.Context) (clusterFacts, error) {
+	return b.shared.Facts.Get(ctx, s, s.now().Add(-s.poll), anything[ClusterFacts], func(ctx context.Context) (ClusterFacts, error) {
 		overview, err := b.Overview(ctx)
 		if err != nil {
-			return clusterFacts{}, err
+			return ClusterFacts{}, err
 		}
 		version, err := broker.ParseVersion(overview.RabbitMQVersion)
 		if err != nil {
-			return clusterFacts{}, err
+			return ClusterFacts{}, err
 		}
 		capabilities, err := broker.CapabilitiesOf(version)
 		if err != nil {
-			return clusterFacts{}, err
+			return ClusterFacts{}, err
 		}
 		nodes, err := b.Nodes(ctx)
 		if err == nil && slices.ContainsFunc(nodes, silentOnAlarms) {
 			b.alarmsInto(ctx, nodes)
 		}
 		if err != nil {
-			return clusterFacts{}, err
+			return ClusterFacts{}, err
 		}
 		parameters, err := b.GlobalParameters(ctx)
 		anonymous := broker.KindOf(err) == broker.Unauthorized
@@ -236,7 +232,7 @@ func (b Broker) facts(ctx context.Context) (clusterFacts, time.Time, error) {
 			err = nil
 		}
 		id, _ := parameters[clusterID].(string)
-		return clusterFacts{capabilities: capabilities, nodes: nodes, id: id, anonymous: anonymous}, err
+		return ClusterFacts{Capabilities: capabilities, Nodes: nodes, id: id, anonymous: anonymous}, err
 	})
 }
 
@@ -245,7 +241,7 @@ func (s *Snapshots) one(a, b string) bool {
 	s.mu.Lock()
 	first, second := s.brokers[a], s.brokers[b]
 	s.mu.Unlock()
-	return first != nil && second != nil && first.facts.last().ofOne(second.facts.last())
+	return first != nil && second != nil && first.Facts.last().ofOne(second.Facts.last())
 }
 
 func silentOnAlarms(n broker.Node) bool {
@@ -275,13 +271,13 @@ func anything[T any](T) bool { return true }
 // Vhost is what the broker has in one vhost, asked for at notOlderThan or later. What it answers is complete or an error. It
 // is shared and must not be changed.
 func (b Broker) Vhost(ctx context.Context, name string, parts Parts, notOlderThan time.Time) (*policy.Vhost, error) {
-	facts, _, err := b.facts(ctx)
+	facts, _, err := b.Facts(ctx)
 	if err != nil {
 		return nil, err
 	}
 	s, v := b.snapshots, b.snapshots.vhost(b.shared, name)
-	out := &policy.Vhost{Name: name, Capabilities: facts.capabilities}
-	nodesInto(out, facts.nodes)
+	out := &policy.Vhost{Name: name, Capabilities: facts.Capabilities}
+	nodesInto(out, facts.Nodes)
 	var begun time.Time
 	older := func(t time.Time) {
 		if out.ReadAt.IsZero() || t.Before(out.ReadAt) {
@@ -291,12 +287,12 @@ func (b Broker) Vhost(ctx context.Context, name string, parts Parts, notOlderTha
 	list := func(store func(context.Context, string) ([]broker.Policy, error)) func(context.Context) ([]broker.Policy, error) {
 		return func(ctx context.Context) ([]broker.Policy, error) { return store(ctx, name) }
 	}
-	if out.Policies, begun, err = v.policies.get(ctx, s, notOlderThan, anything[[]broker.Policy], list(b.Policies)); err != nil {
+	if out.Policies, begun, err = v.policies.Get(ctx, s, notOlderThan, anything[[]broker.Policy], list(b.Policies)); err != nil {
 		return nil, err
 	}
 	older(begun)
 	if parts.Operators {
-		if out.OperatorPolicies, begun, err = v.operators.get(ctx, s, notOlderThan, anything[[]broker.Policy], list(b.OperatorPolicies)); err != nil {
+		if out.OperatorPolicies, begun, err = v.operators.Get(ctx, s, notOlderThan, anything[[]broker.Policy], list(b.OperatorPolicies)); err != nil {
 			return nil, err
 		}
 		older(begun)
@@ -306,7 +302,7 @@ func (b Broker) Vhost(ctx context.Context, name string, parts Parts, notOlderTha
 			return nil, err
 		}
 	}
-	queues, begun, err := v.queues.get(ctx, s, notOlderThan, func(l *listing) bool {
+	queues, begun, err := v.queues.Get(ctx, s, notOlderThan, func(l *listing) bool {
 		return (l.counted || !parts.Counts) && (l.sized || !parts.Bytes)
 	}, func(ctx context.Context) (*listing, error) { return b.list(ctx, name, parts) })
 	if err != nil {
@@ -318,14 +314,14 @@ func (b Broker) Vhost(ctx context.Context, name string, parts Parts, notOlderTha
 }
 
 func (b Broker) topology(ctx context.Context, v *vhostSnapshot, notOlderThan time.Time, out *policy.Vhost, older func(time.Time)) error {
-	exchanges, begun, err := v.exchanges.get(ctx, b.snapshots, notOlderThan, anything[[]broker.Exchange], func(ctx context.Context) ([]broker.Exchange, error) {
+	exchanges, begun, err := v.exchanges.Get(ctx, b.snapshots, notOlderThan, anything[[]broker.Exchange], func(ctx context.Context) ([]broker.Exchange, error) {
 		return b.Exchanges(ctx, out.Name)
 	})
 	if err != nil {
 		return err
 	}
 	older(begun)
-	bindings, begun, err := v.bindings.get(ctx, b.snapshots, notOlderThan, anything[[]broker.Binding], func(ctx context.Context) ([]broker.Binding, error) {
+	bindings, begun, err := v.bindings.Get(ctx, b.snapshots, notOlderThan, anything[[]broker.Binding], func(ctx context.Context) ([]broker.Binding, error) {
 		return b.Bindings(ctx, out.Name)
 	})
 	if err != nil {
@@ -431,4 +427,17 @@ func compact(queues []broker.Queue) {
 		list(q.Members)
 		list(q.Online)
 	}
+}
+
+// channelsAge is for how long a listing of channels is reused. It is expensive on a busy broker.
+const channelsAge = 10 * time.Second
+
+// SharedGlobalQoS is GlobalQoS, shared by all reconciles.
+func (b Broker) SharedGlobalQoS(ctx context.Context, vhost string) (map[string]broker.Consumer, error) {
+	s := b.snapshots
+	read := func(ctx context.Context) (map[string]broker.Consumer, error) {
+		return b.Client.GlobalQoS(ctx, vhost)
+	}
+	found, _, err := s.vhost(b.shared, vhost).globalQoS.Get(ctx, s, s.now().Add(-min(channelsAge, s.poll)), anything, read)
+	return found, err
 }

@@ -134,11 +134,11 @@ func TestFailuresAreSharedAndSlowDown(t *testing.T) {
 	if err := answer(); err != nil {
 		t.Errorf("not asked again: %v", err)
 	}
-	var c cell[int]
+	var c Cell[int]
 	asked := 0
 	slow := func() {
 		t.Helper()
-		_, _, err := c.get(t.Context(), b.snapshots, clock.now(), anything[int], func(context.Context) (int, error) {
+		_, _, err := c.Get(t.Context(), b.snapshots, clock.now(), anything[int], func(context.Context) (int, error) {
 			asked++
 			return 0, &broker.Error{Kind: broker.Unavailable, TooSlow: true}
 		})
@@ -182,7 +182,7 @@ func TestWhatIsNotUsedIsDropped(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for range evictAfter + 1 {
+	for range EvictAfter + 1 {
 		clock.pass(poll)
 		s.of(b.shared.target)
 		s.vhost(b.shared, "/")
@@ -200,17 +200,17 @@ func TestWhatIsNotUsedIsDropped(t *testing.T) {
 // One who gives up waiting does not wait for the broker.
 func TestWaitingEndsWithTheContext(t *testing.T) {
 	s := NewSnapshots(time.Now, poll)
-	var c cell[int]
+	var c Cell[int]
 	asked, answer := make(chan struct{}), make(chan struct{})
 	done := make(chan error, 1)
 	go func() {
-		_, _, err := c.get(t.Context(), s, time.Now(), anything[int], func(context.Context) (int, error) { close(asked); <-answer; return 1, nil })
+		_, _, err := c.Get(t.Context(), s, time.Now(), anything[int], func(context.Context) (int, error) { close(asked); <-answer; return 1, nil })
 		done <- err
 	}()
 	<-asked
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, _, err := c.get(ctx, s, time.Now(), anything[int], nil); !errors.Is(err, context.Canceled) {
+	if _, _, err := c.Get(ctx, s, time.Now(), anything[int], nil); !errors.Is(err, context.Canceled) {
 		t.Errorf("%v", err)
 	}
 	close(answer)

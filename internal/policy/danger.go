@@ -9,19 +9,20 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/status"
 )
 
 // Dangers are what a policy would do to the queues that are there.
 type Dangers struct {
 	// Refusals say why it must not be sent as it is, most telling first. They are about writing: a policy that the broker has
 	// already, as it should be, needs none of it.
-	Refusals []Refusal
+	Refusals []status.Problem
 	// Warnings about what is accepted and still dangerous. They hold no figure that changes from poll to poll.
 	Warnings []string
 	// Masked is what queues would lose, sorted by queue.
 	Masked []Masked
 	// Waits says which limits cannot come yet when all else is put back; nil for none.
-	Waits *Refusal
+	Waits *status.Problem
 }
 
 // Masked is the keys that one queue has from a policy of lower priority and would have no longer.
@@ -260,19 +261,19 @@ func same(a, b map[string]any, key string) bool {
 }
 
 // losses are the refusals of what acceptDataLoss would allow.
-func (a *assessment) losses() []Refusal {
-	var out []Refusal
+func (a *assessment) losses() []status.Problem {
+	var out []status.Problem
 	for _, l := range a.lossKeys() {
 		n, examples := a.count(l.reaches)
-		out = append(out, Refusal{v1alpha1.ReasonNeedsAcceptDataLoss, fmt.Sprintf("%s, and would reach %s now%s: set acceptDataLoss: true if that is meant",
+		out = append(out, status.Problem{v1alpha1.ReasonNeedsAcceptDataLoss, fmt.Sprintf("%s, and would reach %s now%s: set acceptDataLoss: true if that is meant",
 			l.does, queuesOf(n, examples), a.cannotTell())})
 	}
 	if over := a.overLimit(); over.queues > 0 {
-		out = append(out, Refusal{v1alpha1.ReasonNeedsAcceptDataLoss, over.message() + a.cannotTell() +
+		out = append(out, status.Problem{v1alpha1.ReasonNeedsAcceptDataLoss, over.message() + a.cannotTell() +
 			": drain them, raise the limit, or set acceptDataLoss: true"})
 	}
 	if n, examples := a.count(a.dropsByArgument); n > 0 {
-		out = append(out, Refusal{v1alpha1.ReasonNeedsAcceptDataLoss, fmt.Sprintf("%s would drop the oldest messages at the limit, since overflow reject-publish of a policy does not count there: "+
+		out = append(out, status.Problem{v1alpha1.ReasonNeedsAcceptDataLoss, fmt.Sprintf("%s would drop the oldest messages at the limit, since overflow reject-publish of a policy does not count there: "+
 			"the queue's own argument x-overflow does, or another policy, or the type has no such overflow; set acceptDataLoss: true if that is meant", queuesOf(n, examples))})
 	}
 	return out
@@ -354,7 +355,7 @@ func drops(o outlook) bool {
 }
 
 // uncovers refuses to leave queues to another policy that drops what they hold.
-func (a *assessment) uncovers() *Refusal {
+func (a *assessment) uncovers() *status.Problem {
 	removal := Removal{Leaves: func(string) bool { return false }, Operator: a.want.Policy.Name, NextOperator: a.want.Operator}
 	if !Same(a.want.Policy, Find(a.v.Policies, a.want.Policy.Name)) { // else it leaves no queue
 		removal.Leaves = func(name string) bool { return OfPolicy(a.want.Policy.Name, name) }
@@ -366,7 +367,7 @@ func (a *assessment) uncovers() *Refusal {
 }
 
 // catchAll refuses to bring destructive keys to every queue of the vhost at once.
-func (a *assessment) catchAll() *Refusal {
+func (a *assessment) catchAll() *status.Problem {
 	losses, staged := a.lossKeys(), a.p.Spec.Rollout != nil
 	if staged { // but for hard limits, which one write brings to all queues
 		losses = slices.DeleteFunc(losses, func(l loss) bool {
@@ -384,15 +385,15 @@ func (a *assessment) catchAll() *Refusal {
 		return nil // it is in force already
 	}
 	if staged {
-		return &Refusal{v1alpha1.ReasonCannotStage, fmt.Sprintf("the pattern %q matches every queue of the vhost and %s; hardLimits do not go in batches, so it would reach %s at once in spite of rollout: "+
+		return &status.Problem{v1alpha1.ReasonCannotStage, fmt.Sprintf("the pattern %q matches every queue of the vhost and %s; hardLimits do not go in batches, so it would reach %s at once in spite of rollout: "+
 			"set the same in limits, which do, and in hardLimits when that is in force, or narrow the pattern", a.want.Policy.Pattern, losses[0].does, queuesOf(n, examples))}
 	}
-	return &Refusal{v1alpha1.ReasonNeedsRollout, fmt.Sprintf("the pattern %q matches every queue of the vhost and %s; it would reach %s at once: set rollout so that it begins with a few, or narrow the pattern",
+	return &status.Problem{v1alpha1.ReasonNeedsRollout, fmt.Sprintf("the pattern %q matches every queue of the vhost and %s; it would reach %s at once: set rollout so that it begins with a few, or narrow the pattern",
 		a.want.Policy.Pattern, losses[0].does, queuesOf(n, examples))}
 }
 
 // masked are the keys that queues have from policies of lower priority and would lose.
-func (a *assessment) masked() ([]Masked, *Refusal) {
+func (a *assessment) masked() ([]Masked, *status.Problem) {
 	var out []Masked
 	collect := func(reach Reach, want broker.Policy, policies []broker.Policy, inForce func(*broker.Queue) *string) (unknown int) {
 		for _, q := range append(slices.Clone(reach.Queues), reach.Unknown...) {
@@ -415,10 +416,10 @@ func (a *assessment) masked() ([]Masked, *Refusal) {
 	slices.SortFunc(out, func(x, y Masked) int { return cmp.Or(cmp.Compare(x.Queue, y.Queue), cmp.Compare(x.Policy, y.Policy)) })
 	switch {
 	case len(out) > 0:
-		return out, &Refusal{v1alpha1.ReasonNeedsAcceptMaskedKeys, "definitions are never merged, and queues would lose keys that another policy gives them: " + summary(out) + a.cannotTell() +
+		return out, &status.Problem{v1alpha1.ReasonNeedsAcceptMaskedKeys, "definitions are never merged, and queues would lose keys that another policy gives them: " + summary(out) + a.cannotTell() +
 			"; repeat the keys here, lower the priority, or set acceptMaskedKeys: true"}
 	case unknown > 0:
-		return nil, &Refusal{v1alpha1.ReasonNeedsAcceptMaskedKeys, fmt.Sprintf("the broker does not say which policy %d of the queues have now, so that keys might be lost: "+
+		return nil, &status.Problem{v1alpha1.ReasonNeedsAcceptMaskedKeys, fmt.Sprintf("the broker does not say which policy %d of the queues have now, so that keys might be lost: "+
 			"wait until their nodes are back, or set acceptMaskedKeys: true", unknown)}
 	}
 	return nil, nil

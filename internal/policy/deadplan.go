@@ -7,6 +7,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/status"
 )
 
 // DeadPlan is what has to happen so that dead messages arrive.
@@ -14,12 +15,12 @@ type DeadPlan struct {
 	// Actions come before the policy, in order: exchange, queue, binding.
 	Actions []broker.Action
 	// Refusals say why the policy must not be sent.
-	Refusals []Refusal
+	Refusals []status.Problem
 	Warnings []string
 }
 
 func (d *DeadPlan) refuse(reason, format string, args ...any) {
-	d.Refusals = append(d.Refusals, Refusal{reason, fmt.Sprintf(format, args...)})
+	d.Refusals = append(d.Refusals, status.Problem{reason, fmt.Sprintf(format, args...)})
 }
 
 func (d *DeadPlan) warn(format string, args ...any) {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/status"
 )
 
 // over sums up the queues that hold more than a limit that they would get.
@@ -112,7 +113,7 @@ func depthOf(q *broker.Queue, key string) *int64 {
 }
 
 // unknownDepths refuses a limit on queues of which the broker does not say what they hold. It never means none.
-func (a *assessment) unknownDepths() []Refusal {
+func (a *assessment) unknownDepths() []status.Problem {
 	n, examples := a.count(func(o outlook) bool {
 		for _, key := range lengthKeys {
 			if _, tighter := o.tighter(key); tighter && depthOf(o.queue, key) == nil {
@@ -124,6 +125,6 @@ func (a *assessment) unknownDepths() []Refusal {
 	if n == 0 {
 		return nil
 	}
-	return []Refusal{{v1alpha1.ReasonDepthUnknown, fmt.Sprintf("the broker does not say how much is in %s, so that a limit might be below it: "+
+	return []status.Problem{{v1alpha1.ReasonDepthUnknown, fmt.Sprintf("the broker does not say how much is in %s, so that a limit might be below it: "+
 		"wait until it does, or set acceptDataLoss: true", queuesOf(n, examples))}}
 }

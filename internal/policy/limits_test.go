@@ -15,6 +15,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/golden"
+	"github.com/warren-mq/warren/internal/status"
 )
 
 type edit = func(*v1alpha1.QueuePolicy)
@@ -137,7 +138,7 @@ func TestRenderingsOfEveryLine(t *testing.T) {
 }
 
 func describeRendering(r Rendered, err error) string {
-	var refusal *Refusal
+	var refusal *status.Problem
 	if errors.As(err, &refusal) {
 		return fmt.Sprintf("refused, %s: %s\n", refusal.Reason, refusal.Message)
 	}
@@ -210,7 +211,7 @@ func TestWhatLimitsAreRefused(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			got, err := Render(c.policy, capabilities(t, c.version))
-			var refusal *Refusal
+			var refusal *status.Problem
 			if !errors.As(err, &refusal) {
 				t.Fatalf("rendered %+v (%v), want a refusal", got, err)
 			}

@@ -10,17 +10,8 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/status"
 )
-
-// Refusal says why a QueuePolicy cannot be sent to a broker, and what to do.
-type Refusal struct {
-	// Reason for a condition, as UnsupportedByServer.
-	Reason string
-	// Message for a person.
-	Message string
-}
-
-func (r *Refusal) Error() string { return r.Message }
 
 // defaultGroupSize is the number of members of a quorum queue when the spec does not say.
 const defaultGroupSize = 3
@@ -74,12 +65,12 @@ func Render(p *v1alpha1.QueuePolicy, c broker.Capabilities) (Rendered, error) {
 	return out, nil
 }
 
-func invalid(format string, args ...any) *Refusal {
-	return &Refusal{Reason: v1alpha1.ReasonInvalidSpec, Message: fmt.Sprintf(format, args...)}
+func invalid(format string, args ...any) *status.Problem {
+	return &status.Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: fmt.Sprintf(format, args...)}
 }
 
-func unsupported(format string, args ...any) *Refusal {
-	return &Refusal{Reason: v1alpha1.ReasonUnsupportedByServer, Message: fmt.Sprintf(format, args...)}
+func unsupported(format string, args ...any) *status.Problem {
+	return &status.Problem{Reason: v1alpha1.ReasonUnsupportedByServer, Message: fmt.Sprintf(format, args...)}
 }
 
 // setting is a policy key that a field of the spec sets.

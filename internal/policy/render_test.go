@@ -11,6 +11,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/status"
 )
 
 func capabilities(t testing.TB, version string) broker.Capabilities {
@@ -145,7 +146,7 @@ func TestWhatRenderRefuses(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			got, err := Render(c.policy, capabilities(t, c.version))
-			var refusal *Refusal
+			var refusal *status.Problem
 			if !errors.As(err, &refusal) {
 				t.Fatalf("rendered %+v (%v), want a refusal", got, err)
 			}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/status"
 )
 
 // Digest of what a QueuePolicy asks of a broker. It stays when only the brokers, the consent or the way there are others.
@@ -44,7 +45,7 @@ func DangersOfRepair(p *v1alpha1.QueuePolicy, want Rendered, v Vhost) Dangers {
 }
 
 // dropsNow says which limits would drop messages at once. They came while the policy was not as it should be.
-func (a *assessment) dropsNow() *Refusal {
+func (a *assessment) dropsNow() *status.Problem {
 	if a.p.Spec.AcceptDataLoss {
 		return nil
 	}
@@ -67,7 +68,7 @@ func (a *assessment) dropsNow() *Refusal {
 	if n == 0 {
 		return nil
 	}
-	return &Refusal{v1alpha1.ReasonNeedsAcceptDataLoss, fmt.Sprintf("all but its limits is put back: they would drop messages of %s that came while the policy was not in force, or may do%s; "+
+	return &status.Problem{v1alpha1.ReasonNeedsAcceptDataLoss, fmt.Sprintf("all but its limits is put back: they would drop messages of %s that came while the policy was not in force, or may do%s; "+
 		"drain the queues, raise the limit, or set acceptDataLoss: true", queuesOf(n, examples), a.cannotTell())}
 }
 

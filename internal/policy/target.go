@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/status"
 )
 
 // Target is one broker cluster that a QueuePolicy is for.
@@ -26,7 +27,7 @@ const mostClusters = 100
 
 // Targets are the broker clusters that p is for, sorted by key, out of all WorkloadClusters. The Refusal says why there are
 // none.
-func Targets(p *v1alpha1.QueuePolicy, clusters []*v1alpha1.WorkloadCluster) ([]Target, *Refusal) {
+func Targets(p *v1alpha1.QueuePolicy, clusters []*v1alpha1.WorkloadCluster) ([]Target, *status.Problem) {
 	switch {
 	case p.Spec.ConnectionSecretRef != nil:
 		return []Target{{Key: SecretKey(p.Spec.ConnectionSecretRef.Name), Secret: p.Spec.ConnectionSecretRef.Name}}, nil
@@ -41,7 +42,7 @@ func Targets(p *v1alpha1.QueuePolicy, clusters []*v1alpha1.WorkloadCluster) ([]T
 	}
 	switch {
 	case len(out) == 0:
-		return nil, &Refusal{Reason: v1alpha1.ReasonClusterNotFound, Message: "clusterSelector matches no WorkloadCluster that this namespace may use"}
+		return nil, &status.Problem{Reason: v1alpha1.ReasonClusterNotFound, Message: "clusterSelector matches no WorkloadCluster that this namespace may use"}
 	case len(out) > mostClusters:
 		return nil, invalid("clusterSelector matches %d WorkloadClusters, and one QueuePolicy can be in at most %d: use several", len(out), mostClusters)
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/status"
 )
 
 // Removal is what becomes of the policies that one QueuePolicy has in a vhost.
@@ -216,7 +217,7 @@ func (o outlook) expires(definition map[string]any) string {
 }
 
 // LossByLeaving says which messages a policy would cost that is taken off their queues; nil for none, and when that is accepted.
-func LossByLeaving(p *v1alpha1.QueuePolicy, uncovered []Uncovered) *Refusal {
+func LossByLeaving(p *v1alpha1.QueuePolicy, uncovered []Uncovered) *status.Problem {
 	if p.Spec.AcceptDataLoss {
 		return nil
 	}
@@ -234,7 +235,7 @@ func LossByLeaving(p *v1alpha1.QueuePolicy, uncovered []Uncovered) *Refusal {
 		return nil
 	}
 	slices.Sort(by)
-	return &Refusal{v1alpha1.ReasonNeedsAcceptDataLoss, fmt.Sprintf("%s would come under others instead, which drop messages that are there, or may be, or the queue itself: %s; "+
+	return &status.Problem{v1alpha1.ReasonNeedsAcceptDataLoss, fmt.Sprintf("%s would come under others instead, which drop messages that are there, or may be, or the queue itself: %s; "+
 		"drain them, change that policy, or set acceptDataLoss: true", queuesOf(n, examples), strings.Join(by[:min(len(by), 3)], ", "))}
 }
 

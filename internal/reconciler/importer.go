@@ -2,12 +2,18 @@ package reconciler
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"slices"
 	"time"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
+	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/policy"
 )
@@ -102,4 +108,53 @@ func (i *Importer) sendBatch(ctx context.Context, batch definitions.Document) er
 		}
 	}
 	return nil
+}
+
+// Importable is what of a document the broker of c can have and Warren may put there, and what was said of the rest.
+func Importable(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, overview broker.Overview, document definitions.Document) (definitions.Document, []definitions.Finding, error) {
+	version, err := broker.ParseVersion(overview.RabbitMQVersion)
+	if err != nil {
+		return document, nil, err
+	}
+	capabilities, err := broker.CapabilitiesOf(version)
+	if err != nil {
+		return document, nil, err
+	}
+	admin, err := r.AdminSecret(ctx, c)
+	if err != nil {
+		return document, nil, err
+	}
+	administrators := append(desired.Identity{Admin: admin}.Administrators(), desired.AdminUser)
+	policies, err := r.PoliciesOf(ctx, c)
+	unsure := errors.Is(err, observe.ErrNotServed)
+	if err != nil && !unsure {
+		return document, nil, err
+	}
+	document, adapted := definitions.Map(document, capabilities)
+	document, left := policy.Importable(c, administrators, policies, document)
+	if unsure {
+		var waits []definitions.Finding
+		document, waits = policy.WithoutPolicies(document)
+		left = append(left, waits...)
+	}
+	migrations, err := migrationsFrom(ctx, r, c)
+	document, moving := migration.Importable(migrations, document)
+	return document, slices.Concat(adapted, left, moving), err
+}
+
+// migrationsFrom are those that name c as their source. They are the informer's own, and must not be changed.
+func migrationsFrom(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster) (out []*v1alpha1.QueueMigration, err error) {
+	if !r.Kinds.Has("QueueMigration") {
+		return nil, nil
+	}
+	var list v1alpha1.QueueMigrationList
+	if err := r.Cached.List(ctx, &list, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("list QueueMigrations: %w", err)
+	}
+	for i := range list.Items {
+		if m := &list.Items[i]; policy.From(m.Namespace, m.Spec.Source, []*v1alpha1.WorkloadCluster{c}).Cluster != nil {
+			out = append(out, m)
+		}
+	}
+	return out, nil
 }

@@ -1,4 +1,4 @@
-// Package status turns what one pass saw into the status of a Kind: one function for each condition and one summary.
+// Package status sets conditions, and has the type of what blocks a reconcile. It knows no Kind.
 // It is pure; the time is an argument.
 package status
 
@@ -10,46 +10,56 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/policy"
 )
 
-// verdict is the value of one condition.
-type verdict struct {
-	status          metav1.ConditionStatus
-	reason, message string
+// Verdict is the value of one condition.
+type Verdict struct {
+	Status          metav1.ConditionStatus
+	Reason, Message string
 }
 
-func yes(reason, message string) verdict {
-	return verdict{status: metav1.ConditionTrue, reason: reason, message: message}
+// Yes is the value True.
+func Yes(reason, message string) Verdict {
+	return Verdict{Status: metav1.ConditionTrue, Reason: reason, Message: message}
 }
 
-func no(reason, message string) verdict {
-	return verdict{status: metav1.ConditionFalse, reason: reason, message: message}
+// No is the value False.
+func No(reason, message string) Verdict {
+	return Verdict{Status: metav1.ConditionFalse, Reason: reason, Message: message}
 }
 
-func unknown(reason, message string) verdict {
-	return verdict{status: metav1.ConditionUnknown, reason: reason, message: message}
+// Unknown is the value Unknown.
+func Unknown(reason, message string) Verdict {
+	return Verdict{Status: metav1.ConditionUnknown, Reason: reason, Message: message}
 }
 
 // Problem is why a pass could not do what the spec says, and what to do about it.
-type Problem = policy.Refusal
-
-// setter writes conditions of one generation at one time.
-type setter struct {
-	conditions *[]metav1.Condition
-	generation int64
-	now        time.Time
+type Problem struct {
+	// Reason for a condition, in CamelCase.
+	Reason string
+	// Message for a person.
+	Message string
 }
 
-// messageMost is how long a message may be, in bytes. The API server refuses the whole status for one above 32 KiB, and
+// Error implements error, so that a Problem can be returned as one.
+func (p *Problem) Error() string { return p.Message }
+
+// Setter writes conditions of one generation at one time.
+type Setter struct {
+	Conditions *[]metav1.Condition
+	Generation int64
+	Now        time.Time
+}
+
+// MessageMost is how long a message may be, in bytes. The API server refuses the whole status for one above 32 KiB, and
 // messages quote what users and brokers wrote.
-const messageMost = 4096
+const MessageMost = 4096
 
-// short is text of at most messageMost bytes.
-func short(text string) string { return cut(text, messageMost) }
+// Short is text of at most messageMost bytes.
+func Short(text string) string { return Cut(text, MessageMost) }
 
-// cut is text of at most most bytes.
-func cut(text string, most int) string {
+// Cut is text of at most most bytes.
+func Cut(text string, most int) string {
 	if len(text) <= most {
 		return text
 	}
@@ -57,28 +67,30 @@ func cut(text string, most int) string {
 	return strings.ToValidUTF8(text[:most-len(more)], "") + more
 }
 
-func (s setter) set(condition string, v verdict) {
-	meta.SetStatusCondition(s.conditions, metav1.Condition{
-		Type: condition, Status: v.status, Reason: v.reason, Message: short(v.message),
-		ObservedGeneration: s.generation,
-		LastTransitionTime: metav1.NewTime(s.now),
+// Set writes one condition.
+func (s Setter) Set(condition string, v Verdict) {
+	meta.SetStatusCondition(s.Conditions, metav1.Condition{
+		Type: condition, Status: v.Status, Reason: v.Reason, Message: Short(v.Message),
+		ObservedGeneration: s.Generation,
+		LastTransitionTime: metav1.NewTime(s.Now),
 	})
 }
 
-func (s setter) drop(condition string) { meta.RemoveStatusCondition(s.conditions, condition) }
+// Drop removes one condition.
+func (s Setter) Drop(condition string) { meta.RemoveStatusCondition(s.Conditions, condition) }
 
-// summarize sets Ready from the named conditions: the first that is False speaks, else the first that is Unknown.
-func (s setter) summarize(ready verdict, types ...string) {
+// Summarize sets Ready from the named conditions: the first that is False speaks, else the first that is Unknown.
+func (s Setter) Summarize(ready Verdict, types ...string) {
 	for _, wanted := range []metav1.ConditionStatus{metav1.ConditionFalse, metav1.ConditionUnknown} {
 		for _, t := range types {
-			c := meta.FindStatusCondition(*s.conditions, t)
+			c := meta.FindStatusCondition(*s.Conditions, t)
 			if c != nil && c.Status == wanted {
-				s.set(v1alpha1.ConditionReady, verdict{status: wanted, reason: c.Reason, message: c.Message})
+				s.Set(v1alpha1.ConditionReady, Verdict{Status: wanted, Reason: c.Reason, Message: c.Message})
 				return
 			}
 		}
 	}
-	s.set(v1alpha1.ConditionReady, ready)
+	s.Set(v1alpha1.ConditionReady, ready)
 }
 
 // IsTrue tells whether a condition is True for the generation that is current.
@@ -86,3 +98,6 @@ func IsTrue(conditions []metav1.Condition, condition string, generation int64) b
 	c := meta.FindStatusCondition(conditions, condition)
 	return c != nil && c.Status == metav1.ConditionTrue && c.ObservedGeneration == generation
 }
+
+// ExampleMost is how long an example may be, in bytes: a queue's name has up to 255, and a broker's sentence comes with some.
+const ExampleMost = 512

@@ -302,7 +302,7 @@ func (o *Operator) Stacks() string {
 		return err.Error()
 	}
 	passes := slices.DeleteFunc(strings.Split(string(text), "\n\n"), func(stack string) bool {
-		return !strings.HasPrefix(stack, "goroutine ") || !strings.Contains(stack, "warren/controllers.")
+		return !strings.HasPrefix(stack, "goroutine ") || !strings.Contains(stack, "warren/controllers")
 	})
 	return strings.Join(passes, "\n\n")
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/status"
 )
 
 // rollsBack tells whether the recorded rollout is to be taken back. What was rolled back stays so until the spec changes or
@@ -55,7 +56,7 @@ func (f *facts) back() Decision {
 }
 
 // lossBack says what it would cost that queues get back what they had, or what others have for them: that is refused as at a deletion.
-func (f *facts) lossBack(before, operator *broker.Policy) *policy.Refusal {
+func (f *facts) lossBack(before, operator *broker.Policy) *status.Problem {
 	removal := policy.Removal{Leaves: func(name string) bool { return name == f.want.Name || f.isTemporary(name) }, Next: before, Back: true}
 	if f.hardIsBack(operator) {
 		return policy.LossByLeaving(f.Object, policy.Uncovers(f.Vhost, removal))

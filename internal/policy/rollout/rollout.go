@@ -15,6 +15,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/status"
 )
 
 const (
@@ -45,7 +46,7 @@ type Input struct {
 	// Settled: an earlier pass saw the broker have what this spec wants, so that a difference now is drift.
 	Settled bool
 	// Waits says which limits must not come now, while all else is put back; nil for none.
-	Waits *policy.Refusal
+	Waits *status.Problem
 	// OwnsOperator: the operator policy of this name is this object's to change and remove.
 	OwnsOperator bool
 	// Earlier are the QueuePolicies of lower waves on this cluster that are not done.

@@ -14,7 +14,7 @@ import (
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/internal/object"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/status"
 )
 
 // BindingName of the Secret by which the applications of a class find their cluster and log in.
@@ -27,7 +27,7 @@ func BindingName(s *v1alpha1.ClusterSplit, class string) string {
 func Binding(s *v1alpha1.ClusterSplit, class v1alpha1.SplitClass, live *corev1.Secret, login map[string][]byte, variables map[string]string) (*corev1.Secret, error) {
 	username, password := string(login[desired.KeyAdminUser]), string(login[desired.KeyAdminPassword])
 	if username == "" || password == "" {
-		return nil, &policy.Refusal{Reason: v1alpha1.ReasonSecretMissing, Message: "Secret " + class.LoginSecretRef.Name + " of class " + class.Name + " has no username and password"}
+		return nil, &status.Problem{Reason: v1alpha1.ReasonSecretMissing, Message: "Secret " + class.LoginSecretRef.Name + " of class " + class.Name + " has no username and password"}
 	}
 	prefix := migration.VariablesOf(class.Name)
 	hosts := variables[prefix+"_HOSTS"]
@@ -70,7 +70,7 @@ func PlanBinding(live, wanted *corev1.Secret) (object.Plan, error) {
 	case wanted == nil:
 		return object.Plan{}, nil
 	case live != nil && live.Labels[v1alpha1.LabelRoutes] != wanted.Labels[v1alpha1.LabelRoutes]:
-		return object.Plan{}, &policy.Refusal{Reason: v1alpha1.ReasonNameTaken, Message: "Secret " + wanted.Name + " exists and was not made for this ClusterSplit"}
+		return object.Plan{}, &status.Problem{Reason: v1alpha1.ReasonNameTaken, Message: "Secret " + wanted.Name + " exists and was not made for this ClusterSplit"}
 	case live != nil && maps.EqualFunc(live.Data, wanted.Data, slices.Equal[[]byte]):
 		return object.Plan{}, nil
 	}

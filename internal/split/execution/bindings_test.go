@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/status"
 )
 
 // Applications that know of no routes get the address of their class with their own login.
@@ -33,7 +33,7 @@ func TestBindings(t *testing.T) {
 			s := newSplit("bulk-load")
 			s.Spec.Classes[0].VHosts, s.Spec.Classes[0].LoginSecretRef = c.vhosts, &v1alpha1.LocalSecretReference{Name: "app-login"}
 			out, err := Binding(s, s.Spec.Classes[0], nil, c.login, c.variables)
-			var refusal *policy.Refusal
+			var refusal *status.Problem
 			got := ""
 			if errors.As(err, &refusal) {
 				got = refusal.Reason + ": " + refusal.Message

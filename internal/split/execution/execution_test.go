@@ -16,9 +16,9 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/migration"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/splittest"
+	"github.com/warren-mq/warren/internal/status"
 )
 
 func newSplit(classes ...string) *v1alpha1.ClusterSplit {
@@ -67,7 +67,7 @@ func TestRoutesOfManyQueues(t *testing.T) {
 		}
 		layouts := Layouts(s, plan, migration.Where{Name: "old"}, map[string]migration.Where{"messaging/runtime": {Name: "runtime"}})
 		_, err := Routes(s, nil, layouts, nil)
-		var refusal *policy.Refusal
+		var refusal *status.Problem
 		if refused := errors.As(err, &refusal) && refusal.Reason == v1alpha1.ReasonTooManyQueues; refused == fits || fits && err != nil {
 			t.Errorf("%d queues: %v", n, err)
 		}

@@ -14,8 +14,8 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/internal/object"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/status"
 )
 
 // Layouts by vhost: where the queues of a plan go, and which stay. targets are by their keys.
@@ -146,7 +146,7 @@ func complete(routes *corev1.ConfigMap) (err error) {
 		size += len(routes.BinaryData[key])
 	}
 	if size > mostRoutes {
-		return &policy.Refusal{Reason: v1alpha1.ReasonTooManyQueues, Message: fmt.Sprintf(
+		return &status.Problem{Reason: v1alpha1.ReasonTooManyQueues, Message: fmt.Sprintf(
 			"the routes of all queues have %d KiB, and a ConfigMap takes 1 MiB: split fewer vhosts or classes at a time, with unassignedQueues: Leave for the others", size>>10)}
 	}
 	routes.Data, err = migration.Variables(files)
@@ -164,7 +164,7 @@ func routesLabels(s *v1alpha1.ClusterSplit) map[string]string {
 func PlanRoutes(live, wanted *corev1.ConfigMap) (object.Plan, error) {
 	switch {
 	case live != nil && live.Labels[v1alpha1.LabelRoutes] != wanted.Labels[v1alpha1.LabelRoutes]:
-		return object.Plan{}, &policy.Refusal{Reason: v1alpha1.ReasonNameTaken, Message: "ConfigMap " + wanted.Name + " exists and was not made for this ClusterSplit"}
+		return object.Plan{}, &status.Problem{Reason: v1alpha1.ReasonNameTaken, Message: "ConfigMap " + wanted.Name + " exists and was not made for this ClusterSplit"}
 	case live != nil && maps.Equal(live.Data, wanted.Data) && maps.EqualFunc(live.BinaryData, wanted.BinaryData, slices.Equal[[]byte]):
 		return object.Plan{}, nil
 	}

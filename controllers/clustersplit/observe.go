@@ -1,0 +1,215 @@
+package clustersplit
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/definitions"
+	"github.com/warren-mq/warren/internal/object"
+	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/status"
+)
+
+// observeSplit reads the source and the targets of a ClusterSplit: for each vhost of the source six lists of it, and of each target that has a
+// vhost of this name. What cannot be read of a target is said there; without the source there is no plan.
+func observeSplit(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, notOlderThan time.Time) (split.Input, error) {
+	in := split.Read(s.Spec, s.Namespace)
+	clusters, err := r.Clusters(ctx, nil)
+	if err != nil {
+		return in, err
+	}
+	from := policy.From(s.Namespace, s.Spec.Source, clusters)
+	if from.Reason != "" {
+		return in, &status.Problem{Reason: from.Reason, Message: "source: " + from.Message}
+	}
+	source, b, err := source(ctx, r, s.Namespace, from, notOlderThan)
+	if err != nil {
+		return in, err
+	}
+	in.Source = source
+	for _, class := range s.Spec.Classes {
+		key := split.KeyOf(split.RefOf(class), s.Namespace)
+		target := in.Targets[key]
+		if target.Capabilities.Version != (broker.Version{}) || target.Unusable != "" {
+			continue // of an earlier class
+		}
+		to := policy.Named(s.Namespace, split.RefOf(class), clusters)
+		if class.Target.Template != nil {
+			target.Made = true
+			ours := to.Cluster != nil && to.Cluster.Labels[v1alpha1.LabelSplit] == object.LabelValue(s.Name)
+			if !ours || to.Cluster.Status.Version == "" { // it is about to start for the first time: nobody has to decide anything
+				in.Targets[key] = toBeMade(r, s, class, target, to.Cluster != nil && !ours)
+				continue
+			}
+		}
+		in.Targets[key] = observeTarget(ctx, r, s.Namespace, to, target, source, b, notOlderThan)
+	}
+	return in, nil
+}
+
+// toBeMade is a target as its template describes it. taken says that somebody else's cluster has its name.
+func toBeMade(r observe.Reader, s *v1alpha1.ClusterSplit, class v1alpha1.SplitClass, t split.Target, taken bool) split.Target {
+	c, err := FromTemplate(r, s, class)
+	if err != nil {
+		t = t.Suppose()
+		t.Unusable = "target.template: " + err.Error()
+		return t
+	}
+	t = t.Describe(c)
+	if taken {
+		t.Unusable = "a WorkloadCluster of this name exists and was not made for this ClusterSplit: name it by clusterRef, or give the class another name"
+	}
+	return t
+}
+
+// FromTemplate is the WorkloadCluster of a class, with its defaults.
+func FromTemplate(r observe.Reader, s *v1alpha1.ClusterSplit, class v1alpha1.SplitClass) (*v1alpha1.WorkloadCluster, error) {
+	manifest, err := split.Manifest(s.Namespace, s.Name, class)
+	if err != nil {
+		return nil, err
+	}
+	c := &v1alpha1.WorkloadCluster{}
+	if err := r.ClusterSchema.Into(manifest, c); err != nil {
+		return c, err
+	}
+	split.KeepClientsWorking(c)
+	return c, nil
+}
+
+// source is all that is in a broker.
+func source(ctx context.Context, r observe.Reader, namespace string, from policy.Target, notOlderThan time.Time) (split.Source, observe.Broker, error) {
+	b, err := r.Open(ctx, namespace, from, false)
+	if err != nil {
+		return split.Source{}, b, err
+	}
+	facts, _, err := b.Facts(ctx)
+	if broker.KindOf(err) == broker.Unauthorized && from.Secret != "" { // the Secret may have changed since it was read
+		if b, err = r.Open(ctx, namespace, from, true); err == nil {
+			facts, _, err = b.Facts(ctx)
+		}
+	}
+	if err != nil {
+		return split.Source{}, b, err
+	}
+	out := split.Source{Identity: b.UID, Name: strings.TrimPrefix(from.Key, namespace+"/"), Capabilities: facts.Capabilities, Live: true, Unreadable: map[string]string{}}
+	names, err := b.VHosts(ctx)
+	if err != nil {
+		return out, b, err
+	}
+	gone := false
+	if err := content(ctx, b, names, notOlderThan, &out.Has, func(vhost string, err error) error {
+		if broker.KindOf(err) != broker.Unauthorized && !broker.IsNotFound(err) {
+			return err
+		}
+		gone = gone || broker.IsNotFound(err)
+		out.Unreadable[vhost] = err.Error()
+		return nil
+	}); err != nil {
+		return out, b, err
+	}
+	if gone { // 4.x says "not found" to who has no permission too
+		if names, err = b.VHosts(ctx); err != nil {
+			return out, b, err
+		}
+		maps.DeleteFunc(out.Unreadable, func(vhost, _ string) bool { return !slices.Contains(names, vhost) })
+	}
+	me, err := b.Client.WhoAmI(ctx)
+	if err != nil {
+		return out, b, err
+	}
+	if !slices.Contains(me.Tags, "administrator") {
+		out.Reader = me.Name
+	}
+	out.Shovels, err = b.Shovels(ctx)
+	return out, b, err
+}
+
+// content of some vhosts. What goes wrong with one is told.
+func content(ctx context.Context, b observe.Broker, vhosts []string, notOlderThan time.Time, into *definitions.Document, tell func(vhost string, err error) error) error {
+	parts := observe.Parts{Needs: policy.Needs{Counts: true, Bytes: true, Topology: true}, Operators: true}
+	for _, name := range vhosts {
+		v, err := b.Vhost(ctx, name, parts, notOlderThan)
+		if err != nil {
+			if err := tell(name, err); err != nil {
+				return err
+			}
+			continue
+		}
+		into.Queues = append(into.Queues, v.Queues...)
+		into.Exchanges = append(into.Exchanges, v.Exchanges...)
+		into.Bindings = append(into.Bindings, v.Bindings...)
+		into.Policies = append(into.Policies, v.Policies...)
+		into.OperatorPolicies = append(into.OperatorPolicies, v.OperatorPolicies...)
+	}
+	return nil
+}
+
+// observeTarget is what is known of a cluster that queues go to. One that does not answer is taken to be as its spec says, so that the plan stays
+// what it is while a target restarts.
+func observeTarget(ctx context.Context, r observe.Reader, namespace string, to policy.Target, t split.Target, source split.Source, from observe.Broker, notOlderThan time.Time) split.Target {
+	if to.Reason != "" {
+		t = t.Suppose()
+		t.Unusable = to.Message
+		return t
+	}
+	described := t.Describe(to.Cluster)
+	described.Identity = string(to.Cluster.UID)
+	fail := func(err error) split.Target {
+		described.Unusable = cmp.Or(described.Unusable, err.Error())
+		return described
+	}
+	b, err := r.Open(ctx, namespace, to, false)
+	if err != nil {
+		return fail(err)
+	}
+	facts, _, err := b.Facts(ctx)
+	if err != nil {
+		return fail(err)
+	}
+	t.Identity, t.Capabilities, t.Declarations = b.UID, facts.Capabilities, described.Declarations
+	one, err := b.Is(ctx, from)
+	if err != nil {
+		return fail(err)
+	}
+	if one {
+		t.Identity = source.Identity
+	}
+	split.Room(&t, facts.Nodes)
+	has, err := b.VHosts(ctx)
+	if err != nil {
+		return fail(err)
+	}
+	wanted := map[string]bool{}
+	for i := range source.Has.Queues {
+		wanted[source.Has.Queues[i].VHost] = true
+	}
+	has = slices.DeleteFunc(has, func(name string) bool { return !wanted[name] })
+	t.Has = &definitions.Document{}
+	if err := content(ctx, b, has, notOlderThan, t.Has, func(_ string, err error) error {
+		if broker.IsNotFound(err) {
+			return nil // deleted since
+		}
+		return err
+	}); err != nil {
+		return fail(err)
+	}
+	return t
+}
+
+// SplitPages are the ConfigMaps that hold the current or the approved plan of s, by name, without their data.
+func SplitPages(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, which string) (map[object.Key]object.Object, error) {
+	live := map[object.Key]object.Object{}
+	err := r.Live(ctx, &corev1.ConfigMapList{}, live, client.InNamespace(s.Namespace), client.MatchingLabels{v1alpha1.LabelSplit: object.LabelValue(s.Name), v1alpha1.LabelPlan: which})
+	return live, err
+}

@@ -1,0 +1,185 @@
+package clustersplit
+
+import (
+	"context"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/definitions"
+	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/migration"
+	"github.com/warren-mq/warren/internal/object"
+	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/split/execution"
+	"github.com/warren-mq/warren/internal/status"
+)
+
+// MigrationsOf a split, in the order in which their queues begin. newest asks the API server: the informers may not have yet what was made last.
+func MigrationsOf(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, newest bool) ([]*v1alpha1.QueueMigration, error) {
+	from := r.Cached
+	if newest {
+		from = r.Direct
+	}
+	var list v1alpha1.QueueMigrationList
+	if err := from.List(ctx, &list, client.InNamespace(s.Namespace), client.MatchingLabels{v1alpha1.LabelSplit: object.LabelValue(s.Name)}); err != nil {
+		return nil, fmt.Errorf("list QueueMigrations: %w", err)
+	}
+	var out []*v1alpha1.QueueMigration
+	for i := range list.Items {
+		out = append(out, &list.Items[i])
+	}
+	return execution.Of(s, out), nil
+}
+
+// ApprovedPlan is the plan that was kept when it was approved; nil when there is none, or not the whole of it.
+func ApprovedPlan(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit) (*split.Plan, error) {
+	var pages [][]byte
+	revision := ""
+	for i := 0; ; i++ {
+		var page corev1.ConfigMap
+		found, err := r.Get(ctx, s.Namespace, split.PageName(s.Name, split.Approved, i), &page)
+		if err != nil {
+			return nil, err
+		}
+		if !found || i > 0 && page.Annotations[v1alpha1.AnnotationPlanRevision] != revision {
+			break
+		}
+		revision = page.Annotations[v1alpha1.AnnotationPlanRevision]
+		pages = append(pages, page.BinaryData[split.KeyPlan])
+	}
+	plan, err := split.Unpack(pages)
+	if err != nil {
+		return nil, nil // one that was written in part is approved once more, or not any longer
+	}
+	return plan, nil
+}
+
+// SplitRoutes are the routes that the applications of a split have, and those of its migrations by vhost.
+func SplitRoutes(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, migrations []*v1alpha1.QueueMigration) (live *corev1.ConfigMap, parts map[string][]string, err error) {
+	read := func(name string) (*corev1.ConfigMap, error) {
+		var out corev1.ConfigMap
+		err := r.Cached.Get(ctx, client.ObjectKey{Namespace: s.Namespace, Name: name}, &out)
+		if err != nil {
+			return nil, client.IgnoreNotFound(err)
+		}
+		return &out, nil
+	}
+	if live, err = read(execution.RoutesName(s)); err == nil && live == nil {
+		there := &corev1.ConfigMap{}
+		found, failure := r.Get(ctx, s.Namespace, execution.RoutesName(s), there)
+		if err = failure; found {
+			live = there
+		}
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	parts = map[string][]string{}
+	for _, m := range migrations {
+		part, err := read(migration.RoutesName(m))
+		if err != nil {
+			return nil, nil, err
+		}
+		if part != nil {
+			parts[m.Spec.VHost] = append(parts[m.Spec.VHost], part.Data[migration.KeyRoutes])
+		}
+	}
+	return live, parts, nil
+}
+
+// SplitBinding is the Secret for service bindings that the applications of a class have; nil for none.
+func SplitBinding(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, class v1alpha1.SplitClass) (*corev1.Secret, error) {
+	var live corev1.Secret
+	name := execution.BindingName(s, class.Name)
+	err := r.Cached.Get(ctx, client.ObjectKey{Namespace: s.Namespace, Name: name}, &live)
+	found := err == nil
+	if apierrors.IsNotFound(err) {
+		found, err = r.Get(ctx, s.Namespace, name, &live)
+	}
+	if err != nil || !found {
+		return nil, err
+	}
+	return &live, nil
+}
+
+// SplitLogin is the Secret with which the applications of a class log in. It is theirs, so that no informer has it.
+func SplitLogin(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, class v1alpha1.SplitClass) (map[string][]byte, error) {
+	var login corev1.Secret
+	found, err := r.Get(ctx, s.Namespace, class.LoginSecretRef.Name, &login)
+	if err == nil && !found {
+		err = &status.Problem{Reason: v1alpha1.ReasonSecretMissing, Message: fmt.Sprintf("Secret %s does not exist, with which applications of class %s log in", class.LoginSecretRef.Name, class.Name)}
+	}
+	return login.Data, err
+}
+
+// Wheres are where applications find the source of a split and its targets, which need not be there yet.
+func Wheres(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit) (source migration.Where, targets map[string]migration.Where, err error) {
+	clusters, err := r.Clusters(ctx, nil)
+	if err != nil {
+		return source, nil, err
+	}
+	from := policy.From(s.Namespace, s.Spec.Source, clusters)
+	b, err := r.Open(ctx, s.Namespace, from, false)
+	if err != nil {
+		return source, nil, err
+	}
+	source, targets = reconciler.Where(b, from, s.Namespace), map[string]migration.Where{}
+	for _, class := range s.Spec.Classes {
+		ref := split.RefOf(class)
+		to := policy.Named(s.Namespace, ref, clusters)
+		namespace := s.Namespace
+		if ref.Namespace != "" {
+			namespace = ref.Namespace
+		}
+		targets[to.Key] = reconciler.WhereOf(to, fmt.Sprintf("%s:%d", desired.ClientHost(namespace, ref.Name), desired.PortAMQP), false, s.Namespace)
+		if targets[to.Key].Name == source.Name {
+			source.Name += "-old"
+		}
+	}
+	return source, targets, nil
+}
+
+// Wanted is all that the queues of a split need on a target: what the plan says, and the users of the source who may do something in their vhosts. What
+// Warren looks after there by other objects is left out.
+func Wanted(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, c *v1alpha1.WorkloadCluster, api broker.Client, needs definitions.Document) (definitions.Document, error) {
+	clusters, err := r.Clusters(ctx, nil)
+	if err != nil {
+		return needs, err
+	}
+	source, err := r.Open(ctx, s.Namespace, policy.From(s.Namespace, s.Spec.Source, clusters), false)
+	if err != nil {
+		return needs, err
+	}
+	me, err := source.Client.WhoAmI(ctx)
+	if err != nil {
+		return needs, err
+	}
+	text, err := source.Client.Definitions(ctx)
+	if err != nil {
+		return needs, err
+	}
+	has, err := definitions.Parse(text)
+	if err != nil {
+		return needs, err
+	}
+	vhosts := map[string]bool{}
+	for i := range needs.Queues {
+		vhosts[needs.Queues[i].VHost] = true
+	}
+	accounts := split.Accounts(has, vhosts, me.Name)
+	needs.VHosts, needs.Users, needs.Permissions, needs.TopicPermissions = accounts.VHosts, accounts.Users, accounts.Permissions, accounts.TopicPermissions
+	overview, err := api.Overview(ctx)
+	if err != nil {
+		return needs, err
+	}
+	needs, _, err = reconciler.Importable(ctx, r, c, overview, needs)
+	return needs, err
+}

@@ -1,0 +1,110 @@
+package clustersplit
+
+import (
+	"context"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/object"
+	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/status"
+)
+
+// prepare gives a target what its queues need, and changes nothing that it has. It answers what is still waited for; "" when all is there. Until
+// then no queue begins to move there, so that a half of it serves nobody.
+func (r *Reconciler) prepare(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, key string) (waits string, err error) {
+	clusters, err := r.Reader.Clusters(ctx, nil)
+	if err != nil {
+		return "", err
+	}
+	var c *v1alpha1.WorkloadCluster
+	for _, class := range s.Spec.Classes {
+		if split.KeyOf(split.RefOf(class), s.Namespace) != key {
+			continue
+		}
+		if c = policy.Named(s.Namespace, split.RefOf(class), clusters).Cluster; c == nil && class.Target.Template != nil {
+			return r.make(ctx, s, class)
+		}
+		break
+	}
+	if c == nil || !status.IsTrue(c.Status.Conditions, v1alpha1.ConditionReady, c.Generation) {
+		return fmt.Sprintf("WorkloadCluster %s to be ready", key), nil
+	}
+	i := reconciler.Importer{Reader: r.Reader, Cluster: c, Together: true}
+	if i.API, err = r.Reader.Connect(ctx, c); err != nil {
+		return "", err
+	}
+	for at := range plan.Targets {
+		if plan.Targets[at].Key == key {
+			if i.Want, err = Wanted(ctx, r.Reader, s, c, i.API, plan.Targets[at].Needs); err != nil {
+				return "", err
+			}
+		}
+	}
+	if waits, err = r.give(ctx, s, &i); err != nil || waits != "" || c.Labels[v1alpha1.LabelSplit] != object.LabelValue(s.Name) {
+		return waits, err
+	}
+	return "", typeVHosts(ctx, &i)
+}
+
+// typeVHosts makes classic the default queue type of the vhosts that have none, on a cluster that the split created. Before RabbitMQ 4.0,
+// relaxed redeclaration checks cover a declaration without a type only then.
+func typeVHosts(ctx context.Context, i *reconciler.Importer) error {
+	resolved, _ := desired.Resolve(i.Cluster, desired.VersionPlaceholder)
+	if can := resolved.Capabilities; !can.RelaxedDeclarations || can.UntypedIsClassic {
+		return nil
+	}
+	for _, v := range i.Want.VHosts {
+		kind, err := i.API.DefaultQueueType(ctx, v.Name)
+		if err == nil && kind == "" {
+			err = i.API.SetDefaultQueueType(ctx, v.Name, broker.Classic)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// give a target what it lacks.
+func (r *Reconciler) give(ctx context.Context, s *v1alpha1.ClusterSplit, i *reconciler.Importer) (waits string, err error) {
+	now, err := i.Look(ctx, true)
+	missing := now.Missing()
+	if err != nil || missing.Len() == 0 {
+		return "", err
+	}
+	if err := i.Send(ctx, missing, r.Now); err != nil {
+		return "", err
+	}
+	if now, err = i.Look(ctx, true); err != nil {
+		return "", err
+	}
+	left := now.Missing()
+	r.Events.Eventf(s, nil, corev1.EventTypeNormal, "TargetPrepared", "Import", "%s", reconciler.Note(fmt.Sprintf(
+		"WorkloadCluster %s got %d of %d vhosts, users, permissions, exchanges, policies, queues and bindings that it lacked", i.Cluster.Name, missing.Len()-left.Len(), missing.Len())))
+	for _, finding := range i.Missing {
+		if left.Len() > 0 && finding.Missing() {
+			return fmt.Sprintf("%d things that WorkloadCluster %s lacks; the first: %s", left.Len(), i.Cluster.Name, finding), nil
+		}
+	}
+	return "", nil
+}
+
+// make the WorkloadCluster that a template describes. It belongs to nobody, since it will hold queues.
+func (r *Reconciler) make(ctx context.Context, s *v1alpha1.ClusterSplit, class v1alpha1.SplitClass) (waits string, err error) {
+	c, err := FromTemplate(r.Reader, s, class)
+	if err != nil {
+		return "", err
+	}
+	if err := r.Writer.Create(ctx, c); err != nil {
+		return "", err
+	}
+	r.Events.Eventf(s, nil, corev1.EventTypeNormal, "ClusterMade", "Create", "%s", reconciler.Note("WorkloadCluster "+c.Name+" is made for class "+class.Name))
+	return fmt.Sprintf("WorkloadCluster %s to be ready", c.Name), nil
+}

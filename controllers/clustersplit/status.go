@@ -1,0 +1,200 @@
+package clustersplit
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/equality"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/split/execution"
+	"github.com/warren-mq/warren/internal/status"
+)
+
+// Split is what one pass over a ClusterSplit saw.
+type Split struct {
+	Object *v1alpha1.ClusterSplit
+	// Plan that was made; nil when the source could not be read, and Problem says why.
+	Plan *split.Plan
+	// Pages are the ConfigMaps with the plan.
+	Pages   []string
+	Problem *status.Problem
+	// Untold says why applications cannot be told where the queues of the plan are, before one was approved; nil when they are.
+	Untold *status.Problem
+	// Execution of an approved plan; nil when there was never one.
+	Execution *Execution
+}
+
+// Execution is how far an approved plan is.
+type Execution struct {
+	execution.Progress
+	Approval execution.Approval
+	// Left is how many queues of the plan are in no migration yet, and Preparing says what they wait for.
+	Left      int
+	Preparing string
+	// Waiting says how many queues have not begun, by class.
+	Waiting string
+	// Problem of the execution itself; nil for none.
+	Problem *status.Problem
+}
+
+// figuresAge is how long figures stand that are not what they were: messages come and go all the time.
+const figuresAge = 10 * time.Minute
+
+// ForSplit is the status that follows. The last plan stays when there is no new one.
+func ForSplit(in Split, now time.Time) v1alpha1.ClusterSplitStatus {
+	s := in.Object
+	out := *s.Status.DeepCopy()
+	out.ObservedGeneration = s.Generation
+	set := status.Setter{Conditions: &out.Conditions, Generation: s.Generation, Now: now}
+	if in.Plan != nil {
+		plan := planOf(in.Plan, in.Pages, now)
+		if renewed(out.Plan, plan, now) {
+			out.Plan = plan
+		}
+		set.Set(v1alpha1.ConditionExecutable, executable(out.Plan))
+	}
+	if in.Untold != nil {
+		set.Set(v1alpha1.ConditionExecutable, status.No(in.Untold.Reason, in.Untold.Message))
+	}
+	if in.Problem != nil {
+		set.Set(v1alpha1.ConditionPlanned, status.Unknown(in.Problem.Reason, in.Problem.Message))
+		if out.Plan == nil {
+			set.Set(v1alpha1.ConditionExecutable, status.Unknown(v1alpha1.ReasonUnknown, "there is no plan yet"))
+		}
+	} else if in.Plan != nil {
+		set.Set(v1alpha1.ConditionPlanned, status.Yes(v1alpha1.ReasonAsExpected, "the plan is about what the clusters have"))
+	}
+	e := in.Execution
+	if e == nil {
+		if in.Plan != nil { // else it is not known
+			set.Drop(v1alpha1.ConditionMoved)
+			out.Moved, out.WaitsFor = "", ""
+		}
+		set.Summarize(status.Yes(v1alpha1.ReasonReady, "nothing is in the way of the plan"), v1alpha1.ConditionPlanned, v1alpha1.ConditionExecutable, v1alpha1.ConditionMoved)
+		return out
+	}
+	out.Moved, out.WaitsFor = fmt.Sprintf("%d/%d", e.Moved, e.Total+e.Left), status.Cut(cmp.Or(e.WaitsFor, e.Preparing), status.ExampleMost)
+	set.Set(v1alpha1.ConditionMoved, carriedOut(s, e))
+	switch {
+	case s.Spec.SourceRetention == nil:
+		set.Drop(v1alpha1.ConditionOldQueuesRemoved)
+	case e.Old == nil || e.Moved < e.Total+e.Left:
+		set.Set(v1alpha1.ConditionOldQueuesRemoved, status.No(v1alpha1.ReasonRetained, "old queues stay until all queues of the plan have moved"))
+	default:
+		set.Set(v1alpha1.ConditionOldQueuesRemoved, status.Verdict{e.Old.Status, e.Old.Reason, e.Old.Message})
+	}
+	types := []string{v1alpha1.ConditionPlanned, v1alpha1.ConditionMoved}
+	if e.Left > 0 { // what is in the way holds up no queue that has its migration
+		types = []string{v1alpha1.ConditionPlanned, v1alpha1.ConditionExecutable, v1alpha1.ConditionMoved}
+	}
+	set.Summarize(status.Yes(v1alpha1.ReasonReady, "all queues of the plan are on their targets"), types...)
+	return out
+}
+
+// carriedOut says how far the approved plan is.
+func carriedOut(s *v1alpha1.ClusterSplit, e *Execution) status.Verdict {
+	far := fmt.Sprintf("%d of %d queues have moved", e.Moved, e.Total+e.Left)
+	if e.Flying > 0 {
+		far += fmt.Sprintf(", %d are on their way (%s)", e.Flying, strings.Join(e.Moving, ", "))
+	}
+	switch {
+	case e.Problem != nil:
+		return status.No(e.Problem.Reason, e.Problem.Message+"; "+far)
+	case e.Approval.Stale != "":
+		return status.No(v1alpha1.ReasonPlanStale, e.Approval.Stale+"; "+far)
+	case s.Spec.ApprovedPlan == "":
+		return status.No(v1alpha1.ReasonWaitingForApproval, "no plan is approved, and no further queue begins; "+far)
+	case s.Spec.Paused:
+		return status.No(v1alpha1.ReasonPaused, "spec.paused is true: each queue stays at its step; "+far)
+	case e.Left == 0 && e.Moved == e.Total:
+		return status.Yes(v1alpha1.ReasonAsExpected, far)
+	case e.Flying == 0 && e.Preparing != "":
+		return status.No(v1alpha1.ReasonPreparing, "waits for "+e.Preparing+"; "+far)
+	case e.Flying == 0 && e.Progress.Trouble != "":
+		return status.No(v1alpha1.ReasonInTheWay, e.Progress.Trouble+"; "+far)
+	}
+	if e.Waiting != "" {
+		far += "; queues that have not begun: " + e.Waiting
+	}
+	if e.WaitsFor != "" {
+		far += "; waits for " + e.WaitsFor
+	}
+	return status.No(v1alpha1.ReasonMoving, far)
+}
+
+// renewed tells whether a plan takes the place of the last one.
+func renewed(last, next *v1alpha1.SplitPlan, now time.Time) bool {
+	if last == nil || last.Revision != next.Revision || !equality.Semantic.DeepEqual(last.ConfigMaps, next.ConfigMaps) || len(last.Classes) != len(next.Classes) {
+		return true
+	}
+	for i := range next.Classes { // a new peak is not to be forgotten
+		was, is := last.Classes[i].PublishRate, next.Classes[i].PublishRate
+		if is != nil && (was == nil || *is > *was+*was/10+1) {
+			return true
+		}
+	}
+	same := *next
+	same.ReadAt = last.ReadAt
+	return now.Sub(last.ReadAt.Time) >= figuresAge && !equality.Semantic.DeepEqual(last, &same)
+}
+
+func executable(p *v1alpha1.SplitPlan) status.Verdict {
+	var in []string
+	for _, f := range p.Findings {
+		if f.InTheWay {
+			in = append(in, fmt.Sprintf("%s (%s: %s)", f.Reason, split.Counted(int(f.Count), f.About), strings.Join(f.Examples, ", ")))
+		}
+	}
+	if len(in) > 0 {
+		return status.No(v1alpha1.ReasonInTheWay, "in the way: "+strings.Join(in, "; ")+". status.plan.findings says what to do")
+	}
+	return status.Yes(v1alpha1.ReasonAsExpected, fmt.Sprintf("nothing is in the way of plan %s", p.Hash))
+}
+
+func planOf(p *split.Plan, pages []string, now time.Time) *v1alpha1.SplitPlan {
+	out := &v1alpha1.SplitPlan{
+		Hash: p.Hash, Revision: p.Revision, ReadAt: metav1.NewTime(now.Truncate(time.Second)), Source: p.Source, ConfigMaps: pages,
+		Queues: int32(p.Totals.Queues), Move: int32(p.Totals.Move), Stay: int32(p.Totals.Stay), Blocked: int32(p.Totals.Blocked),
+	}
+	for _, c := range p.Classes {
+		class := v1alpha1.SplitClassPlan{
+			Name: c.Class, Target: c.Target, Queues: int32(c.Queues), Move: int32(c.Move), Stay: int32(c.Stay), Blocked: int32(c.Blocked),
+			Messages: c.Messages, Bytes: c.Bytes,
+		}
+		if c.Rate != nil {
+			rate := int64(*c.Rate)
+			class.PublishRate = &rate
+		}
+		if c.Seconds != nil {
+			class.EstimatedTime = &metav1.Duration{Duration: time.Duration(*c.Seconds) * time.Second}
+		}
+		out.Classes = append(out.Classes, class)
+	}
+	for _, f := range p.Findings {
+		finding := v1alpha1.SplitFinding{Reason: string(f.Code), InTheWay: f.Weight == split.Blocks, About: f.About, Count: int32(f.Count), Message: f.Message}
+		for _, example := range f.Examples {
+			finding.Examples = append(finding.Examples, status.Cut(example, status.ExampleMost))
+		}
+		out.Findings = append(out.Findings, finding)
+	}
+	for _, t := range p.Targets {
+		target := v1alpha1.SplitTargetPlan{Name: t.Name, Version: t.Version, Queues: int32(t.Queues)}
+		for _, c := range t.Capacity {
+			switch c.Of {
+			case "Rate":
+				target.Rate = string(c.Verdict)
+			case "Disk":
+				target.Disk = string(c.Verdict)
+			case "Memory":
+				target.Memory = string(c.Verdict)
+			}
+		}
+		out.Targets = append(out.Targets, target)
+	}
+	return out
+}

@@ -1,0 +1,108 @@
+package clustersplit
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/split/execution"
+	"github.com/warren-mq/warren/internal/status"
+)
+
+// Messages come and go all the time, and the status is not written for that: only when the plan is another one, a peak is higher, or the
+// figures are old.
+func TestASplitsFiguresAreNotWrittenAllTheTime(t *testing.T) {
+	then := time.Date(2026, 12, 17, 7, 0, 0, 0, time.UTC)
+	number := func(n int64) *int64 { return &n }
+	rate := func(n float64) *float64 { return &n }
+	plan := func(messages int64, peak float64, revision string) *split.Plan {
+		return &split.Plan{Hash: "a", Revision: revision, Classes: []split.Totals{{Class: "runtime", Queues: 1, Move: 1, Messages: number(messages), Rate: rate(peak)}}}
+	}
+	s := &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Generation: 1}}
+	s.Status = ForSplit(Split{Object: s, Plan: plan(10, 100, "x"), Pages: []string{"p"}}, then)
+	for _, c := range []struct {
+		name    string
+		plan    *split.Plan
+		pages   string
+		after   time.Duration
+		renewed bool
+	}{
+		{"nothing new", plan(10, 100, "x"), "p", time.Hour, false},
+		{"more messages", plan(99, 100, "x"), "p", time.Minute, false},
+		{"more messages, after a while", plan(99, 100, "x"), "p", figuresAge, true},
+		{"a slightly higher peak", plan(10, 105, "x"), "p", time.Minute, false},
+		{"a higher peak", plan(10, 150, "x"), "p", time.Minute, true},
+		{"something is in the way", plan(10, 100, "y"), "p", time.Minute, true},
+		{"other ConfigMaps", plan(10, 100, "x"), "q", time.Minute, true},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			next := ForSplit(Split{Object: s, Plan: c.plan, Pages: []string{c.pages}}, then.Add(c.after))
+			if renewed := next.Plan.ReadAt != s.Status.Plan.ReadAt; renewed != c.renewed {
+				t.Errorf("renewed: %t, want %t", renewed, c.renewed)
+			}
+		})
+	}
+}
+
+// A plan that applications cannot be told is not ready to be approved.
+func TestASplitThatNobodyCanFollow(t *testing.T) {
+	s := &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Generation: 1}}
+	next := ForSplit(Split{Object: s, Plan: &split.Plan{Hash: "a"}, Untold: &status.Problem{Reason: v1alpha1.ReasonTooManyQueues, Message: "too many"}}, time.Now())
+	if ready := meta.FindStatusCondition(next.Conditions, v1alpha1.ConditionReady); ready.Status != metav1.ConditionFalse || ready.Reason != v1alpha1.ReasonTooManyQueues {
+		t.Errorf("Ready is %+v", ready)
+	}
+}
+
+// While the source does not answer the last plan stands, and nobody is told that it is true now.
+func TestASplitWhoseSourceIsSilent(t *testing.T) {
+	s := &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Generation: 2}}
+	now := time.Date(2026, 12, 17, 7, 0, 0, 0, time.UTC)
+	s.Status = ForSplit(Split{Object: s, Plan: &split.Plan{Hash: "a"}}, now)
+	if !status.IsTrue(s.Status.Conditions, v1alpha1.ConditionReady, 2) {
+		t.Fatalf("conditions are %+v", s.Status.Conditions)
+	}
+	next := ForSplit(Split{Object: s, Problem: &status.Problem{Reason: v1alpha1.ReasonUnreachable, Message: "no answer"}}, now)
+	if next.Plan == nil || next.Plan.Hash != "a" || status.IsTrue(next.Conditions, v1alpha1.ConditionReady, 2) || !status.IsTrue(next.Conditions, v1alpha1.ConditionExecutable, 2) {
+		t.Errorf("the status is %+v", next)
+	}
+}
+
+// How far an approved plan is, in one sentence, and whether that makes the split ready.
+func TestHowFarASplitIs(t *testing.T) {
+	s := &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Generation: 1}}
+	s.Spec.ApprovedPlan = "a"
+	stands := execution.Approval{Stands: true}
+	for _, c := range []struct {
+		name     string
+		of       Execution
+		inTheWay bool
+		Reason   string
+		says     string
+	}{
+		{"all have moved", Execution{Progress: execution.Progress{Total: 3, Moved: 3}, Approval: stands}, true, v1alpha1.ReasonReady, "all queues of the plan are on their targets"},
+		{"some are in no migration yet", Execution{Progress: execution.Progress{Total: 3, Moved: 3}, Approval: stands, Left: 2, Preparing: "WorkloadCluster a to be ready"}, false, v1alpha1.ReasonPreparing,
+			"waits for WorkloadCluster a to be ready; 3 of 5 queues have moved"},
+		{"and something is in the way of them", Execution{Progress: execution.Progress{Total: 3, Moved: 3}, Approval: stands, Left: 2}, true, v1alpha1.ReasonInTheWay, "in the way: Unassigned"},
+		{"on their way", Execution{Progress: execution.Progress{Total: 9, Moved: 3, Flying: 2, Moving: []string{"work"}, WaitsFor: "consumers of q"}, Approval: stands, Waiting: "4 of work"}, false, v1alpha1.ReasonMoving,
+			"3 of 9 queues have moved, 2 are on their way (work); queues that have not begun: 4 of work; waits for consumers of q"},
+		{"another plan", Execution{Progress: execution.Progress{Total: 3, Moved: 3}, Approval: execution.Approval{Stale: "queue b is new"}}, false, v1alpha1.ReasonPlanStale, "queue b is new"},
+		{"queues that cannot begin", Execution{Progress: execution.Progress{Total: 3, Trouble: "q: why"}, Approval: stands}, false, v1alpha1.ReasonInTheWay, "q: why"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			plan := &split.Plan{Hash: "a"}
+			if c.inTheWay {
+				plan.Findings = []split.Finding{{Code: split.Unassigned, Weight: split.Blocks, About: "queues", Count: 1}}
+			}
+			out := ForSplit(Split{Object: s, Plan: plan, Execution: &c.of}, time.Unix(1e9, 0))
+			ready := meta.FindStatusCondition(out.Conditions, v1alpha1.ConditionReady)
+			if ready.Reason != c.Reason || !strings.Contains(ready.Message, c.says) || (ready.Status == metav1.ConditionTrue) != (c.Reason == v1alpha1.ReasonReady) {
+				t.Errorf("ready is %+v", ready)
+			}
+		})
+	}
+}

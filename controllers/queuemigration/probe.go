@@ -1,0 +1,46 @@
+package queuemigration
+
+import (
+	"context"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/migration"
+	"github.com/warren-mq/warren/internal/reconciler"
+)
+
+// probePolls is for how many poll intervals a rejection by the target is reused. Each probe creates and deletes a quorum queue.
+const probePolls = 4
+
+// probe is how a target treated redeclarations at one time.
+type probe struct {
+	at     time.Time
+	result broker.Redeclaration
+}
+
+// redeclaration tests how the target treats clients that declare a quorum queue as classic. The management API does not report it.
+func (r *Reconciler) redeclaration(ctx context.Context, m *v1alpha1.QueueMigration, target reconciler.End) (
+	*broker.Redeclaration, error,
+) {
+	r.mu.Lock()
+	last, known := r.probed[m.UID]
+	r.mu.Unlock()
+	accepted := last.result.Classic && last.result.Untyped
+	if accepted || (known && r.Now().Sub(last.at) < probePolls*r.PollInterval) {
+		return &last.result, nil
+	}
+	result, err := target.Client.Redeclaration(ctx, m.Spec.VHost, migration.ProbeName(m))
+	if err != nil {
+		return nil, err
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.probed == nil {
+		r.probed = map[types.UID]probe{}
+	}
+	r.probed[m.UID] = probe{r.Now(), result}
+	return &result, nil
+}

@@ -1,0 +1,81 @@
+package queuemigration
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/reconciler"
+)
+
+// revoke removes the shovels and logins of a migration whose grant was revoked: they would keep taking messages without the operator.
+func (r *Reconciler) revoke(ctx context.Context, m *v1alpha1.QueueMigration) error {
+	if revoked, err := Revoked(ctx, r.Reader, m); err != nil || !revoked {
+		return err
+	}
+	leaving := m.DeepCopy() // only a migration that leaves reaches a cluster without a grant
+	leaving.DeletionTimestamp = new(metav1.NewTime(r.Now()))
+	if m.Spec.InPlace() { // its shovels stay within the cluster, and must first return the messages to their queues
+		return r.leave(ctx, leaving)
+	}
+	owner, err := r.ownerByName(ctx, m)
+	if err != nil {
+		return err
+	}
+	source, target, err := Ends(ctx, r.Reader, leaving)
+	// The tenant may control one end, and keep it from answering: that must not delay the other.
+	err = errors.Join(err, removeAccess(ctx, m, source, owner), removeAccess(ctx, m, target, owner))
+	if err == nil && len(m.Spec.FencedUsers) > 0 {
+		err = r.leave(ctx, leaving)
+	}
+	if err != nil {
+		return fmt.Errorf("the grant was revoked, and the cleanup is not complete: %w", err)
+	}
+	return nil
+}
+
+// removeAccess deletes the shovels and users of a migration on one cluster. Deleting a user closes its connections.
+func removeAccess(ctx context.Context, m *v1alpha1.QueueMigration, end reconciler.End, owner helperOwner) error {
+	if end.Client == nil {
+		return nil
+	}
+	shovels, err := end.Shovels(ctx)
+	for _, s := range shovels {
+		if _, owned := owner(s.Name); owned && s.VHost == m.Spec.VHost {
+			err = errors.Join(err, broker.UnlessGone(end.Client.DeleteShovel(ctx, s.VHost, s.Name)))
+		}
+	}
+	return errors.Join(err, removeUsers(ctx, end, owner))
+}
+
+// Revoked tells whether a cluster that a migration has worked on no longer grants its namespace.
+func Revoked(ctx context.Context, r observe.Reader, m *v1alpha1.QueueMigration) (bool, error) {
+	clusters, err := r.Clusters(ctx, nil)
+	_, revoked := withRevokedGrants(m, clusters)
+	return revoked, err
+}
+
+// withRevokedGrants returns the clusters as if those of a migration still granted its namespace, so that it can clean up there. A
+// migration that has never reached its clusters gets no access.
+func withRevokedGrants(m *v1alpha1.QueueMigration, clusters []*v1alpha1.WorkloadCluster) (out []*v1alpha1.WorkloadCluster, revoked bool) {
+	if m.Status.Source == "" {
+		return clusters, false
+	}
+	out = slices.Clone(clusters)
+	for i, c := range out {
+		names := func(end v1alpha1.SplitSource) bool {
+			return end.ClusterRef != nil && end.ClusterRef.Namespace == c.Namespace && end.ClusterRef.Name == c.Name
+		}
+		if (names(m.Spec.Source) || names(m.Spec.Target)) && !c.GrantsMigrations(m.Namespace) {
+			out[i], revoked = c.DeepCopy(), true
+			out[i].Spec.Access.MigrationNamespaces = v1alpha1.NamespaceList{m.Namespace}
+		}
+	}
+	return out, revoked
+}

@@ -1,0 +1,112 @@
+package workloadcluster
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/status"
+)
+
+// keepDefaults brings the broker to spec.defaults unless held; nil says that there is nothing to ask, or nobody.
+func (r *Reconciler) keepDefaults(ctx context.Context, c *v1alpha1.WorkloadCluster, answered Broker, held bool) *Defaults {
+	if c.Spec.Defaults == nil || !answered.Asked || answered.Err != nil {
+		return nil
+	}
+	plan, err := r.tryDefaults(ctx, c, answered, held)
+	out := &Defaults{Written: len(plan.Actions), Waits: plan.Waits, Warnings: plan.Warnings}
+	switch {
+	case err != nil:
+		out.Problem = reconciler.WriteProblem(err)
+	case len(plan.Refusals) > 0:
+		out.Problem = &status.Problem{Reason: plan.Refusals[0].Reason, Message: plan.Refusals[0].Message}
+	case held && len(plan.Actions) > 0:
+		out.Problem = &status.Problem{Reason: v1alpha1.ReasonNotInForce, Message: "nothing is changed now; " + plan.Actions[0].Why}
+	}
+	return out
+}
+
+func (r *Reconciler) tryDefaults(ctx context.Context, c *v1alpha1.WorkloadCluster, answered Broker, held bool) (policy.DefaultsPlan, error) {
+	api, err := r.Reader.Connect(ctx, c)
+	if err != nil {
+		return policy.DefaultsPlan{}, err
+	}
+	var plan policy.DefaultsPlan
+	for _, vhost := range policy.DefaultVHosts(c) {
+		seen, err := observeDefaults(ctx, r.Reader, c, api, answered, vhost)
+		if err != nil {
+			return policy.DefaultsPlan{}, err
+		}
+		plan.Add(policy.PlanDefaults(c, seen))
+	}
+	if held {
+		return plan, nil
+	}
+	for _, action := range plan.Actions {
+		if err := broker.Send(ctx, api, action); err != nil {
+			return plan, err
+		}
+		r.Events.Eventf(c, nil, corev1.EventTypeNormal, "DefaultsWritten", string(action.Verb), "%s", reconciler.Note(fmt.Sprintf("%s: %s", broker.Subject(action), action.Why)))
+	}
+	return plan, nil
+}
+
+// AllRun tells whether all nodes run in one cluster.
+func AllRun(c *v1alpha1.WorkloadCluster, answered Broker) bool {
+	return len(answered.Nodes) >= int(c.Spec.Nodes()) && !slices.ContainsFunc(answered.Nodes, func(n broker.Node) bool { return !n.Running })
+}
+
+// observeDefaults asks the broker for what spec.defaults is about in a vhost, and for no more.
+func observeDefaults(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, api broker.Client, answered Broker, vhost string) (policy.DefaultsSeen, error) {
+	out := policy.DefaultsSeen{
+		Complete: AllRun(c, answered),
+		Vhost:    policy.Vhost{Name: vhost},
+	}
+	var err error
+	if out.QueueType, err = api.DefaultQueueType(ctx, vhost); err != nil {
+		if out.Absent = broker.IsNotFound(err); out.Absent {
+			err = nil
+		}
+		return out, err
+	}
+	if policy.WantsQuorum(c) && out.QueueType == broker.Quorum {
+		if out.Queues, err = defaultQueues(ctx, r, c, vhost); err != nil {
+			return out, err
+		}
+	}
+	dead := policy.DefaultDeadLettersOf(c, vhost)
+	if dead == nil || !out.Complete {
+		return out, nil
+	}
+	switch queue, err := api.Queue(ctx, vhost, dead.Queue.Name); {
+	case err == nil:
+		out.Vhost.Queues = []broker.Queue{queue}
+	case !broker.IsNotFound(err):
+		return out, err
+	}
+	if out.Vhost.Exchanges, err = api.Exchanges(ctx, vhost); err != nil {
+		return out, err
+	}
+	out.Vhost.Bindings, err = api.Bindings(ctx, vhost)
+	return out, err
+}
+
+// defaultQueues are the queues of the vhost, from a listing that QueuePolicies share.
+func defaultQueues(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, vhost string) ([]broker.Queue, error) {
+	b, err := r.Open(ctx, c.Namespace, policy.Target{Cluster: c}, false)
+	if err != nil {
+		return nil, err
+	}
+	v, err := b.Vhost(ctx, vhost, observe.Parts{}, r.Snapshots.Now().Add(-r.Snapshots.Poll()))
+	if err != nil {
+		return nil, err
+	}
+	return v.Queues, nil
+}

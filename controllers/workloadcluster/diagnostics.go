@@ -1,0 +1,122 @@
+package workloadcluster
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/gate"
+	"github.com/warren-mq/warren/internal/observe"
+)
+
+// observeBootFailure is the node that does not come up with the wanted configuration while no node is ready with it. What it said is
+// asked for once: when the configuration can be taken back, and has not been.
+func observeBootFailure(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, seen resources, is desired.Configuration, now time.Time) (out BootFailure) {
+	if is.TakenBack || !is.CanGoBack {
+		return out
+	}
+	for i := range seen.Pods {
+		pod := &seen.Pods[i]
+		if desired.RevisionOf(*pod) != is.Wanted {
+			continue
+		}
+		if hasReadyCondition(*pod) {
+			return BootFailure{}
+		}
+		if why := gate.BootFailure(pod, desired.ContainerName, now); why != "" {
+			out = BootFailure{Pod: pod.Name, Why: why}
+		}
+	}
+	if out.Pod != "" && is.HasSources() { // a node writes values that it cannot take into its log, in whatever form
+		out.Said = fmt.Sprintf("what it says is not shown, since it reads what Secrets may hold: kubectl logs -n %s %s -c %s --previous", c.Namespace, out.Pod, desired.ContainerName)
+		return out
+	}
+	if out.Pod == "" || r.Logs == nil {
+		return out
+	}
+	log, err := r.Logs(ctx, c.Namespace, out.Pod, desired.ContainerName)
+	if err == nil { // what cannot be had is not in the reason
+		out.Said = gate.Said(log, hidden(seen)...)
+	}
+	return out
+}
+
+// hidden are values that nobody may see.
+func hidden(seen resources) (out []string) {
+	for _, object := range seen.Live {
+		if secret, ok := object.(*corev1.Secret); ok {
+			for _, key := range []string{desired.KeyErlangCookie, desired.KeyAdminPassword} {
+				out = append(out, string(secret.Data[key]))
+			}
+		}
+	}
+	return out
+}
+
+// quorumChecks are what nodes said, by pod, and the ready pods whose nodes were asked.
+type quorumChecks struct {
+	asked []string
+	said  map[string]bool
+}
+
+// QuorumCritical tells by pod which nodes the cluster cannot spare, by the broker's own check, which each node answers for itself; those that do
+// not say are left out. A node looks at all its queues for that, so it is asked once a poll, however many passes there are,
+// unless other pods are ready than then.
+func (r *Reconciler) QuorumCritical(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, answered Broker) map[string]bool {
+	if !answered.Asked || answered.Err != nil {
+		return nil
+	}
+	api, err := r.Reader.Connect(ctx, c)
+	if err != nil {
+		return nil
+	}
+	var asked []string
+	for _, pod := range seen.Pods {
+		if hasReadyCondition(pod) {
+			asked = append(asked, pod.Name)
+		}
+	}
+	s := r.Reader.Snapshots
+	nodes, _, err := r.memory.criticalOf(s, string(c.UID)).Get(ctx, s, s.Now().Add(-s.Poll()), func(n quorumChecks) bool { return slices.Equal(n.asked, asked) }, func(ctx context.Context) (quorumChecks, error) {
+		said, err := askNodes(ctx, api, c, asked)
+		return quorumChecks{asked, said}, err
+	})
+	if err != nil {
+		return nil
+	}
+	return nodes.said
+}
+
+// askNodes asks the nodes of pods at once; those that do not answer are left out. It is an error when none does.
+func askNodes(ctx context.Context, api broker.Client, c *v1alpha1.WorkloadCluster, pods []string) (map[string]bool, error) {
+	var (
+		mu   sync.Mutex
+		wg   sync.WaitGroup
+		out  = map[string]bool{}
+		last error
+	)
+	for _, pod := range pods {
+		wg.Go(func() {
+			critical, err := api.QuorumCritical(ctx, desired.NodeHost(c.Namespace, c.Name, pod))
+			mu.Lock()
+			defer mu.Unlock()
+			if err != nil {
+				last = err
+				return
+			}
+			out[pod] = critical
+		})
+	}
+	wg.Wait()
+	if len(out) == 0 {
+		return nil, last
+	}
+	return out, nil
+}

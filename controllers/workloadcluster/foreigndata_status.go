@@ -1,0 +1,22 @@
+package workloadcluster
+
+import (
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/warren-mq/warren/internal/desired"
+)
+
+// foreignData describes the first pod that does not start because of the data of another node; "" if there is none.
+func foreignData(pods []corev1.Pod) string {
+	for _, pod := range pods {
+		if check := desired.DataCheckOf(pod); check.Foreign != "" && !check.Passed {
+			return fmt.Sprintf("pod %s does not start: PersistentVolumeClaim %s holds the data of another RabbitMQ node "+
+				"in the directory %s. "+
+				"The claim is never deleted. Give this WorkloadCluster another name and move the queues with a QueueMigration, "+
+				"or delete the claim and the pod if the data are not needed", pod.Name, desired.ClaimOfPod(pod.Name), check.Foreign)
+		}
+	}
+	return ""
+}

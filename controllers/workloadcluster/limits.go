@@ -1,0 +1,87 @@
+package workloadcluster
+
+import (
+	"context"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/migration"
+	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/reconciler"
+)
+
+// keepLimits brings the broker to spec.limits unless held; nil says that there is nothing to ask, or nobody.
+func (r *Reconciler) keepLimits(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, answered Broker, held bool) *Limits {
+	if c.Spec.Limits == nil && len(c.Status.Limits) == 0 || !answered.Asked || answered.Err != nil {
+		return nil
+	}
+	plan, err := r.tryLimits(ctx, c, seen, held)
+	out := &Limits{Plan: plan}
+	if err != nil {
+		out.Problem = reconciler.WriteProblem(err)
+	}
+	return out
+}
+
+func (r *Reconciler) tryLimits(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, held bool) (policy.QuotaPlan, error) {
+	unchanged := policy.QuotaPlan{Owned: c.Status.Limits}
+	api, err := r.connect(c, seen)
+	if err != nil {
+		return unchanged, err
+	}
+	have, err := observeLimits(ctx, r.Reader, c, api)
+	if err != nil || have.Closed {
+		return unchanged, err
+	}
+	plan := policy.PlanQuotas(c, have)
+	if held || len(plan.Put)+len(plan.Delete) == 0 {
+		return plan, nil
+	}
+	for _, limit := range plan.Put {
+		if err := api.PutLimit(ctx, limit); err != nil {
+			return plan, err
+		}
+	}
+	for _, limit := range plan.Delete {
+		if err := api.DeleteLimit(ctx, limit); err != nil && !broker.IsNotFound(err) {
+			return plan, err
+		}
+	}
+	r.Events.Eventf(c, nil, corev1.EventTypeNormal, "LimitsWritten", "Limit", "%s", reconciler.Note(plan.Describe()))
+	return plan, nil
+}
+
+// observeLimits asks the broker for the limits of vhosts and users, and for who there is only when something differs.
+func observeLimits(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, api broker.Client) (out policy.Quotas, err error) {
+	if out.Limits, err = api.Limits(ctx); err != nil {
+		return out, err
+	}
+	if out.Closed, err = closed(ctx, api, out.Limits); err != nil || out.Closed || !out.NamesNeeded(c) {
+		return out, err
+	}
+	if out.VHosts, err = api.VHosts(ctx); err != nil {
+		return out, err
+	}
+	users, err := api.Users(ctx)
+	for _, user := range users {
+		out.Users = append(out.Users, user.Name)
+	}
+	return out, err
+}
+
+// closed tells whether a vhost that lets nobody in was closed by who replaces queues there. That is known before the limit is set, until it is taken back.
+func closed(ctx context.Context, api broker.Topology, limits []broker.Limit) (bool, error) {
+	for _, l := range limits {
+		if l.OfUser || l.Name != broker.MaxConnections || l.Value != 0 {
+			continue
+		}
+		exchanges, err := api.Exchanges(ctx, l.Of)
+		if err != nil || migration.ClosedBy(exchanges) != nil {
+			return true, err
+		}
+	}
+	return false, nil
+}

@@ -1,0 +1,38 @@
+package workloadcluster
+
+import (
+	"strings"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/status"
+)
+
+// Limits is what a pass did about spec.limits.
+type Limits struct {
+	Plan policy.QuotaPlan
+	// Problem in the way; nil if none.
+	Problem *status.Problem
+}
+
+// ownedLimits are the limits in the broker that are Warren's.
+func ownedLimits(in Cluster) []string {
+	if in.Limits == nil {
+		return in.Object.Status.Limits
+	}
+	return in.Limits.Plan.Owned
+}
+
+func limitsInForce(in Cluster) status.Verdict {
+	switch l := in.Limits; {
+	case l == nil:
+		return status.Unknown(v1alpha1.ReasonUnknown, "the broker was not asked or did not answer")
+	case l.Problem != nil:
+		return status.No(l.Problem.Reason, l.Problem.Message)
+	case len(l.Plan.Absent) > 0:
+		return status.No(v1alpha1.ReasonNotFound, "there is no "+strings.Join(l.Plan.Absent, ", no ")+": limits make neither vhosts nor users")
+	case l.Plan.Recorded, len(l.Plan.Put)+len(l.Plan.Delete) > 0:
+		return status.No(v1alpha1.ReasonNotInForce, "the next look at the broker shows what became of it: "+l.Plan.Describe())
+	}
+	return status.Yes(v1alpha1.ReasonAsExpected, "the broker has what spec.limits says")
+}

@@ -1,0 +1,110 @@
+package workloadcluster
+
+import (
+	"context"
+	"net"
+	"net/url"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/gate"
+	"github.com/warren-mq/warren/internal/observe"
+)
+
+// unite finds nodes that have formed clusters of their own behind the cluster's Services, and has the first of them taken out of service: one
+// that holds nothing joins the others. A spec that is refused does not hold that up: the Job is made of what runs.
+func (r *Reconciler) unite(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, answered Broker, held bool) ([]gate.Stray, error) {
+	strays := gate.Strays(Standings(ctx, r.Reader, c, seen, answered))
+	if len(strays) == 0 || held || seen.StatefulSet == nil || !metav1.IsControlledBy(seen.StatefulSet, c) {
+		return strays, nil
+	}
+	r.LookSoon(c) // members that it had are gone
+	_, err := r.act(ctx, c, seen, desired.Join(strays[0].Through, strays[0].Node))
+	return strays, err
+}
+
+// Standings asks each node that serves which cluster it is in, when whoever answered for the cluster does not see all of them. It says
+// nothing when one of them does not answer: who is in the wrong cluster follows from all.
+func Standings(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, seen resources, b Broker) []gate.Standing {
+	unseen := func(pod corev1.Pod) bool {
+		return hasReadyCondition(pod) && !gate.Serves(b.Nodes, desired.NodeName(c.Namespace, c.Name, pod.Name))
+	}
+	if silent(b) != "" || !slices.ContainsFunc(seen.Pods, unseen) {
+		return nil
+	}
+	clients := map[string]broker.Client{}
+	var out []gate.Standing
+	for _, pod := range seen.Pods {
+		if !hasReadyCondition(pod) {
+			continue
+		}
+		target, err := nodeTarget(c, seen, pod.Name)
+		if err != nil {
+			return nil
+		}
+		api, err := r.Connector.Connect(target)
+		if err != nil {
+			return nil
+		}
+		defer r.Connector.Forget(target.Key)
+		standing := gate.Standing{Node: desired.NodeName(c.Namespace, c.Name, pod.Name)}
+		if standing.Members, err = members(ctx, api); err != nil || !slices.Contains(standing.Members, standing.Node) {
+			return nil
+		}
+		clients[standing.Node], out = api, append(out, standing)
+	}
+	if gate.United(out) { // as in a partition: to list queues would only add to the load
+		return nil
+	}
+	for i := range out {
+		queues, err := countQueues(ctx, clients[out[i].Node])
+		if err != nil {
+			return nil
+		}
+		out[i].Queues = queues
+	}
+	return out
+}
+
+// nodeTarget is the management API of one node.
+func nodeTarget(c *v1alpha1.WorkloadCluster, seen resources, pod string) (broker.Target, error) {
+	target, err := observe.Target(c, seen.Identity.Admin)
+	if err != nil {
+		return target, err
+	}
+	address, err := url.Parse(target.URL)
+	if err != nil {
+		return target, err
+	}
+	address.Host = net.JoinHostPort(desired.NodeHost(c.Namespace, c.Name, pod), address.Port())
+	target.Key, target.URL = target.Key+"/"+pod, address.String()
+	return target, nil
+}
+
+func members(ctx context.Context, api broker.Client) (names []string, err error) {
+	nodes, err := api.Nodes(ctx)
+	for _, node := range nodes {
+		names = append(names, node.Name)
+	}
+	return names, err
+}
+
+func countQueues(ctx context.Context, api broker.Client) (n int, err error) {
+	vhosts, err := api.VHosts(ctx)
+	if err != nil {
+		return 0, err
+	}
+	for _, vhost := range vhosts {
+		queues, err := api.Queues(ctx, vhost, broker.WithoutCounts)
+		if err != nil {
+			return 0, err
+		}
+		n += len(queues)
+	}
+	return n, nil
+}

@@ -1,0 +1,292 @@
+package workloadcluster
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/gate"
+	"github.com/warren-mq/warren/internal/status"
+)
+
+func schedulable(in Cluster) status.Verdict {
+	pool := ""
+	if p := in.Object.Spec.Scheduling.DedicatedNodes; p != nil && p.Mode == v1alpha1.PlacementRequired {
+		pool = fmt.Sprintf("; scheduling.dedicatedNodes requires nodes with the label %s=%s", p.Label.Key, p.Label.Value)
+	}
+	if why := gate.WithoutPlace(in.Pods); why != "" {
+		return status.No(v1alpha1.ReasonUnschedulable, why+pool)
+	}
+	return status.Yes(v1alpha1.ReasonAsExpected, "every pod has a place")
+}
+
+func nodesReady(in Cluster) status.Verdict {
+	set, wanted, next := in.StatefulSet, in.Object.Spec.Nodes(), in.Rollout
+	if in.Object.Spec.Stopped() {
+		return nodesStopped(in)
+	}
+	if set == nil {
+		return status.No(v1alpha1.ReasonNodesStarting, "the nodes are not created yet")
+	}
+	if why := foreignData(in.Pods); why != "" {
+		return status.No(v1alpha1.ReasonForeignData, why)
+	}
+	ready := readyPods(in.Pods)
+	why, leaving := nextPod(next), in.Scale.Verb != "" && in.Scale.Verb != gate.ScaleRest
+	count := fmt.Sprintf("%d of %d nodes ready", ready, wanted)
+	switch faulty, silent := cmp.Or(waitingContainers(in.Pods), lapsedContainers(in.Pods)), silentHosts(in.Pods); {
+	case silent != "":
+		return status.No(v1alpha1.ReasonNodeDown, count+"; "+silent+why)
+	case ready < wanted && faulty != "":
+		return status.No(v1alpha1.ReasonNodeNotReady, count+"; "+faulty+why)
+	case in.Plugins.Missing != "":
+		return status.No(v1alpha1.ReasonPluginMissing, count+"; "+in.Plugins.Missing+", since its image does not have it: use one that does, or take it out of the spec")
+	case next.Rolling:
+		return status.No(v1alpha1.ReasonRollingUpdate, fmt.Sprintf("%d of %d nodes have the latest revision, %d ready", next.Latest, wanted, ready)+why)
+	case unseen(in) && !leaving:
+		return status.No(v1alpha1.ReasonPending, count+"; Kubernetes has yet to see the changed StatefulSet")
+	case slices.ContainsFunc(in.Pods, stopping) && !leaving:
+		return status.No(v1alpha1.ReasonNodeStopping, count+why)
+	case ready < wanted:
+		return status.No(v1alpha1.ReasonNodesStarting, count+starting(in.Pods)+why)
+	}
+	return scaledIn(in, ready)
+}
+
+// starting names the pods that are behind the others. While all are, none is named: each pod that appears would be a write.
+func starting(pods []corev1.Pod) string {
+	var names []string
+	for _, pod := range pods {
+		if !podReady(pod) && !stopping(pod) {
+			names = append(names, pod.Name)
+		}
+	}
+	if len(names) == 0 || len(names) == len(pods) {
+		return ""
+	}
+	return "; not yet " + gate.List(names)
+}
+
+// unseen tells whether Kubernetes has yet to see the latest StatefulSet. Only then is it known whether pods have to restart for it.
+func unseen(in Cluster) bool {
+	status := in.StatefulSet.Status
+	return in.Outdated || status.ObservedGeneration < in.StatefulSet.Generation && status.UpdateRevision != ""
+}
+
+// nextPod says what the next pod of a rolling update waits for.
+func nextPod(next gate.Decision) string {
+	if next.Verb == gate.Rest || next.Why == "" {
+		return ""
+	}
+	return "; " + strings.TrimPrefix(fmt.Sprintf("pod %s: %s", next.Pod, next.Why), "pod : ")
+}
+
+func stopping(p corev1.Pod) bool { return !p.DeletionTimestamp.IsZero() }
+
+// silentHosts names the hosts that Kubernetes does not hear from, and their pods. Such a pod is not ready while its containers
+// are said to be: the kubelet writes both together, and only the node lifecycle controller one without the other.
+func silentHosts(pods []corev1.Pod) string {
+	var out []string
+	for _, pod := range pods {
+		lost := func(c corev1.PodCondition) bool {
+			return c.Type == corev1.PodReady && c.Status == corev1.ConditionFalse
+		}
+		quiet := func(c corev1.ContainerStatus) bool { return !c.Ready || c.State.Running == nil }
+		if slices.ContainsFunc(pod.Status.Conditions, lost) && len(pod.Status.ContainerStatuses) > 0 && !slices.ContainsFunc(pod.Status.ContainerStatuses, quiet) {
+			text := fmt.Sprintf("Kubernetes does not hear from node %s, where pod %s is", pod.Spec.NodeName, pod.Name)
+			if !pod.DeletionTimestamp.IsZero() {
+				text += "; the pod is replaced when the node is back or, if it never comes back, when its Node object is removed"
+			}
+			out = append(out, text)
+		}
+	}
+	return strings.Join(out, "; ")
+}
+
+// waitingContainers says why the first pod with a container that cannot run does not run.
+func waitingContainers(pods []corev1.Pod) string {
+	for _, pod := range pods {
+		for _, c := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
+			w := c.State.Waiting
+			if w == nil || w.Reason == "PodInitializing" || w.Reason == "ContainerCreating" {
+				continue
+			}
+			return strings.TrimSuffix(fmt.Sprintf("pod %s: %s: %s", pod.Name, w.Reason, w.Message), ": ")
+		}
+	}
+	return ""
+}
+
+// lapsedContainers names the pods with a container that runs, has been ready, and is so no more: its node stands still, has paused in a minority, or was stopped or
+// drained by somebody. In a pod that only starts, readiness last changed before the container began.
+func lapsedContainers(pods []corev1.Pod) string {
+	var out []string
+	for _, pod := range pods {
+		i := slices.IndexFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == corev1.PodReady })
+		if i < 0 || stopping(pod) {
+			continue
+		}
+		since := pod.Status.Conditions[i].LastTransitionTime
+		for _, c := range pod.Status.ContainerStatuses {
+			if runs := c.State.Running; runs != nil && !c.Ready && c.Started != nil && *c.Started && since.After(runs.StartedAt.Time) {
+				out = append(out, fmt.Sprintf("pod %s: container %s runs, and has failed its readiness probe since %s", pod.Name, c.Name, since.UTC().Format(time.RFC3339)))
+			}
+		}
+	}
+	return strings.Join(out, "; ")
+}
+
+func brokerReachable(in Cluster, nodes []v1alpha1.NodeStatus) status.Verdict {
+	b, wanted := in.Broker, int(in.Object.Spec.Nodes())
+	var apart []string
+	for _, node := range nodes {
+		if node.Apart != "" {
+			apart = append(apart, node.Apart)
+		}
+	}
+	switch {
+	case !b.Asked:
+		return notAsked(in, v1alpha1.ReasonWaitingForNode, "no node is ready to be asked yet")
+	case broker.KindOf(b.Err) == broker.Unauthorized:
+		mending := ""
+		if in.Admin.Mending != "" {
+			mending = "; " + in.Admin.Mending
+		}
+		return status.No(v1alpha1.ReasonAuthFailed, fmt.Sprintf("the broker refuses the credentials of Secret %s: %v",
+			desired.AdminSecretName(in.Object.Name), b.Err)+mending)
+	case b.Err != nil:
+		return status.No(v1alpha1.ReasonUnreachable, b.Err.Error())
+	case len(apart) > 0:
+		return status.No(v1alpha1.ReasonSeparateCluster, strings.Join(apart, "; "))
+	case len(b.Nodes) < wanted:
+		return status.No(v1alpha1.ReasonNotClustered, fmt.Sprintf("%d of %d nodes have joined the cluster", len(b.Nodes), wanted))
+	}
+	var down []string
+	for _, node := range b.Nodes {
+		if !node.Running {
+			down = append(down, node.Name)
+		}
+	}
+	if len(down) > 0 {
+		return status.No(v1alpha1.ReasonNodeDown, "the cluster does not see "+strings.Join(down, ", "))
+	}
+	if b.Overview.StatisticsOff {
+		return status.Yes(v1alpha1.ReasonStatsDisabled, fmt.Sprintf("%d nodes run in one cluster, and collect no statistics: what has to know of rates, consumers or connections waits, as "+
+			"the migration of a queue and a new limit of a classic one", len(b.Nodes)))
+	}
+	return status.Yes(v1alpha1.ReasonAsExpected, fmt.Sprintf("%d nodes run in one cluster", len(b.Nodes)))
+}
+
+func alarmsClear(in Cluster) status.Verdict {
+	b := in.Broker
+	if !b.Asked || b.Err != nil {
+		return notAsked(in, v1alpha1.ReasonUnknown, "the broker was not asked or did not answer")
+	}
+	var alarms, silent []string
+	for _, node := range b.Nodes {
+		for _, alarm := range alarmsOf(node) {
+			alarms = append(alarms, alarm+" of "+node.Name)
+		}
+		if node.MemoryAlarm == nil || node.DiskAlarm == nil {
+			silent = append(silent, node.Name)
+		}
+	}
+	switch {
+	case len(alarms) > 0:
+		return status.No(v1alpha1.ReasonAlarm, "publishers to every node are blocked by an alarm: "+strings.Join(alarms, ", "))
+	case len(b.Nodes) == 0:
+		return status.Unknown(v1alpha1.ReasonUnknown, "the broker names no node")
+	case len(silent) > 0:
+		return status.Unknown(v1alpha1.ReasonUnknown, "the broker does not say whether there is an alarm of "+strings.Join(silent, ", "))
+	}
+	return status.Yes(v1alpha1.ReasonAsExpected, "no memory or disk alarm")
+}
+
+func alarmsOf(node broker.Node) []string {
+	var out []string
+	if node.MemoryAlarm != nil && *node.MemoryAlarm {
+		out = append(out, "memory")
+	}
+	if node.DiskAlarm != nil && *node.DiskAlarm {
+		out = append(out, "disk")
+	}
+	return out
+}
+
+func nodes(in Cluster) []v1alpha1.NodeStatus {
+	byName := map[string]broker.Node{}
+	for _, node := range in.Broker.Nodes {
+		byName[node.Name] = node
+	}
+	out := make([]v1alpha1.NodeStatus, 0, len(in.Pods))
+	for _, pod := range in.Pods {
+		s := v1alpha1.NodeStatus{Name: pod.Name, HostNode: pod.Spec.NodeName, Ready: podReady(pod)}
+		name := desired.NodeName(pod.Namespace, in.Object.Name, pod.Name)
+		if node, ok := byName[name]; ok {
+			running := node.Running
+			s.Running, s.Alarms = &running, alarmsOf(node)
+		}
+		if critical, said := in.Critical[pod.Name]; said {
+			s.QuorumCritical = &critical
+		}
+		s.Apart = apart(in, pod, name)
+		runtime := in.Runtime[pod.Name]
+		s.Schedulers, s.SchedulersOnline = narrow(runtime.Schedulers), narrow(runtime.SchedulersOnline)
+		out = append(out, s)
+	}
+	return out
+}
+
+// apart says what is known of a cluster that the node formed for itself. One that is kept out of service cannot be asked any more, so what was
+// known stays until the cluster sees the node.
+func apart(in Cluster, pod corev1.Pod, name string) string {
+	for _, stray := range in.Strays {
+		if stray.Node == name { // it may get a queue before it is reset, and is kept out of service then
+			return stray.Says() + fmt.Sprintf(". To give up what it has: kubectl delete -n %s pvc/%s pod/%s; it then joins the others with an empty volume",
+				pod.Namespace, desired.ClaimOfPod(pod.Name), pod.Name)
+		}
+	}
+	if gate.Serves(in.Broker.Nodes, name) {
+		return ""
+	}
+	for _, before := range in.Object.Status.Nodes {
+		if before.Name == pod.Name {
+			return before.Apart
+		}
+	}
+	return ""
+}
+
+func narrow(n *int) *int32 {
+	if n == nil {
+		return nil
+	}
+	m := int32(*n)
+	return &m
+}
+
+func readyPods(pods []corev1.Pod) int32 {
+	n := int32(0)
+	for _, pod := range pods {
+		if podReady(pod) {
+			n++
+		}
+	}
+	return n
+}
+
+func podReady(pod corev1.Pod) bool {
+	if !pod.DeletionTimestamp.IsZero() {
+		return false
+	}
+	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
+	})
+}

@@ -1,0 +1,65 @@
+package workloadcluster
+
+import (
+	"context"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/gate"
+	"github.com/warren-mq/warren/internal/observe"
+)
+
+// hostsAtOnce is how many hosts are read at once: the first page has one that fits, as a rule.
+const hostsAtOnce = 250
+
+// Homeless tells whether a pod that is to go would find no host, where the template asks for other hosts than it did. A Warren for some
+// namespaces may not see hosts; it takes the scheduler's word afterwards.
+func Homeless(ctx context.Context, r observe.Reader, seen resources, pod *corev1.Pod) (bool, error) {
+	move := gate.Relocation{Pod: pod, Template: seen.StatefulSet.Spec.Template.Spec}
+	if r.Namespaced || !move.AsksForOthers() {
+		return false, nil
+	}
+	for i := range seen.Pods {
+		if seen.Pods[i].Name != pod.Name {
+			move.Others = append(move.Others, seen.Pods[i].Spec.NodeName)
+		}
+	}
+	var err error
+	if move.Volume, err = whereVolumeIs(ctx, r, seen, pod); err != nil {
+		return false, err
+	}
+	hosts := corev1.NodeList{}
+	for {
+		if err := r.Direct.List(ctx, &hosts, client.Limit(hostsAtOnce), client.Continue(hosts.Continue)); err != nil {
+			return false, fmt.Errorf("list nodes: %w", err)
+		}
+		for i := range hosts.Items {
+			if move.Fits(&hosts.Items[i]) {
+				return false, nil
+			}
+		}
+		if hosts.Continue == "" {
+			return true, nil
+		}
+	}
+}
+
+// whereVolumeIs are the hosts that a pod's volume can be had on; nil is any.
+func whereVolumeIs(ctx context.Context, r observe.Reader, seen resources, pod *corev1.Pod) (*corev1.NodeSelector, error) {
+	for _, claim := range seen.Claims {
+		if claim.Name != desired.ClaimOfPod(pod.Name) || claim.Spec.VolumeName == "" {
+			continue
+		}
+		volume := &corev1.PersistentVolume{}
+		if err := r.Direct.Get(ctx, client.ObjectKey{Name: claim.Spec.VolumeName}, volume); err != nil {
+			return nil, client.IgnoreNotFound(err)
+		}
+		if where := volume.Spec.NodeAffinity; where != nil {
+			return where.Required, nil
+		}
+	}
+	return nil, nil
+}

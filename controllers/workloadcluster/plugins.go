@@ -1,0 +1,102 @@
+package workloadcluster
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/gate"
+	"github.com/warren-mq/warren/internal/reconciler"
+)
+
+// pluginPatience is how long nodes may take to say that they run what they have enabled, or anything at all after a start: 30 s by default.
+// Until the next statistics are collected, the management API shows a node as it was before.
+func pluginPatience(is desired.Configuration) time.Duration {
+	return 20*time.Second + 2*max(is.StatisticsInterval(), desired.DefaultStatisticsInterval)
+}
+
+// +kubebuilder:rbac:groups="",resources=pods,verbs=patch
+
+// enablePlugins has running nodes enable the plugins that the spec has besides those that they began with. Where that fails, the nodes restart
+// for them, the first one as the test of it.
+func (r *Reconciler) enablePlugins(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, answered Broker, is desired.Configuration, rollout gate.Decision, held bool) (Plugins, error) {
+	plugins := is.Enabling()
+	if rollout.Verb != gate.Rest && !rollout.Unplugged || !answered.Asked || answered.Err != nil {
+		return Plugins{}, nil
+	}
+	// A node that has just started may have its plugins, and not say so yet: that is waited for, and no reason for a Job or a restart.
+	nodes, early := answered.Nodes, ReadyFor(seen.Pods, r.Now()) < pluginPatience(is)
+	if rollout.Unplugged { // files of the others do not get further plugins, and are not to hold up a rolling update that waits for these
+		nodes = NodesOf(c, seen.Pods, nodes, is.Revision)
+	}
+	verb, ask := gate.NextPlugins(plugins, nodes)
+	out := Plugins{Waits: "nodes enable " + strings.Join(plugins, ", ")}
+	var err error
+	switch {
+	case verb == gate.PluginsRest && early:
+		out = Plugins{}
+	case verb == gate.PluginsRest:
+		out = Plugins{Missing: gate.FirstUnplugged(answered.Nodes)}
+	case held:
+		out.Waits += ": nothing is changed now"
+	case verb == gate.PluginsWait:
+		out.Waits += ": their files do not have it yet"
+		err = r.Writer.Edits(ctx, desired.HurryPlugins(seen.Pods, is))
+	case early:
+		out.Waits += ": one of them has only just become ready"
+	case verb == gate.PluginsUnknown:
+		out.Refused = "the nodes do not say which plugins they run"
+	default:
+		out, err = r.askToEnable(ctx, c, seen, desired.EnablePlugins(ask, is), pluginPatience(is), out)
+	}
+	if out.Refused != "" {
+		r.Events.Eventf(c, nil, corev1.EventTypeWarning, "PluginsNeedRestart", "EnablePlugins", "%s",
+			reconciler.Note("running nodes could not enable "+strings.Join(plugins, ", ")+", and restart for it, one at a time: "+out.Refused))
+	}
+	return out, err
+}
+
+// askToEnable has the Job made unless it has been of no use, and adds to out what became of it.
+func (r *Reconciler) askToEnable(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, action desired.Action, patience time.Duration, out Plugins) (Plugins, error) {
+	var err error
+	if out.Refused, err = r.couldNot(ctx, c, seen, action, patience); err != nil || out.Refused != "" {
+		return out, err
+	}
+	waits, err := r.act(ctx, c, seen, action)
+	out.Waits += ": " + waits
+	return out, err
+}
+
+// couldNot says why an action that has been done is of no use; "" if it may yet be.
+func (r *Reconciler) couldNot(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, action desired.Action, patience time.Duration) (string, error) {
+	job := seen.JobOf(c, action)
+	if job == nil {
+		return "", nil
+	}
+	switch ended, failed := desired.JobEnd(job); {
+	case failed:
+		said, err := JobSays(ctx, r.Reader, job)
+		if !strings.Contains(said, desired.PluginsRefused) { // a node that did not answer is asked again
+			said = ""
+		}
+		return said, err
+	case !ended.IsZero() && r.Now().Sub(ended) > patience:
+		return "Job " + job.Name + " has enabled it, and it does not run", nil
+	}
+	return "", nil
+}
+
+// NodesOf are the broker's nodes whose pods were made for a revision of the configuration.
+func NodesOf(c *v1alpha1.WorkloadCluster, pods []corev1.Pod, nodes []broker.Node, revision string) []broker.Node {
+	return slices.DeleteFunc(slices.Clone(nodes), func(node broker.Node) bool {
+		return !slices.ContainsFunc(pods, func(pod corev1.Pod) bool {
+			return desired.NodeName(c.Namespace, c.Name, pod.Name) == node.Name && desired.RevisionOf(pod) == revision
+		})
+	})
+}

@@ -1,0 +1,150 @@
+package workloadcluster
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/gate"
+	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/reconciler"
+)
+
+// spread takes the next step towards quorum queues that make use of all nodes, once no node is to leave. What it waits for while it is
+// held is told, too.
+func (r *Reconciler) spread(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, answered Broker, rollout gate.Decision, scale gate.ScaleDecision, held bool) (gate.ScaleDecision, error) {
+	if scale.Verb != gate.ScaleRest || HaveNodes(c, seen) != int(c.Spec.Nodes()) {
+		return gate.ScaleDecision{}, nil
+	}
+	if c.Spec.ScaleOut.QuorumQueues == v1alpha1.QuorumQueuesKeep {
+		return gate.ScaleDecision{Verb: gate.ScaleRest}, nil
+	}
+	facts, err := Spreading(ctx, r.Reader, c, answered, rollout, r.Now())
+	if err != nil {
+		return gate.ScaleDecision{}, err
+	}
+	next := gate.NextSpreading(facts)
+	if next.Verb == gate.ScaleAsk {
+		if !facts.Recorded && !r.LookForMissing(c) {
+			return gate.ScaleDecision{Verb: gate.ScaleRest}, nil
+		}
+		queues, err := Queues(ctx, r.Reader, c, seen, answered, false)
+		if err != nil {
+			facts.QueuesSilent = err.Error()
+		}
+		facts.Queues, facts.QueuesRead = queues, err == nil
+		next = gate.NextSpreading(facts)
+	}
+	if held && (next.Verb == gate.ScaleMove || next.Verb == gate.ScaleLead) {
+		next.Verb, next.Why = gate.ScaleWait, "nothing is changed now"
+	}
+	return r.spreadNow(ctx, c, seen, answered, next, facts.Recorded)
+}
+
+// spreadNow takes one step of spreading; recorded tells whether the status says that queues are on their way.
+func (r *Reconciler) spreadNow(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, answered Broker, next gate.ScaleDecision, recorded bool) (_ gate.ScaleDecision, err error) {
+	waits := ""
+	switch next.Verb {
+	case gate.ScaleMove:
+		waits, err = r.move(ctx, c, seen, answered, next)
+	case gate.ScaleLead:
+		return r.lead(ctx, c, seen, next)
+	case gate.ScaleRest:
+		if recorded {
+			r.Events.Eventf(c, nil, corev1.EventTypeNormal, "QueuesSpread", "ScaleOut", "%s", reconciler.Note("quorum queues have their members and leaders on all nodes"))
+		}
+	}
+	if waits != "" {
+		next.Why += "; " + waits
+	}
+	return next, err
+}
+
+// lead asks for other leaders of queues, unless that was in vain before.
+func (r *Reconciler) lead(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, next gate.ScaleDecision) (gate.ScaleDecision, error) {
+	var leaders []desired.Leader
+	for _, m := range next.Moves {
+		leaders = append(leaders, desired.Leader{VHost: m.VHost, Queue: m.Queue, Node: m.Node})
+	}
+	action := desired.Lead(next.Through, leaders)
+	if r.inVain(c, seen, action) {
+		next.Verb = gate.ScaleRest
+		r.Events.Eventf(c, nil, corev1.EventTypeWarning, "LeadersStay", "ScaleOut", "%s", reconciler.Note("queues keep their leaders although others were asked for: "+next.Why))
+		return next, nil
+	}
+	waits, err := r.act(ctx, c, seen, action)
+	if waits != "" {
+		next.Why += "; " + waits
+	}
+	return next, err
+}
+
+// inVain tells whether the Job of an action has ended a while ago, and the action is still to be done.
+func (r *Reconciler) inVain(c *v1alpha1.WorkloadCluster, seen resources, action desired.Action) bool {
+	return slices.ContainsFunc(seen.Jobs, func(job batchv1.Job) bool {
+		ended, _ := desired.JobEnd(&job)
+		return job.Name == desired.ActionName(c.Name, action) && !ended.IsZero() && r.Now().Sub(ended) > actionPause/2
+	})
+}
+
+const (
+	// spreadPause is between two steps of moving members or leaders.
+	spreadPause = 10 * time.Second
+	// lookEvery so many polls queues are looked at for missing members.
+	lookEvery = 10
+)
+
+// Spreading is what package gate decides on the places of quorum queues by, but for the queues.
+func Spreading(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, b Broker, rollout gate.Decision, now time.Time) (gate.Spreading, error) {
+	policies, err := r.PoliciesOf(ctx, c)
+	if err != nil && !errors.Is(err, observe.ErrNotServed) { // without them a queue may have a member more or less for a while
+		return gate.Spreading{}, err
+	}
+	recorded := c.Status.Scaling
+	out := gate.Spreading{
+		Wanted: int(c.Spec.Nodes()), Rollout: rollout, Nodes: b.Nodes, BrokerSilent: silent(b),
+		Recorded: recorded != nil && recorded.From <= recorded.To,
+		Rested:   recorded == nil || recorded.SteppedAt == nil || now.Sub(recorded.SteppedAt.Time) >= spreadPause,
+		// Members do not move around in a cluster to which nobody has added a node.
+		GrowOnly: c.Spec.ScaleOut.QuorumQueues == v1alpha1.QuorumQueuesGrow || recorded != nil && recorded.From == recorded.To,
+		Node:     func(i int) string { return desired.NodeName(c.Namespace, c.Name, desired.PodName(c.Name, i)) },
+		Asked:    policy.MembersAsked(policies),
+	}
+	if version, err := broker.ParseVersion(b.Overview.RabbitMQVersion); err == nil {
+		if capabilities, err := broker.CapabilitiesOf(version); err == nil {
+			out.Others = capabilities.GrowsOnRequest
+		}
+	}
+	return out, nil
+}
+
+// LookForMissing tells whether it is time to look at the queues of a cluster for members that are missing, and remembers that it
+// was done: a listing of many thousands is not free.
+func (r *Reconciler) LookForMissing(c *v1alpha1.WorkloadCluster) bool { return r.due(string(c.UID)) }
+
+// due tells whether something was not done in the last polls, and remembers that it is done now.
+func (r *Reconciler) due(key string) bool {
+	s := r.Reader.Snapshots
+	now := r.memory.lock(s)
+	defer r.memory.mu.Unlock()
+	if last, looked := r.memory.looked[key]; looked && now.Sub(last) < lookEvery*s.Poll() {
+		return false
+	}
+	r.memory.looked[key] = now
+	return true
+}
+
+// LookSoon has the next pass look for missing members, as after a node has lost its own.
+func (r *Reconciler) LookSoon(c *v1alpha1.WorkloadCluster) {
+	r.memory.mu.Lock()
+	defer r.memory.mu.Unlock()
+	delete(r.memory.looked, string(c.UID))
+}

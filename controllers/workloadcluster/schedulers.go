@@ -1,0 +1,122 @@
+package workloadcluster
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/gate"
+	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/tuning"
+)
+
+// searchSchedulers takes the search for the best number of schedulers one step further, while nothing else goes on in the cluster.
+func (r *Reconciler) searchSchedulers(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, answered Broker, runtime map[string]broker.Runtime, scene gate.Scene) (tuning.SearchStep, error) {
+	facts := tuning.Searching{Spec: c.Spec, Before: c.Status.SchedulerSearch, Changes: c.Status.Changes}
+	if c.Spec.Erlang.Schedulers.Mode != v1alpha1.SchedulersAuto {
+		return tuning.NextSearch(facts, r.Now()), nil
+	}
+	known := tuning.SearchStep{Search: c.Status.SchedulerSearch, Changes: c.Status.Changes}
+	var err error
+	if scene.Measured, err = Measured(ctx, r.Reader, c); err != nil {
+		return known, err
+	}
+	scene.Facts, scene.ReadyFor = Rollout(c, seen, answered, false, r.Now()), ReadyFor(seen.Pods, r.Now())
+	facts.InTheWay, facts.BusyCPUs = gate.Unrest(scene), r.BusyCPUs(c, runtime)
+	for _, node := range runtime {
+		if node.SchedulersOnline != nil {
+			facts.Online = append(facts.Online, *node.SchedulersOnline)
+		}
+	}
+	if facts.Job, err = r.comparison(ctx, c, seen); err != nil {
+		return known, err
+	}
+	next, waits := tuning.NextSearch(facts, r.Now()), ""
+	switch next.Verb {
+	case tuning.SearchSet:
+		waits, err = r.act(ctx, c, seen, desired.SetSchedulers(NodeNames(c, seen), next.Search.Count))
+		next.Search.Message += ": " + waits
+	case tuning.SearchCompare:
+		_, err = r.act(ctx, c, seen, comparisonOf(c, seen, next.Search))
+	}
+	if change := next.Change; change != nil {
+		r.Events.Eventf(c, nil, corev1.EventTypeNormal, "Schedulers"+string(change.Verdict), "CompareSchedulers", "%s",
+			reconciler.Note(fmt.Sprintf("schedulers %s -> %s: %s", change.From, change.To, change.Reason)))
+	}
+	return next, err
+}
+
+// comparison is what became of the one that is recorded.
+func (r *Reconciler) comparison(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources) (out tuning.ComparisonJob, err error) {
+	out.Runs = seen.Acts()
+	if search := c.Status.SchedulerSearch; search == nil || search.Trying == nil || len(seen.Pods) == 0 {
+		return out, nil
+	}
+	job := seen.JobOf(c, comparisonOf(c, seen, c.Status.SchedulerSearch))
+	if job == nil {
+		return out, nil
+	}
+	ended, failed := desired.JobEnd(job)
+	if out.Ended, out.Failed = !ended.IsZero(), failed; out.Ended {
+		out.Says, err = JobSays(ctx, r.Reader, job)
+	}
+	return out, err
+}
+
+func comparisonOf(c *v1alpha1.WorkloadCluster, seen resources, search *v1alpha1.SchedulerSearch) desired.Action {
+	return desired.CompareSchedulers(NodeNames(c, seen), search.Count, *search.Trying, fmt.Sprintf("step %d, %s", search.Steps+1, search.Range))
+}
+
+// worked is what the nodes of a cluster said of their CPU time at a look, and what followed from the look before.
+type worked struct {
+	at   time.Time
+	said map[string]broker.Runtime
+	busy *float64
+}
+
+// BusyCPUs is how many CPUs the busiest node of a cluster used between two looks that are half a poll apart or more; nil until there are two.
+func (r *Reconciler) BusyCPUs(c *v1alpha1.WorkloadCluster, runtime map[string]broker.Runtime) *float64 {
+	s, key := r.Reader.Snapshots, string(c.UID)
+	now := r.memory.lock(s)
+	defer r.memory.mu.Unlock()
+	before := r.memory.worked[key]
+	if before != nil && now.Sub(before.at) < s.Poll()/2 {
+		return before.busy
+	}
+	next := &worked{at: now, said: runtime}
+	r.memory.worked[key] = next
+	if before == nil {
+		return nil
+	}
+	for pod, is := range runtime {
+		was := before.said[pod]
+		if is.CPUTime == nil || is.WallTime == nil || was.CPUTime == nil || was.WallTime == nil || *is.WallTime <= *was.WallTime { // it has restarted
+			continue
+		}
+		busy := float64(*is.CPUTime-*was.CPUTime) / float64(*is.WallTime-*was.WallTime)
+		if next.busy == nil || busy > *next.busy {
+			next.busy = &busy
+		}
+	}
+	return next.busy
+}
+
+// Measured tells whether a Benchmark has a run under way on the cluster: its load is not that of clients, and its figures are those of nodes that stay as they are.
+func Measured(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster) (bool, error) {
+	if !r.Kinds.Has("Benchmark") {
+		return false, nil
+	}
+	var list v1alpha1.BenchmarkList
+	if err := r.Cached.List(ctx, &list, client.InNamespace(c.Namespace), client.UnsafeDisableDeepCopy); err != nil {
+		return false, fmt.Errorf("list Benchmarks: %w", err)
+	}
+	return slices.ContainsFunc(list.Items, func(b v1alpha1.Benchmark) bool { return b.Status.Active != nil && b.Spec.ClusterRef.Name == c.Name }), nil
+}

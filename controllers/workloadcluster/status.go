@@ -1,0 +1,205 @@
+package workloadcluster
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/gate"
+	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/tuning"
+)
+
+// Cluster is what one pass saw of a WorkloadCluster.
+type Cluster struct {
+	Object *v1alpha1.WorkloadCluster
+	// Problem that kept the pass from doing what the spec says; nil if none.
+	Problem *status.Problem
+	// Tuning that was decided; Checks compare it with the running nodes.
+	Tuning tuning.Settings
+	Checks []tuning.Check
+	// StatefulSet is nil when there is none (yet).
+	StatefulSet *appsv1.StatefulSet
+	// Outdated: this pass has changed it, and the pods may have to restart.
+	Outdated bool
+	Pods     []corev1.Pod
+	Claims   []corev1.PersistentVolumeClaim
+	// OwnsData: they may belong to the cluster.
+	OwnsData bool
+	// Budgets that others made for the pods.
+	Budgets []string
+	// Growth says what the growth of the volumes waits for; "" if for nothing.
+	Growth string
+	// Update that waits.
+	Update desired.Update
+	// OfAnotherBuild: another build of the operator rendered the StatefulSet. No update is planned for a paused cluster.
+	OfAnotherBuild bool
+	Broker         Broker
+	// Configuration that the nodes are to have, and the node that does not come up with it.
+	Configuration desired.Configuration
+	BootFailure   BootFailure
+	Plugins       Plugins
+	// Rollout is what was decided on the pods, Scale on fewer nodes than there are, Spreading on the queues' use of them.
+	Rollout   gate.Decision
+	Scale     gate.ScaleDecision
+	Spreading gate.ScaleDecision
+	// Strays are nodes that have formed clusters of their own.
+	Strays    []gate.Stray
+	HaveNodes int
+	// Stop is what was decided on nodes that stop together.
+	Stop gate.StopDecision
+	// Runtime figures by pod name.
+	Runtime map[string]broker.Runtime
+	// Critical tells by pod whether the cluster cannot spare its node.
+	Critical map[string]bool
+	// Ahead is the next version line; nil when it was not looked for.
+	Ahead *Ahead
+	// Flags are the feature flags; nil when they were not read.
+	Flags *Flags
+	// TLS that was planned.
+	TLS desired.TLS
+	// Defaults is what became of spec.defaults; nil when the broker could not be asked.
+	Defaults *Defaults
+	Admin    Admin
+	// Search for the best number of schedulers.
+	Search tuning.SearchStep
+	// Limits is what became of spec.limits; nil when the broker could not be asked.
+	Limits *Limits
+	// Definitions is what became of spec.definitionsFrom; nil when the broker could not be asked.
+	Definitions *Definitions
+	// Backups of definitions that there are, oldest first, and what came of one in this pass; nil when it was not time for one.
+	Backups []*corev1.Secret
+	Backup  *Backup
+}
+
+// Broker is what the management API said.
+type Broker struct {
+	// Asked is false when there was nobody to ask yet.
+	Asked    bool
+	Err      error
+	Overview broker.Overview
+	Nodes    []broker.Node
+}
+
+// ForCluster is the status that follows from what a pass saw.
+func ForCluster(in Cluster, now time.Time) v1alpha1.WorkloadClusterStatus {
+	before := in.Object.Status
+	out := v1alpha1.WorkloadClusterStatus{
+		ObservedGeneration: in.Object.Generation,
+		Conditions:         slices.Clone(before.Conditions),
+		ReadyNodes:         fmt.Sprintf("%d/%d", readyPods(in.Pods), in.Object.Spec.Nodes()),
+		Version:            before.Version,
+		Image:              image(in),
+		Schedulers:         onlineSchedulers(in.Runtime, in.Search.Search != nil),
+		Memory:             memoryUse(in, before.Memory),
+		Binding:            &corev1.LocalObjectReference{Name: desired.AdminSecretName(in.Object.Name)},
+		OwnsData:           in.OwnsData,
+		Tuning:             tunedValues(in.Checks),
+		SchedulerSearch:    in.Search.Search,
+		Changes:            in.Search.Changes,
+		Nodes:              nodes(in),
+		PendingUpdate:      in.Update.Pending,
+		Scaling:            scaling(in, now),
+		Stopped:            stopped(in),
+		Storage:            storage(in.Claims),
+		Configuration:      configuration(in, now),
+		TLS:                tlsStatus(in, now),
+		Limits:             ownedLimits(in),
+		Definitions:        definitionsStatus(in, now),
+		DefinitionsBackup:  backupStatus(in, now),
+		Upgrade:            ahead(in),
+
+		DeprecatedFeaturesUsed: deprecated(in),
+	}
+	if v := in.Broker.Overview.RabbitMQVersion; v != "" {
+		out.Version = v
+	}
+	s := status.Setter{Conditions: &out.Conditions, Generation: in.Object.Generation, Now: now}
+	s.Set(v1alpha1.ConditionReconciled, reconciled(in, out.Configuration))
+	s.Set(v1alpha1.ConditionSchedulable, schedulable(in))
+	s.Set(v1alpha1.ConditionNodesReady, nodesReady(in))
+	s.Set(v1alpha1.ConditionBrokerReachable, brokerReachable(in, out.Nodes))
+	s.Set(v1alpha1.ConditionAlarmsClear, alarmsClear(in))
+	s.Set(v1alpha1.ConditionTuned, tuned(in))
+	s.Set(v1alpha1.ConditionVolumesReady, volumesReady(in))
+	s.Set(v1alpha1.ConditionUpdatePending, updatePending(in))
+	s.Set(v1alpha1.ConditionFeatureFlagsEnabled, featureFlags(in))
+	for _, one := range []struct {
+		asked     bool
+		condition string
+		of        func(Cluster) status.Verdict
+	}{
+		{in.Object.Spec.Defaults != nil, v1alpha1.ConditionDefaultsInForce, defaultsInForce},
+		{in.Object.Spec.Admin != nil, v1alpha1.ConditionCredentialsInForce, credentialsInForce},
+		{in.Object.Spec.Limits != nil || len(out.Limits) > 0, v1alpha1.ConditionLimitsInForce, limitsInForce},
+	} {
+		if one.asked {
+			s.Set(one.condition, one.of(in))
+		} else {
+			s.Drop(one.condition)
+		}
+	}
+	setTLS(s, in, out.TLS, now)
+	setBackup(s, in)
+	setConnections(s, in)
+	counts := setDefinitions(s, in)
+	s.Summarize(ready(in, out), append([]string{
+		v1alpha1.ConditionReconciled, v1alpha1.ConditionSchedulable, v1alpha1.ConditionNodesReady,
+		v1alpha1.ConditionBrokerReachable, v1alpha1.ConditionAlarmsClear, v1alpha1.ConditionTuned, v1alpha1.ConditionVolumesReady,
+		v1alpha1.ConditionTLSReady, v1alpha1.ConditionDefaultsInForce, v1alpha1.ConditionCredentialsInForce, v1alpha1.ConditionLimitsInForce,
+	}, counts...)...)
+	return out
+}
+
+func ready(in Cluster, out v1alpha1.WorkloadClusterStatus) status.Verdict {
+	says := fmt.Sprintf("%d nodes of RabbitMQ %s run as tuned", in.Object.Spec.Nodes(), out.Version)
+	if out.Scaling != nil && in.Spreading.Verb != "" {
+		return status.Yes(v1alpha1.ReasonSpreadingQueues, says+"; "+out.Scaling.Message)
+	}
+	return status.Yes(v1alpha1.ReasonReady, says)
+}
+
+// PolicyNamespacesWarning is for a cluster that uses the deprecated field.
+const PolicyNamespacesWarning = "spec.policyNamespaces is deprecated, and also lets these namespaces move messages out of this cluster: " +
+	"use spec.access.policyNamespaces and spec.access.migrationNamespaces"
+
+func reconciled(in Cluster, c *v1alpha1.ConfigurationStatus) status.Verdict {
+	switch {
+	case in.Problem != nil:
+		return status.No(in.Problem.Reason, in.Problem.Message)
+	case c != nil && c.TakenBack != nil:
+		return takenBack(c.TakenBack)
+	case in.Object.Spec.Paused:
+		return status.Yes(v1alpha1.ReasonPaused, "paused: changes of the spec wait until spec.paused is false")
+	case len(in.Object.Spec.PolicyNamespaces) > 0:
+		return status.Yes(v1alpha1.ReasonAsExpected, "every object of the cluster is as the spec says; "+PolicyNamespacesWarning)
+	}
+	return status.Yes(v1alpha1.ReasonAsExpected, "every object of the cluster is as the spec says")
+}
+
+// updatePending is True when something waits. It does not make a cluster unready: the nodes run as they did.
+func updatePending(in Cluster) status.Verdict {
+	u := in.Update
+	if u.Pending == "" {
+		return status.No(v1alpha1.ReasonAsExpected, "no restart waits for approval")
+	}
+	message := fmt.Sprintf("this version of Warren makes the pods in another way, and they keep theirs until they may restart: kubectl annotate -n %s workloadcluster %s --overwrite %s=%s",
+		in.Object.Namespace, in.Object.Name, v1alpha1.AnnotationApproveUpdate, u.Pending)
+	if u.Window != "" {
+		message += "; or by itself in the window " + u.Window
+	}
+	return status.Yes(v1alpha1.ReasonWaitingForApproval, message)
+}
+
+func image(in Cluster) string {
+	if in.StatefulSet == nil {
+		return ""
+	}
+	return desired.ImageOf(in.StatefulSet.Spec.Template.Spec.Containers)
+}

@@ -1,0 +1,128 @@
+package workloadcluster
+
+import (
+	"context"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/object"
+	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/status"
+)
+
+// planTLS answers what the nodes are to serve, or why they cannot.
+func (r *Reconciler) planTLS(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources) (desired.TLS, *status.Problem, error) {
+	named, err := TLSSecrets(ctx, r.Reader, c)
+	if err != nil {
+		return desired.TLS{}, nil, err
+	}
+	named.Admin = seen.Identity.Admin
+	plan, err := desired.PlanTLS(c, named, seen.Live, seen.Pods, r.Now())
+	if err != nil {
+		return plan, &status.Problem{Reason: v1alpha1.ReasonCertificateRefused, Message: err.Error()}, nil
+	}
+	return plan, nil, nil
+}
+
+// renew the certificate of a cluster to which nothing else was applied, and answer what that changed.
+func (r *Reconciler) renew(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, made made) ([]string, error) {
+	if c.Spec.Paused || len(made.changed) > 0 {
+		return made.changed, nil
+	}
+	plan, err := made.tls.Renewal(c, seen.Live)
+	if err != nil {
+		return nil, err
+	}
+	return r.Writer.Objects(ctx, plan)
+}
+
+// announceCertificate says in an event that the certificate was not renewed in time, or cannot be: the cluster works on, and nobody looks at it.
+func (r *Reconciler) announceCertificate(c *v1alpha1.WorkloadCluster, before, after []metav1.Condition) {
+	for condition, bad := range map[string]metav1.ConditionStatus{
+		v1alpha1.ConditionCertificateExpiring: metav1.ConditionTrue, v1alpha1.ConditionTLSReady: metav1.ConditionFalse,
+	} {
+		is := meta.FindStatusCondition(after, condition)
+		if is != nil && is.Status == bad && !meta.IsStatusConditionPresentAndEqual(before, condition, bad) {
+			r.Events.Eventf(c, nil, corev1.EventTypeWarning, is.Reason, "RenewCertificate", "%s", reconciler.Note(is.Message))
+		}
+	}
+}
+
+// Authorities are those of clusters from which the nodes of c fetch queues by TLS, by the names of their files. What cannot be read now stays as it
+// is, since queues may be on their way.
+func Authorities(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, live map[object.Key]object.Object) (map[string]string, error) {
+	has, _ := live[object.Key{Kind: "ConfigMap", Name: desired.AuthoritiesName(c.Name)}].(*corev1.ConfigMap)
+	if !r.Kinds.Has("QueueMigration") {
+		if has == nil {
+			return nil, nil
+		}
+		return has.Data, nil
+	}
+	var list v1alpha1.QueueMigrationList
+	if err := r.Cached.List(ctx, &list, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("list QueueMigrations: %w", err)
+	}
+	out := map[string]string{}
+	for i := range list.Items {
+		m := &list.Items[i]
+		if m.Spec.Strategy != v1alpha1.StrategyShovel || m.Spec.InPlace() || policy.From(m.Namespace, m.Spec.Target, []*v1alpha1.WorkloadCluster{c}).Cluster == nil {
+			continue
+		}
+		clusters, err := r.Clusters(ctx, nil)
+		if err != nil {
+			return nil, err
+		}
+		from := policy.From(m.Namespace, m.Spec.Source, clusters)
+		key := desired.AuthorityKey(m.Namespace, from.Key)
+		text, err := sourceCA(ctx, r, m.Namespace, from)
+		if err != nil && has != nil {
+			text = has.Data[key]
+		}
+		if text != "" {
+			out[key] = text
+		}
+	}
+	return out, nil
+}
+
+// sourceCA of a cluster that takes TLS only; "" for any other.
+func sourceCA(ctx context.Context, r observe.Reader, namespace string, at policy.Target) (string, error) {
+	if at.Cluster == nil && at.Secret == "" {
+		return "", fmt.Errorf("no cluster: %s", at.Message)
+	}
+	b, err := r.Open(ctx, namespace, at, false)
+	if err != nil || !reconciler.Where(b, at, namespace).TLS {
+		return "", err
+	}
+	return b.Target().CABundle, nil
+}
+
+// TLSSecrets reads what spec.tls names. It is somebody's, and no informer has it.
+func TLSSecrets(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster) (out desired.TLSSecrets, err error) {
+	if c.Spec.TLS == nil {
+		return out, nil
+	}
+	if out.Certificate, err = secret(ctx, r, c.Namespace, c.Spec.TLS.SecretRef.Name); err != nil || c.Spec.TLS.CASecretRef == nil {
+		return out, err
+	}
+	out.CA, err = secret(ctx, r, c.Namespace, c.Spec.TLS.CASecretRef.Name)
+	return out, err
+}
+
+// secret is nil when there is none.
+func secret(ctx context.Context, r observe.Reader, namespace, name string) (*corev1.Secret, error) {
+	var out corev1.Secret
+	found, err := r.Get(ctx, namespace, name, &out)
+	if err != nil || !found {
+		return nil, err
+	}
+	return &out, nil
+}

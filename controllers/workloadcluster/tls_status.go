@@ -1,0 +1,98 @@
+package workloadcluster
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/status"
+)
+
+// renewalPatience is how long nodes may take to serve a new certificate: the kubelet brings it within about a minute, and Erlang looks at its
+// files every two.
+const renewalPatience = 10 * time.Minute
+
+// tlsStatus is what is known of the certificate that the nodes were given. What was seen in force stays so: a node never goes back.
+func tlsStatus(in Cluster, now time.Time) *v1alpha1.TLSStatus {
+	before, given := in.Object.Status.TLS, in.TLS.Certificate
+	if in.Object.Spec.TLS == nil || given == nil && in.Problem == nil {
+		return nil
+	}
+	if given == nil {
+		return before
+	}
+	out := &v1alpha1.TLSStatus{
+		Fingerprint: given.Fingerprint, NotAfter: metav1.NewTime(given.NotAfter()), Since: metav1.NewTime(now.Truncate(time.Second)),
+	}
+	if before != nil && before.Fingerprint == out.Fingerprint {
+		out.Since, out.InForce = before.Since, before.InForce
+	}
+	serving, _, silent := serving(in, out.Fingerprint)
+	out.InForce = out.InForce || len(in.Pods) > 0 && silent == 0 && serving == len(in.Pods) && serving >= int(in.Object.Spec.Nodes())
+	return out
+}
+
+// serving is how many nodes serve the certificate, which serve another one, and how many do not say.
+func serving(in Cluster, fingerprint string) (n int, others []string, silent int) {
+	for _, pod := range in.Pods {
+		switch in.Runtime[pod.Name].Certificate {
+		case fingerprint:
+			n++
+		case "":
+			silent++
+		default:
+			others = append(others, pod.Name)
+		}
+	}
+	return n, others, silent
+}
+
+func setTLS(s status.Setter, in Cluster, is *v1alpha1.TLSStatus, now time.Time) {
+	if in.Object.Spec.TLS == nil {
+		s.Drop(v1alpha1.ConditionTLSReady)
+		s.Drop(v1alpha1.ConditionCertificateExpiring)
+		return
+	}
+	s.Set(v1alpha1.ConditionTLSReady, tlsReady(in, is, now))
+	s.Set(v1alpha1.ConditionCertificateExpiring, certificateExpiring(in, is, now))
+}
+
+func tlsReady(in Cluster, is *v1alpha1.TLSStatus, now time.Time) status.Verdict {
+	switch {
+	case in.Problem != nil && in.Problem.Reason == v1alpha1.ReasonCertificateRefused:
+		return status.No(in.Problem.Reason, in.Problem.Message)
+	case in.TLS.Certificate == nil || is == nil:
+		return status.Unknown(v1alpha1.ReasonUnknown, "the certificate was not looked at: see Reconciled")
+	}
+	ends := is.NotAfter.UTC().Format(time.RFC3339)
+	switch n, others, _ := serving(in, is.Fingerprint); {
+	case now.After(is.NotAfter.Time):
+		return status.No(v1alpha1.ReasonCertificateExpired, fmt.Sprintf("the certificate that the nodes serve ended on %s, and clients that check it are refused: %s", ends, in.TLS.Refused))
+	case in.TLS.Refused != "":
+		return status.No(v1alpha1.ReasonCertificateRefused, fmt.Sprintf("%s; the nodes go on with the certificate that they have, until %s", in.TLS.Refused, ends))
+	case in.TLS.Waits:
+		return status.Yes(v1alpha1.ReasonAsExpected, fmt.Sprintf("the new certificate of Secret %s follows within minutes, when every node trusts its authority", in.Object.Spec.TLS.SecretRef.Name))
+	case is.InForce:
+		return status.Yes(v1alpha1.ReasonAsExpected, fmt.Sprintf("every node serves the certificate of Secret %s, which ends on %s", in.Object.Spec.TLS.SecretRef.Name, ends))
+	case len(others) > 0 && now.Sub(is.Since.Time) > renewalPatience:
+		return status.No(v1alpha1.ReasonNotInForce, fmt.Sprintf("%s did not take the new certificate within %s: delete the pod, and it starts with it", strings.Join(others, ", "), renewalPatience))
+	case n+len(others) > 0:
+		return status.Yes(v1alpha1.ReasonAsExpected, fmt.Sprintf("%d of %d nodes serve the new certificate, and the others take it within minutes", n, len(in.Pods)))
+	}
+	return notAsked(in, v1alpha1.ReasonWaitingForNode, "no node was seen to listen with TLS yet")
+}
+
+// certificateExpiring is True when somebody should look. It does not make a cluster unready: nothing is refused yet.
+func certificateExpiring(in Cluster, is *v1alpha1.TLSStatus, now time.Time) status.Verdict {
+	switch {
+	case is == nil || in.TLS.Certificate == nil:
+		return status.Unknown(v1alpha1.ReasonUnknown, "the certificate was not looked at: see Reconciled")
+	case in.TLS.Certificate.Expiring(now):
+		return status.Yes(v1alpha1.ReasonExpiresSoon, fmt.Sprintf("the certificate that the nodes serve ends on %s: renew it in Secret %s",
+			is.NotAfter.UTC().Format(time.RFC3339), in.Object.Spec.TLS.SecretRef.Name))
+	}
+	return status.No(v1alpha1.ReasonAsExpected, "the certificate ends on "+is.NotAfter.UTC().Format(time.RFC3339))
+}

@@ -1,0 +1,170 @@
+package workloadcluster
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/gate"
+	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/status"
+)
+
+// mayUpgrade answers why the nodes may not get the version that the spec says; nil if they may, or if they have it.
+func (r *Reconciler) mayUpgrade(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, answered Broker, resolved desired.Resolved) *status.Problem {
+	facts := Upgrade(c, seen, answered, resolved)
+	next := gate.NextUpgrade(facts)
+	if next.Verb == gate.UpgradeAsk {
+		found, err := InTheWay(ctx, r.Reader, c, seen, answered, resolved.Capabilities)
+		if facts.Found = found; err != nil {
+			facts.FoundSilent = err.Error()
+		}
+		next = gate.NextUpgrade(facts)
+	}
+	switch next.Verb {
+	case gate.UpgradeRefuse:
+		return &status.Problem{Reason: v1alpha1.ReasonUpgradeRefused, Message: next.Why}
+	case gate.UpgradeWait:
+		return &status.Problem{Reason: v1alpha1.ReasonUpgradeWaits, Message: next.Why}
+	case gate.UpgradeGo:
+		if err := r.saveBefore(ctx, c); err != nil {
+			return &status.Problem{Reason: v1alpha1.ReasonUpgradeWaits, Message: err.Error()}
+		}
+		r.Events.Eventf(c, nil, corev1.EventTypeNormal, "Upgrade", "Upgrade", "%s", reconciler.Note("the nodes get another version: "+next.Why))
+	}
+	return nil
+}
+
+// lookAhead says what later versions take away, and what is in the way of the next line, before anybody asks for it. nil leaves what was said: it is asked for once in some
+// polls, and while all nodes run one version.
+func (r *Reconciler) lookAhead(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, answered Broker) *Ahead {
+	text, one := gate.OneVersion(answered.Nodes, HaveNodes(c, seen))
+	version, err := broker.ParseVersion(text)
+	if !one || err != nil || answered.Err != nil {
+		return nil
+	}
+	next, further := broker.NextLine(version)
+	unknown := (*Ahead)(nil)
+	if !further { // nothing is in the way of what there is not
+		next, unknown = version, &Ahead{Deprecated: c.Status.DeprecatedFeaturesUsed}
+	}
+	target, err := broker.CapabilitiesOf(next)
+	if err != nil || !r.LookAhead(c, answered) {
+		return unknown
+	}
+	found, err := observeAhead(ctx, r.Reader, c, answered, target)
+	if err != nil {
+		return unknown
+	}
+	out := &Ahead{Deprecated: found.Deprecated}
+	if further {
+		facts := Upgrade(c, seen, answered, desired.Resolved{Capabilities: target})
+		facts.Found = found
+		out.Line, out.InTheWay = next.Line(), facts.InTheWay(version)
+	}
+	return out
+}
+
+// Upgrade is what package gate decides on another version by, as far as it costs nothing more to know.
+func Upgrade(c *v1alpha1.WorkloadCluster, seen resources, b Broker, resolved desired.Resolved) gate.Upgrade {
+	out := gate.Upgrade{Target: resolved.Capabilities, Nodes: b.Nodes, BrokerSilent: silent(b), Ephemeral: c.Spec.Storage.Ephemeral}
+	out.Last, _ = broker.ParseVersion(c.Status.Version)
+	if set := seen.StatefulSet; set != nil {
+		out.Exists = true
+		line := set.Annotations[v1alpha1.AnnotationLine]
+		out.Deployed = line == out.Target.Version.Line() || line == "" && desired.ImageOf(set.Spec.Template.Spec.Containers) == resolved.Image
+	}
+	data := desired.DataVersions(c, seen.Claims)
+	for _, claim := range slices.Sorted(maps.Keys(data)) {
+		out.Data = append(out.Data, gate.DataVersion{Claim: claim, Version: data[claim]})
+	}
+	for _, line := range c.Spec.Config {
+		if line.Value == "true" {
+			out.Permitted = append(out.Permitted, line.Key)
+		}
+	}
+	return out
+}
+
+// InTheWay asks the broker what may be in the way of another version line, the names of queues included.
+func InTheWay(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, seen resources, b Broker, target broker.Capabilities) (*gate.UpgradeFound, error) {
+	out, err := observeAhead(ctx, r, c, b, target)
+	if err != nil || out.Mirroring == nil {
+		return out, err
+	}
+	queues, err := Queues(ctx, r, c, seen, b, false)
+	out.Mirrored = []string{}
+	for i := range queues {
+		if len(queues[i].Mirrors) > 0 {
+			out.Mirrored = append(out.Mirrored, gate.Name(&queues[i]))
+		}
+	}
+	return out, err
+}
+
+// observeAhead is what InTheWay asks for but the queues, which may be many thousands.
+func observeAhead(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, b Broker, target broker.Capabilities) (*gate.UpgradeFound, error) {
+	api, err := r.Connect(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	version, err := broker.ParseVersion(b.Overview.RabbitMQVersion)
+	if err != nil {
+		return nil, err
+	}
+	capabilities, err := broker.CapabilitiesOf(version)
+	if err != nil {
+		return nil, err
+	}
+	out := &gate.UpgradeFound{}
+	if out.Flags, err = api.FeatureFlags(ctx); err != nil {
+		return nil, err
+	}
+	if capabilities.DeprecatedFeatures {
+		if out.Deprecated, err = api.DeprecatedInUse(ctx); err != nil {
+			return nil, err
+		}
+		slices.Sort(out.Deprecated)
+	}
+	if capabilities.MirroredQueues && !target.MirroredQueues {
+		out.Mirroring, err = mirroring(ctx, api)
+	}
+	return out, err
+}
+
+// LookAhead tells whether it is time to ask what is in the way of the next version line, and remembers that it was done. A change of the spec or the
+// version is looked at once.
+func (r *Reconciler) LookAhead(c *v1alpha1.WorkloadCluster, b Broker) bool {
+	due := r.due(string(c.UID) + "/ahead")
+	return due || c.Generation != c.Status.ObservedGeneration || b.Overview.RabbitMQVersion != c.Status.Version
+}
+
+// mirroring are the policies, operator policies too, with keys of mirrors.
+func mirroring(ctx context.Context, api broker.Client) ([]string, error) {
+	names := []string{}
+	vhosts, err := api.VHosts(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, vhost := range vhosts {
+		for _, list := range []func(context.Context, string) ([]broker.Policy, error){api.Policies, api.OperatorPolicies} {
+			policies, err := list(ctx, vhost)
+			if err != nil && !broker.IsNotFound(err) {
+				return nil, err
+			}
+			for _, p := range policies {
+				if slices.ContainsFunc(slices.Collect(maps.Keys(p.Definition)), broker.IsMirrorKey) {
+					names = append(names, gate.Name(&broker.Queue{VHost: vhost, Name: p.Name}))
+				}
+			}
+		}
+	}
+	slices.Sort(names)
+	return names, nil
+}

@@ -1,0 +1,99 @@
+package workloadcluster
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/object"
+	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/status"
+)
+
+// +kubebuilder:rbac:groups="",resources=persistentvolumeclaims,verbs=get;list;watch;patch
+
+// adoptVolumes that were there before their pods, as those restored from snapshots, unless held. Those that may hold the data of another
+// node are protected from deletion, held or not.
+func (r *Reconciler) adoptVolumes(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, held bool) error {
+	claims, err := UnseenClaims(ctx, r.Reader, c, seen)
+	if err != nil {
+		return err
+	}
+	if err := r.Writer.Edits(ctx, desired.PlanClaims(c, seen.Pods, append(claims, seen.Claims...), !held)); err != nil {
+		return err
+	}
+	for _, pod := range seen.Pods {
+		name, check := desired.ClaimOfPod(pod.Name), desired.DataCheckOf(pod)
+		unprotected := func(claim corev1.PersistentVolumeClaim) bool { return claim.Name == name && !desired.Protected(&claim) }
+		if check.Foreign != "" && slices.ContainsFunc(seen.Claims, unprotected) {
+			r.Events.Eventf(c, nil, corev1.EventTypeWarning, v1alpha1.ReasonForeignData, "Protect", "%s", reconciler.Note(
+				"PersistentVolumeClaim "+name+" holds the data of another node in the directory "+check.Foreign+", and is never deleted"))
+		}
+	}
+	return nil
+}
+
+// growVolumes takes the next step of a growth, after all else is as the spec says. The StatefulSet goes last, when every
+// claim has been accepted by the API server: a refusal leaves the cluster as it was.
+func (r *Reconciler) growVolumes(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, growth desired.Growth) (changed []string, problem *status.Problem, err error) {
+	for _, edit := range growth.Claims {
+		err := r.Writer.Edits(ctx, []object.Edit{edit})
+		switch {
+		case apierrors.IsConflict(err): // decided on what it is no more; the informer's event brings the next pass
+			return changed, nil, nil
+		case apierrors.IsForbidden(err) || apierrors.IsInvalid(err):
+			return changed, &status.Problem{Reason: v1alpha1.ReasonGrowthRefused, Message: fmt.Sprintf(
+				"the volume claims cannot grow, and nothing else was changed for it: %v. Use a storage class with allowVolumeExpansion, or create a second WorkloadCluster and move the queues", err)}, nil
+		case err != nil:
+			return changed, nil, err
+		}
+		changed = append(changed, "PersistentVolumeClaim "+edit.After.GetName())
+	}
+	if !growth.Replace {
+		return changed, nil, nil
+	}
+	if err := r.Writer.AddFinalizer(ctx, c, v1alpha1.FinalizerPods); err != nil {
+		return changed, nil, err
+	}
+	if err := r.Writer.Orphan(ctx, seen.StatefulSet); err != nil {
+		return changed, nil, err
+	}
+	return append(changed, "StatefulSet "+seen.StatefulSet.Name+" (to be made anew around its pods, which stay)"), nil, nil
+}
+
+// begun is c without its pause while Warren owes it a StatefulSet: pods that stop would not come back.
+func begun(c *v1alpha1.WorkloadCluster, seen resources) *v1alpha1.WorkloadCluster {
+	if !c.Spec.Paused || seen.StatefulSet != nil || !slices.Contains(c.Finalizers, v1alpha1.FinalizerPods) {
+		return c
+	}
+	out := c.DeepCopy()
+	out.Spec.Paused = false
+	return out
+}
+
+// UnseenClaims are those that pods have got a host with, and that the informers do not have: a StatefulSet takes a claim of the right name as it is, without labels.
+// Of a cluster that is being deleted, pods without a host count too.
+func UnseenClaims(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, seen resources) (out []corev1.PersistentVolumeClaim, err error) {
+	for _, pod := range seen.Pods {
+		name := desired.ClaimOfPod(pod.Name)
+		early := pod.Spec.NodeName == "" && c.DeletionTimestamp.IsZero() // the scheduler may be writing to the claim
+		if c.Spec.Storage.Ephemeral || early || slices.ContainsFunc(seen.Claims, func(claim corev1.PersistentVolumeClaim) bool { return claim.Name == name }) {
+			continue
+		}
+		var claim corev1.PersistentVolumeClaim
+		found, err := r.Get(ctx, c.Namespace, name, &claim)
+		if err != nil {
+			return nil, err
+		}
+		if found {
+			out = append(out, claim)
+		}
+	}
+	return out, nil
+}

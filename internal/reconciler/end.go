@@ -1,0 +1,36 @@
+package reconciler
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/migration"
+	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/policy"
+)
+
+// End is one of the two clusters of a QueueMigration.
+type End struct {
+	observe.Broker
+	Where migration.Where
+	At    policy.Target
+}
+
+// WhereOf a cluster applications find it, which an object in a namespace names. One of another namespace has that in its name.
+func WhereOf(at policy.Target, hosts string, tls bool, namespace string) migration.Where {
+	name := strings.TrimPrefix(strings.TrimPrefix(at.Key, policy.SecretKey("")), namespace+"/")
+	out := migration.Where{Name: strings.ReplaceAll(name, "/", "-"), Hosts: strings.Split(hosts, ",")}
+	switch c := at.Cluster; {
+	case c == nil:
+		out.TLS = tls
+	case c.Spec.TLS != nil && c.Spec.TLS.Required:
+		out.TLS, out.Hosts = true, []string{fmt.Sprintf("%s:%d", desired.ClientHost(c.Namespace, c.Name), desired.PortAMQPS)}
+	}
+	return out
+}
+
+// Where applications find a broker.
+func Where(b observe.Broker, at policy.Target, namespace string) migration.Where {
+	return WhereOf(at, b.Target().Hosts, b.Target().TLS, namespace)
+}
