@@ -17,14 +17,15 @@ import (
 	"github.com/warren-mq/warren/internal/reconciler"
 )
 
-// keepBackups saves the definitions when it is time for it, unless held; nil says that it is not, or that there is nobody to ask.
-func (r *Reconciler) keepBackups(ctx context.Context, c *v1alpha1.WorkloadCluster, answered Broker, held bool) *Backup {
-	if held || !answered.Asked || answered.Err != nil || !desired.BackupDue(c, r.Now()) {
+// backups saves the definitions when that is due, unless the cluster is paused.
+func (r *Reconciler) backups(ctx context.Context, s *state) error {
+	c := s.Object
+	if c.Spec.Paused || !s.Broker.Asked || s.Broker.Err != nil || !desired.BackupDue(c, r.Now()) {
 		return nil
 	}
-	out := &Backup{}
-	out.Secret, out.Err = r.saveDefinitions(ctx, c)
-	return out
+	s.Backup = &Backup{}
+	s.Backup.Secret, s.Backup.Err = r.saveDefinitions(ctx, c)
+	return nil
 }
 
 // saveBefore saves the definitions before a change that cannot be taken back, if the spec wants that.

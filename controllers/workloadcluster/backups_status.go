@@ -19,7 +19,7 @@ type Backup struct {
 	Err    error
 }
 
-func backupStatus(in Cluster, now time.Time) *v1alpha1.DefinitionsBackupStatus {
+func backupStatus(in state, now time.Time) *v1alpha1.DefinitionsBackupStatus {
 	out := &v1alpha1.DefinitionsBackupStatus{}
 	if before := in.Object.Status.DefinitionsBackup; before != nil {
 		out.CheckedAt = before.CheckedAt
@@ -38,7 +38,7 @@ func backupStatus(in Cluster, now time.Time) *v1alpha1.DefinitionsBackupStatus {
 }
 
 // setBackup sets the condition. Between the times of the schedule it stays as it is.
-func setBackup(s status.Setter, in Cluster) {
+func setBackup(s status.Setter, in state) {
 	last := meta.FindStatusCondition(*s.Conditions, v1alpha1.ConditionDefinitionsSaved)
 	switch {
 	case in.Object.Spec.DefinitionsBackup.Cron == "":

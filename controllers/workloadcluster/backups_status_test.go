@@ -29,7 +29,7 @@ func TestSavedDefinitions(t *testing.T) {
 		"too large":         {&Backup{Err: fmt.Errorf("%w: much", desired.ErrTooLarge)}, metav1.ConditionFalse, true},
 	} {
 		cluster := &v1alpha1.WorkloadCluster{Spec: v1alpha1.WorkloadClusterSpec{DefinitionsBackup: v1alpha1.DefinitionsBackupSpec{Cron: "0 2 * * *"}}}
-		in := Cluster{Object: cluster, Backups: []*corev1.Secret{saved}, Backup: c.backup}
+		in := state{Object: cluster, Backups: []*corev1.Secret{saved}, Backup: c.backup}
 		for _, pass := range []string{"that pass", "the next one"} {
 			cluster.Status = ForCluster(in, noon)
 			condition := meta.FindStatusCondition(cluster.Status.Conditions, v1alpha1.ConditionDefinitionsSaved)

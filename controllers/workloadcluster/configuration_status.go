@@ -32,7 +32,7 @@ type Plugins struct {
 
 // configuration is nil until it is known which one is wanted. A revision is good when every node is ready with it. One with which
 // the first node does not come up is taken back: it is written down here, and the next pass acts by it.
-func configuration(in Cluster, now time.Time) *v1alpha1.ConfigurationStatus {
+func configuration(in state, now time.Time) *v1alpha1.ConfigurationStatus {
 	before, is := in.Object.Status.Configuration, in.Configuration
 	if is.Revision == "" {
 		return before
@@ -62,7 +62,7 @@ func configuration(in Cluster, now time.Time) *v1alpha1.ConfigurationStatus {
 	return out
 }
 
-func everyNodeHas(in Cluster, revision string) bool {
+func everyNodeHas(in state, revision string) bool {
 	if len(in.Pods) == 0 || len(in.Pods) < int(in.Object.Spec.Nodes()) || in.Rollout.Rolling || in.Rollout.Verb != gate.Rest {
 		return false
 	}

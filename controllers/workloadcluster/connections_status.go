@@ -9,7 +9,7 @@ import (
 )
 
 // setConnections sets ConnectionsAvailable. Its message holds no current count, which would be written at every poll.
-func setConnections(s status.Setter, in Cluster) {
+func setConnections(s status.Setter, in state) {
 	spec := in.Object.Spec.Connections
 	if spec == nil || spec.MaxPerNode == nil {
 		s.Drop(v1alpha1.ConditionConnectionsAvailable)

@@ -2,15 +2,13 @@
 package workloadcluster
 
 import (
-	"cmp"
 	"context"
-	"slices"
+	"errors"
 	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
@@ -22,11 +20,9 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/gate"
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
-	"github.com/warren-mq/warren/internal/tuning"
 )
 
 // Reconciler keeps RabbitMQ clusters as their specs say.
@@ -38,6 +34,30 @@ type Reconciler struct {
 	PassTimeout time.Duration
 
 	memory memory
+}
+
+// steps run in this order. Each is in the file of its name; brokerNodes and nodeRuntime, which only read, are in nodes.go.
+var steps = []func(*Reconciler, context.Context, *state) error{
+	(*Reconciler).namespaceDeletion,
+	(*Reconciler).dataOwnership,
+	(*Reconciler).brokerNodes,
+	(*Reconciler).credentials,
+	(*Reconciler).objects,
+	(*Reconciler).nodeRuntime,
+	(*Reconciler).rollingUpdate,
+	(*Reconciler).scaleIn,
+	(*Reconciler).rebalance,
+	(*Reconciler).plugins,
+	(*Reconciler).membership,
+	(*Reconciler).volumes,
+	(*Reconciler).dataVersions,
+	(*Reconciler).featureFlags,
+	(*Reconciler).defaults,
+	(*Reconciler).limits,
+	(*Reconciler).definitions,
+	(*Reconciler).backups,
+	(*Reconciler).schedulers,
+	(*Reconciler).diagnostics,
 }
 
 // +kubebuilder:rbac:groups=rabbitmq.warren.dev,resources=workloadclusters,verbs=list;watch;patch
@@ -54,107 +74,31 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	if !cluster.DeletionTimestamp.IsZero() {
 		return r.finalize(ctx, &cluster)
 	}
-	seen, err := observeResources(ctx, r.Reader, &cluster)
+	work, cancel := context.WithTimeout(ctx, r.PassTimeout)
+	defer cancel()
+	s, err := observeResources(work, r.Reader, &cluster)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	goes, err := NamespaceGoes(ctx, r.Reader, cluster.Namespace, seen.Pods)
-	if err != nil {
-		return ctrl.Result{}, err
+	for _, step := range steps {
+		if err := step(r, work, s); reconciler.IsStop(err) { // a stale cache, or the namespace is being deleted
+			return reconciler.ResultOf(err)
+		} else if err != nil {
+			s.errs = append(s.errs, err)
+		}
 	}
-	if goes {
-		return ctrl.Result{}, r.goWithNamespace(ctx, seen.Pods)
-	}
-	ownsData, err := r.hold(ctx, &cluster, seen)
-	if err != nil {
-		return reconciler.AfterWrite(err)
-	}
-	return r.pass(ctx, &cluster, seen, ownsData)
+	return r.report(ctx, s) // also after a timeout
 }
 
 // reportTimeout is what a pass has beyond PassTimeout: one that has run out of time still has to say so.
 const reportTimeout = 10 * time.Second
 
-// pass decides and applies, then reports.
-func (r *Reconciler) pass(reporting context.Context, cluster *v1alpha1.WorkloadCluster, seen resources, ownsData bool) (ctrl.Result, error) {
-	ctx, cancel := context.WithTimeout(reporting, r.PassTimeout)
-	defer cancel()
-	answered := askBroker(ctx, r.Reader, cluster, seen)
-	admin, outdated, err := r.keepAdmin(ctx, cluster, seen, answered)
-	if !outdated && err == nil {
-		admin.Mending, outdated, err = r.mendLogin(ctx, cluster, seen, answered)
-	}
-	if outdated || err != nil {
-		return reconciler.Soon(err)
-	}
-	stop, whole := gate.NextStop(Stop(cluster, seen, answered)), begun(cluster, seen)
-	if cluster.Spec.Stopped() {
-		whole = desired.WithNodes(whole, stop.Members)
-	}
-	volumes := desired.PlanVolumes(whole, seen.StatefulSet, seen.Claims, seen.Live)
-	settings := tuning.Decide(volumes.Spec)
-	made, problem, err := r.reconcileObjects(ctx, whole, seen, settings, volumes, answered, stop)
-	if problem != nil && err == nil {
-		made.changed, err = r.renew(ctx, cluster, seen, made)
-	}
-	if apierrors.IsConflict(err) {
-		return reconciler.AfterWrite(err)
-	}
-	changed := made.changed
-	if err != nil && problem == nil {
-		problem = &status.Problem{Reason: v1alpha1.ReasonApplyFailed, Message: err.Error()}
-	}
-	runtime := Runtime(ctx, r.Reader, cluster, seen, answered)
-	answered = WithRuntime(cluster, seen.Pods, answered, runtime)
-	held := holdsOf(cluster, problem, made, stop, r.Now())
-	rollout, rollErr := r.roll(ctx, cluster, seen, answered, len(changed) > 0, held.pods, made.configuration.TakenBack)
-	scale, spreading, scaleErr := r.resize(ctx, cluster, seen, answered, rollout, stop, held.nodes)
-	plugins, pluginErr := r.enablePlugins(ctx, cluster, seen, answered, made.configuration, rollout, held.spec)
-	strays, uniteErr := r.unite(ctx, cluster, seen, answered, held.strays)
-	err = cmp.Or(err, rollErr, scaleErr, pluginErr, uniteErr, r.adoptVolumes(ctx, cluster, seen, held.spec), r.recordVersions(ctx, cluster, seen, answered))
-	flags := r.keepFlags(ctx, cluster, seen, answered, cluster.Spec.Paused)
-	defaults := r.keepDefaults(ctx, cluster, answered, held.spec)
-	limits := r.keepLimits(ctx, cluster, seen, answered, held.spec)
-	imported := r.keepDefinitions(ctx, cluster, answered, held.spec)
-	saved := r.keepBackups(ctx, cluster, answered, cluster.Spec.Paused)
-	search, searchErr := r.searchSchedulers(ctx, cluster, seen, answered, runtime, gate.Scene{
-		Held: held.spec, Rollout: rollout, Scale: scale, Spreading: spreading, Stop: stop, Strays: strays,
-	})
-	err = cmp.Or(err, searchErr)
-	figures := Tuning(cluster, seen.Pods, answered, runtime)
-	next := ForCluster(Cluster{
-		Object: cluster, Problem: problem, Strays: strays, OwnsData: ownsData,
-		Tuning: settings, Checks: tuning.Verify(settings.Searched(search.Search), int(cluster.Spec.Nodes()), figures),
-		StatefulSet: seen.StatefulSet, Outdated: slices.Contains(changed, "StatefulSet "+desired.StatefulSetName(cluster.Name)), Pods: seen.Pods, Claims: seen.Claims, Budgets: seen.Budgets, Growth: volumes.Growth.Waiting, Update: made.update, Broker: answered, Runtime: runtime,
-		Configuration: made.configuration, Plugins: plugins, BootFailure: observeBootFailure(ctx, r.Reader, cluster, seen, made.configuration, r.Now()),
-		Rollout: rollout, Scale: scale, Spreading: spreading, Stop: stop, HaveNodes: HaveNodes(cluster, seen), Defaults: defaults, Definitions: imported, Flags: flags, TLS: made.tls, Admin: admin, Limits: limits, Search: search,
-		Backups: seen.Backups, Backup: saved, OfAnotherBuild: desired.OfAnotherBuild(seen.StatefulSet, r.Build),
-		Ahead: r.lookAhead(ctx, cluster, seen, answered), Critical: r.QuorumCritical(ctx, cluster, seen, answered),
-	}, r.Now())
-	r.Metrics.show(cluster, desired.ClaimsOfNodes(whole, seen.Claims), seen, next)
-	return r.report(reporting, cluster, next, changed, err)
-}
-
-// holds say what a pass looks at and leaves as it is.
-type holds struct {
-	// spec: nothing of it is carried out. pods: none is replaced. nodes: none leaves, and no queue moves. strays: they go on serving.
-	spec, pods, nodes, strays bool
-}
-
-func holdsOf(c *v1alpha1.WorkloadCluster, problem *status.Problem, made made, stop gate.StopDecision, now time.Time) holds {
-	stays := c.Spec.Paused || made.tls.CutOff(now)
-	return holds{
-		spec:   c.Spec.Paused || problem != nil,
-		pods:   stays || problem != nil || c.Spec.Stopped(),
-		nodes:  stays || holdsNodes(c, problem) || made.configuration.TakenBack || len(made.changed) > 0,
-		strays: c.Spec.Paused || stop.Verb != gate.StopNone,
-	}
-}
-
 // +kubebuilder:rbac:groups=events.k8s.io,resources=events,verbs=create;patch
 
 // report writes the status, then says in events what happened, and comes back in time for the next look.
-func (r *Reconciler) report(ctx context.Context, c *v1alpha1.WorkloadCluster, next v1alpha1.WorkloadClusterStatus, changed []string, failure error) (ctrl.Result, error) {
+func (r *Reconciler) report(ctx context.Context, s *state) (ctrl.Result, error) {
+	c, changed, next := s.Object, s.changed, ForCluster(*s, r.Now())
+	r.Metrics.show(s, desired.ClaimsOfNodes(s.effective, s.Claims), next)
 	before, edited := c.Status.Conditions, c.Status.ObservedGeneration != c.Generation
 	written, err := r.Writer.ClusterStatus(ctx, c, next)
 	if err != nil {
@@ -172,8 +116,8 @@ func (r *Reconciler) report(ctx context.Context, c *v1alpha1.WorkloadCluster, ne
 		}
 		r.announceCertificate(c, before, next.Conditions)
 	}
-	if failure != nil {
-		return ctrl.Result{}, failure
+	if len(s.errs) > 0 {
+		return ctrl.Result{}, errors.Join(s.errs...)
 	}
 	searches := written && next.SchedulerSearch != nil && next.SchedulerSearch.EndedAt == nil
 	if status.IsTrue(next.Conditions, v1alpha1.ConditionReady, c.Generation) && next.Scaling == nil && !searches || IsStopped(next) {

@@ -18,11 +18,24 @@ import (
 	"github.com/warren-mq/warren/internal/status"
 )
 
+// credentials rotates or repairs the administrator's login. After a change of its Secret the reconcile starts again.
+func (r *Reconciler) credentials(ctx context.Context, s *state) (err error) {
+	var outdated bool
+	if s.Admin, outdated, err = r.keepAdmin(ctx, s); !outdated && err == nil {
+		s.Admin.Mending, outdated, err = r.mendLogin(ctx, s)
+	}
+	if outdated || err != nil {
+		return reconciler.Stop(reconciler.Soon(err))
+	}
+	return nil
+}
+
 // keepAdmin brings the broker to the administrator's credentials that the spec wants: what is to follow is written down, the broker is
 // told, the login is tried, and then the new credentials take the place of the old ones, which are valid no more. Each step finds out what
 // the ones before it did. written says that the Secret changed, so that what the pass has seen of it is outdated.
-func (r *Reconciler) keepAdmin(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, answered Broker) (out Admin, written bool, err error) {
-	identity := seen.Identity
+func (r *Reconciler) keepAdmin(ctx context.Context, s *state) (out Admin, written bool, err error) {
+	c := s.Object
+	identity := s.Identity
 	if identity.Source != nil && identity.Source.Fault != "" {
 		out.Problem = &status.Problem{Reason: v1alpha1.ReasonSecretMissing, Message: identity.Source.Fault + "; the credentials of before stay in force"}
 	}
@@ -30,12 +43,12 @@ func (r *Reconciler) keepAdmin(ctx context.Context, c *v1alpha1.WorkloadCluster,
 	switch {
 	case !identity.MayChangeAdmin(c) || next == nil && wanted == nil:
 		return out, false, nil
-	case c.Spec.Paused && (next == nil || broker.KindOf(answered.Err) != broker.Unauthorized): // or the broker has the new ones, and who reads the Secret has to
+	case c.Spec.Paused && (next == nil || broker.KindOf(s.Broker.Err) != broker.Unauthorized): // or the broker has the new ones, and who reads the Secret has to
 		out.Waits = "the administrator's credentials change when spec.paused is false"
 		return out, false, nil
-	case next != nil && answered.Asked && broker.KindOf(answered.Err) != broker.Unavailable:
+	case next != nil && s.Broker.Asked && broker.KindOf(s.Broker.Err) != broker.Unavailable:
 		return r.changeLogin(ctx, c, identity, *next)
-	case !answered.Asked || answered.Err != nil:
+	case !s.Broker.Asked || s.Broker.Err != nil:
 		out.Waits = "the administrator's credentials change when the broker answers to those of before"
 		return out, false, nil
 	}
@@ -172,25 +185,26 @@ func loginProblem(err error) *status.Problem {
 
 // mendLogin has the nodes themselves take the credentials of the Secret when the broker refuses them: somebody changed the password
 // there, or the Secret is another one than the volumes know. It says what is done; outdated, that the Secret is another one by now.
-func (r *Reconciler) mendLogin(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, answered Broker) (doing string, outdated bool, err error) {
-	if broker.KindOf(answered.Err) != broker.Unauthorized || !seen.Identity.MayChangeAdmin(c) || seen.StatefulSet == nil {
+func (r *Reconciler) mendLogin(ctx context.Context, s *state) (doing string, outdated bool, err error) {
+	c := s.Object
+	if broker.KindOf(s.Broker.Err) != broker.Unauthorized || !s.Identity.MayChangeAdmin(c) || s.StatefulSet == nil {
 		return "", false, nil
 	}
-	if current, err := AdminIsCurrent(ctx, r.Reader, seen); err != nil || !current {
+	if current, err := AdminIsCurrent(ctx, r.Reader, s); err != nil || !current {
 		return "", true, err
 	}
 	if c.Spec.Paused {
 		return "they are set in the broker when spec.paused is false", false, nil
 	}
-	through := desired.NodeName(c.Namespace, c.Name, ReadyPod(seen.Pods))
-	action := desired.SetLogin(through, seen.Identity.Login().Username, seen.Identity.Admin.ResourceVersion)
-	for i := range seen.Jobs {
-		job := &seen.Jobs[i]
+	through := desired.NodeName(c.Namespace, c.Name, ReadyPod(s.Pods))
+	action := desired.SetLogin(through, s.Identity.Login().Username, s.Identity.Admin.ResourceVersion)
+	for i := range s.Jobs {
+		job := &s.Jobs[i]
 		if ended, failed := desired.JobEnd(job); job.Name == desired.ActionName(c.Name, action) && !ended.IsZero() && !failed {
 			return "Job " + job.Name + " has set them in the broker, to no effect: does it ask another authority (auth_backends)?", false, nil
 		}
 	}
-	waits, err := r.act(ctx, c, seen, action)
+	waits, err := r.act(ctx, s, action)
 	return "they are set through a node: " + waits, false, err
 }
 
@@ -201,8 +215,8 @@ func FreshSecrets() desired.Secrets {
 }
 
 // AdminIsCurrent tells whether the administrator's Secret is still as the informers had it: they may be a moment late.
-func AdminIsCurrent(ctx context.Context, r observe.Reader, seen resources) (bool, error) {
+func AdminIsCurrent(ctx context.Context, r observe.Reader, s *state) (bool, error) {
 	var now corev1.Secret
-	found, err := r.Get(ctx, seen.Identity.Admin.Namespace, seen.Identity.Admin.Name, &now)
-	return found && now.ResourceVersion == seen.Identity.Admin.ResourceVersion, err
+	found, err := r.Get(ctx, s.Identity.Admin.Namespace, s.Identity.Admin.Name, &now)
+	return found && now.ResourceVersion == s.Identity.Admin.ResourceVersion, err
 }

@@ -14,7 +14,7 @@ type Admin struct {
 	Mending string
 }
 
-func credentialsInForce(in Cluster) status.Verdict {
+func credentialsInForce(in state) status.Verdict {
 	switch a := in.Admin; {
 	case a.Problem != nil:
 		return status.No(a.Problem.Reason, a.Problem.Message)

@@ -24,11 +24,20 @@ import (
 
 // +kubebuilder:rbac:groups=admissionregistration.k8s.io,resources=validatingadmissionpolicybindings,resourceNames=kept-data.rabbitmq.warren.dev,verbs=get
 
+// dataOwnership keeps finalizers and owner references as storage.deletionPolicy requires.
+func (r *Reconciler) dataOwnership(ctx context.Context, s *state) (err error) {
+	if s.OwnsData, err = r.hold(ctx, s); err != nil {
+		return reconciler.Stop(reconciler.AfterWrite(err))
+	}
+	return nil
+}
+
 // hold sees to it that a cluster can be deleted while Warren is away, and that its data then go or stay as its spec says. It waits for Warren only until the data
 // that are to go with it belong to it, and while its StatefulSet is made anew. It answers what status.ownsData is to be: before the finalizer goes it is true, and
 // while it is and the spec says that the data are to stay, the API server refuses the deletion (config/crd/data_guard.yaml).
-func (r *Reconciler) hold(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources) (ownsData bool, err error) {
-	next := desired.NextHold(c, seen.StatefulSet, seen.Claims)
+func (r *Reconciler) hold(ctx context.Context, s *state) (ownsData bool, err error) {
+	c := s.Object
+	next := desired.NextHold(c, s.StatefulSet, s.Claims)
 	switch next.Verb {
 	case desired.HoldRest:
 		return next.OwnsData, nil
@@ -85,9 +94,10 @@ func (r *Reconciler) finalize(ctx context.Context, c *v1alpha1.WorkloadCluster) 
 		return ctrl.Result{}, nil
 	}
 	if !slices.Contains(c.Finalizers, metav1.FinalizerOrphanDependents) {
-		seen, err := observeResources(ctx, r.Reader, c)
+		s, err := observeResources(ctx, r.Reader, c)
 		if err == nil { // before the StatefulSet is told to take its claims along
-			err = r.adoptVolumes(ctx, c, seen, true)
+			s.holds.Spec = true
+			err = r.volumes(ctx, s)
 		}
 		if err != nil {
 			return reconciler.AfterWrite(err)

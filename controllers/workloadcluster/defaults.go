@@ -15,38 +15,40 @@ import (
 	"github.com/warren-mq/warren/internal/status"
 )
 
-// keepDefaults brings the broker to spec.defaults unless held; nil says that there is nothing to ask, or nobody.
-func (r *Reconciler) keepDefaults(ctx context.Context, c *v1alpha1.WorkloadCluster, answered Broker, held bool) *Defaults {
-	if c.Spec.Defaults == nil || !answered.Asked || answered.Err != nil {
+// defaults brings the broker to spec.defaults unless held.
+func (r *Reconciler) defaults(ctx context.Context, s *state) error {
+	if s.Object.Spec.Defaults == nil || !s.Broker.Asked || s.Broker.Err != nil {
 		return nil
 	}
-	plan, err := r.tryDefaults(ctx, c, answered, held)
+	plan, err := r.tryDefaults(ctx, s)
 	out := &Defaults{Written: len(plan.Actions), Waits: plan.Waits, Warnings: plan.Warnings}
 	switch {
 	case err != nil:
 		out.Problem = reconciler.WriteProblem(err)
 	case len(plan.Refusals) > 0:
 		out.Problem = &status.Problem{Reason: plan.Refusals[0].Reason, Message: plan.Refusals[0].Message}
-	case held && len(plan.Actions) > 0:
+	case s.holds.Spec && len(plan.Actions) > 0:
 		out.Problem = &status.Problem{Reason: v1alpha1.ReasonNotInForce, Message: "nothing is changed now; " + plan.Actions[0].Why}
 	}
-	return out
+	s.Defaults = out
+	return nil
 }
 
-func (r *Reconciler) tryDefaults(ctx context.Context, c *v1alpha1.WorkloadCluster, answered Broker, held bool) (policy.DefaultsPlan, error) {
+func (r *Reconciler) tryDefaults(ctx context.Context, s *state) (policy.DefaultsPlan, error) {
+	c := s.Object
 	api, err := r.Reader.Connect(ctx, c)
 	if err != nil {
 		return policy.DefaultsPlan{}, err
 	}
 	var plan policy.DefaultsPlan
 	for _, vhost := range policy.DefaultVHosts(c) {
-		seen, err := observeDefaults(ctx, r.Reader, c, api, answered, vhost)
+		seen, err := observeDefaults(ctx, r.Reader, c, api, s.Broker, vhost)
 		if err != nil {
 			return policy.DefaultsPlan{}, err
 		}
 		plan.Add(policy.PlanDefaults(c, seen))
 	}
-	if held {
+	if s.holds.Spec {
 		return plan, nil
 	}
 	for _, action := range plan.Actions {

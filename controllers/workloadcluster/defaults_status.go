@@ -17,7 +17,7 @@ type Defaults struct {
 	Warnings []string
 }
 
-func defaultsInForce(in Cluster) status.Verdict {
+func defaultsInForce(in state) status.Verdict {
 	d := in.Defaults
 	switch {
 	case d == nil:

@@ -14,8 +14,15 @@ import (
 	"github.com/warren-mq/warren/internal/status"
 )
 
+// definitions imports spec.definitionsFrom.
+func (r *Reconciler) definitions(ctx context.Context, s *state) error {
+	s.Definitions = r.keepDefinitions(ctx, s)
+	return nil
+}
+
 // keepDefinitions brings the broker to spec.definitionsFrom unless held; nil says that there is nothing to ask, or nobody.
-func (r *Reconciler) keepDefinitions(ctx context.Context, c *v1alpha1.WorkloadCluster, answered Broker, held bool) *Definitions {
+func (r *Reconciler) keepDefinitions(ctx context.Context, s *state) *Definitions {
+	c := s.Object
 	if c.Spec.DefinitionsFrom == nil {
 		return nil
 	}
@@ -30,11 +37,11 @@ func (r *Reconciler) keepDefinitions(ctx context.Context, c *v1alpha1.WorkloadCl
 	if err != nil {
 		return &Definitions{Problem: &status.Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: fmt.Sprintf("definitionsFrom: %s: %v", source, err)}}
 	}
-	if !answered.Asked || answered.Err != nil {
+	if !s.Broker.Asked || s.Broker.Err != nil {
 		return nil
 	}
-	i := reconciler.Importer{Reader: r.Reader, Cluster: c, Together: AllRun(c, answered)}
-	out, err := r.importInto(ctx, &i, answered, document, held)
+	i := reconciler.Importer{Reader: r.Reader, Cluster: c, Together: AllRun(c, s.Broker)}
+	out, err := r.importInto(ctx, &i, s, document)
 	if err != nil {
 		out.Problem = &status.Problem{Reason: v1alpha1.ReasonUnreachable, Message: err.Error()}
 	}
@@ -43,13 +50,13 @@ func (r *Reconciler) keepDefinitions(ctx context.Context, c *v1alpha1.WorkloadCl
 }
 
 // importInto sends what is missing or was changed, and then looks at what became of it.
-func (r *Reconciler) importInto(ctx context.Context, i *reconciler.Importer, answered Broker, document definitions.Document, held bool) (*Definitions, error) {
+func (r *Reconciler) importInto(ctx context.Context, i *reconciler.Importer, s *state, document definitions.Document) (*Definitions, error) {
 	out := &Definitions{}
 	var err error
 	if i.API, err = r.Reader.Connect(ctx, i.Cluster); err != nil {
 		return out, err
 	}
-	if i.Want, out.Adapted, err = reconciler.Importable(ctx, r.Reader, i.Cluster, answered.Overview, document); err != nil {
+	if i.Want, out.Adapted, err = reconciler.Importable(ctx, r.Reader, i.Cluster, s.Broker.Overview, document); err != nil {
 		return out, err
 	}
 	out.Objects = i.Want.Len()
@@ -57,7 +64,7 @@ func (r *Reconciler) importInto(ctx context.Context, i *reconciler.Importer, ans
 	if err != nil || put.Put.Len() == 0 {
 		return out, err
 	}
-	if held {
+	if s.holds.Spec {
 		i.Waits = "nothing is changed now"
 		return out, nil
 	}

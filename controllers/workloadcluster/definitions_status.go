@@ -44,7 +44,7 @@ func DefinitionsRest(c *v1alpha1.WorkloadCluster, fingerprint string, now time.T
 // mostFindings are how many of each kind the status lists.
 const mostFindings = 20
 
-func definitionsStatus(in Cluster, now time.Time) *v1alpha1.DefinitionsStatus {
+func definitionsStatus(in state, now time.Time) *v1alpha1.DefinitionsStatus {
 	d, before := in.Definitions, in.Object.Status.Definitions
 	switch {
 	case in.Object.Spec.DefinitionsFrom == nil:
@@ -81,7 +81,7 @@ func sentences(findings []definitions.Finding) (out []string) {
 }
 
 // setDefinitions sets the condition and answers it if it counts for the summary: a queue that is there in another form stops nobody.
-func setDefinitions(s status.Setter, in Cluster) []string {
+func setDefinitions(s status.Setter, in state) []string {
 	if in.Object.Spec.DefinitionsFrom == nil {
 		s.Drop(v1alpha1.ConditionDefinitionsInForce)
 		return nil

@@ -37,7 +37,7 @@ func TestDefinitionsInForce(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			now := time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC)
 			object := &v1alpha1.WorkloadCluster{Spec: v1alpha1.WorkloadClusterSpec{DefinitionsFrom: &v1alpha1.DefinitionsSource{}}}
-			in := Cluster{Object: object, Definitions: c.in}
+			in := state{Object: object, Definitions: c.in}
 			var conditions []metav1.Condition
 			s := status.Setter{Conditions: &conditions, Now: now}
 			if counts := setDefinitions(s, in); (len(counts) > 0) != c.counts {
@@ -57,7 +57,7 @@ func TestDefinitionsInForce(t *testing.T) {
 				before := object.Status.Definitions
 				quiet := *c.in
 				quiet.Sent, quiet.Missing = false, found(1)
-				after := definitionsStatus(Cluster{Object: object, Definitions: &quiet}, now.Add(time.Minute))
+				after := definitionsStatus(state{Object: object, Definitions: &quiet}, now.Add(time.Minute))
 				if len(after.NotInForce) != mostFindings || !after.RefusedAt.Equal(before.RefusedAt) {
 					t.Errorf("%+v became %+v", before, after)
 				}

@@ -14,16 +14,28 @@ import (
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/gate"
 	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/tuning"
 )
+
+// diagnostics reads what only the status needs.
+func (r *Reconciler) diagnostics(ctx context.Context, s *state) error {
+	c := s.Object
+	s.Checks = tuning.Verify(s.Tuning.Searched(s.Search.Search), int(c.Spec.Nodes()), Tuning(c, s.Pods, s.Broker, s.Runtime))
+	s.HaveNodes, s.OfAnotherBuild = HaveNodes(s), desired.OfAnotherBuild(s.StatefulSet, r.Build)
+	s.BootFailure = observeBootFailure(ctx, r.Reader, s, s.Configuration, r.Now())
+	s.Ahead, s.Critical = r.lookAhead(ctx, s), r.QuorumCritical(ctx, s)
+	return nil
+}
 
 // observeBootFailure is the node that does not come up with the wanted configuration while no node is ready with it. What it said is
 // asked for once: when the configuration can be taken back, and has not been.
-func observeBootFailure(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, seen resources, is desired.Configuration, now time.Time) (out BootFailure) {
+func observeBootFailure(ctx context.Context, r observe.Reader, s *state, is desired.Configuration, now time.Time) (out BootFailure) {
+	c := s.Object
 	if is.TakenBack || !is.CanGoBack {
 		return out
 	}
-	for i := range seen.Pods {
-		pod := &seen.Pods[i]
+	for i := range s.Pods {
+		pod := &s.Pods[i]
 		if desired.RevisionOf(*pod) != is.Wanted {
 			continue
 		}
@@ -43,14 +55,14 @@ func observeBootFailure(ctx context.Context, r observe.Reader, c *v1alpha1.Workl
 	}
 	log, err := r.Logs(ctx, c.Namespace, out.Pod, desired.ContainerName)
 	if err == nil { // what cannot be had is not in the reason
-		out.Said = gate.Said(log, hidden(seen)...)
+		out.Said = gate.Said(log, hidden(s)...)
 	}
 	return out
 }
 
 // hidden are values that nobody may see.
-func hidden(seen resources) (out []string) {
-	for _, object := range seen.Live {
+func hidden(s *state) (out []string) {
+	for _, object := range s.Live {
 		if secret, ok := object.(*corev1.Secret); ok {
 			for _, key := range []string{desired.KeyErlangCookie, desired.KeyAdminPassword} {
 				out = append(out, string(secret.Data[key]))
@@ -69,8 +81,9 @@ type quorumChecks struct {
 // QuorumCritical tells by pod which nodes the cluster cannot spare, by the broker's own check, which each node answers for itself; those that do
 // not say are left out. A node looks at all its queues for that, so it is asked once a poll, however many passes there are,
 // unless other pods are ready than then.
-func (r *Reconciler) QuorumCritical(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, answered Broker) map[string]bool {
-	if !answered.Asked || answered.Err != nil {
+func (r *Reconciler) QuorumCritical(ctx context.Context, s *state) map[string]bool {
+	c := s.Object
+	if !s.Broker.Asked || s.Broker.Err != nil {
 		return nil
 	}
 	api, err := r.Reader.Connect(ctx, c)
@@ -78,13 +91,13 @@ func (r *Reconciler) QuorumCritical(ctx context.Context, c *v1alpha1.WorkloadClu
 		return nil
 	}
 	var asked []string
-	for _, pod := range seen.Pods {
+	for _, pod := range s.Pods {
 		if hasReadyCondition(pod) {
 			asked = append(asked, pod.Name)
 		}
 	}
-	s := r.Reader.Snapshots
-	nodes, _, err := r.memory.criticalOf(s, string(c.UID)).Get(ctx, s, s.Now().Add(-s.Poll()), func(n quorumChecks) bool { return slices.Equal(n.asked, asked) }, func(ctx context.Context) (quorumChecks, error) {
+	shared := r.Reader.Snapshots
+	nodes, _, err := r.memory.criticalOf(shared, string(c.UID)).Get(ctx, shared, shared.Now().Add(-shared.Poll()), func(n quorumChecks) bool { return slices.Equal(n.asked, asked) }, func(ctx context.Context) (quorumChecks, error) {
 		said, err := askNodes(ctx, api, c, asked)
 		return quorumChecks{asked, said}, err
 	})

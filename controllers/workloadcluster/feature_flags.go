@@ -10,34 +10,38 @@ import (
 	"github.com/warren-mq/warren/internal/reconciler"
 )
 
-// keepFlags enables the stable feature flags of the version that all nodes run, unless held. They are read when the version or the
-// spec has changed or nodes have restarted, and until all are enabled; nil says that the nodes do not all run, or not the same version.
-func (r *Reconciler) keepFlags(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, answered Broker, held bool) *Flags {
-	version, one := gate.OneVersion(answered.Nodes, HaveNodes(c, seen))
-	if !one || answered.Err != nil {
+// featureFlags enables the stable feature flags of the version that all nodes run, unless paused. They are read when the version or the
+// spec has changed or nodes have restarted, and until all are enabled.
+func (r *Reconciler) featureFlags(ctx context.Context, s *state) error {
+	c := s.Object
+	version, one := gate.OneVersion(s.Broker.Nodes, HaveNodes(s))
+	if !one || s.Broker.Err != nil {
 		return nil
 	}
 	if FlagsKnown(c, version) {
-		return &Flags{Version: version}
+		s.Flags = &Flags{Version: version}
+		return nil
 	}
 	api, err := r.Reader.Connect(ctx, c)
 	if err != nil {
-		return &Flags{Problem: err.Error()}
+		s.Flags = &Flags{Problem: err.Error()}
+		return nil
 	}
 	flags, err := api.FeatureFlags(ctx)
 	if err != nil {
-		return &Flags{Problem: err.Error()}
+		s.Flags = &Flags{Problem: err.Error()}
+		return nil
 	}
-	out := &Flags{Version: version, Disabled: gate.Disabled(flags)}
-	if held || c.Spec.Update.FeatureFlags == v1alpha1.FeatureFlagsKeep {
-		return out
+	s.Flags = &Flags{Version: version, Disabled: gate.Disabled(flags)}
+	if c.Spec.Paused || c.Spec.Update.FeatureFlags == v1alpha1.FeatureFlagsKeep {
+		return nil
 	}
-	for _, name := range out.Disabled {
+	for _, name := range s.Flags.Disabled {
 		if err := api.EnableFeatureFlag(ctx, name); err != nil {
-			out.Problem = err.Error()
-			return out
+			s.Flags.Problem = err.Error()
+			return nil
 		}
 		r.Events.Eventf(c, nil, corev1.EventTypeNormal, "FeatureFlagEnabled", "Enable", "%s", reconciler.Note("enabled the feature flag "+name+" of RabbitMQ "+version))
 	}
-	return out
+	return nil
 }

@@ -20,10 +20,10 @@ const actionPause = time.Minute
 
 // act has an action done by a Job. What an action that has ended did is seen in the broker: one that still has to be done
 // a minute later is done again.
-func (r *Reconciler) act(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, action desired.Action) (waits string, err error) {
-	name := desired.ActionName(c.Name, action)
-	for i := range seen.Jobs {
-		job := &seen.Jobs[i]
+func (r *Reconciler) act(ctx context.Context, s *state, action desired.Action) (waits string, err error) {
+	name := desired.ActionName(s.Object.Name, action)
+	for i := range s.Jobs {
+		job := &s.Jobs[i]
 		ended, failed := desired.JobEnd(job)
 		switch {
 		case ended.IsZero():
@@ -39,7 +39,7 @@ func (r *Reconciler) act(ctx context.Context, c *v1alpha1.WorkloadCluster, seen 
 		}
 		return "Job " + name + " has ended", nil
 	}
-	return "Job " + name + " is made", r.Writer.Make(ctx, desired.ActionJob(c, seen.StatefulSet, action))
+	return "Job " + name + " is made", r.Writer.Make(ctx, desired.ActionJob(s.Object, s.StatefulSet, action))
 }
 
 // Acts tells whether a Job of the cluster has not ended. The API server is asked: the informers may not have the one that was just made.
@@ -48,7 +48,7 @@ func Acts(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster) (b
 	if err := r.Direct.List(ctx, &jobs, client.InNamespace(c.Namespace), client.MatchingLabels(desired.ActionLabels(c.Name))); err != nil {
 		return false, fmt.Errorf("list Jobs: %w", err)
 	}
-	return resources{Jobs: jobs.Items}.Acts(), nil
+	return (&state{Jobs: jobs.Items}).Acts(), nil
 }
 
 // JobSays is why an action failed, in the words of its last pod.
@@ -74,8 +74,8 @@ func JobSays(ctx context.Context, r observe.Reader, job *batchv1.Job) (string, e
 }
 
 // JobOf is the Job of an action; nil if there is none.
-func (s resources) JobOf(c *v1alpha1.WorkloadCluster, action desired.Action) *batchv1.Job {
-	i := slices.IndexFunc(s.Jobs, func(job batchv1.Job) bool { return job.Name == desired.ActionName(c.Name, action) })
+func (s *state) JobOf(action desired.Action) *batchv1.Job {
+	i := slices.IndexFunc(s.Jobs, func(job batchv1.Job) bool { return job.Name == desired.ActionName(s.Object.Name, action) })
 	if i < 0 {
 		return nil
 	}
@@ -83,6 +83,6 @@ func (s resources) JobOf(c *v1alpha1.WorkloadCluster, action desired.Action) *ba
 }
 
 // Acts tells whether a Job of the cluster has not ended.
-func (s resources) Acts() bool {
+func (s *state) Acts() bool {
 	return slices.ContainsFunc(s.Jobs, func(job batchv1.Job) bool { ended, _ := desired.JobEnd(&job); return ended.IsZero() })
 }

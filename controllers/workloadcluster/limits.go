@@ -13,22 +13,23 @@ import (
 	"github.com/warren-mq/warren/internal/reconciler"
 )
 
-// keepLimits brings the broker to spec.limits unless held; nil says that there is nothing to ask, or nobody.
-func (r *Reconciler) keepLimits(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, answered Broker, held bool) *Limits {
-	if c.Spec.Limits == nil && len(c.Status.Limits) == 0 || !answered.Asked || answered.Err != nil {
+// limits brings the broker to spec.limits unless held.
+func (r *Reconciler) limits(ctx context.Context, s *state) error {
+	if s.Object.Spec.Limits == nil && len(s.Object.Status.Limits) == 0 || !s.Broker.Asked || s.Broker.Err != nil {
 		return nil
 	}
-	plan, err := r.tryLimits(ctx, c, seen, held)
-	out := &Limits{Plan: plan}
+	plan, err := r.tryLimits(ctx, s)
+	s.Limits = &Limits{Plan: plan}
 	if err != nil {
-		out.Problem = reconciler.WriteProblem(err)
+		s.Limits.Problem = reconciler.WriteProblem(err)
 	}
-	return out
+	return nil
 }
 
-func (r *Reconciler) tryLimits(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, held bool) (policy.QuotaPlan, error) {
+func (r *Reconciler) tryLimits(ctx context.Context, s *state) (policy.QuotaPlan, error) {
+	c := s.Object
 	unchanged := policy.QuotaPlan{Owned: c.Status.Limits}
-	api, err := r.connect(c, seen)
+	api, err := r.connect(s)
 	if err != nil {
 		return unchanged, err
 	}
@@ -37,7 +38,7 @@ func (r *Reconciler) tryLimits(ctx context.Context, c *v1alpha1.WorkloadCluster,
 		return unchanged, err
 	}
 	plan := policy.PlanQuotas(c, have)
-	if held || len(plan.Put)+len(plan.Delete) == 0 {
+	if s.holds.Spec || len(plan.Put)+len(plan.Delete) == 0 {
 		return plan, nil
 	}
 	for _, limit := range plan.Put {

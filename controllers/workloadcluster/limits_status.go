@@ -16,14 +16,14 @@ type Limits struct {
 }
 
 // ownedLimits are the limits in the broker that are Warren's.
-func ownedLimits(in Cluster) []string {
+func ownedLimits(in state) []string {
 	if in.Limits == nil {
 		return in.Object.Status.Limits
 	}
 	return in.Limits.Plan.Owned
 }
 
-func limitsInForce(in Cluster) status.Verdict {
+func limitsInForce(in state) status.Verdict {
 	switch l := in.Limits; {
 	case l == nil:
 		return status.Unknown(v1alpha1.ReasonUnknown, "the broker was not asked or did not answer")

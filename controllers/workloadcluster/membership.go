@@ -9,41 +9,41 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/gate"
 	"github.com/warren-mq/warren/internal/observe"
 )
 
-// unite finds nodes that have formed clusters of their own behind the cluster's Services, and has the first of them taken out of service: one
+// membership finds nodes that have formed clusters of their own behind the cluster's Services, and has the first of them taken out of service: one
 // that holds nothing joins the others. A spec that is refused does not hold that up: the Job is made of what runs.
-func (r *Reconciler) unite(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, answered Broker, held bool) ([]gate.Stray, error) {
-	strays := gate.Strays(Standings(ctx, r.Reader, c, seen, answered))
-	if len(strays) == 0 || held || seen.StatefulSet == nil || !metav1.IsControlledBy(seen.StatefulSet, c) {
-		return strays, nil
+func (r *Reconciler) membership(ctx context.Context, s *state) error {
+	s.Strays = gate.Strays(Standings(ctx, r.Reader, s))
+	if len(s.Strays) == 0 || s.holds.Strays || s.StatefulSet == nil || !metav1.IsControlledBy(s.StatefulSet, s.Object) {
+		return nil
 	}
-	r.LookSoon(c) // members that it had are gone
-	_, err := r.act(ctx, c, seen, desired.Join(strays[0].Through, strays[0].Node))
-	return strays, err
+	r.LookSoon(s.Object) // members that it had are gone
+	_, err := r.act(ctx, s, desired.Join(s.Strays[0].Through, s.Strays[0].Node))
+	return err
 }
 
 // Standings asks each node that serves which cluster it is in, when whoever answered for the cluster does not see all of them. It says
 // nothing when one of them does not answer: who is in the wrong cluster follows from all.
-func Standings(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, seen resources, b Broker) []gate.Standing {
+func Standings(ctx context.Context, r observe.Reader, s *state) []gate.Standing {
+	c := s.Object
 	unseen := func(pod corev1.Pod) bool {
-		return hasReadyCondition(pod) && !gate.Serves(b.Nodes, desired.NodeName(c.Namespace, c.Name, pod.Name))
+		return hasReadyCondition(pod) && !gate.Serves(s.Broker.Nodes, desired.NodeName(c.Namespace, c.Name, pod.Name))
 	}
-	if silent(b) != "" || !slices.ContainsFunc(seen.Pods, unseen) {
+	if silent(s.Broker) != "" || !slices.ContainsFunc(s.Pods, unseen) {
 		return nil
 	}
 	clients := map[string]broker.Client{}
 	var out []gate.Standing
-	for _, pod := range seen.Pods {
+	for _, pod := range s.Pods {
 		if !hasReadyCondition(pod) {
 			continue
 		}
-		target, err := nodeTarget(c, seen, pod.Name)
+		target, err := nodeTarget(s, pod.Name)
 		if err != nil {
 			return nil
 		}
@@ -72,8 +72,9 @@ func Standings(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluste
 }
 
 // nodeTarget is the management API of one node.
-func nodeTarget(c *v1alpha1.WorkloadCluster, seen resources, pod string) (broker.Target, error) {
-	target, err := observe.Target(c, seen.Identity.Admin)
+func nodeTarget(s *state, pod string) (broker.Target, error) {
+	c := s.Object
+	target, err := observe.Target(c, s.Identity.Admin)
 	if err != nil {
 		return target, err
 	}

@@ -87,13 +87,14 @@ func (m *Metrics) Collect(out chan<- prometheus.Metric) {
 }
 
 // show makes the figures of a cluster what its last pass saw, with the volumes of its nodes.
-func (m *Metrics) show(c *v1alpha1.WorkloadCluster, volumes []corev1.PersistentVolumeClaim, seen resources, next v1alpha1.WorkloadClusterStatus) {
+func (m *Metrics) show(s *state, volumes []corev1.PersistentVolumeClaim, next v1alpha1.WorkloadClusterStatus) {
+	c := s.Object
 	if m == nil {
 		return
 	}
 	f := clusterFigures{
 		class: c.Spec.WorkloadClass, version: next.Version, wanted: int(c.Spec.Nodes()),
-		conditions: make([]metav1.Condition, 0, len(next.Conditions)), outdated: outdatedPods(seen, next), critical: criticalNodes(next.Nodes),
+		conditions: make([]metav1.Condition, 0, len(next.Conditions)), outdated: outdatedPods(s, next), critical: criticalNodes(next.Nodes),
 	}
 	for _, condition := range next.Conditions { // without messages, which quote at length
 		f.conditions = append(f.conditions, metav1.Condition{Type: condition.Type, Status: condition.Status, Reason: condition.Reason})
@@ -142,16 +143,16 @@ func criticalNodes(nodes []v1alpha1.NodeStatus) *int {
 	return &critical
 }
 
-func outdatedPods(seen resources, next v1alpha1.WorkloadClusterStatus) int {
+func outdatedPods(s *state, next v1alpha1.WorkloadClusterStatus) int {
 	if next.PendingUpdate != "" { // the StatefulSet is as it was
-		return len(seen.Pods)
+		return len(s.Pods)
 	}
-	if seen.StatefulSet == nil || seen.StatefulSet.Status.UpdateRevision == "" {
+	if s.StatefulSet == nil || s.StatefulSet.Status.UpdateRevision == "" {
 		return 0
 	}
 	n := 0
-	for i := range seen.Pods {
-		if revision := seen.Pods[i].Labels["controller-revision-hash"]; revision != "" && revision != seen.StatefulSet.Status.UpdateRevision {
+	for i := range s.Pods {
+		if revision := s.Pods[i].Labels["controller-revision-hash"]; revision != "" && revision != s.StatefulSet.Status.UpdateRevision {
 			n++
 		}
 	}

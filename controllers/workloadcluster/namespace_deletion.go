@@ -15,9 +15,22 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/reconciler"
 )
 
 // +kubebuilder:rbac:groups="",resources=namespaces,verbs=get;list;watch
+
+// namespaceDeletion ends the reconcile if the namespace is being deleted.
+func (r *Reconciler) namespaceDeletion(ctx context.Context, s *state) error {
+	goes, err := NamespaceGoes(ctx, r.Reader, s.Object.Namespace, s.Pods)
+	if goes {
+		err = r.goWithNamespace(ctx, s.Pods)
+	}
+	if goes || err != nil {
+		return reconciler.Stop(ctrl.Result{}, err)
+	}
+	return nil
+}
 
 // goWithNamespace stops the nodes of a cluster whose namespace is being deleted. Kubernetes deletes the pods before all else, but only some seconds
 // after the namespace, and looks again minutes later if they are still there then. Nothing new can be made in such a namespace.

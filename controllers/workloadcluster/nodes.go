@@ -17,10 +17,23 @@ import (
 	"github.com/warren-mq/warren/internal/tuning"
 )
 
+// brokerNodes reads the broker's overview and nodes.
+func (r *Reconciler) brokerNodes(ctx context.Context, s *state) error {
+	s.Broker = askBroker(ctx, r.Reader, s)
+	return nil
+}
+
+// nodeRuntime reads each node's own metrics.
+func (r *Reconciler) nodeRuntime(ctx context.Context, s *state) error {
+	s.Runtime = Runtime(ctx, r.Reader, s)
+	s.Broker = WithRuntime(s.Object, s.Pods, s.Broker, s.Runtime)
+	return nil
+}
+
 // askBroker asks the management API, if there is a ready node that could answer.
-func askBroker(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, seen resources) Broker {
-	target, err := observe.Target(c, seen.Identity.Admin)
-	if err != nil || !slices.ContainsFunc(seen.Pods, hasReadyCondition) {
+func askBroker(ctx context.Context, r observe.Reader, s *state) Broker {
+	target, err := observe.Target(s.Object, s.Identity.Admin)
+	if err != nil || !slices.ContainsFunc(s.Pods, hasReadyCondition) {
 		return Broker{}
 	}
 	return brokerAt(ctx, r, target)
@@ -42,22 +55,22 @@ func brokerAt(ctx context.Context, r observe.Reader, target broker.Target) Broke
 
 // Runtime asks the Prometheus endpoint of every ready node, all at once; a node that does not answer is left out, and
 // all of them when the broker could not be asked.
-func Runtime(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, seen resources, answered Broker) map[string]broker.Runtime {
-	if !answered.Asked || broker.KindOf(answered.Err) == broker.Unavailable {
+func Runtime(ctx context.Context, r observe.Reader, s *state) map[string]broker.Runtime {
+	if !s.Broker.Asked || broker.KindOf(s.Broker.Err) == broker.Unavailable {
 		return nil
 	}
-	authorities := string(seen.Identity.Admin.Data[desired.KeyCA])
+	authorities := string(s.Identity.Admin.Data[desired.KeyCA])
 	var (
 		mu  sync.Mutex
 		wg  sync.WaitGroup
 		out = map[string]broker.Runtime{}
 	)
-	for _, pod := range seen.Pods {
+	for _, pod := range s.Pods {
 		if !hasReadyCondition(pod) {
 			continue
 		}
 		wg.Go(func() {
-			figures, err := r.Connector.Runtime(ctx, desired.PrometheusURL(c.Namespace, c.Name, pod.Name, authorities != ""), authorities)
+			figures, err := r.Connector.Runtime(ctx, desired.PrometheusURL(s.Object.Namespace, s.Object.Name, pod.Name, authorities != ""), authorities)
 			if err != nil {
 				return
 			}
@@ -174,23 +187,23 @@ func silent(b Broker) string {
 }
 
 // NodeNames are those of the nodes in the cluster's pods.
-func NodeNames(c *v1alpha1.WorkloadCluster, seen resources) []string {
-	names := make([]string, len(seen.Pods))
-	for i, pod := range seen.Pods {
-		names[i] = desired.NodeName(c.Namespace, c.Name, pod.Name)
+func NodeNames(s *state) []string {
+	names := make([]string, len(s.Pods))
+	for i, pod := range s.Pods {
+		names[i] = desired.NodeName(s.Object.Namespace, s.Object.Name, pod.Name)
 	}
 	return names
 }
 
 // HaveNodes is how many nodes the StatefulSet has, or had, if it is being made anew.
-func HaveNodes(c *v1alpha1.WorkloadCluster, seen resources) int {
-	if seen.StatefulSet != nil && seen.StatefulSet.Spec.Replicas != nil {
-		return int(*seen.StatefulSet.Spec.Replicas)
+func HaveNodes(s *state) int {
+	if s.StatefulSet != nil && s.StatefulSet.Spec.Replicas != nil {
+		return int(*s.StatefulSet.Spec.Replicas)
 	}
 	have := 0
-	for _, pod := range seen.Pods {
+	for _, pod := range s.Pods {
 		index := -1
-		if _, err := fmt.Sscanf(pod.Name, desired.StatefulSetName(c.Name)+"-%d", &index); err == nil {
+		if _, err := fmt.Sscanf(pod.Name, desired.StatefulSetName(s.Object.Name)+"-%d", &index); err == nil {
 			have = max(have, index+1)
 		}
 	}

@@ -16,7 +16,7 @@ import (
 	"github.com/warren-mq/warren/internal/status"
 )
 
-func schedulable(in Cluster) status.Verdict {
+func schedulable(in state) status.Verdict {
 	pool := ""
 	if p := in.Object.Spec.Scheduling.DedicatedNodes; p != nil && p.Mode == v1alpha1.PlacementRequired {
 		pool = fmt.Sprintf("; scheduling.dedicatedNodes requires nodes with the label %s=%s", p.Label.Key, p.Label.Value)
@@ -27,7 +27,7 @@ func schedulable(in Cluster) status.Verdict {
 	return status.Yes(v1alpha1.ReasonAsExpected, "every pod has a place")
 }
 
-func nodesReady(in Cluster) status.Verdict {
+func nodesReady(in state) status.Verdict {
 	set, wanted, next := in.StatefulSet, in.Object.Spec.Nodes(), in.Rollout
 	if in.Object.Spec.Stopped() {
 		return nodesStopped(in)
@@ -75,7 +75,7 @@ func starting(pods []corev1.Pod) string {
 }
 
 // unseen tells whether Kubernetes has yet to see the latest StatefulSet. Only then is it known whether pods have to restart for it.
-func unseen(in Cluster) bool {
+func unseen(in state) bool {
 	status := in.StatefulSet.Status
 	return in.Outdated || status.ObservedGeneration < in.StatefulSet.Generation && status.UpdateRevision != ""
 }
@@ -143,7 +143,7 @@ func lapsedContainers(pods []corev1.Pod) string {
 	return strings.Join(out, "; ")
 }
 
-func brokerReachable(in Cluster, nodes []v1alpha1.NodeStatus) status.Verdict {
+func brokerReachable(in state, nodes []v1alpha1.NodeStatus) status.Verdict {
 	b, wanted := in.Broker, int(in.Object.Spec.Nodes())
 	var apart []string
 	for _, node := range nodes {
@@ -184,7 +184,7 @@ func brokerReachable(in Cluster, nodes []v1alpha1.NodeStatus) status.Verdict {
 	return status.Yes(v1alpha1.ReasonAsExpected, fmt.Sprintf("%d nodes run in one cluster", len(b.Nodes)))
 }
 
-func alarmsClear(in Cluster) status.Verdict {
+func alarmsClear(in state) status.Verdict {
 	b := in.Broker
 	if !b.Asked || b.Err != nil {
 		return notAsked(in, v1alpha1.ReasonUnknown, "the broker was not asked or did not answer")
@@ -220,7 +220,7 @@ func alarmsOf(node broker.Node) []string {
 	return out
 }
 
-func nodes(in Cluster) []v1alpha1.NodeStatus {
+func nodes(in state) []v1alpha1.NodeStatus {
 	byName := map[string]broker.Node{}
 	for _, node := range in.Broker.Nodes {
 		byName[node.Name] = node
@@ -246,7 +246,7 @@ func nodes(in Cluster) []v1alpha1.NodeStatus {
 
 // apart says what is known of a cluster that the node formed for itself. One that is kept out of service cannot be asked any more, so what was
 // known stays until the cluster sees the node.
-func apart(in Cluster, pod corev1.Pod, name string) string {
+func apart(in state, pod corev1.Pod, name string) string {
 	for _, stray := range in.Strays {
 		if stray.Node == name { // it may get a queue before it is reset, and is kept out of service then
 			return stray.Says() + fmt.Sprintf(". To give up what it has: kubectl delete -n %s pvc/%s pod/%s; it then joins the others with an empty volume",

@@ -5,10 +5,13 @@ import (
 	"slices"
 	"strings"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/gate"
 	"github.com/warren-mq/warren/internal/object"
+	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
 	"github.com/warren-mq/warren/internal/tuning"
 )
@@ -23,73 +26,106 @@ import (
 // +kubebuilder:rbac:groups="",resources=endpoints,verbs=get
 // +kubebuilder:rbac:groups="",resources=events,verbs=create
 
-// made is what a pass did about the objects.
-type made struct {
-	changed       []string
-	update        desired.Update
-	configuration desired.Configuration
-	tls           desired.TLS
+// objects applies the cluster's Kubernetes objects, and decides what the later steps must not change.
+func (r *Reconciler) objects(ctx context.Context, s *state) (err error) {
+	c := s.Object
+	s.Stop, s.effective = gate.NextStop(Stop(s)), begun(s)
+	if c.Spec.Stopped() {
+		s.effective = desired.WithNodes(s.effective, s.Stop.Members)
+	}
+	volumes := desired.PlanVolumes(s.effective, s.StatefulSet, s.Claims, s.Live)
+	s.Tuning, s.Growth = tuning.Decide(volumes.Spec), volumes.Growth.Waiting
+	s.Object = s.effective // the objects are built from it, and the status is written to the stored one
+	s.Problem, err = r.reconcileObjects(ctx, s, volumes)
+	s.Object = c
+	if s.Problem != nil && err == nil {
+		s.changed, err = r.renew(ctx, s)
+	}
+	if apierrors.IsConflict(err) {
+		return reconciler.Stop(reconciler.AfterWrite(err))
+	}
+	if err != nil && s.Problem == nil {
+		s.Problem = &status.Problem{Reason: v1alpha1.ReasonApplyFailed, Message: err.Error()}
+	}
+	s.Outdated = slices.Contains(s.changed, "StatefulSet "+desired.StatefulSetName(c.Name))
+	s.holds = gate.HoldsOf(gate.HoldFacts{
+		Paused: c.Spec.Paused, Stopped: c.Spec.Stopped(), Stop: s.Stop, Problem: s.Problem, Shrinking: desired.ShrinksTo(c) != 0,
+		CutOff: s.TLS.CutOff(r.Now()), RolledBack: s.Configuration.TakenBack, Changed: len(s.changed) > 0,
+	})
+	return err
 }
 
 // reconcileObjects brings the objects to what the spec says, or answers what is in the way. Nothing is applied then. An update
 // that is answered waits, and what it would change stays.
-func (r *Reconciler) reconcileObjects(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, settings tuning.Settings, volumes desired.Volumes, answered Broker, stop gate.StopDecision) (out made, problem *status.Problem, err error) {
-	resolved, problem, err := r.resolve(ctx, c, seen, volumes, answered, &out)
-	if problem != nil || err != nil || c.Spec.Paused {
-		return out, problem, err
+func (r *Reconciler) reconcileObjects(ctx context.Context, s *state, volumes desired.Volumes) (problem *status.Problem, err error) {
+	resolved, problem, err := r.resolve(ctx, s, volumes)
+	if problem != nil || err != nil || s.Object.Spec.Paused {
+		return problem, err
 	}
-	secrets, missing := seen.Identity.CarryOver(c, FreshSecrets())
+	if problem := r.beginUpgrade(ctx, s, resolved); problem != nil {
+		return problem, nil
+	}
+	if err := ConfigSecret(ctx, r.Reader, s); err != nil {
+		return nil, err
+	}
+	return r.applyObjects(ctx, s, resolved, volumes)
+}
+
+// applyObjects builds the objects of a valid spec and writes those that differ.
+func (r *Reconciler) applyObjects(ctx context.Context, s *state, resolved desired.Resolved, volumes desired.Volumes) (*status.Problem, error) {
+	c := s.Object
+	secrets, missing := s.Identity.CarryOver(c, FreshSecrets())
 	if missing != "" {
 		reason := v1alpha1.ReasonSecretMissing
-		if seen.Identity.Leaving {
+		if s.Identity.Leaving {
 			reason = v1alpha1.ReasonPending
 		}
-		return out, &status.Problem{Reason: reason, Message: missing}, nil
+		return &status.Problem{Reason: reason, Message: missing}, nil
 	}
-	authorities, err := Authorities(ctx, r.Reader, c, seen.Live)
+	authorities, err := Authorities(ctx, r.Reader, c, s.Live)
 	if err != nil {
-		return out, nil, err
+		return nil, err
 	}
-	nodes, inTheWay := nodesNow(c, seen, answered, stop)
+	nodes, inTheWay := gate.NodesNow(resizing(s))
 	in := desired.Input{
-		Cluster: c, Capabilities: resolved.Capabilities, Image: resolved.Image, Tuning: settings, Secrets: secrets, Sourced: resolved.Sourced,
-		Claims: &volumes.Growth.Template, SizeAsMade: &volumes.Spec.Storage.Size, Build: r.Build, Nodes: nodes, Manager: r.Manager, TLS: out.tls, PullSecrets: r.PullSecrets,
-		Unbound:     desired.Unbound(c, seen.StatefulSet, seen.Claims),
-		Seed:        desired.PlanSeed(c, resolved.Image, seen.Live, seen.Pods, answered.Nodes),
+		Cluster: c, Capabilities: resolved.Capabilities, Image: resolved.Image, Tuning: s.Tuning, Secrets: secrets, Sourced: resolved.Sourced,
+		Claims: &volumes.Growth.Template, SizeAsMade: &volumes.Spec.Storage.Size, Build: r.Build, Nodes: nodes, Manager: r.Manager, TLS: s.TLS, PullSecrets: r.PullSecrets,
+		Unbound:     desired.Unbound(c, s.StatefulSet, s.Claims),
+		Seed:        desired.PlanSeed(c, resolved.Image, s.Live, s.Pods, s.Broker.Nodes),
 		Authorities: authorities,
 	}
-	out.configuration = desired.PlanConfiguration(in, seen.StatefulSet, seen.Live, seen.Pods)
-	in.Configuration = &out.configuration
+	s.Configuration = desired.PlanConfiguration(in, s.StatefulSet, s.Live, s.Pods)
+	in.Configuration = &s.Configuration
 	wanted := desired.Build(in)
-	if err := r.Reader.Unseen(ctx, c.Namespace, wanted, seen.Live, seen.Absent); err != nil {
-		return out, nil, err
+	if err := r.Reader.Unseen(ctx, c.Namespace, wanted, s.Live, s.Absent); err != nil {
+		return nil, err
 	}
-	if !out.configuration.TakenBack { // to go back waits for nobody
-		out.update = desired.PlanUpdate(c, wanted, seen.StatefulSet, r.Now())
+	if !s.Configuration.TakenBack { // to go back waits for nobody
+		s.Update = desired.PlanUpdate(c, wanted, s.StatefulSet, r.Now())
 	}
-	plan, err := desired.PlanObjects(c, wanted, seen.Live, out.update.Holds(c))
+	plan, err := desired.PlanObjects(c, wanted, s.Live, s.Update.Holds(c))
 	if err != nil {
-		return out, nil, err
+		return nil, err
 	}
 	if problem := planProblem(plan); problem != nil {
-		return out, problem, nil
+		return problem, nil
 	}
-	edits := slices.Concat(desired.TakeOver(c, seen.StatefulSet), out.update.Remember, desired.UnlabelBackups(c, seen.Backups))
+	edits := slices.Concat(desired.TakeOver(c, s.StatefulSet), s.Update.Remember, desired.UnlabelBackups(c, s.Backups))
 	if err := r.Writer.Edits(ctx, edits); err != nil {
-		return out, nil, err
+		return nil, err
 	}
-	if out.changed, err = r.Writer.Objects(ctx, plan); err != nil {
-		return out, nil, err
+	if s.changed, err = r.Writer.Objects(ctx, plan); err != nil {
+		return nil, err
 	}
-	if out.update.Pending != "" {
+	if s.Update.Pending != "" {
 		volumes.Growth.Replace = false // the StatefulSet would be made anew with the update
 	}
-	grown, problem, err := r.growVolumes(ctx, c, seen, volumes.Growth)
+	grown, problem, err := r.growVolumes(ctx, s, volumes.Growth)
 	if problem == nil {
 		problem = inTheWay
 	}
-	out.changed = append(out.changed, grown...)
-	return out, problem, err
+	s.changed = append(s.changed, grown...)
+	return problem, err
 }
 
 // planProblem says which objects of other owners are in the way; nil for none.

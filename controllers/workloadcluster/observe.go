@@ -22,34 +22,16 @@ import (
 	"github.com/warren-mq/warren/internal/observe"
 )
 
-// resources is what Kubernetes has of one WorkloadCluster.
-type resources struct {
-	StatefulSet *appsv1.StatefulSet
-	Pods        []corev1.Pod // sorted by name
-	Identity    desired.Identity
-	Claims      []corev1.PersistentVolumeClaim // of the nodes' volumes, sorted by name
-	Jobs        []batchv1.Job                  // of actions
-	Budgets     []string                       // disruption budgets of others that select the pods too
-	Backups     []*corev1.Secret               // of definitions, sorted by name and so by time, without what they hold
-	// Live objects that carry the cluster's label, but for backups.
-	Live map[object.Key]object.Object
-	// Absent are those that the API server itself does not have.
-	Absent map[object.Key]bool
-
-	// through is the pod whose management API lists the queues; "" is the client Service.
-	through string
-}
-
 // observeResources reads what Kubernetes has of c.
-func observeResources(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster) (resources, error) {
+func observeResources(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster) (*state, error) {
 	var err error
-	out := resources{Live: map[object.Key]object.Object{}, Absent: map[object.Key]bool{}}
+	out := &state{Object: c, Live: map[object.Key]object.Object{}, Absent: map[object.Key]bool{}}
 	for _, list := range []client.ObjectList{
 		&appsv1.StatefulSetList{}, &corev1.ServiceList{}, &corev1.ConfigMapList{}, &corev1.SecretList{},
 		&corev1.ServiceAccountList{}, &policyv1.PodDisruptionBudgetList{}, &networkingv1.NetworkPolicyList{}, &rbacv1.RoleList{}, &rbacv1.RoleBindingList{},
 	} {
 		if err := r.Live(ctx, list, out.Live, observe.OfCluster(c)...); err != nil {
-			return resources{}, err
+			return nil, err
 		}
 	}
 	for key, obj := range out.Live {
@@ -61,26 +43,26 @@ func observeResources(ctx context.Context, r observe.Reader, c *v1alpha1.Workloa
 	slices.SortFunc(out.Backups, func(a, b *corev1.Secret) int { return strings.Compare(a.Name, b.Name) })
 	var pods corev1.PodList
 	if err := r.ListOf(ctx, c, &pods, client.MatchingLabels(desired.SelectorLabels(c.Name))); err != nil {
-		return resources{}, err
+		return nil, err
 	}
 	out.Pods = pods.Items
 	slices.SortFunc(out.Pods, func(a, b corev1.Pod) int { return strings.Compare(a.Name, b.Name) })
 	var claims corev1.PersistentVolumeClaimList
 	if err := r.ListOf(ctx, c, &claims, client.MatchingLabels(desired.SelectorLabels(c.Name))); err != nil {
-		return resources{}, err
+		return nil, err
 	}
 	out.Claims = claims.Items
 	slices.SortFunc(out.Claims, func(a, b corev1.PersistentVolumeClaim) int { return strings.Compare(a.Name, b.Name) })
 	var jobs batchv1.JobList
 	if err := r.ListOf(ctx, c, &jobs, client.MatchingLabels(desired.ActionLabels(c.Name))); err != nil {
-		return resources{}, err
+		return nil, err
 	}
 	out.Jobs = jobs.Items
 	if out.Budgets, err = otherBudgets(ctx, r, c, out.Pods); err != nil {
-		return resources{}, err
+		return nil, err
 	}
 	out.StatefulSet, _ = out.Live[object.Key{Kind: "StatefulSet", Name: desired.StatefulSetName(c.Name)}].(*appsv1.StatefulSet)
-	out.Identity, err = identity(ctx, r, c, &out)
+	out.Identity, err = identity(ctx, r, out)
 	return out, err
 }
 
@@ -105,14 +87,15 @@ func otherBudgets(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadClu
 
 // identity asks the API server for what the informers do not have: a pass may come before they have what the last one
 // made, and Secrets that are taken for absent would be made anew under the nodes that use them.
-func identity(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, seen *resources) (desired.Identity, error) {
+func identity(ctx context.Context, r observe.Reader, s *state) (desired.Identity, error) {
+	c := s.Object
 	var out desired.Identity
 	for name, into := range map[string]**corev1.Secret{
 		desired.CookieSecretName(c.Name): &out.Cookie,
 		desired.AdminSecretName(c.Name):  &out.Admin,
 	} {
 		key := object.Key{Kind: "Secret", Name: name}
-		if *into, _ = seen.Live[key].(*corev1.Secret); *into != nil {
+		if *into, _ = s.Live[key].(*corev1.Secret); *into != nil {
 			continue
 		}
 		var secret corev1.Secret
@@ -122,15 +105,15 @@ func identity(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster
 		}
 		if found {
 			secret.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("Secret"))
-			*into, seen.Live[key] = &secret, &secret
+			*into, s.Live[key] = &secret, &secret
 		}
-		seen.Absent[key] = !found
+		s.Absent[key] = !found
 	}
 	var err error
 	if out.Source, err = adminSource(ctx, r, c); err != nil {
 		return desired.Identity{}, err
 	}
-	out.HasNodes, out.Leaving, err = dependents(ctx, r, c, seen)
+	out.HasNodes, out.Leaving, err = dependents(ctx, r, s)
 	return out, err
 }
 
@@ -151,8 +134,9 @@ func adminSource(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadClus
 // dependents tells whether volumes or a StatefulSet of the cluster exist, and whether they are those of an earlier
 // cluster that Kubernetes is about to delete. It asks the API server when the informers have no StatefulSet, since new
 // secrets for old volumes would lock everybody out.
-func dependents(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, seen *resources) (exist, leaving bool, err error) {
-	set := seen.StatefulSet
+func dependents(ctx context.Context, r observe.Reader, s *state) (exist, leaving bool, err error) {
+	c := s.Object
+	set := s.StatefulSet
 	if set == nil {
 		set = &appsv1.StatefulSet{}
 		name := desired.StatefulSetName(c.Name)
@@ -160,7 +144,7 @@ func dependents(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadClust
 		if err != nil {
 			return false, false, err
 		}
-		seen.Absent[object.Key{Kind: "StatefulSet", Name: name}] = !found
+		s.Absent[object.Key{Kind: "StatefulSet", Name: name}] = !found
 		if !found || set.Labels[v1alpha1.LabelCluster] != c.Name { // somebody else's of the same name
 			set = nil
 		}

@@ -118,15 +118,15 @@ func TestADeadBrokerIsAskedOnce(t *testing.T) {
 		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "runtime-0"},
 		Status:     corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}},
 	}}
-	seen := resources{Pods: pods}
+	seen := &state{Object: clusterNamed("runtime"), Pods: pods}
 	seen.Identity.Admin = &corev1.Secret{Data: map[string][]byte{desired.KeyAdminUser: []byte("warren"), desired.KeyAdminPassword: []byte("B")}}
 	var asked atomic.Int32
 	reader := observe.Reader{Connector: brokertest.Network(func(string) *brokertest.Server { return nil }, management.Options{
 		OnRequest: func(string, string) { asked.Add(1) },
 	})}
-	c := clusterNamed("runtime")
-	answered := askBroker(t.Context(), reader, c, seen)
-	figures := Runtime(t.Context(), reader, c, seen, answered)
+	answered := askBroker(t.Context(), reader, seen)
+	seen.Broker = answered
+	figures := Runtime(t.Context(), reader, seen)
 	if !answered.Asked || broker.KindOf(answered.Err) != broker.Unavailable || len(figures) > 0 || asked.Load() != 1 {
 		t.Errorf("%d calls, answer %+v, figures %v", asked.Load(), answered, figures)
 	}

@@ -17,18 +17,18 @@ const hostsAtOnce = 250
 
 // Homeless tells whether a pod that is to go would find no host, where the template asks for other hosts than it did. A Warren for some
 // namespaces may not see hosts; it takes the scheduler's word afterwards.
-func Homeless(ctx context.Context, r observe.Reader, seen resources, pod *corev1.Pod) (bool, error) {
-	move := gate.Relocation{Pod: pod, Template: seen.StatefulSet.Spec.Template.Spec}
+func Homeless(ctx context.Context, r observe.Reader, s *state, pod *corev1.Pod) (bool, error) {
+	move := gate.Relocation{Pod: pod, Template: s.StatefulSet.Spec.Template.Spec}
 	if r.Namespaced || !move.AsksForOthers() {
 		return false, nil
 	}
-	for i := range seen.Pods {
-		if seen.Pods[i].Name != pod.Name {
-			move.Others = append(move.Others, seen.Pods[i].Spec.NodeName)
+	for i := range s.Pods {
+		if s.Pods[i].Name != pod.Name {
+			move.Others = append(move.Others, s.Pods[i].Spec.NodeName)
 		}
 	}
 	var err error
-	if move.Volume, err = whereVolumeIs(ctx, r, seen, pod); err != nil {
+	if move.Volume, err = whereVolumeIs(ctx, r, s, pod); err != nil {
 		return false, err
 	}
 	hosts := corev1.NodeList{}
@@ -48,8 +48,8 @@ func Homeless(ctx context.Context, r observe.Reader, seen resources, pod *corev1
 }
 
 // whereVolumeIs are the hosts that a pod's volume can be had on; nil is any.
-func whereVolumeIs(ctx context.Context, r observe.Reader, seen resources, pod *corev1.Pod) (*corev1.NodeSelector, error) {
-	for _, claim := range seen.Claims {
+func whereVolumeIs(ctx context.Context, r observe.Reader, s *state, pod *corev1.Pod) (*corev1.NodeSelector, error) {
+	for _, claim := range s.Claims {
 		if claim.Name != desired.ClaimOfPod(pod.Name) || claim.Spec.VolumeName == "" {
 			continue
 		}

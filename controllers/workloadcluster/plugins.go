@@ -23,17 +23,18 @@ func pluginPatience(is desired.Configuration) time.Duration {
 
 // +kubebuilder:rbac:groups="",resources=pods,verbs=patch
 
-// enablePlugins has running nodes enable the plugins that the spec has besides those that they began with. Where that fails, the nodes restart
+// plugins has running nodes enable the plugins that the spec has besides those that they began with. Where that fails, the nodes restart
 // for them, the first one as the test of it.
-func (r *Reconciler) enablePlugins(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, answered Broker, is desired.Configuration, rollout gate.Decision, held bool) (Plugins, error) {
+func (r *Reconciler) plugins(ctx context.Context, s *state) error {
+	is, rollout := s.Configuration, s.Rollout
 	plugins := is.Enabling()
-	if rollout.Verb != gate.Rest && !rollout.Unplugged || !answered.Asked || answered.Err != nil {
-		return Plugins{}, nil
+	if rollout.Verb != gate.Rest && !rollout.Unplugged || !s.Broker.Asked || s.Broker.Err != nil {
+		return nil
 	}
 	// A node that has just started may have its plugins, and not say so yet: that is waited for, and no reason for a Job or a restart.
-	nodes, early := answered.Nodes, ReadyFor(seen.Pods, r.Now()) < pluginPatience(is)
+	nodes, early := s.Broker.Nodes, ReadyFor(s.Pods, r.Now()) < pluginPatience(is)
 	if rollout.Unplugged { // files of the others do not get further plugins, and are not to hold up a rolling update that waits for these
-		nodes = NodesOf(c, seen.Pods, nodes, is.Revision)
+		nodes = NodesOf(s.Object, s.Pods, nodes, is.Revision)
 	}
 	verb, ask := gate.NextPlugins(plugins, nodes)
 	out := Plugins{Waits: "nodes enable " + strings.Join(plugins, ", ")}
@@ -42,40 +43,41 @@ func (r *Reconciler) enablePlugins(ctx context.Context, c *v1alpha1.WorkloadClus
 	case verb == gate.PluginsRest && early:
 		out = Plugins{}
 	case verb == gate.PluginsRest:
-		out = Plugins{Missing: gate.FirstUnplugged(answered.Nodes)}
-	case held:
+		out = Plugins{Missing: gate.FirstUnplugged(s.Broker.Nodes)}
+	case s.holds.Spec:
 		out.Waits += ": nothing is changed now"
 	case verb == gate.PluginsWait:
 		out.Waits += ": their files do not have it yet"
-		err = r.Writer.Edits(ctx, desired.HurryPlugins(seen.Pods, is))
+		err = r.Writer.Edits(ctx, desired.HurryPlugins(s.Pods, is))
 	case early:
 		out.Waits += ": one of them has only just become ready"
 	case verb == gate.PluginsUnknown:
 		out.Refused = "the nodes do not say which plugins they run"
 	default:
-		out, err = r.askToEnable(ctx, c, seen, desired.EnablePlugins(ask, is), pluginPatience(is), out)
+		out, err = r.askToEnable(ctx, s, desired.EnablePlugins(ask, is), pluginPatience(is), out)
 	}
 	if out.Refused != "" {
-		r.Events.Eventf(c, nil, corev1.EventTypeWarning, "PluginsNeedRestart", "EnablePlugins", "%s",
+		r.Events.Eventf(s.Object, nil, corev1.EventTypeWarning, "PluginsNeedRestart", "EnablePlugins", "%s",
 			reconciler.Note("running nodes could not enable "+strings.Join(plugins, ", ")+", and restart for it, one at a time: "+out.Refused))
 	}
-	return out, err
+	s.Plugins = out
+	return err
 }
 
 // askToEnable has the Job made unless it has been of no use, and adds to out what became of it.
-func (r *Reconciler) askToEnable(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, action desired.Action, patience time.Duration, out Plugins) (Plugins, error) {
+func (r *Reconciler) askToEnable(ctx context.Context, s *state, action desired.Action, patience time.Duration, out Plugins) (Plugins, error) {
 	var err error
-	if out.Refused, err = r.couldNot(ctx, c, seen, action, patience); err != nil || out.Refused != "" {
+	if out.Refused, err = r.couldNot(ctx, s, action, patience); err != nil || out.Refused != "" {
 		return out, err
 	}
-	waits, err := r.act(ctx, c, seen, action)
+	waits, err := r.act(ctx, s, action)
 	out.Waits += ": " + waits
 	return out, err
 }
 
 // couldNot says why an action that has been done is of no use; "" if it may yet be.
-func (r *Reconciler) couldNot(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, action desired.Action, patience time.Duration) (string, error) {
-	job := seen.JobOf(c, action)
+func (r *Reconciler) couldNot(ctx context.Context, s *state, action desired.Action, patience time.Duration) (string, error) {
+	job := s.JobOf(action)
 	if job == nil {
 		return "", nil
 	}

@@ -18,48 +18,49 @@ import (
 	"github.com/warren-mq/warren/internal/reconciler"
 )
 
-// spread takes the next step towards quorum queues that make use of all nodes, once no node is to leave. What it waits for while it is
+// rebalance takes the next step towards quorum queues that make use of all nodes, once no node is to leave. What it waits for while it is
 // held is told, too.
-func (r *Reconciler) spread(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, answered Broker, rollout gate.Decision, scale gate.ScaleDecision, held bool) (gate.ScaleDecision, error) {
-	if scale.Verb != gate.ScaleRest || HaveNodes(c, seen) != int(c.Spec.Nodes()) {
-		return gate.ScaleDecision{}, nil
+func (r *Reconciler) rebalance(ctx context.Context, s *state) error {
+	c := s.Object
+	if s.Scale.Verb != gate.ScaleRest || HaveNodes(s) != int(c.Spec.Nodes()) {
+		return nil
 	}
 	if c.Spec.ScaleOut.QuorumQueues == v1alpha1.QuorumQueuesKeep {
-		return gate.ScaleDecision{Verb: gate.ScaleRest}, nil
+		s.Spreading.Verb = gate.ScaleRest
+		return nil
 	}
-	facts, err := Spreading(ctx, r.Reader, c, answered, rollout, r.Now())
+	facts, err := Spreading(ctx, r.Reader, s, r.Now())
 	if err != nil {
-		return gate.ScaleDecision{}, err
+		return err
 	}
 	next := gate.NextSpreading(facts)
 	if next.Verb == gate.ScaleAsk {
 		if !facts.Recorded && !r.LookForMissing(c) {
-			return gate.ScaleDecision{Verb: gate.ScaleRest}, nil
+			s.Spreading.Verb = gate.ScaleRest
+			return nil
 		}
-		queues, err := Queues(ctx, r.Reader, c, seen, answered, false)
+		queues, err := Queues(ctx, r.Reader, s, false)
 		if err != nil {
 			facts.QueuesSilent = err.Error()
 		}
 		facts.Queues, facts.QueuesRead = queues, err == nil
 		next = gate.NextSpreading(facts)
 	}
-	if held && (next.Verb == gate.ScaleMove || next.Verb == gate.ScaleLead) {
-		next.Verb, next.Why = gate.ScaleWait, "nothing is changed now"
-	}
-	return r.spreadNow(ctx, c, seen, answered, next, facts.Recorded)
+	s.Spreading, err = r.spreadNow(ctx, s, next, facts.Recorded)
+	return err
 }
 
 // spreadNow takes one step of spreading; recorded tells whether the status says that queues are on their way.
-func (r *Reconciler) spreadNow(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, answered Broker, next gate.ScaleDecision, recorded bool) (_ gate.ScaleDecision, err error) {
+func (r *Reconciler) spreadNow(ctx context.Context, s *state, next gate.ScaleDecision, recorded bool) (_ gate.ScaleDecision, err error) {
 	waits := ""
 	switch next.Verb {
 	case gate.ScaleMove:
-		waits, err = r.move(ctx, c, seen, answered, next)
+		waits, err = r.move(ctx, s, next)
 	case gate.ScaleLead:
-		return r.lead(ctx, c, seen, next)
+		return r.lead(ctx, s, next)
 	case gate.ScaleRest:
 		if recorded {
-			r.Events.Eventf(c, nil, corev1.EventTypeNormal, "QueuesSpread", "ScaleOut", "%s", reconciler.Note("quorum queues have their members and leaders on all nodes"))
+			r.Events.Eventf(s.Object, nil, corev1.EventTypeNormal, "QueuesSpread", "ScaleOut", "%s", reconciler.Note("quorum queues have their members and leaders on all nodes"))
 		}
 	}
 	if waits != "" {
@@ -69,18 +70,18 @@ func (r *Reconciler) spreadNow(ctx context.Context, c *v1alpha1.WorkloadCluster,
 }
 
 // lead asks for other leaders of queues, unless that was in vain before.
-func (r *Reconciler) lead(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, next gate.ScaleDecision) (gate.ScaleDecision, error) {
+func (r *Reconciler) lead(ctx context.Context, s *state, next gate.ScaleDecision) (gate.ScaleDecision, error) {
 	var leaders []desired.Leader
 	for _, m := range next.Moves {
 		leaders = append(leaders, desired.Leader{VHost: m.VHost, Queue: m.Queue, Node: m.Node})
 	}
 	action := desired.Lead(next.Through, leaders)
-	if r.inVain(c, seen, action) {
+	if r.inVain(s, action) {
 		next.Verb = gate.ScaleRest
-		r.Events.Eventf(c, nil, corev1.EventTypeWarning, "LeadersStay", "ScaleOut", "%s", reconciler.Note("queues keep their leaders although others were asked for: "+next.Why))
+		r.Events.Eventf(s.Object, nil, corev1.EventTypeWarning, "LeadersStay", "ScaleOut", "%s", reconciler.Note("queues keep their leaders although others were asked for: "+next.Why))
 		return next, nil
 	}
-	waits, err := r.act(ctx, c, seen, action)
+	waits, err := r.act(ctx, s, action)
 	if waits != "" {
 		next.Why += "; " + waits
 	}
@@ -88,10 +89,10 @@ func (r *Reconciler) lead(ctx context.Context, c *v1alpha1.WorkloadCluster, seen
 }
 
 // inVain tells whether the Job of an action has ended a while ago, and the action is still to be done.
-func (r *Reconciler) inVain(c *v1alpha1.WorkloadCluster, seen resources, action desired.Action) bool {
-	return slices.ContainsFunc(seen.Jobs, func(job batchv1.Job) bool {
+func (r *Reconciler) inVain(s *state, action desired.Action) bool {
+	return slices.ContainsFunc(s.Jobs, func(job batchv1.Job) bool {
 		ended, _ := desired.JobEnd(&job)
-		return job.Name == desired.ActionName(c.Name, action) && !ended.IsZero() && r.Now().Sub(ended) > actionPause/2
+		return job.Name == desired.ActionName(s.Object.Name, action) && !ended.IsZero() && r.Now().Sub(ended) > actionPause/2
 	})
 }
 
@@ -103,14 +104,15 @@ const (
 )
 
 // Spreading is what package gate decides on the places of quorum queues by, but for the queues.
-func Spreading(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, b Broker, rollout gate.Decision, now time.Time) (gate.Spreading, error) {
+func Spreading(ctx context.Context, r observe.Reader, s *state, now time.Time) (gate.Spreading, error) {
+	c := s.Object
 	policies, err := r.PoliciesOf(ctx, c)
 	if err != nil && !errors.Is(err, observe.ErrNotServed) { // without them a queue may have a member more or less for a while
 		return gate.Spreading{}, err
 	}
 	recorded := c.Status.Scaling
 	out := gate.Spreading{
-		Wanted: int(c.Spec.Nodes()), Rollout: rollout, Nodes: b.Nodes, BrokerSilent: silent(b),
+		Wanted: int(c.Spec.Nodes()), Held: s.holds.Nodes, Rollout: s.Rollout, Nodes: s.Broker.Nodes, BrokerSilent: silent(s.Broker),
 		Recorded: recorded != nil && recorded.From <= recorded.To,
 		Rested:   recorded == nil || recorded.SteppedAt == nil || now.Sub(recorded.SteppedAt.Time) >= spreadPause,
 		// Members do not move around in a cluster to which nobody has added a node.
@@ -118,7 +120,7 @@ func Spreading(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluste
 		Node:     func(i int) string { return desired.NodeName(c.Namespace, c.Name, desired.PodName(c.Name, i)) },
 		Asked:    policy.MembersAsked(policies),
 	}
-	if version, err := broker.ParseVersion(b.Overview.RabbitMQVersion); err == nil {
+	if version, err := broker.ParseVersion(s.Broker.Overview.RabbitMQVersion); err == nil {
 		if capabilities, err := broker.CapabilitiesOf(version); err == nil {
 			out.Others = capabilities.GrowsOnRequest
 		}

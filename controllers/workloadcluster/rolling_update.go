@@ -10,7 +10,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/gate"
@@ -25,44 +24,41 @@ import (
 // +kubebuilder:rbac:groups="",resources=nodes,verbs=list
 // +kubebuilder:rbac:groups="",resources=persistentvolumes,verbs=get
 
-// roll decides what may happen next to the pods, and does it unless held. outdated says that this pass changed what it saw; with a
-// configuration that was taken back no pod goes but one that cannot run.
-func (r *Reconciler) roll(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, answered Broker, outdated, held, takenBack bool) (gate.Decision, error) {
-	seen, answered = ThroughUnready(ctx, r.Reader, c, seen, answered)
-	facts := Rollout(c, seen, answered, outdated, r.Now())
+// rollingUpdate decides what may happen next to the pods, and does it.
+func (r *Reconciler) rollingUpdate(ctx context.Context, s *state) error {
+	view := ThroughUnready(ctx, r.Reader, *s)
+	facts := Rollout(view, len(s.changed) > 0, r.Now())
+	facts.Held, facts.RolledBack = s.holds.Pods, s.Configuration.TakenBack
 	if len(facts.Pods) < facts.Wanted && facts.Settled { // before that nobody tried to make them
-		refused, err := NotCreated(ctx, r.Reader, seen.StatefulSet)
+		refused, err := NotCreated(ctx, r.Reader, s.StatefulSet)
 		if err != nil {
-			return gate.Decision{}, err
+			return err
 		}
 		facts.NotCreated = refused
 	}
 	next := gate.Next(facts)
 	if next.Verb == gate.AskQueues {
-		queues, err := Queues(ctx, r.Reader, c, seen, answered, false)
+		queues, err := Queues(ctx, r.Reader, view, false)
 		if err != nil {
 			facts.QueuesSilent = err.Error()
 		}
 		facts.Queues, facts.QueuesRead = queues, err == nil
 		next = gate.Next(facts)
 	}
-	if held && (next.Verb == gate.Evict || next.Verb == gate.Replace) {
-		next.Verb, next.Why = gate.Wait, "nothing is changed now"
-	}
-	if takenBack && next.Verb == gate.Evict {
-		next.Verb, next.Why = gate.Wait, "it keeps what it has until the configuration, which was taken back, is corrected"
-	}
-	return r.carryOut(ctx, c, seen, next)
+	var err error
+	s.Rollout, err = r.carryOut(ctx, s, next)
+	return err
 }
 
-func (r *Reconciler) carryOut(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, next gate.Decision) (gate.Decision, error) {
-	i := slices.IndexFunc(seen.Pods, func(p corev1.Pod) bool { return p.Name == next.Pod })
+func (r *Reconciler) carryOut(ctx context.Context, s *state, next gate.Decision) (gate.Decision, error) {
+	c := s.Object
+	i := slices.IndexFunc(s.Pods, func(p corev1.Pod) bool { return p.Name == next.Pod })
 	if i < 0 || next.Verb != gate.Evict && next.Verb != gate.Replace {
 		return next, nil
 	}
-	pod := &seen.Pods[i]
+	pod := &s.Pods[i]
 	if next.Serves && !c.Spec.Scheduling.NodesOnDemand {
-		homeless, err := Homeless(ctx, r.Reader, seen, pod)
+		homeless, err := Homeless(ctx, r.Reader, s, pod)
 		if homeless {
 			next.Verb, next.Why = gate.Wait, "no host of this Kubernetes is one that spec.scheduling asks for now, and has its volume: it would find no place, and keeps the one that it has"+
 				". If an autoscaler adds such nodes for pending pods, set scheduling.nodesOnDemand"
@@ -92,53 +88,55 @@ func (r *Reconciler) carryOut(ctx context.Context, c *v1alpha1.WorkloadCluster, 
 
 // Rollout is what package gate decides by, as far as it costs nothing more to know. outdated says that this pass changed
 // the StatefulSet that was seen.
-func Rollout(c *v1alpha1.WorkloadCluster, seen resources, b Broker, outdated bool, now time.Time) gate.Facts {
-	out := gate.Facts{Wanted: int(c.Spec.Nodes()), Nodes: b.Nodes, BrokerSilent: silent(b)}
+func Rollout(s *state, outdated bool, now time.Time) gate.Facts {
+	c := s.Object
+	out := gate.Facts{Wanted: int(c.Spec.Nodes()), Nodes: s.Broker.Nodes, BrokerSilent: silent(s.Broker)}
 	for _, node := range c.Status.Nodes {
 		if node.Apart != "" {
 			out.Apart = append(out.Apart, desired.NodeName(c.Namespace, c.Name, node.Name))
 		}
 	}
-	set := seen.StatefulSet
+	set := s.StatefulSet
 	if set == nil {
 		return out
 	}
-	out.Wanted = min(out.Wanted, HaveNodes(c, seen))
+	out.Wanted = min(out.Wanted, HaveNodes(s))
 	out.Settled = !outdated && set.Status.ObservedGeneration >= set.Generation && set.Status.UpdateRevision != ""
-	for i := range seen.Pods {
-		node := desired.NodeName(c.Namespace, c.Name, seen.Pods[i].Name)
-		out.Pods = append(out.Pods, gate.PodOf(&seen.Pods[i], node, set.Status.UpdateRevision, now))
+	for i := range s.Pods {
+		node := desired.NodeName(c.Namespace, c.Name, s.Pods[i].Name)
+		out.Pods = append(out.Pods, gate.PodOf(&s.Pods[i], node, set.Status.UpdateRevision, now))
 	}
 	return out
 }
 
 // ThroughUnready asks a node directly when no pod is ready, so that the client Service leads nowhere, and a pod has an outdated template.
-// Otherwise it returns its arguments.
-func ThroughUnready(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, seen resources, b Broker) (resources, Broker) {
-	if b.Asked || seen.StatefulSet == nil {
-		return seen, b
+// It returns a copy of the state, with that answer in it.
+func ThroughUnready(ctx context.Context, r observe.Reader, s state) *state {
+	if s.Broker.Asked || s.StatefulSet == nil {
+		return &s
 	}
-	i := slices.IndexFunc(seen.Pods, func(p corev1.Pod) bool {
-		outdated := p.Labels[appsv1.ControllerRevisionHashLabelKey] != seen.StatefulSet.Status.UpdateRevision
+	i := slices.IndexFunc(s.Pods, func(p corev1.Pod) bool {
+		outdated := p.Labels[appsv1.ControllerRevisionHashLabelKey] != s.StatefulSet.Status.UpdateRevision
 		return outdated && p.DeletionTimestamp.IsZero() && gate.Started(&p)
 	})
 	if i < 0 {
-		return seen, b
+		return &s
 	}
-	target, err := nodeTarget(c, seen, seen.Pods[i].Name)
+	target, err := nodeTarget(&s, s.Pods[i].Name)
 	if err != nil {
-		return seen, b
+		return &s
 	}
 	defer r.Connector.Forget(target.Key)
-	seen.through = seen.Pods[i].Name
-	return seen, brokerAt(ctx, r, target)
+	s.through = s.Pods[i].Name
+	s.Broker = brokerAt(ctx, r, target)
+	return &s
 }
 
 // Queues are all queues of the cluster. Their messages are counted when asked for, and where mirrors may be out of step.
-func Queues(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, seen resources, b Broker, counted bool) ([]broker.Queue, error) {
-	target, err := observe.Target(c, seen.Identity.Admin)
-	if seen.through != "" {
-		target, err = nodeTarget(c, seen, seen.through)
+func Queues(ctx context.Context, r observe.Reader, s *state, counted bool) ([]broker.Queue, error) {
+	target, err := observe.Target(s.Object, s.Identity.Admin)
+	if s.through != "" {
+		target, err = nodeTarget(s, s.through)
 		defer r.Connector.Forget(target.Key)
 	}
 	if err != nil {
@@ -156,7 +154,7 @@ func Queues(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, 
 	if counted {
 		options = nil
 	}
-	if version, err := broker.ParseVersion(b.Overview.RabbitMQVersion); err == nil {
+	if version, err := broker.ParseVersion(s.Broker.Overview.RabbitMQVersion); err == nil {
 		if capabilities, err := broker.CapabilitiesOf(version); err == nil && capabilities.MirroredQueues {
 			options = nil
 		}

@@ -16,7 +16,7 @@ const lostMost = 20
 
 // scaling is what becomes of nodes that are to leave. That nothing would be lost is recorded before anything is done, and stays
 // so while something else is waited for.
-func scaling(in Cluster, now time.Time) *v1alpha1.ScalingStatus {
+func scaling(in state, now time.Time) *v1alpha1.ScalingStatus {
 	d, before, to := in.Scale, leaving(in.Object.Status.Scaling), in.Object.Spec.Nodes()
 	if in.Object.Spec.Stopped() || in.Stop.Verb != "" && in.Stop.Verb != gate.StopNone {
 		return before // a node that has left is forgotten when the others are back
@@ -58,7 +58,7 @@ func leaving(before *v1alpha1.ScalingStatus) *v1alpha1.ScalingStatus {
 
 // spreading is what becomes of queues when there are nodes for them. It is recorded before the first node joins, and stays until every
 // queue has what it should.
-func spreading(in Cluster, now time.Time) *v1alpha1.ScalingStatus {
+func spreading(in state, now time.Time) *v1alpha1.ScalingStatus {
 	d, before, have, to := in.Spreading, in.Object.Status.Scaling, int32(in.HaveNodes), in.Object.Spec.Nodes()
 	if before != nil && before.From > before.To { // of nodes that have left
 		before = nil
@@ -87,7 +87,7 @@ func spreading(in Cluster, now time.Time) *v1alpha1.ScalingStatus {
 }
 
 // scaledIn is the verdict on nodes that are all ready, some of which may be to leave.
-func scaledIn(in Cluster, ready int32) status.Verdict {
+func scaledIn(in state, ready int32) status.Verdict {
 	says := fmt.Sprintf("%d nodes ready", ready)
 	to := in.Object.Spec.Nodes()
 	switch d := in.Scale; {
@@ -108,7 +108,7 @@ func scaledIn(in Cluster, ready int32) status.Verdict {
 }
 
 // budgetsCollide says which disruption budgets keep the pods from being evicted: Kubernetes evicts none that two budgets select.
-func budgetsCollide(in Cluster) string {
+func budgetsCollide(in state) string {
 	budgets := len(in.Budgets)
 	if in.Object.Spec.Nodes() > 1 {
 		budgets++ // Warren's own

@@ -18,49 +18,53 @@ import (
 	"github.com/warren-mq/warren/internal/tuning"
 )
 
-// searchSchedulers takes the search for the best number of schedulers one step further, while nothing else goes on in the cluster.
-func (r *Reconciler) searchSchedulers(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, answered Broker, runtime map[string]broker.Runtime, scene gate.Scene) (tuning.SearchStep, error) {
+// schedulers takes the search for the best number of schedulers one step further, while nothing else goes on in the cluster.
+func (r *Reconciler) schedulers(ctx context.Context, s *state) error {
+	c := s.Object
 	facts := tuning.Searching{Spec: c.Spec, Before: c.Status.SchedulerSearch, Changes: c.Status.Changes}
 	if c.Spec.Erlang.Schedulers.Mode != v1alpha1.SchedulersAuto {
-		return tuning.NextSearch(facts, r.Now()), nil
+		s.Search = tuning.NextSearch(facts, r.Now())
+		return nil
 	}
-	known := tuning.SearchStep{Search: c.Status.SchedulerSearch, Changes: c.Status.Changes}
+	scene := gate.Scene{Held: s.holds.Spec, Rollout: s.Rollout, Scale: s.Scale, Spreading: s.Spreading, Stop: s.Stop, Strays: s.Strays}
+	s.Search = tuning.SearchStep{Search: c.Status.SchedulerSearch, Changes: c.Status.Changes}
 	var err error
 	if scene.Measured, err = Measured(ctx, r.Reader, c); err != nil {
-		return known, err
+		return err
 	}
-	scene.Facts, scene.ReadyFor = Rollout(c, seen, answered, false, r.Now()), ReadyFor(seen.Pods, r.Now())
-	facts.InTheWay, facts.BusyCPUs = gate.Unrest(scene), r.BusyCPUs(c, runtime)
-	for _, node := range runtime {
+	scene.Facts, scene.ReadyFor = Rollout(s, false, r.Now()), ReadyFor(s.Pods, r.Now())
+	facts.InTheWay, facts.BusyCPUs = gate.Unrest(scene), r.BusyCPUs(c, s.Runtime)
+	for _, node := range s.Runtime {
 		if node.SchedulersOnline != nil {
 			facts.Online = append(facts.Online, *node.SchedulersOnline)
 		}
 	}
-	if facts.Job, err = r.comparison(ctx, c, seen); err != nil {
-		return known, err
+	if facts.Job, err = r.comparison(ctx, s); err != nil {
+		return err
 	}
 	next, waits := tuning.NextSearch(facts, r.Now()), ""
 	switch next.Verb {
 	case tuning.SearchSet:
-		waits, err = r.act(ctx, c, seen, desired.SetSchedulers(NodeNames(c, seen), next.Search.Count))
+		waits, err = r.act(ctx, s, desired.SetSchedulers(NodeNames(s), next.Search.Count))
 		next.Search.Message += ": " + waits
 	case tuning.SearchCompare:
-		_, err = r.act(ctx, c, seen, comparisonOf(c, seen, next.Search))
+		_, err = r.act(ctx, s, comparisonOf(s, next.Search))
 	}
 	if change := next.Change; change != nil {
 		r.Events.Eventf(c, nil, corev1.EventTypeNormal, "Schedulers"+string(change.Verdict), "CompareSchedulers", "%s",
 			reconciler.Note(fmt.Sprintf("schedulers %s -> %s: %s", change.From, change.To, change.Reason)))
 	}
-	return next, err
+	s.Search = next
+	return err
 }
 
 // comparison is what became of the one that is recorded.
-func (r *Reconciler) comparison(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources) (out tuning.ComparisonJob, err error) {
-	out.Runs = seen.Acts()
-	if search := c.Status.SchedulerSearch; search == nil || search.Trying == nil || len(seen.Pods) == 0 {
+func (r *Reconciler) comparison(ctx context.Context, s *state) (out tuning.ComparisonJob, err error) {
+	out.Runs = s.Acts()
+	if search := s.Object.Status.SchedulerSearch; search == nil || search.Trying == nil || len(s.Pods) == 0 {
 		return out, nil
 	}
-	job := seen.JobOf(c, comparisonOf(c, seen, c.Status.SchedulerSearch))
+	job := s.JobOf(comparisonOf(s, s.Object.Status.SchedulerSearch))
 	if job == nil {
 		return out, nil
 	}
@@ -71,8 +75,8 @@ func (r *Reconciler) comparison(ctx context.Context, c *v1alpha1.WorkloadCluster
 	return out, err
 }
 
-func comparisonOf(c *v1alpha1.WorkloadCluster, seen resources, search *v1alpha1.SchedulerSearch) desired.Action {
-	return desired.CompareSchedulers(NodeNames(c, seen), search.Count, *search.Trying, fmt.Sprintf("step %d, %s", search.Steps+1, search.Range))
+func comparisonOf(s *state, search *v1alpha1.SchedulerSearch) desired.Action {
+	return desired.CompareSchedulers(NodeNames(s), search.Count, *search.Trying, fmt.Sprintf("step %d, %s", search.Steps+1, search.Range))
 }
 
 // worked is what the nodes of a cluster said of their CPU time at a look, and what followed from the look before.

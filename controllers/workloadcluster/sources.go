@@ -17,8 +17,9 @@ import (
 
 // resolve answers what the spec and all that it takes from elsewhere mean, or why nothing may be applied. Of a paused cluster only the spec
 // is looked at.
-func (r *Reconciler) resolve(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, volumes desired.Volumes, answered Broker, made *made) (resolved desired.Resolved, problem *status.Problem, err error) {
-	made.tls, problem, err = r.planTLS(ctx, c, seen) // first: it is renewed whatever else is wrong
+func (r *Reconciler) resolve(ctx context.Context, s *state, volumes desired.Volumes) (resolved desired.Resolved, problem *status.Problem, err error) {
+	c := s.Object
+	s.TLS, problem, err = r.planTLS(ctx, s) // first: it is renewed whatever else is wrong
 	resolved, faults := desired.Resolve(c, r.ImageTemplate)
 	if faults = slices.Concat(faults, desired.NetworkFaults(c, r.Manager), volumes.Faults); len(faults) > 0 {
 		return resolved, &status.Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: strings.Join(faults, "; ")}, nil
@@ -37,10 +38,7 @@ func (r *Reconciler) resolve(ctx context.Context, c *v1alpha1.WorkloadCluster, s
 	if faults = append(faults, desired.LockoutFaults(c, resolved.Lines)...); len(faults) > 0 {
 		return resolved, &status.Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: strings.Join(faults, "; ")}, nil
 	}
-	if problem := r.mayUpgrade(ctx, c, seen, answered, resolved); problem != nil {
-		return resolved, problem, nil
-	}
-	return resolved, nil, ConfigSecret(ctx, r.Reader, c, seen)
+	return resolved, nil, nil
 }
 
 // missing names the sources that do not exist.
@@ -82,17 +80,18 @@ func Sources(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster)
 
 // ConfigSecret has the API server asked for the Secret with what the sources hold when the informers do not have it: one that is taken
 // for absent would be made anew with another salt, and restart the nodes.
-func ConfigSecret(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, seen resources) error {
+func ConfigSecret(ctx context.Context, r observe.Reader, s *state) error {
+	c := s.Object
 	key := object.Key{Kind: "Secret", Name: desired.ConfigSecretName(c.Name)}
-	if !desired.ReadsSources(c, seen.StatefulSet) || seen.Live[key] != nil || seen.Absent[key] {
+	if !desired.ReadsSources(c, s.StatefulSet) || s.Live[key] != nil || s.Absent[key] {
 		return nil
 	}
 	secret := &corev1.Secret{}
 	found, err := r.Get(ctx, c.Namespace, key.Name, secret)
 	if found {
 		secret.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind(key.Kind))
-		seen.Live[key] = secret
+		s.Live[key] = secret
 	}
-	seen.Absent[key] = err == nil && !found
+	s.Absent[key] = err == nil && !found
 	return err
 }

@@ -5,78 +5,13 @@ import (
 	"slices"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/gate"
 	"github.com/warren-mq/warren/internal/status"
-	"github.com/warren-mq/warren/internal/tuning"
 )
-
-// Cluster is what one pass saw of a WorkloadCluster.
-type Cluster struct {
-	Object *v1alpha1.WorkloadCluster
-	// Problem that kept the pass from doing what the spec says; nil if none.
-	Problem *status.Problem
-	// Tuning that was decided; Checks compare it with the running nodes.
-	Tuning tuning.Settings
-	Checks []tuning.Check
-	// StatefulSet is nil when there is none (yet).
-	StatefulSet *appsv1.StatefulSet
-	// Outdated: this pass has changed it, and the pods may have to restart.
-	Outdated bool
-	Pods     []corev1.Pod
-	Claims   []corev1.PersistentVolumeClaim
-	// OwnsData: they may belong to the cluster.
-	OwnsData bool
-	// Budgets that others made for the pods.
-	Budgets []string
-	// Growth says what the growth of the volumes waits for; "" if for nothing.
-	Growth string
-	// Update that waits.
-	Update desired.Update
-	// OfAnotherBuild: another build of the operator rendered the StatefulSet. No update is planned for a paused cluster.
-	OfAnotherBuild bool
-	Broker         Broker
-	// Configuration that the nodes are to have, and the node that does not come up with it.
-	Configuration desired.Configuration
-	BootFailure   BootFailure
-	Plugins       Plugins
-	// Rollout is what was decided on the pods, Scale on fewer nodes than there are, Spreading on the queues' use of them.
-	Rollout   gate.Decision
-	Scale     gate.ScaleDecision
-	Spreading gate.ScaleDecision
-	// Strays are nodes that have formed clusters of their own.
-	Strays    []gate.Stray
-	HaveNodes int
-	// Stop is what was decided on nodes that stop together.
-	Stop gate.StopDecision
-	// Runtime figures by pod name.
-	Runtime map[string]broker.Runtime
-	// Critical tells by pod whether the cluster cannot spare its node.
-	Critical map[string]bool
-	// Ahead is the next version line; nil when it was not looked for.
-	Ahead *Ahead
-	// Flags are the feature flags; nil when they were not read.
-	Flags *Flags
-	// TLS that was planned.
-	TLS desired.TLS
-	// Defaults is what became of spec.defaults; nil when the broker could not be asked.
-	Defaults *Defaults
-	Admin    Admin
-	// Search for the best number of schedulers.
-	Search tuning.SearchStep
-	// Limits is what became of spec.limits; nil when the broker could not be asked.
-	Limits *Limits
-	// Definitions is what became of spec.definitionsFrom; nil when the broker could not be asked.
-	Definitions *Definitions
-	// Backups of definitions that there are, oldest first, and what came of one in this pass; nil when it was not time for one.
-	Backups []*corev1.Secret
-	Backup  *Backup
-}
 
 // Broker is what the management API said.
 type Broker struct {
@@ -88,7 +23,7 @@ type Broker struct {
 }
 
 // ForCluster is the status that follows from what a pass saw.
-func ForCluster(in Cluster, now time.Time) v1alpha1.WorkloadClusterStatus {
+func ForCluster(in state, now time.Time) v1alpha1.WorkloadClusterStatus {
 	before := in.Object.Status
 	out := v1alpha1.WorkloadClusterStatus{
 		ObservedGeneration: in.Object.Generation,
@@ -133,7 +68,7 @@ func ForCluster(in Cluster, now time.Time) v1alpha1.WorkloadClusterStatus {
 	for _, one := range []struct {
 		asked     bool
 		condition string
-		of        func(Cluster) status.Verdict
+		of        func(state) status.Verdict
 	}{
 		{in.Object.Spec.Defaults != nil, v1alpha1.ConditionDefaultsInForce, defaultsInForce},
 		{in.Object.Spec.Admin != nil, v1alpha1.ConditionCredentialsInForce, credentialsInForce},
@@ -157,7 +92,7 @@ func ForCluster(in Cluster, now time.Time) v1alpha1.WorkloadClusterStatus {
 	return out
 }
 
-func ready(in Cluster, out v1alpha1.WorkloadClusterStatus) status.Verdict {
+func ready(in state, out v1alpha1.WorkloadClusterStatus) status.Verdict {
 	says := fmt.Sprintf("%d nodes of RabbitMQ %s run as tuned", in.Object.Spec.Nodes(), out.Version)
 	if out.Scaling != nil && in.Spreading.Verb != "" {
 		return status.Yes(v1alpha1.ReasonSpreadingQueues, says+"; "+out.Scaling.Message)
@@ -169,7 +104,7 @@ func ready(in Cluster, out v1alpha1.WorkloadClusterStatus) status.Verdict {
 const PolicyNamespacesWarning = "spec.policyNamespaces is deprecated, and also lets these namespaces move messages out of this cluster: " +
 	"use spec.access.policyNamespaces and spec.access.migrationNamespaces"
 
-func reconciled(in Cluster, c *v1alpha1.ConfigurationStatus) status.Verdict {
+func reconciled(in state, c *v1alpha1.ConfigurationStatus) status.Verdict {
 	switch {
 	case in.Problem != nil:
 		return status.No(in.Problem.Reason, in.Problem.Message)
@@ -184,7 +119,7 @@ func reconciled(in Cluster, c *v1alpha1.ConfigurationStatus) status.Verdict {
 }
 
 // updatePending is True when something waits. It does not make a cluster unready: the nodes run as they did.
-func updatePending(in Cluster) status.Verdict {
+func updatePending(in state) status.Verdict {
 	u := in.Update
 	if u.Pending == "" {
 		return status.No(v1alpha1.ReasonAsExpected, "no restart waits for approval")
@@ -197,7 +132,7 @@ func updatePending(in Cluster) status.Verdict {
 	return status.Yes(v1alpha1.ReasonWaitingForApproval, message)
 }
 
-func image(in Cluster) string {
+func image(in state) string {
 	if in.StatefulSet == nil {
 		return ""
 	}

@@ -17,7 +17,7 @@ func IsStopped(s v1alpha1.WorkloadClusterStatus) bool {
 }
 
 // stopped is how many nodes stop and start together. It is recorded before any stops, and until they are back.
-func stopped(in Cluster) *v1alpha1.StoppedStatus {
+func stopped(in state) *v1alpha1.StoppedStatus {
 	switch d := in.Stop; {
 	case d.Verb == "" || d.Verb == gate.StopNone || d.Verb == gate.StopForget || d.Members == 0:
 		return nil
@@ -27,7 +27,7 @@ func stopped(in Cluster) *v1alpha1.StoppedStatus {
 }
 
 // nodesStopped is the verdict on nodes that are to be stopped.
-func nodesStopped(in Cluster) status.Verdict {
+func nodesStopped(in state) status.Verdict {
 	switch d := in.Stop; {
 	case len(in.Pods) > 0:
 		return status.No(v1alpha1.ReasonStopped, fmt.Sprintf("replicas is 0, and %d nodes have yet to stop: %s", len(in.Pods), d.Why))
@@ -39,7 +39,7 @@ func nodesStopped(in Cluster) status.Verdict {
 }
 
 // notAsked is the verdict on what only a running node could say.
-func notAsked(in Cluster, reason, message string) status.Verdict {
+func notAsked(in state, reason, message string) status.Verdict {
 	if in.Object.Spec.Stopped() {
 		return status.Unknown(v1alpha1.ReasonStopped, "replicas is 0: no node is there to be asked")
 	}

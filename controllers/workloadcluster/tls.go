@@ -19,13 +19,13 @@ import (
 )
 
 // planTLS answers what the nodes are to serve, or why they cannot.
-func (r *Reconciler) planTLS(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources) (desired.TLS, *status.Problem, error) {
-	named, err := TLSSecrets(ctx, r.Reader, c)
+func (r *Reconciler) planTLS(ctx context.Context, s *state) (desired.TLS, *status.Problem, error) {
+	named, err := TLSSecrets(ctx, r.Reader, s.Object)
 	if err != nil {
 		return desired.TLS{}, nil, err
 	}
-	named.Admin = seen.Identity.Admin
-	plan, err := desired.PlanTLS(c, named, seen.Live, seen.Pods, r.Now())
+	named.Admin = s.Identity.Admin
+	plan, err := desired.PlanTLS(s.Object, named, s.Live, s.Pods, r.Now())
 	if err != nil {
 		return plan, &status.Problem{Reason: v1alpha1.ReasonCertificateRefused, Message: err.Error()}, nil
 	}
@@ -33,11 +33,11 @@ func (r *Reconciler) planTLS(ctx context.Context, c *v1alpha1.WorkloadCluster, s
 }
 
 // renew the certificate of a cluster to which nothing else was applied, and answer what that changed.
-func (r *Reconciler) renew(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, made made) ([]string, error) {
-	if c.Spec.Paused || len(made.changed) > 0 {
-		return made.changed, nil
+func (r *Reconciler) renew(ctx context.Context, s *state) ([]string, error) {
+	if s.Object.Spec.Paused || len(s.changed) > 0 {
+		return s.changed, nil
 	}
-	plan, err := made.tls.Renewal(c, seen.Live)
+	plan, err := s.TLS.Renewal(s.Object, s.Live)
 	if err != nil {
 		return nil, err
 	}

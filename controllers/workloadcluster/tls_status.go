@@ -16,7 +16,7 @@ import (
 const renewalPatience = 10 * time.Minute
 
 // tlsStatus is what is known of the certificate that the nodes were given. What was seen in force stays so: a node never goes back.
-func tlsStatus(in Cluster, now time.Time) *v1alpha1.TLSStatus {
+func tlsStatus(in state, now time.Time) *v1alpha1.TLSStatus {
 	before, given := in.Object.Status.TLS, in.TLS.Certificate
 	if in.Object.Spec.TLS == nil || given == nil && in.Problem == nil {
 		return nil
@@ -36,7 +36,7 @@ func tlsStatus(in Cluster, now time.Time) *v1alpha1.TLSStatus {
 }
 
 // serving is how many nodes serve the certificate, which serve another one, and how many do not say.
-func serving(in Cluster, fingerprint string) (n int, others []string, silent int) {
+func serving(in state, fingerprint string) (n int, others []string, silent int) {
 	for _, pod := range in.Pods {
 		switch in.Runtime[pod.Name].Certificate {
 		case fingerprint:
@@ -50,7 +50,7 @@ func serving(in Cluster, fingerprint string) (n int, others []string, silent int
 	return n, others, silent
 }
 
-func setTLS(s status.Setter, in Cluster, is *v1alpha1.TLSStatus, now time.Time) {
+func setTLS(s status.Setter, in state, is *v1alpha1.TLSStatus, now time.Time) {
 	if in.Object.Spec.TLS == nil {
 		s.Drop(v1alpha1.ConditionTLSReady)
 		s.Drop(v1alpha1.ConditionCertificateExpiring)
@@ -60,7 +60,7 @@ func setTLS(s status.Setter, in Cluster, is *v1alpha1.TLSStatus, now time.Time) 
 	s.Set(v1alpha1.ConditionCertificateExpiring, certificateExpiring(in, is, now))
 }
 
-func tlsReady(in Cluster, is *v1alpha1.TLSStatus, now time.Time) status.Verdict {
+func tlsReady(in state, is *v1alpha1.TLSStatus, now time.Time) status.Verdict {
 	switch {
 	case in.Problem != nil && in.Problem.Reason == v1alpha1.ReasonCertificateRefused:
 		return status.No(in.Problem.Reason, in.Problem.Message)
@@ -86,7 +86,7 @@ func tlsReady(in Cluster, is *v1alpha1.TLSStatus, now time.Time) status.Verdict 
 }
 
 // certificateExpiring is True when somebody should look. It does not make a cluster unready: nothing is refused yet.
-func certificateExpiring(in Cluster, is *v1alpha1.TLSStatus, now time.Time) status.Verdict {
+func certificateExpiring(in state, is *v1alpha1.TLSStatus, now time.Time) status.Verdict {
 	switch {
 	case is == nil || in.TLS.Certificate == nil:
 		return status.Unknown(v1alpha1.ReasonUnknown, "the certificate was not looked at: see Reconciled")

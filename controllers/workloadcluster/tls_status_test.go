@@ -17,8 +17,8 @@ import (
 )
 
 // withCertificate gives the nodes one that ends after left, and has them serve it.
-func withCertificate(t *testing.T, left time.Duration) func(*Cluster) {
-	return func(in *Cluster) {
+func withCertificate(t *testing.T, left time.Duration) func(*state) {
+	return func(in *state) {
 		in.Object.Spec.TLS = &v1alpha1.TLSSpec{SecretRef: v1alpha1.LocalSecretReference{Name: "own"}}
 		ca := authority.Fixed(t, "ca", noon.AddDate(-1, 0, 0))
 		ends := noon.Add(left)
@@ -42,7 +42,7 @@ func earlier(a, b time.Time) time.Time {
 	return b
 }
 
-func serve(in *Cluster, pod, fingerprint string) {
+func serve(in *state, pod, fingerprint string) {
 	figures := in.Runtime[pod]
 	figures.Certificate = fingerprint
 	in.Runtime[pod] = figures
@@ -50,37 +50,37 @@ func serve(in *Cluster, pod, fingerprint string) {
 
 func TestTLSReady(t *testing.T) {
 	const month = 30 * 24 * time.Hour
-	lagging := func(in *Cluster) { serve(in, "runtime-1", "another") }
-	since := func(ago time.Duration) func(*Cluster) {
-		return func(in *Cluster) {
+	lagging := func(in *state) { serve(in, "runtime-1", "another") }
+	since := func(ago time.Duration) func(*state) {
+		return func(in *state) {
 			in.Object.Status.TLS = &v1alpha1.TLSStatus{Fingerprint: in.TLS.Certificate.Fingerprint, Since: metav1.NewTime(noon.Add(-ago))}
 		}
 	}
 	for name, test := range map[string]struct {
-		edits    []func(*Cluster)
+		edits    []func(*state)
 		Status   metav1.ConditionStatus
 		Reason   string
 		says     string
 		expiring metav1.ConditionStatus
 	}{
-		"all well": {[]func(*Cluster){withCertificate(t, 3*month)}, metav1.ConditionTrue, "AsExpected",
+		"all well": {[]func(*state){withCertificate(t, 3*month)}, metav1.ConditionTrue, "AsExpected",
 			"every node serves the certificate of Secret own, which ends on 2027-02-28T12:00:00Z", metav1.ConditionFalse},
-		"on its way": {[]func(*Cluster){withCertificate(t, 3*month), lagging, since(time.Minute)}, metav1.ConditionTrue, "AsExpected",
+		"on its way": {[]func(*state){withCertificate(t, 3*month), lagging, since(time.Minute)}, metav1.ConditionTrue, "AsExpected",
 			"2 of 3 nodes serve the new certificate", metav1.ConditionFalse},
-		"one does not answer": {[]func(*Cluster){withCertificate(t, 3*month), func(in *Cluster) { serve(in, "runtime-1", "") }}, metav1.ConditionTrue, "AsExpected",
+		"one does not answer": {[]func(*state){withCertificate(t, 3*month), func(in *state) { serve(in, "runtime-1", "") }}, metav1.ConditionTrue, "AsExpected",
 			"2 of 3 nodes serve the new certificate", metav1.ConditionFalse},
-		"stuck": {[]func(*Cluster){withCertificate(t, 3*month), lagging, since(11 * time.Minute)}, metav1.ConditionFalse, "NotInForce",
+		"stuck": {[]func(*state){withCertificate(t, 3*month), lagging, since(11 * time.Minute)}, metav1.ConditionFalse, "NotInForce",
 			"runtime-1 did not take the new certificate within 10m0s: delete the pod", metav1.ConditionFalse},
-		"not seen yet": {[]func(*Cluster){withCertificate(t, 3*month), func(in *Cluster) { in.Runtime = map[string]broker.Runtime{} }}, metav1.ConditionUnknown, "WaitingForNodes",
+		"not seen yet": {[]func(*state){withCertificate(t, 3*month), func(in *state) { in.Runtime = map[string]broker.Runtime{} }}, metav1.ConditionUnknown, "WaitingForNodes",
 			"no node was seen", metav1.ConditionFalse},
-		"not renewed": {[]func(*Cluster){withCertificate(t, month-time.Hour)}, metav1.ConditionTrue, "AsExpected", "every node", metav1.ConditionTrue},
-		"over": {[]func(*Cluster){withCertificate(t, -time.Hour), func(in *Cluster) { in.TLS.Refused = "it ended" }}, metav1.ConditionFalse, "CertificateExpired",
+		"not renewed": {[]func(*state){withCertificate(t, month-time.Hour)}, metav1.ConditionTrue, "AsExpected", "every node", metav1.ConditionTrue},
+		"over": {[]func(*state){withCertificate(t, -time.Hour), func(in *state) { in.TLS.Refused = "it ended" }}, metav1.ConditionFalse, "CertificateExpired",
 			"ended on 2026-11-30T11:00:00Z, and clients that check it are refused: it ended", metav1.ConditionTrue},
-		"of another authority": {[]func(*Cluster){withCertificate(t, 3*month), func(in *Cluster) { in.TLS.Waits = true }}, metav1.ConditionTrue, "AsExpected",
+		"of another authority": {[]func(*state){withCertificate(t, 3*month), func(in *state) { in.TLS.Waits = true }}, metav1.ConditionTrue, "AsExpected",
 			"the new certificate of Secret own follows within minutes", metav1.ConditionFalse},
-		"a broken one": {[]func(*Cluster){withCertificate(t, 3*month), func(in *Cluster) { in.TLS.Refused = "no key" }}, metav1.ConditionFalse, "CertificateRefused",
+		"a broken one": {[]func(*state){withCertificate(t, 3*month), func(in *state) { in.TLS.Refused = "no key" }}, metav1.ConditionFalse, "CertificateRefused",
 			"no key; the nodes go on with the certificate that they have, until 2027-02-28", metav1.ConditionFalse},
-		"none from the first": {[]func(*Cluster){withCertificate(t, month), func(in *Cluster) {
+		"none from the first": {[]func(*state){withCertificate(t, month), func(in *state) {
 			in.TLS, in.Problem = desired.TLS{}, &status.Problem{Reason: v1alpha1.ReasonCertificateRefused, Message: "no Secret"}
 		}}, metav1.ConditionFalse, "CertificateRefused", "no Secret", metav1.ConditionUnknown},
 	} {

@@ -15,7 +15,7 @@ import (
 )
 
 // untuned are the values that nodes have otherwise than chosen, and those that not every node reports.
-func untuned(in Cluster) (wrong, silent []string) {
+func untuned(in state) (wrong, silent []string) {
 	for _, check := range in.Checks {
 		switch {
 		case check.InForce == metav1.ConditionFalse:
@@ -29,7 +29,7 @@ func untuned(in Cluster) (wrong, silent []string) {
 	return wrong, silent
 }
 
-func tuned(in Cluster) status.Verdict {
+func tuned(in state) status.Verdict {
 	wrong, silent := untuned(in)
 	switch {
 	case len(wrong) > 0 && (in.Update.Pending != "" || (in.Object.Spec.Paused && in.OfAnotherBuild)):
@@ -81,7 +81,7 @@ func onlineSchedulers(runtimes map[string]broker.Runtime, auto bool) string {
 const memoryStep = 5
 
 // memoryUse is the use of the fullest node, of the container's limit or else of the alarm's.
-func memoryUse(in Cluster, before string) string {
+func memoryUse(in state, before string) string {
 	fullest := -1
 	for _, node := range in.Broker.Nodes {
 		limit := node.MemoryLimit

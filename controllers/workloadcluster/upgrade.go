@@ -16,12 +16,13 @@ import (
 	"github.com/warren-mq/warren/internal/status"
 )
 
-// mayUpgrade answers why the nodes may not get the version that the spec says; nil if they may, or if they have it.
-func (r *Reconciler) mayUpgrade(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, answered Broker, resolved desired.Resolved) *status.Problem {
-	facts := Upgrade(c, seen, answered, resolved)
+// beginUpgrade answers why the nodes may not get the version that the spec says; nil if they may, or if they have it.
+// Before they get it, it saves the definitions.
+func (r *Reconciler) beginUpgrade(ctx context.Context, s *state, resolved desired.Resolved) *status.Problem {
+	facts := Upgrade(s, resolved)
 	next := gate.NextUpgrade(facts)
 	if next.Verb == gate.UpgradeAsk {
-		found, err := InTheWay(ctx, r.Reader, c, seen, answered, resolved.Capabilities)
+		found, err := InTheWay(ctx, r.Reader, s, resolved.Capabilities)
 		if facts.Found = found; err != nil {
 			facts.FoundSilent = err.Error()
 		}
@@ -33,20 +34,21 @@ func (r *Reconciler) mayUpgrade(ctx context.Context, c *v1alpha1.WorkloadCluster
 	case gate.UpgradeWait:
 		return &status.Problem{Reason: v1alpha1.ReasonUpgradeWaits, Message: next.Why}
 	case gate.UpgradeGo:
-		if err := r.saveBefore(ctx, c); err != nil {
+		if err := r.saveBefore(ctx, s.Object); err != nil {
 			return &status.Problem{Reason: v1alpha1.ReasonUpgradeWaits, Message: err.Error()}
 		}
-		r.Events.Eventf(c, nil, corev1.EventTypeNormal, "Upgrade", "Upgrade", "%s", reconciler.Note("the nodes get another version: "+next.Why))
+		r.Events.Eventf(s.Object, nil, corev1.EventTypeNormal, "Upgrade", "Upgrade", "%s", reconciler.Note("the nodes get another version: "+next.Why))
 	}
 	return nil
 }
 
 // lookAhead says what later versions take away, and what is in the way of the next line, before anybody asks for it. nil leaves what was said: it is asked for once in some
 // polls, and while all nodes run one version.
-func (r *Reconciler) lookAhead(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, answered Broker) *Ahead {
-	text, one := gate.OneVersion(answered.Nodes, HaveNodes(c, seen))
+func (r *Reconciler) lookAhead(ctx context.Context, s *state) *Ahead {
+	c := s.Object
+	text, one := gate.OneVersion(s.Broker.Nodes, HaveNodes(s))
 	version, err := broker.ParseVersion(text)
-	if !one || err != nil || answered.Err != nil {
+	if !one || err != nil || s.Broker.Err != nil {
 		return nil
 	}
 	next, further := broker.NextLine(version)
@@ -55,16 +57,16 @@ func (r *Reconciler) lookAhead(ctx context.Context, c *v1alpha1.WorkloadCluster,
 		next, unknown = version, &Ahead{Deprecated: c.Status.DeprecatedFeaturesUsed}
 	}
 	target, err := broker.CapabilitiesOf(next)
-	if err != nil || !r.LookAhead(c, answered) {
+	if err != nil || !r.LookAhead(c, s.Broker) {
 		return unknown
 	}
-	found, err := observeAhead(ctx, r.Reader, c, answered, target)
+	found, err := observeAhead(ctx, r.Reader, c, s.Broker, target)
 	if err != nil {
 		return unknown
 	}
 	out := &Ahead{Deprecated: found.Deprecated}
 	if further {
-		facts := Upgrade(c, seen, answered, desired.Resolved{Capabilities: target})
+		facts := Upgrade(s, desired.Resolved{Capabilities: target})
 		facts.Found = found
 		out.Line, out.InTheWay = next.Line(), facts.InTheWay(version)
 	}
@@ -72,15 +74,16 @@ func (r *Reconciler) lookAhead(ctx context.Context, c *v1alpha1.WorkloadCluster,
 }
 
 // Upgrade is what package gate decides on another version by, as far as it costs nothing more to know.
-func Upgrade(c *v1alpha1.WorkloadCluster, seen resources, b Broker, resolved desired.Resolved) gate.Upgrade {
-	out := gate.Upgrade{Target: resolved.Capabilities, Nodes: b.Nodes, BrokerSilent: silent(b), Ephemeral: c.Spec.Storage.Ephemeral}
+func Upgrade(s *state, resolved desired.Resolved) gate.Upgrade {
+	c := s.Object
+	out := gate.Upgrade{Target: resolved.Capabilities, Nodes: s.Broker.Nodes, BrokerSilent: silent(s.Broker), Ephemeral: c.Spec.Storage.Ephemeral}
 	out.Last, _ = broker.ParseVersion(c.Status.Version)
-	if set := seen.StatefulSet; set != nil {
+	if set := s.StatefulSet; set != nil {
 		out.Exists = true
 		line := set.Annotations[v1alpha1.AnnotationLine]
 		out.Deployed = line == out.Target.Version.Line() || line == "" && desired.ImageOf(set.Spec.Template.Spec.Containers) == resolved.Image
 	}
-	data := desired.DataVersions(c, seen.Claims)
+	data := desired.DataVersions(c, s.Claims)
 	for _, claim := range slices.Sorted(maps.Keys(data)) {
 		out.Data = append(out.Data, gate.DataVersion{Claim: claim, Version: data[claim]})
 	}
@@ -93,12 +96,12 @@ func Upgrade(c *v1alpha1.WorkloadCluster, seen resources, b Broker, resolved des
 }
 
 // InTheWay asks the broker what may be in the way of another version line, the names of queues included.
-func InTheWay(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, seen resources, b Broker, target broker.Capabilities) (*gate.UpgradeFound, error) {
-	out, err := observeAhead(ctx, r, c, b, target)
+func InTheWay(ctx context.Context, r observe.Reader, s *state, target broker.Capabilities) (*gate.UpgradeFound, error) {
+	out, err := observeAhead(ctx, r, s.Object, s.Broker, target)
 	if err != nil || out.Mirroring == nil {
 		return out, err
 	}
-	queues, err := Queues(ctx, r, c, seen, b, false)
+	queues, err := Queues(ctx, r, s, false)
 	out.Mirrored = []string{}
 	for i := range queues {
 		if len(queues[i].Mirrors) > 0 {

@@ -29,7 +29,7 @@ type Ahead struct {
 // inTheWayMost is how much of what is in the way is listed, and deprecatedMost how many deprecated features.
 const inTheWayMost, deprecatedMost = 10, 64
 
-func ahead(in Cluster) *v1alpha1.UpgradeStatus {
+func ahead(in state) *v1alpha1.UpgradeStatus {
 	switch a := in.Ahead; {
 	case a == nil:
 		return in.Object.Status.Upgrade
@@ -44,7 +44,7 @@ func ahead(in Cluster) *v1alpha1.UpgradeStatus {
 	}
 }
 
-func deprecated(in Cluster) []string {
+func deprecated(in state) []string {
 	if in.Ahead == nil {
 		return in.Object.Status.DeprecatedFeaturesUsed
 	}
@@ -56,7 +56,7 @@ func FlagsKnown(c *v1alpha1.WorkloadCluster, version string) bool {
 	return c.Status.Version == version && status.IsTrue(c.Status.Conditions, v1alpha1.ConditionFeatureFlagsEnabled, c.Generation)
 }
 
-func featureFlags(in Cluster) status.Verdict {
+func featureFlags(in state) status.Verdict {
 	switch f := in.Flags; {
 	case f == nil:
 		return notAsked(in, v1alpha1.ReasonUnknown, "the nodes do not all run, or not all the same version")

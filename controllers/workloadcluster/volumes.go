@@ -18,21 +18,21 @@ import (
 
 // +kubebuilder:rbac:groups="",resources=persistentvolumeclaims,verbs=get;list;watch;patch
 
-// adoptVolumes that were there before their pods, as those restored from snapshots, unless held. Those that may hold the data of another
+// volumes adopts the claims that were there before their pods, as those restored from snapshots, unless held. Those that may hold the data of another
 // node are protected from deletion, held or not.
-func (r *Reconciler) adoptVolumes(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, held bool) error {
-	claims, err := UnseenClaims(ctx, r.Reader, c, seen)
+func (r *Reconciler) volumes(ctx context.Context, s *state) error {
+	claims, err := UnseenClaims(ctx, r.Reader, s)
 	if err != nil {
 		return err
 	}
-	if err := r.Writer.Edits(ctx, desired.PlanClaims(c, seen.Pods, append(claims, seen.Claims...), !held)); err != nil {
+	if err := r.Writer.Edits(ctx, desired.PlanClaims(s.Object, s.Pods, append(claims, s.Claims...), !s.holds.Spec)); err != nil {
 		return err
 	}
-	for _, pod := range seen.Pods {
+	for _, pod := range s.Pods {
 		name, check := desired.ClaimOfPod(pod.Name), desired.DataCheckOf(pod)
 		unprotected := func(claim corev1.PersistentVolumeClaim) bool { return claim.Name == name && !desired.Protected(&claim) }
-		if check.Foreign != "" && slices.ContainsFunc(seen.Claims, unprotected) {
-			r.Events.Eventf(c, nil, corev1.EventTypeWarning, v1alpha1.ReasonForeignData, "Protect", "%s", reconciler.Note(
+		if check.Foreign != "" && slices.ContainsFunc(s.Claims, unprotected) {
+			r.Events.Eventf(s.Object, nil, corev1.EventTypeWarning, v1alpha1.ReasonForeignData, "Protect", "%s", reconciler.Note(
 				"PersistentVolumeClaim "+name+" holds the data of another node in the directory "+check.Foreign+", and is never deleted"))
 		}
 	}
@@ -41,7 +41,7 @@ func (r *Reconciler) adoptVolumes(ctx context.Context, c *v1alpha1.WorkloadClust
 
 // growVolumes takes the next step of a growth, after all else is as the spec says. The StatefulSet goes last, when every
 // claim has been accepted by the API server: a refusal leaves the cluster as it was.
-func (r *Reconciler) growVolumes(ctx context.Context, c *v1alpha1.WorkloadCluster, seen resources, growth desired.Growth) (changed []string, problem *status.Problem, err error) {
+func (r *Reconciler) growVolumes(ctx context.Context, s *state, growth desired.Growth) (changed []string, problem *status.Problem, err error) {
 	for _, edit := range growth.Claims {
 		err := r.Writer.Edits(ctx, []object.Edit{edit})
 		switch {
@@ -58,18 +58,19 @@ func (r *Reconciler) growVolumes(ctx context.Context, c *v1alpha1.WorkloadCluste
 	if !growth.Replace {
 		return changed, nil, nil
 	}
-	if err := r.Writer.AddFinalizer(ctx, c, v1alpha1.FinalizerPods); err != nil {
+	if err := r.Writer.AddFinalizer(ctx, s.Object, v1alpha1.FinalizerPods); err != nil {
 		return changed, nil, err
 	}
-	if err := r.Writer.Orphan(ctx, seen.StatefulSet); err != nil {
+	if err := r.Writer.Orphan(ctx, s.StatefulSet); err != nil {
 		return changed, nil, err
 	}
-	return append(changed, "StatefulSet "+seen.StatefulSet.Name+" (to be made anew around its pods, which stay)"), nil, nil
+	return append(changed, "StatefulSet "+s.StatefulSet.Name+" (to be made anew around its pods, which stay)"), nil, nil
 }
 
 // begun is c without its pause while Warren owes it a StatefulSet: pods that stop would not come back.
-func begun(c *v1alpha1.WorkloadCluster, seen resources) *v1alpha1.WorkloadCluster {
-	if !c.Spec.Paused || seen.StatefulSet != nil || !slices.Contains(c.Finalizers, v1alpha1.FinalizerPods) {
+func begun(s *state) *v1alpha1.WorkloadCluster {
+	c := s.Object
+	if !c.Spec.Paused || s.StatefulSet != nil || !slices.Contains(c.Finalizers, v1alpha1.FinalizerPods) {
 		return c
 	}
 	out := c.DeepCopy()
@@ -79,11 +80,12 @@ func begun(c *v1alpha1.WorkloadCluster, seen resources) *v1alpha1.WorkloadCluste
 
 // UnseenClaims are those that pods have got a host with, and that the informers do not have: a StatefulSet takes a claim of the right name as it is, without labels.
 // Of a cluster that is being deleted, pods without a host count too.
-func UnseenClaims(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, seen resources) (out []corev1.PersistentVolumeClaim, err error) {
-	for _, pod := range seen.Pods {
+func UnseenClaims(ctx context.Context, r observe.Reader, s *state) (out []corev1.PersistentVolumeClaim, err error) {
+	c := s.Object
+	for _, pod := range s.Pods {
 		name := desired.ClaimOfPod(pod.Name)
 		early := pod.Spec.NodeName == "" && c.DeletionTimestamp.IsZero() // the scheduler may be writing to the claim
-		if c.Spec.Storage.Ephemeral || early || slices.ContainsFunc(seen.Claims, func(claim corev1.PersistentVolumeClaim) bool { return claim.Name == name }) {
+		if c.Spec.Storage.Ephemeral || early || slices.ContainsFunc(s.Claims, func(claim corev1.PersistentVolumeClaim) bool { return claim.Name == name }) {
 			continue
 		}
 		var claim corev1.PersistentVolumeClaim

@@ -14,7 +14,7 @@ import (
 
 // volumesReady compares the volumes with the spec. What the storage says of a growth is passed on: it is the only one who
 // knows what it waits for.
-func volumesReady(in Cluster) status.Verdict {
+func volumesReady(in state) status.Verdict {
 	object := in.Object
 	if object.Spec.Stopped() {
 		object = desired.WithNodes(object, in.Stop.Members)

@@ -53,6 +53,8 @@ type Facts struct {
 	Wanted int
 	// Settled: the StatefulSet's controller has seen the template that is wanted.
 	Settled bool
+	// Held: no pod may go. RolledBack: the configuration was, and only a pod that cannot run may go.
+	Held, RolledBack bool
 	// Pods by index.
 	Pods []Pod
 	// Apart are the nodes that have formed clusters of their own. They are kept out of service by maintenance mode, which a restart would end.
@@ -73,6 +75,17 @@ type Facts struct {
 // replaced without waiting for anything, unless it is kept out of service on purpose. One that is not ready while its node serves,
 // as at the connection limit, goes before the ready ones and under the same conditions.
 func Next(f Facts) Decision {
+	d := f.nextPod()
+	switch {
+	case f.Held && (d.Verb == Evict || d.Verb == Replace):
+		d.Verb, d.Why = Wait, held
+	case f.RolledBack && d.Verb == Evict:
+		d.Verb, d.Why = Wait, "it keeps what it has until the configuration, which was taken back, is corrected"
+	}
+	return d
+}
+
+func (f Facts) nextPod() Decision {
 	d := Decision{Verb: Rest, Latest: latest(f.Pods)}
 	if !f.Settled {
 		return d.wait("", "Kubernetes has not seen the latest template yet")

@@ -11,6 +11,8 @@ import (
 type ScaleIn struct {
 	// Have is what the StatefulSet has now, Want what the spec says.
 	Have, Want int
+	// Held: no node may leave, and no queue move.
+	Held bool
 	// DryRun: nothing is to be done, only judged.
 	DryRun bool
 	// DropEmpty: classic queues without a message may go with their node.
@@ -94,6 +96,14 @@ const movesAtOnce = 8
 // that stay, then it stops, then the others forget it. Nothing begins before nothing would be lost by all that leave, and a node
 // that turns out to hold something after it has stopped comes back.
 func NextScaleIn(f ScaleIn) ScaleDecision {
+	d := f.nextStep()
+	if f.Held && !slices.Contains([]ScaleVerb{ScaleRest, ScaleAsk, ScaleRefuse, ScaleClean}, d.Verb) {
+		d.Verb, d.Why = ScaleWait, held
+	}
+	return d
+}
+
+func (f ScaleIn) nextStep() ScaleDecision {
 	if f.Have <= f.Want && !f.Begun && f.BrokerSilent != "" {
 		return ScaleDecision{Verb: ScaleRest}
 	}

@@ -17,6 +17,8 @@ const (
 type Spreading struct {
 	// Wanted number of nodes, which the StatefulSet has.
 	Wanted int
+	// Held: no member and no leader may move.
+	Held bool
 	// Recorded: the status says already that this is under way. Without it nothing begins but for queues that are short of members, and
 	// for leaders that have piled up.
 	Recorded bool
@@ -44,6 +46,14 @@ const leadersAtOnce = 8
 // move to nodes that have fewer, then leaders. Each step is small, and comes only when all nodes and queues are well after the
 // last one.
 func NextSpreading(f Spreading) ScaleDecision {
+	d := f.nextStep()
+	if f.Held && (d.Verb == ScaleMove || d.Verb == ScaleLead) {
+		d.Verb, d.Why = ScaleWait, held
+	}
+	return d
+}
+
+func (f Spreading) nextStep() ScaleDecision {
 	d := ScaleDecision{}
 	var nodes []string
 	for i := range f.Wanted {

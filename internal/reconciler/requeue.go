@@ -2,6 +2,7 @@ package reconciler
 
 import (
 	"context"
+	"errors"
 	"math/rand/v2"
 	"time"
 
@@ -83,3 +84,25 @@ func Later(d time.Duration) time.Duration { return d + rand.N(d/10+1) }
 
 // UnreadyInterval is how soon a cluster that is not ready, whose queues move, or whose tuning has come a step further, is looked at again.
 const UnreadyInterval = 3 * time.Second
+
+// stop ends a reconcile before its remaining steps, without a status write.
+type stop struct {
+	result ctrl.Result
+	err    error
+}
+
+func (*stop) Error() string { return "the reconcile stops" }
+
+// Stop is the error by which a step ends the reconcile with this result.
+func Stop(result ctrl.Result, err error) error { return &stop{result, err} }
+
+// IsStop tells whether an error comes from Stop.
+func IsStop(err error) bool { return errors.As(err, new(*stop)) }
+
+// ResultOf returns what was given to Stop.
+func ResultOf(err error) (ctrl.Result, error) {
+	if s, ok := errors.AsType[*stop](err); ok {
+		return s.result, s.err
+	}
+	return ctrl.Result{}, err
+}

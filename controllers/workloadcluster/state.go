@@ -1,0 +1,95 @@
+package workloadcluster
+
+import (
+	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/gate"
+	"github.com/warren-mq/warren/internal/object"
+	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/tuning"
+)
+
+// state is what one reconcile has observed and done. Each step stores its outcome in its own fields, and the status follows from them.
+type state struct {
+	Object *v1alpha1.WorkloadCluster
+	// Live objects that carry the cluster's label, but for backups.
+	Live map[object.Key]object.Object
+	// Absent are those that the API server itself does not have.
+	Absent   map[object.Key]bool
+	Identity desired.Identity
+	Jobs     []batchv1.Job // of actions
+	// through is the pod whose management API lists the queues; "" is the client Service.
+	through string
+
+	// effective is Object with the node count and the pause that apply now.
+	effective *v1alpha1.WorkloadCluster
+	// changed names the objects that this reconcile wrote.
+	changed []string
+	// holds say what the later steps must not change.
+	holds gate.Holds
+	// errs of steps. The later steps still run.
+	errs []error
+
+	// Problem that kept the pass from doing what the spec says; nil if none.
+	Problem *status.Problem
+	// Tuning that was decided; Checks compare it with the running nodes.
+	Tuning tuning.Settings
+	Checks []tuning.Check
+	// StatefulSet is nil when there is none (yet).
+	StatefulSet *appsv1.StatefulSet
+	// Outdated: this pass has changed it, and the pods may have to restart.
+	Outdated bool
+	Pods     []corev1.Pod                   // sorted by name
+	Claims   []corev1.PersistentVolumeClaim // of the nodes' volumes, sorted by name
+	// OwnsData: they may belong to the cluster.
+	OwnsData bool
+	// Budgets that others made for the pods.
+	Budgets []string
+	// Growth says what the growth of the volumes waits for; "" if for nothing.
+	Growth string
+	// Update that waits.
+	Update desired.Update
+	// OfAnotherBuild: another build of the operator rendered the StatefulSet. No update is planned for a paused cluster.
+	OfAnotherBuild bool
+	Broker         Broker
+	// Configuration that the nodes are to have, and the node that does not come up with it.
+	Configuration desired.Configuration
+	BootFailure   BootFailure
+	Plugins       Plugins
+	// Rollout is what was decided on the pods, Scale on fewer nodes than there are, Spreading on the queues' use of them.
+	Rollout   gate.Decision
+	Scale     gate.ScaleDecision
+	Spreading gate.ScaleDecision
+	// Strays are nodes that have formed clusters of their own.
+	Strays    []gate.Stray
+	HaveNodes int
+	// Stop is what was decided on nodes that stop together.
+	Stop gate.StopDecision
+	// Runtime figures by pod name.
+	Runtime map[string]broker.Runtime
+	// Critical tells by pod whether the cluster cannot spare its node.
+	Critical map[string]bool
+	// Ahead is the next version line; nil when it was not looked for.
+	Ahead *Ahead
+	// Flags are the feature flags; nil when they were not read.
+	Flags *Flags
+	// TLS that was planned.
+	TLS desired.TLS
+	// Defaults is what became of spec.defaults; nil when the broker could not be asked.
+	Defaults *Defaults
+	Admin    Admin
+	// Search for the best number of schedulers.
+	Search tuning.SearchStep
+	// Limits is what became of spec.limits; nil when the broker could not be asked.
+	Limits *Limits
+	// Definitions is what became of spec.definitionsFrom; nil when the broker could not be asked.
+	Definitions *Definitions
+	// Backups of definitions that there are, oldest first, and what came of one in this pass; nil when it was not time for one.
+	Backups []*corev1.Secret
+	Backup  *Backup
+}
