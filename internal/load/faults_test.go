@@ -54,8 +54,8 @@ func TestAPauseIsInTheLatency(t *testing.T) {
 	}
 	// The broker's pause is not the generator's error.
 	bench.Finish(&result, s)
-	if ratio := float64(result.Generator.LateSends) / float64(result.Generator.IntendedSends); ratio > 0.2 {
-		t.Errorf("%.0f %% of the sends are counted as late through the generator", 100*ratio)
+	if pacing := result.Latency.Pacing.Quantiles(); *pacing.P90Seconds > *corrected.P90Seconds/3 {
+		t.Errorf("P90 %f s is counted as the generator's delay, of %f s", *pacing.P90Seconds, *corrected.P90Seconds)
 	}
 	t.Logf("corrected P99 %.3f s, uncorrected P99 %.3f s, %d of %d late", *corrected.P99Seconds, *uncorrected.P99Seconds,
 		result.Generator.LateSends, result.Generator.IntendedSends)
