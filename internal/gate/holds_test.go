@@ -1,0 +1,31 @@
+package gate
+
+import (
+	"testing"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/status"
+)
+
+func TestHolds(t *testing.T) {
+	upgrade := &status.Problem{Reason: v1alpha1.ReasonUpgradeWaits}
+	for name, c := range map[string]struct {
+		facts HoldFacts
+		want  Holds
+	}{
+		"nothing":                      {HoldFacts{}, Holds{}},
+		"paused":                       {HoldFacts{Paused: true}, Holds{Spec: true, Pods: true, Nodes: true, Strays: true}},
+		"an expired certificate":       {HoldFacts{CutOff: true}, Holds{Pods: true, Nodes: true}},
+		"an upgrade waits":             {HoldFacts{Problem: upgrade}, Holds{Spec: true, Pods: true, Nodes: true}},
+		"an upgrade waits, scaling in": {HoldFacts{Problem: upgrade, Shrinking: true}, Holds{Spec: true, Pods: true}},
+		"another problem, scaling in":  {HoldFacts{Problem: &status.Problem{}, Shrinking: true}, Holds{Spec: true, Pods: true, Nodes: true}},
+		"rolled back":                  {HoldFacts{RolledBack: true}, Holds{Nodes: true}},
+		"just changed":                 {HoldFacts{Changed: true}, Holds{Nodes: true}},
+		"stopped":                      {HoldFacts{Stopped: true}, Holds{Pods: true}},
+	} {
+		c.facts.Stop.Verb = StopNone
+		if got := HoldsOf(c.facts); got != c.want {
+			t.Errorf("%s: %+v, want %+v", name, got, c.want)
+		}
+	}
+}
