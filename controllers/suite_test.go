@@ -94,7 +94,7 @@ func run(m *testing.M) (int, error) {
 	if testing.Verbose() {
 		said = os.Stderr
 	}
-	ctrl.SetLogger(zap.New(zap.UseDevMode(true), zap.WriteTo(said)))
+	ctrl.SetLogger(zap.New(zap.UseDevMode(true), zap.JSONEncoder(), zap.WriteTo(io.MultiWriter(said, &operatorLog))))
 	scheme := runtime.NewScheme()
 	for _, add := range []func(*runtime.Scheme) error{clientgoscheme.AddToScheme, v1alpha1.AddToScheme} {
 		if err := add(scheme); err != nil {
@@ -144,7 +144,7 @@ func run(m *testing.M) (int, error) {
 	if err != nil || code != 0 {
 		return code, err
 	}
-	return code, superfluous(log)
+	return code, errors.Join(superfluous(log), operatorLog.unexplained())
 }
 
 // fakeNetwork finds the fake broker of a cluster by the host names that Warren builds.

@@ -2,6 +2,7 @@
 package benchmark
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -28,6 +29,7 @@ import (
 	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/writelog"
 )
 
 // Channel is told of what happened. The address is a secret, and no error holds any of it.
@@ -98,6 +100,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 
 // carryOut does what was decided.
 func (r *Reconciler) carryOut(ctx context.Context, seen observed, scenarios []bench.Scenario, outcome *Benchmark) error {
+	ctx = writelog.WithReason(ctx, cmp.Or(outcome.Decision.Message, "spec.history"))
 	b := outcome.Object
 	switch outcome.Decision.Verb {
 	case plan.Start:

@@ -16,10 +16,12 @@ import (
 	"github.com/warren-mq/warren/internal/bench/plan"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/writelog"
 )
 
 // finalize lets a Benchmark go once nothing of its run is left on the broker. Its objects are collected by Kubernetes.
 func (r *Reconciler) finalize(ctx context.Context, b *v1alpha1.Benchmark, seen observed) (ctrl.Result, error) {
+	ctx = writelog.WithReason(ctx, "the Benchmark is being deleted")
 	r.Metrics.forget(b.Namespace, b.Name)
 	if !slices.Contains(b.Finalizers, v1alpha1.FinalizerBenchmark) {
 		return ctrl.Result{}, nil

@@ -27,6 +27,7 @@ import (
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/execution"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/writelog"
 )
 
 // Reconciler plans how clusters are split, and has QueueMigrations carry out the plans that are approved. To the source it never writes.
@@ -61,6 +62,7 @@ const planPolls = 4
 
 // Reconcile does one pass over one ClusterSplit: it looks at the clusters when that is due, and follows the migrations.
 func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
+	ctx = writelog.WithReason(ctx, "executing the approved plan")
 	var s v1alpha1.ClusterSplit
 	if err := r.Reader.Cached.Get(ctx, request.NamespacedName, &s); err != nil {
 		return ctrl.Result{}, client.IgnoreNotFound(err)
@@ -186,6 +188,7 @@ func (r *Reconciler) keep(ctx context.Context, s *v1alpha1.ClusterSplit, p *spli
 
 // write the ConfigMaps of a plan, and answer their names.
 func (r *Reconciler) write(ctx context.Context, s *v1alpha1.ClusterSplit, which string, p *split.Plan, live map[object.Key]object.Object) ([]string, error) {
+	ctx = writelog.WithReason(ctx, "storing plan "+p.Hash)
 	pages, err := split.Pages(s, which, p)
 	if err != nil {
 		return nil, err

@@ -17,6 +17,7 @@ import (
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/execution"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/writelog"
 )
 
 // carryOut tells applications where the queues of a plan are, and makes the migrations that it needs if it is approved. It answers all that there are
@@ -140,6 +141,7 @@ func (r *Reconciler) meanwhile(ctx context.Context, s *v1alpha1.ClusterSplit, is
 
 // tellRoutes keeps the routes of all applications of the split. layouts are nil when nothing new is known of the plan.
 func (r *Reconciler) tellRoutes(ctx context.Context, s *v1alpha1.ClusterSplit, layouts map[string]*migration.Layout, migrations []*v1alpha1.QueueMigration) error {
+	ctx = writelog.WithReason(ctx, "the routes of applications changed")
 	live, parts, err := SplitRoutes(ctx, r.Reader, s, migrations)
 	if err != nil || live == nil && layouts == nil {
 		return err
@@ -208,6 +210,7 @@ func (r *Reconciler) bindClass(ctx context.Context, s *v1alpha1.ClusterSplit, cl
 
 // finalize has the migrations leave the brokers. Queues, messages, clusters and the routes of applications stay.
 func (r *Reconciler) finalize(ctx context.Context, s *v1alpha1.ClusterSplit) (ctrl.Result, error) {
+	ctx = writelog.WithReason(ctx, "the ClusterSplit is being deleted")
 	migrations, err := MigrationsOf(ctx, r.Reader, s, true)
 	if err != nil {
 		return ctrl.Result{}, err

@@ -14,11 +14,13 @@ import (
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/writelog"
 )
 
 // prepare gives a target what its queues need, and changes nothing that it has. It answers what is still waited for; "" when all is there. Until
 // then no queue begins to move there, so that a half of it serves nobody.
 func (r *Reconciler) prepare(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, key string) (waits string, err error) {
+	ctx = writelog.WithReason(ctx, "preparing target "+key)
 	clusters, err := r.Reader.Clusters(ctx, nil)
 	if err != nil {
 		return "", err

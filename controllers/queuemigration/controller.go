@@ -25,6 +25,7 @@ import (
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/split/execution"
+	"github.com/warren-mq/warren/internal/writelog"
 )
 
 // Reconciler moves queues from one cluster to another.
@@ -55,6 +56,7 @@ const migrationLook = 2 * time.Second
 
 // Reconcile does one pass over one migration: it records steps, or carries out the recorded ones.
 func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
+	ctx = writelog.WithReason(ctx, "moving queues")
 	var m v1alpha1.QueueMigration
 	if err := r.Reader.Cached.Get(ctx, request.NamespacedName, &m); err != nil {
 		return ctrl.Result{}, client.IgnoreNotFound(err)
@@ -164,10 +166,10 @@ func (r *Reconciler) observe(ctx context.Context, m *v1alpha1.QueueMigration, so
 
 // carryOut what was decided, but for what applications pause for.
 func (r *Reconciler) carryOut(ctx context.Context, m *v1alpha1.QueueMigration, d migration.Decision, source, target reconciler.End, in migration.Input) error {
-	if err := broker.SendAll(ctx, source.Client, d.Mark); err != nil {
+	if err := broker.SendAll(writelog.WithReason(ctx, "marking the progress of the migration"), source.Client, d.Mark); err != nil {
 		return err
 	}
-	if err := broker.SendAll(ctx, target.Client, d.Prepare); err != nil {
+	if err := broker.SendAll(writelog.WithReason(ctx, "preparing the target"), target.Client, d.Prepare); err != nil {
 		return err
 	}
 	r.reportPolicies(m, d.Prepare)
@@ -241,6 +243,7 @@ func (r *Reconciler) forget(m *v1alpha1.QueueMigration) {
 // tellRoutes keeps the routes of applications as the recorded steps say.
 func (r *Reconciler) tellRoutes(ctx context.Context, m *v1alpha1.QueueMigration, source, target reconciler.End,
 	in migration.Input) error {
+	ctx = writelog.WithReason(ctx, "the routes of applications changed")
 	text, err := migration.FindHelpers(in).Routes(m, source.Where, target.Where, migration.Ways(in))
 	if err != nil {
 		return err
@@ -284,7 +287,7 @@ func (r *Reconciler) tellUndone(ctx context.Context, m *v1alpha1.QueueMigration,
 // remove old queues. The broker refuses where somebody has come back to one, which is seen in the next pass.
 func (r *Reconciler) remove(ctx context.Context, m *v1alpha1.QueueMigration, actions []broker.Action, source reconciler.End) error {
 	for _, action := range actions {
-		switch err := broker.Send(ctx, source.Client, action); {
+		switch err := broker.Send(writelog.WithReason(ctx, action.Why), source.Client, action); {
 		case broker.KindOf(err) == broker.Invalid:
 		case err != nil:
 			return err

@@ -17,10 +17,12 @@ import (
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/writelog"
 )
 
 // finalize ends what the migration runs on the brokers. Queues, messages and the routes of applications stay as they are.
 func (r *Reconciler) finalize(ctx context.Context, m *v1alpha1.QueueMigration) (ctrl.Result, error) {
+	ctx = writelog.WithReason(ctx, "the QueueMigration is being deleted")
 	err := r.leave(ctx, m)
 	var gone *status.Problem
 	waited := r.Now().Sub(m.DeletionTimestamp.Time)

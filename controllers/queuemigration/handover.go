@@ -14,6 +14,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/writelog"
 )
 
 // tellEvery is how often publishers are asked while they pause.
@@ -21,6 +22,7 @@ const tellEvery = 30 * time.Millisecond
 
 // handOver tries once to have publishers go to the target, and says how long they paused for it.
 func (r *Reconciler) handOver(ctx context.Context, m *v1alpha1.QueueMigration, h migration.HandOver, source, target reconciler.End) time.Duration {
+	ctx = writelog.WithReason(ctx, "handing publishers over to the target")
 	began := r.Now()
 	within, cancel := context.WithTimeout(ctx, h.Within)
 	defer cancel()
@@ -121,6 +123,7 @@ func (r *Reconciler) do(ctx context.Context, m *v1alpha1.QueueMigration, deed mi
 
 // fence keeps users out of the source, or lets them in, as was decided.
 func (r *Reconciler) fence(ctx context.Context, m *v1alpha1.QueueMigration, d migration.Decision, source reconciler.End) error {
+	ctx = writelog.WithReason(ctx, "spec.fencedUsers")
 	if err := keepOut(ctx, d.KeepOut, source); err != nil {
 		return err
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/writelog"
 )
 
 // probePolls is for how many poll intervals a rejection by the target is reused. Each probe creates and deletes a quorum queue.
@@ -32,7 +33,7 @@ func (r *Reconciler) redeclaration(ctx context.Context, m *v1alpha1.QueueMigrati
 	if accepted || (known && r.Now().Sub(last.at) < probePolls*r.PollInterval) {
 		return &last.result, nil
 	}
-	result, err := target.Client.Redeclaration(ctx, m.Spec.VHost, migration.ProbeName(m))
+	result, err := target.Client.Redeclaration(writelog.WithReason(ctx, "testing how the target treats redeclarations"), m.Spec.VHost, migration.ProbeName(m))
 	if err != nil {
 		return nil, err
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/writelog"
 )
 
 const (
@@ -47,6 +48,7 @@ type replacing struct {
 
 // replace queues by quorum queues of the same names, and say for how long nobody was connected. It goes on when Warren is told to end, since the vhost is closed.
 func (r *Reconciler) replace(ctx context.Context, m *v1alpha1.QueueMigration, round migration.Replacement, at reconciler.End, can broker.Capabilities) (time.Duration, error) {
+	ctx = writelog.WithReason(ctx, "converting queues to quorum queues")
 	do := &replacing{Reconciler: r, m: m, round: round, api: at.Client, can: can}
 	stage := migration.Claim
 	if len(round.Queues) == 0 {

@@ -12,10 +12,12 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/writelog"
 )
 
 // revoke removes the shovels and logins of a migration whose grant was revoked: they would keep taking messages without the operator.
 func (r *Reconciler) revoke(ctx context.Context, m *v1alpha1.QueueMigration) error {
+	ctx = writelog.WithReason(ctx, "the grant was revoked")
 	if revoked, err := Revoked(ctx, r.Reader, m); err != nil || !revoked {
 		return err
 	}

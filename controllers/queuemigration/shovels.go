@@ -11,6 +11,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/writelog"
 )
 
 // fetchAtOnce is how many messages may be on their way between two clusters, and so come twice when the connection breaks.
@@ -21,6 +22,7 @@ const fetchAtOnce = 1000
 func (r *Reconciler) obey(ctx context.Context, m *v1alpha1.QueueMigration, o migration.ShovelOrder,
 	source, target reconciler.End, in migration.Input,
 ) error {
+	ctx = writelog.WithReason(ctx, o.Why)
 	if err := stopShovel(ctx, m, o, target); err != nil {
 		return err
 	}

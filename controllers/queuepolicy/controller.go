@@ -26,6 +26,7 @@ import (
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/writelog"
 )
 
 // Reconciler keeps the brokers' policies as the QueuePolicies say.
@@ -42,6 +43,7 @@ type Reconciler struct {
 
 // Reconcile does one pass over one policy: over each cluster that it is for or has to leave, and one status write.
 func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
+	ctx = writelog.WithReason(ctx, "the QueuePolicy requires it")
 	var object v1alpha1.QueuePolicy
 	if err := r.Reader.Cached.Get(ctx, request.NamespacedName, &object); err != nil {
 		return ctrl.Result{}, client.IgnoreNotFound(err)
@@ -80,7 +82,7 @@ func byKey(clusters map[string]PolicyOn) []PolicyOn {
 
 // act carries out one action, and says so.
 func (r *Reconciler) act(ctx context.Context, api broker.Client, p *v1alpha1.QueuePolicy, action broker.Action) error {
-	err := broker.Send(ctx, api, action)
+	err := broker.Send(writelog.WithReason(ctx, action.Why), api, action)
 	if removes(action.Verb) && broker.IsInvalid(err) { // it got a message or a user since it was looked at
 		r.Events.Eventf(p, nil, corev1.EventTypeNormal, eventDeadLettersKept, string(action.Verb), "%s", reconciler.Note(broker.Subject(action)+" stays: "+err.Error()))
 		return nil

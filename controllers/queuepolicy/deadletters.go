@@ -13,6 +13,7 @@ import (
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/writelog"
 )
 
 const eventDeadLettersKept = "DeadLettersKept"
@@ -61,7 +62,7 @@ func (v *visit) tidy(ctx context.Context) error {
 // takeAway carries out what was decided about a record of before.
 func (v *visit) takeAway(ctx context.Context, left *v1alpha1.OwnedDeadLetter, actions []broker.Action) error {
 	for _, action := range actions {
-		err := broker.Send(ctx, v.api, action)
+		err := broker.Send(writelog.WithReason(ctx, action.Why), v.api, action)
 		v.r.wrote(v.object, v.api.UID)
 		v.out.LookAgain = settleInterval
 		if broker.IsInvalid(err) { // it got a message or a user since it was looked at

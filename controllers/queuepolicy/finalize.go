@@ -15,6 +15,7 @@ import (
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/policy/rollout"
 	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/writelog"
 )
 
 // finalize removes what this object owns from every broker, and lets the object go. It never waits for a cluster that is
@@ -106,7 +107,7 @@ func (r *Reconciler) remove(ctx context.Context, p *v1alpha1.QueuePolicy, leave 
 	}, keep)
 	defer r.wrote(p, api.UID)
 	for _, action := range departure.Actions {
-		if err := broker.Send(ctx, api, action); err != nil {
+		if err := broker.Send(writelog.WithReason(ctx, action.Why), api, action); err != nil {
 			return err
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/writelog"
 )
 
 // backups saves the definitions when that is due, unless the cluster is paused.
@@ -30,6 +31,7 @@ func (r *Reconciler) backups(ctx context.Context, s *state) error {
 
 // saveBefore saves the definitions before a change that cannot be taken back, if the spec wants that.
 func (r *Reconciler) saveBefore(ctx context.Context, c *v1alpha1.WorkloadCluster) error {
+	ctx = writelog.WithReason(ctx, "definitionsBackup.beforeChanges")
 	if c.Spec.DefinitionsBackup.BeforeChanges != v1alpha1.BackupAlways {
 		return nil
 	}

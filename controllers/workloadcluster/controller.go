@@ -23,6 +23,7 @@ import (
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/writelog"
 )
 
 // Reconciler keeps RabbitMQ clusters as their specs say.
@@ -37,27 +38,31 @@ type Reconciler struct {
 }
 
 // steps run in this order. Each is in the file of its name; brokerNodes and nodeRuntime, which only read, are in nodes.go.
-var steps = []func(*Reconciler, context.Context, *state) error{
-	(*Reconciler).namespaceDeletion,
-	(*Reconciler).dataOwnership,
-	(*Reconciler).brokerNodes,
-	(*Reconciler).credentials,
-	(*Reconciler).objects,
-	(*Reconciler).nodeRuntime,
-	(*Reconciler).rollingUpdate,
-	(*Reconciler).scaleIn,
-	(*Reconciler).rebalance,
-	(*Reconciler).plugins,
-	(*Reconciler).membership,
-	(*Reconciler).volumes,
-	(*Reconciler).dataVersions,
-	(*Reconciler).featureFlags,
-	(*Reconciler).defaults,
-	(*Reconciler).limits,
-	(*Reconciler).definitions,
-	(*Reconciler).backups,
-	(*Reconciler).schedulers,
-	(*Reconciler).diagnostics,
+var steps = []struct {
+	run func(*Reconciler, context.Context, *state) error
+	// reason is logged with the step's writes, unless it has a more specific one.
+	reason string
+}{
+	{(*Reconciler).namespaceDeletion, "the namespace is being deleted"},
+	{(*Reconciler).dataOwnership, "storage.deletionPolicy"},
+	{(*Reconciler).brokerNodes, ""},
+	{(*Reconciler).credentials, "the administrator's credentials"},
+	{(*Reconciler).objects, "it differs from the spec"},
+	{(*Reconciler).nodeRuntime, ""},
+	{(*Reconciler).rollingUpdate, "rolling update"},
+	{(*Reconciler).scaleIn, "scale-in"},
+	{(*Reconciler).rebalance, "rebalancing quorum queues"},
+	{(*Reconciler).plugins, "spec.plugins"},
+	{(*Reconciler).membership, "a node formed a separate cluster"},
+	{(*Reconciler).volumes, "adopting or protecting a volume"},
+	{(*Reconciler).dataVersions, "recording what runs on a volume"},
+	{(*Reconciler).featureFlags, "all nodes support the feature flag"},
+	{(*Reconciler).defaults, "spec.defaults"},
+	{(*Reconciler).limits, "spec.limits"},
+	{(*Reconciler).definitions, "spec.definitionsFrom"},
+	{(*Reconciler).backups, "spec.definitionsBackup"},
+	{(*Reconciler).schedulers, "scheduler tuning"},
+	{(*Reconciler).diagnostics, ""},
 }
 
 // +kubebuilder:rbac:groups=rabbitmq.warren.dev,resources=workloadclusters,verbs=list;watch;patch
@@ -81,9 +86,11 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		return ctrl.Result{}, err
 	}
 	for _, step := range steps {
-		if err := step(r, work, s); reconciler.IsStop(err) { // a stale cache, or the namespace is being deleted
+		err := step.run(r, writelog.WithReason(work, step.reason), s)
+		if reconciler.IsStop(err) { // a stale cache, or the namespace is being deleted
 			return reconciler.ResultOf(err)
-		} else if err != nil {
+		}
+		if err != nil {
 			s.errs = append(s.errs, err)
 		}
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/writelog"
 )
 
 // +kubebuilder:rbac:groups=admissionregistration.k8s.io,resources=validatingadmissionpolicybindings,resourceNames=kept-data.rabbitmq.warren.dev,verbs=get
@@ -87,6 +88,7 @@ func (r *Reconciler) settle(ctx context.Context, c *v1alpha1.WorkloadCluster) (b
 // finalize lets a cluster go once what becomes of its pods and data is as the spec says in the end; at once if they are to be left
 // (kubectl delete --cascade=orphan).
 func (r *Reconciler) finalize(ctx context.Context, c *v1alpha1.WorkloadCluster) (ctrl.Result, error) {
+	ctx = writelog.WithReason(ctx, "the WorkloadCluster is being deleted")
 	ours := func(finalizer string) bool {
 		return finalizer == v1alpha1.FinalizerWorkloadCluster || finalizer == v1alpha1.FinalizerPods
 	}

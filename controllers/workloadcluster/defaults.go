@@ -13,6 +13,7 @@ import (
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/writelog"
 )
 
 // defaults brings the broker to spec.defaults unless held.
@@ -52,7 +53,7 @@ func (r *Reconciler) tryDefaults(ctx context.Context, s *state) (policy.Defaults
 		return plan, nil
 	}
 	for _, action := range plan.Actions {
-		if err := broker.Send(ctx, api, action); err != nil {
+		if err := broker.Send(writelog.WithReason(ctx, action.Why), api, action); err != nil {
 			return plan, err
 		}
 		r.Events.Eventf(c, nil, corev1.EventTypeNormal, "DefaultsWritten", string(action.Verb), "%s", reconciler.Note(fmt.Sprintf("%s: %s", broker.Subject(action), action.Why)))

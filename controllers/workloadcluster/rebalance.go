@@ -16,6 +16,7 @@ import (
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/writelog"
 )
 
 // rebalance takes the next step towards quorum queues that make use of all nodes, once no node is to leave. What it waits for while it is
@@ -52,6 +53,7 @@ func (r *Reconciler) rebalance(ctx context.Context, s *state) error {
 
 // spreadNow takes one step of spreading; recorded tells whether the status says that queues are on their way.
 func (r *Reconciler) spreadNow(ctx context.Context, s *state, next gate.ScaleDecision, recorded bool) (_ gate.ScaleDecision, err error) {
+	ctx = writelog.WithReason(ctx, next.Why)
 	waits := ""
 	switch next.Verb {
 	case gate.ScaleMove:

@@ -15,6 +15,7 @@ import (
 	"github.com/warren-mq/warren/internal/gate"
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/writelog"
 )
 
 // +kubebuilder:rbac:groups="",resources=pods,verbs=list;watch;delete
@@ -51,6 +52,7 @@ func (r *Reconciler) rollingUpdate(ctx context.Context, s *state) error {
 }
 
 func (r *Reconciler) carryOut(ctx context.Context, s *state, next gate.Decision) (gate.Decision, error) {
+	ctx = writelog.WithReason(ctx, next.Why)
 	c := s.Object
 	i := slices.IndexFunc(s.Pods, func(p corev1.Pod) bool { return p.Name == next.Pod })
 	if i < 0 || next.Verb != gate.Evict && next.Verb != gate.Replace {

@@ -12,6 +12,7 @@ import (
 	"github.com/warren-mq/warren/internal/gate"
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/writelog"
 )
 
 // scaleIn takes the next step towards fewer nodes, unless the nodes stop or start together.
@@ -40,6 +41,7 @@ func (r *Reconciler) scaleIn(ctx context.Context, s *state) error {
 // +kubebuilder:rbac:groups=batch,resources=jobs,verbs=get;list;watch;create;patch;delete
 
 func (r *Reconciler) takeStep(ctx context.Context, s *state, next gate.ScaleDecision) (gate.ScaleDecision, error) {
+	ctx = writelog.WithReason(ctx, next.Why)
 	c := s.Object
 	var err error
 	waits := ""

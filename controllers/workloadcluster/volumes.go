@@ -14,6 +14,7 @@ import (
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/writelog"
 )
 
 // +kubebuilder:rbac:groups="",resources=persistentvolumeclaims,verbs=get;list;watch;patch
@@ -42,6 +43,7 @@ func (r *Reconciler) volumes(ctx context.Context, s *state) error {
 // growVolumes takes the next step of a growth, after all else is as the spec says. The StatefulSet goes last, when every
 // claim has been accepted by the API server: a refusal leaves the cluster as it was.
 func (r *Reconciler) growVolumes(ctx context.Context, s *state, growth desired.Growth) (changed []string, problem *status.Problem, err error) {
+	ctx = writelog.WithReason(ctx, "storage.size increased")
 	for _, edit := range growth.Claims {
 		err := r.Writer.Edits(ctx, []object.Edit{edit})
 		switch {

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
@@ -18,6 +19,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/object"
+	"github.com/warren-mq/warren/internal/writelog"
 )
 
 // FieldManager is the name under which Warren owns fields.
@@ -31,6 +33,7 @@ func (w Writer) Objects(ctx context.Context, plan object.Plan) (changed []string
 	for _, intent := range plan.Apply {
 		u := &unstructured.Unstructured{Object: intent}
 		err := w.Client.Apply(ctx, client.ApplyConfigurationFromUnstructured(u), client.FieldOwner(FieldManager), client.ForceOwnership)
+		err = w.logged(ctx, "apply", u, err)
 		if err != nil {
 			return changed, fmt.Errorf("apply %s %s: %w", u.GetKind(), u.GetName(), err)
 		}
@@ -47,7 +50,7 @@ func (w Writer) Objects(ctx context.Context, plan object.Plan) (changed []string
 
 // Create makes an object that is not there. One that is there stays as it is: an error that says so.
 func (w Writer) Create(ctx context.Context, object client.Object) error {
-	if err := w.Client.Create(ctx, object, client.FieldOwner(FieldManager)); err != nil {
+	if err := w.logged(ctx, "create", object, w.Client.Create(ctx, object, client.FieldOwner(FieldManager))); err != nil {
 		return fmt.Errorf("create %s %s: %w", object.GetObjectKind().GroupVersionKind().Kind, object.GetName(), err)
 	}
 	return nil
@@ -67,6 +70,7 @@ func (w Writer) Delete(ctx context.Context, objects ...object.Object) error {
 func (w Writer) delete(ctx context.Context, object object.Object) error {
 	uid := object.GetUID()
 	err := w.Client.Delete(ctx, object, client.Preconditions{UID: &uid}, client.PropagationPolicy(metav1.DeletePropagationBackground))
+	err = w.logged(ctx, "delete", object, err)
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("delete %s %s: %w", object.GetObjectKind().GroupVersionKind().Kind, object.GetName(), err)
 	}
@@ -78,6 +82,7 @@ func (w Writer) delete(ctx context.Context, object object.Object) error {
 func (w Writer) Orphan(ctx context.Context, object client.Object) error {
 	uid, version := object.GetUID(), object.GetResourceVersion()
 	err := w.Client.Delete(ctx, object, client.Preconditions{UID: &uid, ResourceVersion: &version}, client.PropagationPolicy(metav1.DeletePropagationOrphan))
+	err = w.logged(ctx, "delete and orphan", object, err)
 	if client.IgnoreNotFound(err) != nil && !apierrors.IsConflict(err) {
 		return fmt.Errorf("delete %T %s without what it owns: %w", object, object.GetName(), err)
 	}
@@ -87,11 +92,13 @@ func (w Writer) Orphan(ctx context.Context, object client.Object) error {
 // AddFinalizer puts the finalizer on an object that does not have it. The object's version guards the write, so that
 // nothing is added to an object that somebody began to delete.
 func (w Writer) AddFinalizer(ctx context.Context, object client.Object, finalizer string) error {
+	ctx = writelog.WithReason(ctx, "its deletion needs cleanup")
 	return w.patchMetadata(ctx, object, func(o client.Object) bool { return controllerutil.AddFinalizer(o, finalizer) })
 }
 
 // RemoveFinalizer takes finalizers off an object that may be gone already.
 func (w Writer) RemoveFinalizer(ctx context.Context, object client.Object, finalizers ...string) error {
+	ctx = writelog.WithReason(ctx, "its deletion needs no further cleanup")
 	return client.IgnoreNotFound(w.patchMetadata(ctx, object, func(o client.Object) (changed bool) {
 		for _, finalizer := range finalizers {
 			changed = controllerutil.RemoveFinalizer(o, finalizer) || changed
@@ -106,57 +113,32 @@ func (w Writer) patchMetadata(ctx context.Context, object client.Object, change 
 		return nil
 	}
 	patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
-	return w.Client.Patch(ctx, object, patch, client.FieldOwner(FieldManager))
+	return w.logged(ctx, "update finalizers", object, w.Client.Patch(ctx, object, patch, client.FieldOwner(FieldManager)))
 }
 
 // ClusterStatus writes the status if it differs, and says whether it did.
 func (w Writer) ClusterStatus(ctx context.Context, object *v1alpha1.WorkloadCluster, status v1alpha1.WorkloadClusterStatus) (written bool, err error) {
-	if equality.Semantic.DeepEqual(object.Status, status) {
-		return false, nil
-	}
-	before := object.DeepCopy()
-	object.Status = status
-	return true, w.patchStatus(ctx, object, before)
+	return writeStatus(ctx, w, object, &object.Status, status, status.Conditions)
 }
 
 // PolicyStatus writes the status if it differs, and says whether it did.
 func (w Writer) PolicyStatus(ctx context.Context, object *v1alpha1.QueuePolicy, status v1alpha1.QueuePolicyStatus) (written bool, err error) {
-	if equality.Semantic.DeepEqual(object.Status, status) {
-		return false, nil
-	}
-	before := object.DeepCopy()
-	object.Status = status
-	return true, w.patchStatus(ctx, object, before)
+	return writeStatus(ctx, w, object, &object.Status, status, status.Conditions)
 }
 
 // BenchmarkStatus writes the status if it differs, and says whether it did.
 func (w Writer) BenchmarkStatus(ctx context.Context, object *v1alpha1.Benchmark, status v1alpha1.BenchmarkStatus) (written bool, err error) {
-	if equality.Semantic.DeepEqual(object.Status, status) {
-		return false, nil
-	}
-	before := object.DeepCopy()
-	object.Status = status
-	return true, w.patchStatus(ctx, object, before)
+	return writeStatus(ctx, w, object, &object.Status, status, status.Conditions)
 }
 
 // SplitStatus writes the status if it differs, and says whether it did.
 func (w Writer) SplitStatus(ctx context.Context, object *v1alpha1.ClusterSplit, status v1alpha1.ClusterSplitStatus) (written bool, err error) {
-	if equality.Semantic.DeepEqual(object.Status, status) {
-		return false, nil
-	}
-	before := object.DeepCopy()
-	object.Status = status
-	return true, w.patchStatus(ctx, object, before)
+	return writeStatus(ctx, w, object, &object.Status, status, status.Conditions)
 }
 
 // MigrationStatus writes the status if it differs, and says whether it did.
 func (w Writer) MigrationStatus(ctx context.Context, object *v1alpha1.QueueMigration, status v1alpha1.QueueMigrationStatus) (written bool, err error) {
-	if equality.Semantic.DeepEqual(object.Status, status) {
-		return false, nil
-	}
-	before := object.DeepCopy()
-	object.Status = status
-	return true, w.patchStatus(ctx, object, before)
+	return writeStatus(ctx, w, object, &object.Status, status, status.Conditions)
 }
 
 // handBackManager owns what the pods of a run write.
@@ -169,7 +151,7 @@ func (w Writer) HandBack(ctx context.Context, namespace, name string, data map[s
 		return err
 	}
 	into := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
-	return w.Client.Patch(ctx, into, client.RawPatch(types.MergePatchType, patch), client.FieldOwner(handBackManager))
+	return w.logged(ctx, "patch", into, w.Client.Patch(ctx, into, client.RawPatch(types.MergePatchType, patch), client.FieldOwner(handBackManager)))
 }
 
 // personManager owns what a person orders through the command line.
@@ -184,11 +166,20 @@ func (w Writer) Order(ctx context.Context, object client.Object, fields map[stri
 	return w.Client.Patch(ctx, object, client.RawPatch(types.MergePatchType, patch), client.FieldOwner(personManager))
 }
 
-// patchStatus is guarded by the object's version: a leader that lost its lease, or a pass that read a stale cache, may
-// not write over what a later one found.
-func (w Writer) patchStatus(ctx context.Context, object, before client.Object) error {
-	patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
-	return w.Client.Status().Patch(ctx, object, patch, client.FieldOwner(FieldManager))
+// writeStatus is guarded by the object's version: a leader that lost its lease, or a pass that read a stale cache, may
+// not write over what a later one found. field is the status of obj.
+func writeStatus[S any](ctx context.Context, w Writer, obj client.Object, field *S, next S, conditions []metav1.Condition) (bool, error) {
+	if equality.Semantic.DeepEqual(*field, next) {
+		return false, nil
+	}
+	patch := client.MergeFromWithOptions(obj.DeepCopyObject().(client.Object), client.MergeFromWithOptimisticLock{})
+	*field = next
+	reason := "the status changed"
+	if ready := meta.FindStatusCondition(conditions, v1alpha1.ConditionReady); ready != nil {
+		reason += fmt.Sprintf("; Ready is %s (%s)", ready.Status, ready.Reason)
+	}
+	err := w.Client.Status().Patch(ctx, obj, patch, client.FieldOwner(FieldManager))
+	return true, w.logged(writelog.WithReason(ctx, reason), "update status", obj, err)
 }
 
 // Edits carries out changes of objects that are there. Their versions guard them: what was decided on another is void.
@@ -196,7 +187,7 @@ func (w Writer) Edits(ctx context.Context, edits []object.Edit) error {
 	for _, edit := range edits {
 		before, after := edit.Before.(client.Object), edit.After.(client.Object)
 		patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
-		if err := w.Client.Patch(ctx, after, patch, client.FieldOwner(FieldManager)); client.IgnoreNotFound(err) != nil {
+		if err := w.logged(ctx, "patch", after, w.Client.Patch(ctx, after, patch, client.FieldOwner(FieldManager))); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("change %T %s: %w", after, after.GetName(), err)
 		}
 	}

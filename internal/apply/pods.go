@@ -28,6 +28,7 @@ func (w Writer) Evict(ctx context.Context, pod *corev1.Pod) (refused string, err
 	limited, cancel := context.WithTimeout(ctx, evictTime)
 	defer cancel()
 	err = w.Client.SubResource("eviction").Create(limited, pod, eviction)
+	err = w.logged(ctx, "evict", pod, err)
 	switch {
 	case err != nil && limited.Err() != nil && ctx.Err() == nil:
 		return "the API server did not decide in time", nil
@@ -55,6 +56,7 @@ func (w Writer) Make(ctx context.Context, obj object.Object) error {
 func (w Writer) Replace(ctx context.Context, pod *corev1.Pod) error {
 	uid, version := pod.UID, pod.ResourceVersion
 	err := w.Client.Delete(ctx, pod, client.Preconditions{UID: &uid, ResourceVersion: &version})
+	err = w.logged(ctx, "delete", pod, err)
 	if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
 		return fmt.Errorf("delete pod %s: %w", pod.Name, err)
 	}

@@ -2,6 +2,7 @@ package management
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -17,6 +18,7 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/writelog"
 )
 
 // client is one user of one broker cluster.
@@ -169,6 +171,9 @@ func (c *client) sendOnce(ctx context.Context, what call, address *url.URL) (ans
 	c.pool.beforeUse()
 	got, err := exchange(c.pool.http, what.op, request, limit, c.options.MaxResponse)
 	c.pool.afterUse(got.status >= http.StatusInternalServerError)
+	if what.method != http.MethodGet {
+		writelog.Log(ctx, what.method, address.Host+address.EscapedPath(), cmp.Or(http.StatusText(got.status), "Failed"))
+	}
 	return got, err
 }
 
