@@ -103,9 +103,9 @@ linters:
         management:
           list-mode: lax
           files: ["${base-path}/internal/broker/management/**", "!$test"]
-          allow: [github.com/warren-mq/warren/internal/broker$]
+          allow: [github.com/warren-mq/warren/internal/broker$, github.com/warren-mq/warren/internal/writelog]
           deny:
-            - {pkg: github.com/warren-mq/warren, desc: "the adapter knows broker and nothing else of Warren"}
+            - {pkg: github.com/warren-mq/warren, desc: "the adapter knows broker and nothing else of Warren but the write log"}
             - {pkg: k8s.io, desc: "the adapter knows nothing of Kubernetes"}
             - {pkg: sigs.k8s.io, desc: "the adapter knows nothing of Kubernetes"}
 
@@ -124,7 +124,10 @@ linters:
             - "${base-path}/internal/migration/**"
             - "${base-path}/internal/bench/plan/**"
             - "${base-path}/internal/bench/job/**"
+            - "${base-path}/internal/object/**"
             - "${base-path}/internal/status/**"
+            - "!${base-path}/internal/status/statustest/**"
+            - "${base-path}/controllers/*/*status.go"
             - "${base-path}/internal/plugin/page/**"
             - "!$test"
           allow:
@@ -136,7 +139,7 @@ linters:
              github.com/warren-mq/warren/internal/gate, github.com/warren-mq/warren/internal/policy,
              github.com/warren-mq/warren/internal/schedule, github.com/warren-mq/warren/internal/numbers, github.com/warren-mq/warren/internal/definitions,
              github.com/warren-mq/warren/internal/split, github.com/warren-mq/warren/internal/migration,
-             github.com/warren-mq/warren/internal/bench, github.com/warren-mq/warren/internal/status]
+             github.com/warren-mq/warren/internal/bench, github.com/warren-mq/warren/internal/status$, github.com/warren-mq/warren/internal/object]
           deny:
             - {pkg: math/rand, desc: "chance is an argument here"}
         # bench is as pure, and reads and writes formats that have libraries of their own.
@@ -162,8 +165,18 @@ linters:
              github.com/warren-mq/warren/internal/numbers]
           deny:
             - {pkg: math/rand, desc: "chance is an argument here"}
-        # They import one another downwards only: tuning and definitions, then desired and policy and gate, then split and migration and
-        # bench, then status.
+        # They import one another downwards only: object and status, tuning and definitions, then desired and policy and gate, then split
+        # and migration and bench.
+        object-status-writelog:
+          list-mode: lax
+          files: ["${base-path}/internal/object/**", "${base-path}/internal/status/**", "${base-path}/internal/writelog/**", "!$test"]
+          deny:
+            - {pkg: github.com/warren-mq/warren/internal, desc: "object, status and writelog import no other internal package"}
+        migration:
+          list-mode: lax
+          files: ["${base-path}/internal/migration/**", "!$test"]
+          deny:
+            - {pkg: github.com/warren-mq/warren/internal/desired, desc: "migration takes plans and labels from object"}
         tuning-stands-alone:
           list-mode: lax
           files: ["${base-path}/internal/tuning/**", "!$test"]
@@ -187,13 +200,15 @@ linters:
             - "!$test"
           allow:
             [github.com/warren-mq/warren/internal/broker, github.com/warren-mq/warren/internal/definitions,
-             github.com/warren-mq/warren/internal/schedule, github.com/warren-mq/warren/internal/tuning]
+             github.com/warren-mq/warren/internal/schedule, github.com/warren-mq/warren/internal/tuning,
+             github.com/warren-mq/warren/internal/object, github.com/warren-mq/warren/internal/status]
           deny:
             - {pkg: github.com/warren-mq/warren/internal, desc: "desired, policy and gate import only tuning, schedule and definitions of the pure packages"}
         policy-rollout:
           list-mode: lax
           files: ["${base-path}/internal/policy/rollout/**", "!$test"]
-          allow: [github.com/warren-mq/warren/internal/broker, github.com/warren-mq/warren/internal/policy]
+          allow:
+            [github.com/warren-mq/warren/internal/broker, github.com/warren-mq/warren/internal/policy, github.com/warren-mq/warren/internal/status]
           deny:
             - {pkg: github.com/warren-mq/warren/internal, desc: "rollout knows policy and broker"}
         split-migration-bench:
@@ -214,8 +229,10 @@ linters:
             - github.com/warren-mq/warren/internal/policy
             - github.com/warren-mq/warren/internal/gate
             - github.com/warren-mq/warren/internal/schedule
+            - github.com/warren-mq/warren/internal/object
+            - github.com/warren-mq/warren/internal/status
           deny:
-            - {pkg: github.com/warren-mq/warren/internal, desc: "split, migration and bench do not know one another or status"}
+            - {pkg: github.com/warren-mq/warren/internal, desc: "split, migration and bench do not know one another"}
 
         # load puts load on brokers and judges nothing; the client library is one of the things that it measures; it knows nothing of Kubernetes.
         load:
@@ -236,6 +253,12 @@ linters:
           files: ["${base-path}/internal/observe/**", "!$test"]
           deny:
             - {pkg: github.com/warren-mq/warren/internal/apply, desc: "observe only reads"}
+            - {pkg: github.com/warren-mq/warren/internal/status, desc: "observe has shared reads only: those of a Kind are in its controller"}
+            - {pkg: github.com/warren-mq/warren/internal/gate, desc: "observe has shared reads only: those of a Kind are in its controller"}
+            - {pkg: github.com/warren-mq/warren/internal/migration, desc: "observe has shared reads only: those of a Kind are in its controller"}
+            - {pkg: github.com/warren-mq/warren/internal/split, desc: "observe has shared reads only: those of a Kind are in its controller"}
+            - {pkg: github.com/warren-mq/warren/internal/bench, desc: "observe has shared reads only: those of a Kind are in its controller"}
+            - {pkg: github.com/warren-mq/warren/internal/reconciler, desc: "observe has shared reads only: those of a Kind are in its controller"}
             - {pkg: github.com/warren-mq/warren/internal/broker/, desc: "observe takes a broker.Connector"}
             - {pkg: github.com/warren-mq/warren/controllers, desc: "arrows point downwards"}
             - {pkg: net/http, desc: "brokers are spoken to through package broker"}
@@ -243,24 +266,38 @@ linters:
           list-mode: lax
           files: ["${base-path}/internal/apply/**", "!$test"]
           deny:
+            - {pkg: github.com/warren-mq/warren/internal/desired, desc: "apply takes plans and edits from object"}
             - {pkg: github.com/warren-mq/warren/internal/broker, desc: "apply writes to Kubernetes only"}
             - {pkg: github.com/warren-mq/warren/internal/observe, desc: "apply only writes"}
             - {pkg: github.com/warren-mq/warren/controllers, desc: "arrows point downwards"}
         controllers:
           list-mode: lax
-          files: ["${base-path}/controllers/**", "!$test"]
+          files: ["${base-path}/controllers/**", "${base-path}/internal/reconciler/**", "!$test"]
           deny:
-            - {pkg: github.com/warren-mq/warren/internal/broker/, desc: "controllers see the interfaces of broker; main chooses the adapter"}
+            - {pkg: github.com/warren-mq/warren/internal/broker/, desc: "controllers see the interfaces of broker; cli chooses the adapter"}
             - {pkg: net/http, desc: "brokers are spoken to through package broker"}
             - {pkg: os, desc: "what a reconciler needs is in Options"}
             - {pkg: k8s.io/client-go/kubernetes, desc: "observe reads and apply writes"}
             - {pkg: k8s.io/client-go/dynamic, desc: "observe reads and apply writes"}
             - {pkg: sigs.k8s.io/controller-runtime/pkg/controller/controllerutil, desc: "only internal/apply writes to Kubernetes"}
+        kinds:
+          list-mode: lax
+          files: ["${base-path}/controllers/*/**", "${base-path}/internal/**", "!${base-path}/internal/cli/**", "!$test"]
+          deny:
+            - {pkg: github.com/warren-mq/warren/controllers, desc: "only cli imports a controller: what Kinds share is in reconciler"}
+        adapter:
+          list-mode: lax
+          files: ["$all", "!$test", "!${base-path}/internal/cli/**", "!${base-path}/internal/broker/**", "!${base-path}/test/**"]
+          deny:
+            - {pkg: github.com/warren-mq/warren/internal/broker/management, desc: "cli chooses the adapter"}
+        main:
+          files: ["${base-path}/*.go"]
+          allow: [embed, os$, github.com/warren-mq/warren/internal/cli]
         plugin:
           list-mode: lax
           files: ["${base-path}/internal/plugin/**", "!$test"]
           deny:
-            - {pkg: github.com/warren-mq/warren/internal/broker/, desc: "the plugin sees the interfaces of broker; main chooses the adapter"}
+            - {pkg: github.com/warren-mq/warren/internal/broker/, desc: "the plugin sees the interfaces of broker; cli chooses the adapter"}
             - {pkg: github.com/warren-mq/warren/controllers, desc: "the plugin writes what people may write, and controllers answer"}
         no-fakes:
           list-mode: lax
@@ -315,7 +352,7 @@ linters:
     rules:
       # Who may have a clock: all but the pure packages.
       - linters: [forbidigo]
-        path-except: ^(internal/(tuning|desired|gate|policy|definitions|split|migration|bench|status|schedule|numbers|plugin/page)|client/(envelope|internal/(adapt|ring)))/
+        path-except: ^(internal/(tuning|desired|gate|policy|definitions|split|migration|bench|object|status|schedule|numbers|plugin/page)|client/(envelope|internal/(adapt|ring)))/|^controllers/[^/]+/[^/]*status\.go$
         text: pure packages have no clock
       - linters: [forbidigo]
         path: ^(hack|test|internal/cli)/|_test\.go$

@@ -33,7 +33,10 @@ const (
 		"func planted(ctx context.Context, c %s) error { return c.%s(ctx, &corev1.Pod{}%s) }\n\nvar _ = planted"
 )
 
-var pure = []string{"tuning", "desired", "gate", "policy", "definitions", "split", "migration", "bench", "status"}
+var pure = []string{"tuning", "desired", "gate", "policy", "definitions", "split", "migration", "bench", "object", "status"}
+
+// kindStatus stands for the status file of a controller.
+const kindStatus = "controllers/KIND/status.go"
 
 var clientPure = []string{"client/envelope", "client/internal/adapt", "client/internal/ring"}
 
@@ -51,7 +54,19 @@ func plants() []plant {
 		{"internal/definitions", imports(module + "/internal/policy"), "knows broker and nothing else"},
 		{"internal/desired", imports(module + "/internal/policy"), "import only tuning"},
 		{"internal/policy", imports(module + "/internal/desired"), "import only tuning"},
-		{"internal/gate", imports(module + "/internal/status"), "import only tuning"},
+		{"internal/gate", imports(module + "/internal/migration"), "import only tuning"},
+		{"internal/gate", imports(module + "/internal/status"), ""},
+		{"internal/object", imports(module + "/internal/broker"), "import no other internal package"},
+		{"internal/status", imports(module + "/internal/policy"), "import no other internal package"},
+		{"internal/migration", imports(module + "/internal/desired"), "from object"},
+		{"internal/apply", imports(module + "/internal/desired"), "from object"},
+		{"internal/observe", imports(module + "/internal/gate"), "shared reads only"},
+		{"internal/observe", imports(module + "/internal/status"), "shared reads only"},
+		{"controllers/clustersplit", imports(module + "/controllers/queuemigration"), "only cli imports a controller"},
+		{"internal/reconciler", imports(module + "/controllers/benchmark"), "only cli imports a controller"},
+		{"internal/benchworker", imports(module + "/internal/broker/management"), "cli chooses the adapter"},
+		{kindStatus, imports("context"), "list 'pure'"},
+		{kindStatus, fmt.Sprintf(usesTime, "Now"), "pure packages have no clock"},
 		{"internal/policy", imports(module + "/internal/tuning"), ""},
 		{"internal/split", imports(module + "/internal/migration"), "do not know one another"},
 		{"internal/bench", imports(module + "/internal/status"), "list 'pure-bench'"},
@@ -62,8 +77,8 @@ func plants() []plant {
 		{"internal/observe", imports(module + "/internal/broker/management"), "takes a broker.Connector"},
 		{"internal/apply", imports(module + "/internal/broker"), "writes to Kubernetes only"},
 		{"internal/apply", fmt.Sprintf(writes, "client.Client", "Create", ""), ""},
-		{"controllers", imports(module + "/internal/broker/management"), "main chooses the adapter"},
-		{"internal/plugin", imports(module + "/internal/broker/management"), "main chooses the adapter"},
+		{"controllers", imports(module + "/internal/broker/management"), "cli chooses the adapter"},
+		{"internal/plugin", imports(module + "/internal/broker/management"), "cli chooses the adapter"},
 		{"internal/plugin", imports(module + "/controllers"), "controllers answer"},
 		{"internal/plugin/page", fmt.Sprintf(usesTime, "Now"), "pure packages have no clock"},
 		{"elsewhere", imports(module + "/internal/broker/brokertest"), "the in-memory broker is for tests"},
@@ -147,6 +162,9 @@ func run(linter string) (err error) {
 		file := filepath.Join(p.dir, fmt.Sprintf("planted%d", i), "planted.go")
 		if p.dir == "internal/broker" {
 			file = filepath.Join(p.dir, fmt.Sprintf("planted%d.go", i))
+		}
+		if p.dir == kindStatus {
+			file = filepath.Join("controllers", fmt.Sprintf("planted%d", i), "status.go")
 		}
 		planted[file] = p
 		name := filepath.Base(filepath.Dir(file))
