@@ -64,23 +64,23 @@ func podGoes(t *testing.T, c *v1alpha1.WorkloadCluster, server *brokertest.Serve
 // forgets plays the Job by which a node is forgotten, after it was looked at.
 func forgets(t *testing.T, c *v1alpha1.WorkloadCluster, server *brokertest.Server, index int) {
 	t.Helper()
+	var pods []string
+	for i := range index {
+		pods = append(pods, desired.PodName(c.Name, i))
+	}
 	eventually(t, "a Job forgets the node", func() error {
 		var jobs batchv1.JobList
 		must(t, kube.List(t.Context(), &jobs, client.InNamespace(c.Namespace), client.MatchingLabels(desired.ActionLabels(c.Name))))
 		for _, job := range jobs.Items {
 			script := strings.Join(job.Spec.Template.Spec.Containers[0].Command, " ")
 			if strings.Contains(script, "'forget_cluster_node' '"+desired.NodeName(c.Namespace, c.Name, desired.PodName(c.Name, index))+"'") {
+				server.SetNodes(nodesOf(c, pods)...)                                                                // first, or the operator may create the Job again
 				return kube.Delete(t.Context(), &job, client.PropagationPolicy(metav1.DeletePropagationBackground)) // nobody runs it here
 			}
 		}
 		must(t, get(t, c.Namespace, c.Name, c))
 		return fmt.Errorf("there is none: %+v; %s", c.Status.Scaling, nodesReadySays(c))
 	})
-	var pods []string
-	for i := range index {
-		pods = append(pods, desired.PodName(c.Name, i))
-	}
-	server.SetNodes(nodesOf(c, pods)...)
 }
 
 // streamMoves plays the Job by which a member of a stream leaves a node.
