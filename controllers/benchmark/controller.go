@@ -100,7 +100,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 
 // carryOut does what was decided.
 func (r *Reconciler) carryOut(ctx context.Context, seen observed, scenarios []bench.Scenario, outcome *Benchmark) error {
-	ctx = writelog.WithReason(ctx, cmp.Or(outcome.Decision.Message, "spec.history"))
+	ctx = writelog.WithReason(ctx, cmp.Or(outcome.Decision.Message, string(outcome.Decision.Verb)))
 	b := outcome.Object
 	switch outcome.Decision.Verb {
 	case plan.Start:
@@ -120,6 +120,7 @@ func (r *Reconciler) carryOut(ctx context.Context, seen observed, scenarios []be
 	if b.Status.Active != nil {
 		return nil
 	}
+	ctx = writelog.WithReason(ctx, "spec.history.limit")
 	return r.Writer.Delete(ctx, job.Obsolete(b, seen.Live, "", plan.Trim(b.Status.History, b.Spec.History.Limit))...)
 }
 

@@ -169,7 +169,7 @@ func (r *Reconciler) carryOut(ctx context.Context, m *v1alpha1.QueueMigration, d
 	if err := broker.SendAll(writelog.WithReason(ctx, "marking the progress of the migration"), source.Client, d.Mark); err != nil {
 		return err
 	}
-	if err := broker.SendAll(writelog.WithReason(ctx, "preparing the target"), target.Client, d.Prepare); err != nil {
+	if err := broker.SendAll(writelog.WithReason(ctx, "preparing what the new queues need"), target.Client, d.Prepare); err != nil {
 		return err
 	}
 	r.reportPolicies(m, d.Prepare)

@@ -22,7 +22,8 @@ const fetchAtOnce = 1000
 func (r *Reconciler) obey(ctx context.Context, m *v1alpha1.QueueMigration, o migration.ShovelOrder,
 	source, target reconciler.End, in migration.Input,
 ) error {
-	ctx = writelog.WithReason(ctx, o.Why)
+	reason, _, _ := strings.Cut(o.Why, "it ended: ") // the broker's text follows, which may quote the shovel's password
+	ctx = writelog.WithReason(ctx, cmp.Or(reason, "the shovel ended"))
 	if err := stopShovel(ctx, m, o, target); err != nil {
 		return err
 	}

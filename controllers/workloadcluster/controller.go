@@ -47,7 +47,7 @@ var steps = []struct {
 	{(*Reconciler).dataOwnership, "storage.deletionPolicy"},
 	{(*Reconciler).brokerNodes, ""},
 	{(*Reconciler).credentials, "the administrator's credentials"},
-	{(*Reconciler).objects, "it differs from the spec"},
+	{(*Reconciler).objects, "it differs from the desired state"},
 	{(*Reconciler).nodeRuntime, ""},
 	{(*Reconciler).rollingUpdate, "rolling update"},
 	{(*Reconciler).scaleIn, "scale-in"},

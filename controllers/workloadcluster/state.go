@@ -14,7 +14,7 @@ import (
 	"github.com/warren-mq/warren/internal/tuning"
 )
 
-// state is what one reconcile has observed and done. Each step stores its outcome in its own fields, and the status follows from them.
+// state is what one reconcile has observed and done. Steps store their outcomes in it, and the status follows from them.
 type state struct {
 	Object *v1alpha1.WorkloadCluster
 	// Live objects that carry the cluster's label, but for backups.
@@ -26,7 +26,8 @@ type state struct {
 	// through is the pod whose management API lists the queues; "" is the client Service.
 	through string
 
-	// effective is Object with the node count and the pause that apply now.
+	// effective is Object with the node count and the pause that apply now. The step objects puts it in the place of Object while it
+	// builds and applies.
 	effective *v1alpha1.WorkloadCluster
 	// changed names the objects that this reconcile wrote.
 	changed []string

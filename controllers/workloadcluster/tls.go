@@ -41,7 +41,7 @@ func (r *Reconciler) renew(ctx context.Context, s *state) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	return r.Writer.Objects(ctx, plan)
+	return r.Writer.Objects(writelog.WithReason(ctx, "renewing the certificate"), plan)
 }
 
 // announceCertificate says in an event that the certificate was not renewed in time, or cannot be: the cluster works on, and nobody looks at it.

@@ -19,7 +19,8 @@ hand back what was measured in ConfigMaps that exist already. The operator start
 		Args: cobra.NoArgs,
 		RunE: func(command *cobra.Command, _ []string) error {
 			return benchworker.Run(command.Context(), benchworker.Options{
-				PlanFile: path, Version: version, Log: command.ErrOrStderr(), OnProgress: newTeller(command.ErrOrStderr()).second, Open: openBroker,
+				PlanFile: path, Version: version, Log: command.ErrOrStderr(),
+				OnProgress: newTeller(command.ErrOrStderr()).second, Open: openBroker,
 			})
 		},
 	}
@@ -35,8 +36,9 @@ func openBroker(p job.Plan) (benchworker.Broker, error) {
 		return benchworker.Broker{}, err
 	}
 	username, password, err := at.credentials(endpoint)
-	return benchworker.Broker{Endpoint: endpoint, Username: username, Password: password, Connect: func() (broker.Client, broker.Connector, error) {
+	connect := func() (broker.Client, broker.Connector, error) {
 		api, err := at.connect(endpoint)
 		return api.Client, api.connector, err
-	}}, err
+	}
+	return benchworker.Broker{Endpoint: endpoint, Username: username, Password: password, Connect: connect}, err
 }

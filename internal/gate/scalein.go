@@ -11,7 +11,7 @@ import (
 type ScaleIn struct {
 	// Have is what the StatefulSet has now, Want what the spec says.
 	Have, Want int
-	// Held: no node may leave, and no queue move.
+	// Held: no node may leave, and no queue move. ScaleClean is still reported, and the caller must not act on it.
 	Held bool
 	// DryRun: nothing is to be done, only judged.
 	DryRun bool

@@ -45,7 +45,7 @@ func (s *Snapshots) Poll() time.Duration { return s.poll }
 // brokerSnapshot is what one broker cluster said to one user.
 type brokerSnapshot struct {
 	target broker.Target
-	Facts  Cell[ClusterFacts]
+	facts  Cell[ClusterFacts]
 	vhosts map[string]*vhostSnapshot
 	used   time.Time
 }
@@ -206,7 +206,7 @@ func (b Broker) Capabilities(ctx context.Context) (broker.Capabilities, error) {
 // Facts of the cluster, at most a poll old, and when they were read.
 func (b Broker) Facts(ctx context.Context) (ClusterFacts, time.Time, error) {
 	s := b.snapshots
-	return b.shared.Facts.Get(ctx, s, s.now().Add(-s.poll), anything[ClusterFacts], func(ctx context.Context) (ClusterFacts, error) {
+	return b.shared.facts.Get(ctx, s, s.now().Add(-s.poll), anything[ClusterFacts], func(ctx context.Context) (ClusterFacts, error) {
 		overview, err := b.Overview(ctx)
 		if err != nil {
 			return ClusterFacts{}, err
@@ -241,7 +241,7 @@ func (s *Snapshots) one(a, b string) bool {
 	s.mu.Lock()
 	first, second := s.brokers[a], s.brokers[b]
 	s.mu.Unlock()
-	return first != nil && second != nil && first.Facts.last().ofOne(second.Facts.last())
+	return first != nil && second != nil && first.facts.last().ofOne(second.facts.last())
 }
 
 func silentOnAlarms(n broker.Node) bool {

@@ -9,7 +9,7 @@ import (
 	"github.com/warren-mq/warren/internal/desired"
 )
 
-// source is the Secret or the ConfigMap that one of the references names. The informers have none that Warren did not make.
+// Source is the Secret or the ConfigMap that one of the references names. The informers have none that Warren did not make.
 func (r Reader) Source(ctx context.Context, namespace string, secret, config *v1alpha1.LocalReference) (desired.Source, error) {
 	out, s := desired.Source{}, r.Snapshots
 	switch {

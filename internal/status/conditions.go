@@ -55,7 +55,7 @@ type Setter struct {
 // messages quote what users and brokers wrote.
 const MessageMost = 4096
 
-// Short is text of at most messageMost bytes.
+// Short is text of at most MessageMost bytes.
 func Short(text string) string { return Cut(text, MessageMost) }
 
 // Cut is text of at most most bytes.

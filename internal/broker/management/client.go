@@ -48,6 +48,8 @@ type call struct {
 	whole bool
 	// silent: the broker has nothing to say in JSON and refuses who asks for that (406).
 	silent bool
+	// reads: it changes nothing, although its method is not GET.
+	reads bool
 }
 
 // answer is the broker's own answer.
@@ -119,6 +121,10 @@ func (c *client) send(ctx context.Context, what call, address *url.URL) (answer,
 	if err == nil && got.status == http.StatusUnauthorized && c.renew() {
 		got, err = c.sendAnyway(ctx, what, address)
 	}
+	if what.method != http.MethodGet && !what.reads {
+		result := cmp.Or(http.StatusText(got.status), "Failed")
+		writelog.Log(ctx, what.method, address.Host+address.EscapedPath(), result)
+	}
 	if what.long && timedOut(err) { // its limit says nothing about other calls
 		c.silence.undecided()
 	} else {
@@ -171,9 +177,6 @@ func (c *client) sendOnce(ctx context.Context, what call, address *url.URL) (ans
 	c.pool.beforeUse()
 	got, err := exchange(c.pool.http, what.op, request, limit, c.options.MaxResponse)
 	c.pool.afterUse(got.status >= http.StatusInternalServerError)
-	if what.method != http.MethodGet {
-		writelog.Log(ctx, what.method, address.Host+address.EscapedPath(), cmp.Or(http.StatusText(got.status), "Failed"))
-	}
 	return got, err
 }
 

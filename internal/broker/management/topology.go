@@ -211,7 +211,7 @@ func (c *client) DeleteEmptyQueue(ctx context.Context, vhost, name string) error
 // HoldsNothing implements broker.Fetcher.
 func (c *client) HoldsNothing(ctx context.Context, vhost, queue string) (bool, error) {
 	op := fmt.Sprintf("ask queue %q of vhost %q for a message", queue, vhost)
-	body, err := c.do(ctx, call{op: op, method: http.MethodPost, path: at("queues").named(vhost, queue).and("get"),
+	body, err := c.do(ctx, call{op: op, method: http.MethodPost, path: at("queues").named(vhost, queue).and("get"), reads: true,
 		body: map[string]any{"count": 1, "ackmode": "ack_requeue_true", "encoding": "auto", "truncate": 1}})
 	if err != nil {
 		return false, err
