@@ -16,6 +16,7 @@ import (
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/writelog"
 )
 
 // planTLS answers what the nodes are to serve, or why they cannot.

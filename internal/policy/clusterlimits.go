@@ -10,8 +10,8 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 )
 
-// Quotas are what the broker has of limits of vhosts and users.
-type Quotas struct {
+// LimitsSeen are what the broker has of limits of vhosts and users.
+type LimitsSeen struct {
 	Limits []broker.Limit
 	// VHosts and Users that exist; nil when they were not asked for.
 	VHosts, Users []string
@@ -19,8 +19,8 @@ type Quotas struct {
 	Closed bool
 }
 
-// QuotaPlan is what to do so that the broker has spec.limits.
-type QuotaPlan struct {
+// LimitsPlan is what to do so that the broker has spec.limits.
+type LimitsPlan struct {
 	Put, Delete []broker.Limit
 	// Owned are those that Warren has set, or is about to: they are recorded before they are set, so that none is forgotten.
 	Owned []string
@@ -30,8 +30,8 @@ type QuotaPlan struct {
 	Absent []string
 }
 
-// WantedQuotas are the limits that the spec says.
-func WantedQuotas(c *v1alpha1.WorkloadCluster) []broker.Limit {
+// WantedLimits are the limits that the spec says.
+func WantedLimits(c *v1alpha1.WorkloadCluster) []broker.Limit {
 	var out []broker.Limit
 	add := func(ofUser bool, of, name string, value *int32) {
 		if value != nil {
@@ -53,16 +53,16 @@ func WantedQuotas(c *v1alpha1.WorkloadCluster) []broker.Limit {
 }
 
 // NamesNeeded tells whether the plan depends on which vhosts and users there are.
-func (q Quotas) NamesNeeded(c *v1alpha1.WorkloadCluster) bool {
-	return slices.ContainsFunc(WantedQuotas(c), func(want broker.Limit) bool { return !slices.Contains(q.Limits, want) })
+func (q LimitsSeen) NamesNeeded(c *v1alpha1.WorkloadCluster) bool {
+	return slices.ContainsFunc(WantedLimits(c), func(want broker.Limit) bool { return !slices.Contains(q.Limits, want) })
 }
 
-// PlanQuotas compares spec.limits with what the broker has. A limit that somebody else has set to what the spec says stays theirs.
-func PlanQuotas(c *v1alpha1.WorkloadCluster, have Quotas) QuotaPlan {
-	var plan QuotaPlan
-	wanted := WantedQuotas(c)
+// PlanLimits compares spec.limits with what the broker has. A limit that somebody else has set to what the spec says stays theirs.
+func PlanLimits(c *v1alpha1.WorkloadCluster, have LimitsSeen) LimitsPlan {
+	var plan LimitsPlan
+	wanted := WantedLimits(c)
 	for _, want := range wanted {
-		name := quotaName(want)
+		name := limitName(want)
 		owned := slices.Contains(c.Status.Limits, name)
 		existing, kind := have.VHosts, "vhost"
 		if want.OfUser {
@@ -82,8 +82,8 @@ func PlanQuotas(c *v1alpha1.WorkloadCluster, have Quotas) QuotaPlan {
 		}
 	}
 	for _, there := range have.Limits {
-		name := quotaName(there)
-		if slices.Contains(c.Status.Limits, name) && !slices.ContainsFunc(wanted, func(want broker.Limit) bool { return quotaName(want) == name }) {
+		name := limitName(there)
+		if slices.Contains(c.Status.Limits, name) && !slices.ContainsFunc(wanted, func(want broker.Limit) bool { return limitName(want) == name }) {
 			plan.Delete, plan.Owned = append(plan.Delete, there), append(plan.Owned, name)
 		}
 	}
@@ -93,8 +93,8 @@ func PlanQuotas(c *v1alpha1.WorkloadCluster, have Quotas) QuotaPlan {
 	return plan
 }
 
-// quotaName is a limit without its value, as the status records it.
-func quotaName(l broker.Limit) string {
+// limitName is a limit without its value, as the status records it.
+func limitName(l broker.Limit) string {
 	kind := "vhost"
 	if l.OfUser {
 		kind = "user"
@@ -103,13 +103,13 @@ func quotaName(l broker.Limit) string {
 }
 
 // Describe says in words what is to be done.
-func (p QuotaPlan) Describe() string {
+func (p LimitsPlan) Describe() string {
 	var words []string
 	for _, l := range p.Put {
-		words = append(words, fmt.Sprintf("%s is to be %d", quotaName(l), l.Value))
+		words = append(words, fmt.Sprintf("%s is to be %d", limitName(l), l.Value))
 	}
 	for _, l := range p.Delete {
-		words = append(words, quotaName(l)+" is to go")
+		words = append(words, limitName(l)+" is to go")
 	}
 	return cmp.Or(strings.Join(words, "; "), "nothing is to be done")
 }

@@ -23,7 +23,7 @@ func limited(edit func(*v1alpha1.WorkloadCluster)) *v1alpha1.WorkloadCluster {
 	return c
 }
 
-func TestPlanQuotas(t *testing.T) {
+func TestPlanLimits(t *testing.T) {
 	slash, ab := broker.Limit{Of: "/", Name: broker.MaxConnections, Value: 100}, broker.Limit{Of: "a b", Name: broker.MaxQueues}
 	app := broker.Limit{OfUser: true, Of: "app", Name: broker.MaxChannels, Value: 5}
 	other, drifted := broker.Limit{Of: "other", Name: broker.MaxQueues, Value: 3}, slash
@@ -39,24 +39,24 @@ func TestPlanQuotas(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		edit func(*v1alpha1.WorkloadCluster)
-		have Quotas
-		want QuotaPlan
+		have LimitsSeen
+		want LimitsPlan
 	}{
-		{"what is new is recorded first", nil, Quotas{VHosts: vhosts, Users: users}, QuotaPlan{Owned: all, Recorded: true}},
-		{"what is recorded is set", owning(all...), Quotas{VHosts: vhosts, Users: users}, QuotaPlan{Put: []broker.Limit{slash, ab, app}, Owned: all}},
-		{"at rest", owning(all...), Quotas{Limits: []broker.Limit{slash, ab, other, app}}, QuotaPlan{Owned: all}},
-		{"drift is put back", owning(all...), Quotas{Limits: []broker.Limit{drifted, ab, app}, VHosts: vhosts, Users: users}, QuotaPlan{Put: []broker.Limit{slash}, Owned: all}},
-		{"what somebody else has set stays theirs", nil, Quotas{Limits: []broker.Limit{slash, ab, app}}, QuotaPlan{}},
-		{"and is not removed", without(), Quotas{Limits: []broker.Limit{slash, ab, app}}, QuotaPlan{}},
-		{"until it has to be changed", nil, Quotas{Limits: []broker.Limit{drifted, ab, app}, VHosts: vhosts, Users: users}, QuotaPlan{Owned: all[1:2], Recorded: true}},
-		{"what the spec says no more goes, and stays recorded until then", without(all[1]), Quotas{Limits: []broker.Limit{drifted, ab, other}}, QuotaPlan{Delete: []broker.Limit{drifted}, Owned: all[1:2]}},
-		{"what is gone is forgotten", without(all...), Quotas{Limits: []broker.Limit{other}}, QuotaPlan{}},
-		{"nothing is made for what does not exist", owning(all[0]), Quotas{VHosts: []string{"/"}, Users: []string{"warren"}},
-			QuotaPlan{Owned: all[:2], Recorded: true, Absent: []string{`user "app"`, `vhost "a b"`}}},
+		{"what is new is recorded first", nil, LimitsSeen{VHosts: vhosts, Users: users}, LimitsPlan{Owned: all, Recorded: true}},
+		{"what is recorded is set", owning(all...), LimitsSeen{VHosts: vhosts, Users: users}, LimitsPlan{Put: []broker.Limit{slash, ab, app}, Owned: all}},
+		{"at rest", owning(all...), LimitsSeen{Limits: []broker.Limit{slash, ab, other, app}}, LimitsPlan{Owned: all}},
+		{"drift is put back", owning(all...), LimitsSeen{Limits: []broker.Limit{drifted, ab, app}, VHosts: vhosts, Users: users}, LimitsPlan{Put: []broker.Limit{slash}, Owned: all}},
+		{"what somebody else has set stays theirs", nil, LimitsSeen{Limits: []broker.Limit{slash, ab, app}}, LimitsPlan{}},
+		{"and is not removed", without(), LimitsSeen{Limits: []broker.Limit{slash, ab, app}}, LimitsPlan{}},
+		{"until it has to be changed", nil, LimitsSeen{Limits: []broker.Limit{drifted, ab, app}, VHosts: vhosts, Users: users}, LimitsPlan{Owned: all[1:2], Recorded: true}},
+		{"what the spec says no more goes, and stays recorded until then", without(all[1]), LimitsSeen{Limits: []broker.Limit{drifted, ab, other}}, LimitsPlan{Delete: []broker.Limit{drifted}, Owned: all[1:2]}},
+		{"what is gone is forgotten", without(all...), LimitsSeen{Limits: []broker.Limit{other}}, LimitsPlan{}},
+		{"nothing is made for what does not exist", owning(all[0]), LimitsSeen{VHosts: []string{"/"}, Users: []string{"warren"}},
+			LimitsPlan{Owned: all[:2], Recorded: true, Absent: []string{`user "app"`, `vhost "a b"`}}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			cluster := limited(c.edit)
-			if got := PlanQuotas(cluster, c.have); !reflect.DeepEqual(got, c.want) {
+			if got := PlanLimits(cluster, c.have); !reflect.DeepEqual(got, c.want) {
 				t.Errorf("%+v\nwant %+v", got, c.want)
 			}
 			if needed := c.have.NamesNeeded(cluster); needed != (c.have.VHosts != nil) {
@@ -64,7 +64,7 @@ func TestPlanQuotas(t *testing.T) {
 			}
 		})
 	}
-	said := QuotaPlan{Put: []broker.Limit{slash}, Delete: []broker.Limit{app}}.Describe()
+	said := LimitsPlan{Put: []broker.Limit{slash}, Delete: []broker.Limit{app}}.Describe()
 	if !strings.Contains(said, "vhost / max-connections is to be 100") || !strings.Contains(said, "user app max-channels is to go") {
 		t.Errorf("%q", said)
 	}
