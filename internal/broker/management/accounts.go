@@ -5,9 +5,11 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"net/http"
+	"net/url"
 	"slices"
 	"strings"
+
+	rabbithole "github.com/michaelklishin/rabbit-hole/v2"
 
 	"github.com/warren-mq/warren/internal/broker"
 )
@@ -42,30 +44,24 @@ func (c *client) Users(ctx context.Context) ([]broker.User, error) {
 
 // PutUser implements broker.Accounts.
 func (c *client) PutUser(ctx context.Context, user broker.User) error {
-	_, err := c.do(ctx, call{
-		op: fmt.Sprintf("put user %q", user.Name), method: http.MethodPut,
-		path: at("users").named(user.Name),
-		body: map[string]string{"password": user.Password, "tags": strings.Join(user.Tags, ",")},
-	})
-	return err
+	op := fmt.Sprintf("put user %q", user.Name)
+	if user.Password == "" { // rabbit-hole would omit the field, which is another request
+		return refused(op, "the password is empty")
+	}
+	api, result := c.write(ctx, call{op: op})
+	return result(api.PutUser(user.Name, rabbithole.UserSettings{Name: user.Name, Password: user.Password, Tags: user.Tags}))
 }
 
 // DeleteUser implements broker.Accounts.
 func (c *client) DeleteUser(ctx context.Context, name string) error {
-	_, err := c.do(ctx, call{
-		op: fmt.Sprintf("delete user %q", name), method: http.MethodDelete, path: at("users").named(name),
-	})
-	return err
+	api, result := c.write(ctx, call{op: fmt.Sprintf("delete user %q", name)})
+	return result(api.DeleteUser(name))
 }
 
 // PermitAll implements broker.Accounts.
 func (c *client) PermitAll(ctx context.Context, user, vhost string) error {
-	_, err := c.do(ctx, call{
-		op: fmt.Sprintf("permit user %q in vhost %q", user, vhost), method: http.MethodPut,
-		path: at("permissions").named(vhost, user),
-		body: map[string]string{"configure": ".*", "write": ".*", "read": ".*"},
-	})
-	return err
+	api, result := c.write(ctx, call{op: fmt.Sprintf("permit user %q in vhost %q", user, vhost)})
+	return result(api.UpdatePermissionsIn(vhost, user, rabbithole.Permissions{Configure: ".*", Write: ".*", Read: ".*"}))
 }
 
 // Limits implements broker.Accounts.
@@ -109,19 +105,25 @@ func limitsOf(user bool) string {
 
 // PutLimit implements broker.Accounts.
 func (c *client) PutLimit(ctx context.Context, limit broker.Limit) error {
-	return c.changeLimit(ctx, http.MethodPut, limit, map[string]int{"value": limit.Value})
+	api, result := c.write(ctx, limitCall("put", limit))
+	values := map[string]int{url.PathEscape(limit.Name): limit.Value} // rabbit-hole does not escape a limit's name
+	if limit.OfUser {
+		return result(api.PutUserLimits(limit.Of, values))
+	}
+	return result(api.PutVhostLimits(limit.Of, values))
 }
 
 // DeleteLimit implements broker.Accounts.
 func (c *client) DeleteLimit(ctx context.Context, limit broker.Limit) error {
-	return c.changeLimit(ctx, http.MethodDelete, limit, nil)
+	api, result := c.write(ctx, limitCall("delete", limit))
+	names := []string{url.PathEscape(limit.Name)}
+	if limit.OfUser {
+		return result(api.DeleteUserLimits(limit.Of, names))
+	}
+	return result(api.DeleteVhostLimits(limit.Of, names))
 }
 
-func (c *client) changeLimit(ctx context.Context, method string, limit broker.Limit, body any) error {
-	what := limitsOf(limit.OfUser)
-	_, err := c.do(ctx, call{
-		op:     fmt.Sprintf("%s %s of %s %q", strings.ToLower(method), limit.Name, strings.TrimSuffix(what, "-limits"), limit.Of),
-		method: method, path: at(what).named(limit.Of).and(limit.Name), body: body, silent: true,
-	})
-	return err
+func limitCall(verb string, limit broker.Limit) call {
+	owner := strings.TrimSuffix(limitsOf(limit.OfUser), "-limits")
+	return call{op: fmt.Sprintf("%s %s of %s %q", verb, limit.Name, owner, limit.Of), silent: true}
 }

@@ -86,11 +86,8 @@ func (c *client) vhostTraits(ctx context.Context, vhost string) (kind broker.Que
 // DeleteVHost implements broker.Declarer. It removes all queues and policies of the vhost, one by one before it
 // answers (over 10 s for 1200 queues on a busy host), so it has the time limit of a listing. It may be repeated.
 func (c *client) DeleteVHost(ctx context.Context, name string) error {
-	_, err := c.do(ctx, call{
-		op: fmt.Sprintf("delete vhost %q", name), method: http.MethodDelete,
-		path: at("vhosts").named(name), long: true,
-	})
-	return err
+	api, result := c.write(ctx, call{op: fmt.Sprintf("delete vhost %q", name), long: true})
+	return result(api.DeleteVhost(name))
 }
 
 type queueRequest struct {
@@ -171,9 +168,6 @@ func (c *client) hollow(ctx context.Context, vhost, name string) (bool, error) {
 
 // DeleteQueue implements broker.Declarer. Messages in the queue are lost.
 func (c *client) DeleteQueue(ctx context.Context, vhost, name string) error {
-	_, err := c.do(ctx, call{
-		op: fmt.Sprintf("delete queue %q in vhost %q", name, vhost), method: http.MethodDelete,
-		path: at("queues").named(vhost, name),
-	})
-	return err
+	api, result := c.write(ctx, call{op: fmt.Sprintf("delete queue %q in vhost %q", name, vhost)})
+	return result(api.DeleteQueue(vhost, name))
 }

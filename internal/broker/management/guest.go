@@ -150,8 +150,7 @@ func (c *client) FlowOf(ctx context.Context, vhost string) (broker.Flow, error) 
 		})
 	}
 	own := at("vhosts").named(vhost)
-	connections := path{words: append(slices.Clone(own.words), segment{text: "connections"})}
-	if err := count("connections", c.eachAtOnce, connections, func(state string) {
+	if err := count("connections", c.eachAtOnce, own.and("connections"), func(state string) {
 		switch state {
 		case "flow":
 			flow.ConnectionsInFlow++
@@ -161,8 +160,7 @@ func (c *client) FlowOf(ctx context.Context, vhost string) (broker.Flow, error) 
 	}); err != nil {
 		return flow, err
 	}
-	channels := path{words: append(slices.Clone(own.words), segment{text: "channels"})}
-	if err := count("channels", c.eachAtOnce, channels, func(state string) {
+	if err := count("channels", c.eachAtOnce, own.and("channels"), func(state string) {
 		if state == "flow" {
 			flow.ChannelsInFlow++
 		}

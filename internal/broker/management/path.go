@@ -2,58 +2,38 @@ package management
 
 import (
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/warren-mq/warren/internal/broker"
 )
 
-// path is the path of a call below /api: the words of the API and the names of objects.
-type path struct {
-	words []segment
-}
-
-type segment struct {
-	text string
-	name bool // an object's name: anything a user chose
-}
+// path is the path of a call below /api, in unescaped segments: the words of the API and the names of objects.
+type path []string
 
 // at begins a path with words of the API itself.
-func at(words ...string) path {
-	return path{}.and(words...)
-}
+func at(words ...string) path { return words }
 
 // named adds the name of an object.
-func (p path) named(names ...string) path {
-	out := path{words: append([]segment(nil), p.words...)}
-	for _, name := range names {
-		out.words = append(out.words, segment{text: name, name: true})
-	}
-	return out
-}
+func (p path) named(names ...string) path { return slices.Concat(p, names) }
 
 // and goes on with words of the API.
-func (p path) and(words ...string) path {
-	out := path{words: append([]segment(nil), p.words...)}
-	for _, word := range words {
-		out.words = append(out.words, segment{text: word})
-	}
-	return out
-}
+func (p path) and(words ...string) path { return p.named(words...) }
 
 // onto puts the path below base. Every segment is escaped once, and the escaped form is what goes over the wire.
 func (p path) onto(base *url.URL, query url.Values) *url.URL {
 	decoded, escaped := "/api", "/api"
-	for _, word := range p.words {
-		decoded += "/" + word.text
-		escaped += "/" + url.PathEscape(word.text)
+	for _, word := range p {
+		decoded += "/" + word
+		escaped += "/" + url.PathEscape(word)
 	}
 	return &url.URL{Scheme: base.Scheme, Host: base.Host, Path: decoded, RawPath: escaped, RawQuery: query.Encode()}
 }
 
 // unaddressable says why the API cannot address the path, or "".
 func (p path) unaddressable() string {
-	for _, word := range p.words {
-		if why := broker.Unaddressable(word.text); word.name && why != "" {
+	for _, word := range p {
+		if why := broker.Unaddressable(word); why != "" {
 			return why
 		}
 	}
@@ -62,12 +42,7 @@ func (p path) unaddressable() string {
 
 // escapes tells whether a name holds a character that a proxy may wrongly decode on the way.
 func (p path) escapes(characters string) bool {
-	for _, word := range p.words {
-		if word.name && strings.ContainsAny(word.text, characters) {
-			return true
-		}
-	}
-	return false
+	return strings.ContainsAny(strings.Join(p, ""), characters)
 }
 
 func refused(op, reason string) error {

@@ -31,7 +31,7 @@ func TestEverySegmentIsEscapedOnce(t *testing.T) {
 func TestNamedDoesNotShareSegments(t *testing.T) {
 	base := at("queues").named("v")
 	first, second := base.named("a"), base.named("b")
-	if first.words[2].text != "a" || second.words[2].text != "b" {
+	if first[2] != "a" || second[2] != "b" {
 		t.Errorf("got %v and %v", first, second)
 	}
 }

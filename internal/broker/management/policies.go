@@ -1,13 +1,15 @@
 package management
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
 	"math"
-	"net/http"
 	"slices"
 	"strings"
+
+	rabbithole "github.com/michaelklishin/rabbit-hole/v2"
 
 	"github.com/warren-mq/warren/internal/broker"
 )
@@ -18,14 +20,6 @@ type policyReply struct {
 	Pattern    string         `json:"pattern"`
 	ApplyTo    string         `json:"apply-to"`
 	Priority   json.Number    `json:"priority"`
-	Definition map[string]any `json:"definition"`
-}
-
-// policyRequest is the body of a PUT. The name is in the path.
-type policyRequest struct {
-	Pattern    string         `json:"pattern"`
-	ApplyTo    broker.ApplyTo `json:"apply-to"`
-	Priority   int            `json:"priority"`
 	Definition map[string]any `json:"definition"`
 }
 
@@ -72,49 +66,38 @@ func (c *client) OperatorPolicies(ctx context.Context, vhost string) ([]broker.P
 
 // PutPolicy implements broker.PolicyStore. An empty ApplyTo means all.
 func (c *client) PutPolicy(ctx context.Context, policy broker.Policy) error {
-	return c.putPolicyOf(ctx, "policies", "policy", policy)
+	api, result := c.write(ctx, policyCall("put policy", policy.VHost, policy.Name))
+	return result(api.PutPolicy(policy.VHost, policy.Name, policyRequest(policy)))
 }
 
 // PutOperatorPolicy implements broker.OperatorPolicyStore. An empty ApplyTo means all.
 func (c *client) PutOperatorPolicy(ctx context.Context, policy broker.Policy) error {
-	return c.putPolicyOf(ctx, "operator-policies", "operator policy", policy)
-}
-
-func (c *client) putPolicyOf(ctx context.Context, word, title string, policy broker.Policy) error {
-	applyTo := policy.ApplyTo
-	if applyTo == "" {
-		applyTo = broker.ApplyToAll
-	}
-	definition := policy.Definition
-	if definition == nil {
-		definition = map[string]any{} // the broker's sentence for null is a 500
-	}
-	_, err := c.do(ctx, call{
-		op:     fmt.Sprintf("put %s %q in vhost %q", title, policy.Name, policy.VHost),
-		method: http.MethodPut,
-		path:   at(word).named(policy.VHost, policy.Name),
-		body:   policyRequest{Pattern: policy.Pattern, ApplyTo: applyTo, Priority: policy.Priority, Definition: definition},
-		long:   true, whole: true,
-	})
-	return err
+	api, result := c.write(ctx, policyCall("put operator policy", policy.VHost, policy.Name))
+	return result(api.PutOperatorPolicy(policy.VHost, policy.Name, rabbithole.OperatorPolicy(policyRequest(policy))))
 }
 
 // DeletePolicy implements broker.PolicyStore.
 func (c *client) DeletePolicy(ctx context.Context, vhost, name string) error {
-	return c.deletePolicyOf(ctx, "policies", "policy", vhost, name)
+	api, result := c.write(ctx, policyCall("delete policy", vhost, name))
+	return result(api.DeletePolicy(vhost, name))
 }
 
 // DeleteOperatorPolicy implements broker.OperatorPolicyStore.
 func (c *client) DeleteOperatorPolicy(ctx context.Context, vhost, name string) error {
-	return c.deletePolicyOf(ctx, "operator-policies", "operator policy", vhost, name)
+	api, result := c.write(ctx, policyCall("delete operator policy", vhost, name))
+	return result(api.DeleteOperatorPolicy(vhost, name))
 }
 
-func (c *client) deletePolicyOf(ctx context.Context, word, title, vhost, name string) error {
-	_, err := c.do(ctx, call{
-		op:     fmt.Sprintf("delete %s %q in vhost %q", title, name, vhost),
-		method: http.MethodDelete,
-		path:   at(word).named(vhost, name),
-		long:   true, whole: true,
-	})
-	return err
+func policyCall(action, vhost, name string) call {
+	return call{op: fmt.Sprintf("%s %q in vhost %q", action, name, vhost), long: true, whole: true}
+}
+
+func policyRequest(policy broker.Policy) rabbithole.Policy {
+	if policy.Definition == nil {
+		policy.Definition = map[string]any{} // the broker's sentence for null is a 500
+	}
+	return rabbithole.Policy{
+		Vhost: policy.VHost, Name: policy.Name, Pattern: policy.Pattern, ApplyTo: string(cmp.Or(policy.ApplyTo, broker.ApplyToAll)),
+		Priority: policy.Priority, Definition: policy.Definition,
+	}
 }

@@ -3,9 +3,9 @@ package management
 import (
 	"context"
 	"fmt"
-	"net/http"
-	"net/url"
 	"slices"
+
+	rabbithole "github.com/michaelklishin/rabbit-hole/v2"
 
 	"github.com/warren-mq/warren/internal/broker"
 )
@@ -36,18 +36,12 @@ func (c *client) Permitted(ctx context.Context, vhost string) ([]string, error) 
 
 // Disconnect implements broker.Replacer. The broker ends one connection after the other, with its channels, before it answers.
 func (c *client) Disconnect(ctx context.Context, user string) error {
-	_, err := c.do(ctx, call{
-		op: fmt.Sprintf("close the connections of user %q", user), method: http.MethodDelete,
-		path: at("connections", "username").named(user), long: true,
-	})
-	return err
+	api, result := c.write(ctx, call{op: fmt.Sprintf("close the connections of user %q", user), long: true})
+	return result(api.CloseAllConnectionsOfUser(user))
 }
 
 // DeleteUnusedQueue implements broker.Replacer.
 func (c *client) DeleteUnusedQueue(ctx context.Context, vhost, name string) error {
-	_, err := c.do(ctx, call{
-		op: fmt.Sprintf("delete queue %q of vhost %q if nobody uses it", name, vhost), method: http.MethodDelete,
-		path: at("queues").named(vhost, name), query: url.Values{"if-empty": {"true"}, "if-unused": {"true"}},
-	})
-	return err
+	api, result := c.write(ctx, call{op: fmt.Sprintf("delete queue %q of vhost %q if nobody uses it", name, vhost)})
+	return result(api.DeleteQueue(vhost, name, rabbithole.QueueDeleteOptions{IfEmpty: true, IfUnused: true}))
 }

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"net/http"
 
+	rabbithole "github.com/michaelklishin/rabbit-hole/v2"
+
 	"github.com/warren-mq/warren/internal/broker"
 )
 
@@ -53,11 +55,8 @@ func (c *client) PutFetch(ctx context.Context, f broker.Fetch) error {
 	if f.Mirrored { // so that it connects anew: the new leader takes acknowledgements of what the old one gave for those of other messages
 		definition["src-consumer-args"] = map[string]any{"x-cancel-on-ha-failover": true}
 	}
-	_, err := c.do(ctx, call{
-		op: fmt.Sprintf("put shovel %q in vhost %q", f.Name, f.VHost), method: http.MethodPut,
-		path: at("parameters", "shovel").named(f.VHost, f.Name), body: map[string]any{"value": definition},
-	})
-	return err
+	api, result := c.write(ctx, call{op: fmt.Sprintf("put shovel %q in vhost %q", f.Name, f.VHost)})
+	return result(api.PutRuntimeParameter("shovel", f.VHost, f.Name, definition)) // DeclareShovel cannot send src-predeclared
 }
 
 // Tell implements broker.Fetcher.
@@ -82,18 +81,12 @@ func (c *client) Tell(ctx context.Context, vhost, exchange, text string) (heard 
 
 // DeleteShovel implements broker.Fetcher.
 func (c *client) DeleteShovel(ctx context.Context, vhost, name string) error {
-	_, err := c.do(ctx, call{
-		op: fmt.Sprintf("delete shovel %q of vhost %q", name, vhost), method: http.MethodDelete,
-		path: at("parameters", "shovel").named(vhost, name),
-	})
-	return err
+	api, result := c.write(ctx, call{op: fmt.Sprintf("delete shovel %q of vhost %q", name, vhost)})
+	return result(api.DeleteShovel(vhost, name))
 }
 
 // PermitReading implements broker.Fetcher.
 func (c *client) PermitReading(ctx context.Context, user, vhost string) error {
-	_, err := c.do(ctx, call{
-		op: fmt.Sprintf("permit user %q to read in vhost %q", user, vhost), method: http.MethodPut,
-		path: at("permissions").named(vhost, user), body: map[string]string{"configure": "^$", "write": "^$", "read": ".*"},
-	})
-	return err
+	api, result := c.write(ctx, call{op: fmt.Sprintf("permit user %q to read in vhost %q", user, vhost)})
+	return result(api.UpdatePermissionsIn(vhost, user, rabbithole.Permissions{Configure: "^$", Write: "^$", Read: ".*"}))
 }

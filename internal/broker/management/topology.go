@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 
+	rabbithole "github.com/michaelklishin/rabbit-hole/v2"
+
 	"github.com/warren-mq/warren/internal/broker"
 )
 
@@ -120,16 +122,20 @@ func (c *client) Bindings(ctx context.Context, vhost string) ([]broker.Binding, 
 
 // PutBinding implements broker.Topology. The broker answers the same when the binding is there already.
 func (c *client) PutBinding(ctx context.Context, binding broker.Binding) error {
-	arguments := binding.Arguments
-	if arguments == nil {
-		arguments = map[string]any{}
+	op := fmt.Sprintf("bind %q to exchange %q in vhost %q", binding.Destination, binding.Source, binding.VHost)
+	api, result := c.write(ctx, call{op: op})
+	return result(api.DeclareBinding(binding.VHost, bindingRequest(binding, "")))
+}
+
+func bindingRequest(binding broker.Binding, propertiesKey string) rabbithole.BindingInfo {
+	kind := "queue"
+	if binding.ToExchange {
+		kind = "exchange"
 	}
-	_, err := c.do(ctx, call{
-		op:     fmt.Sprintf("bind %q to exchange %q in vhost %q", binding.Destination, binding.Source, binding.VHost),
-		method: http.MethodPost, path: between(binding),
-		body: map[string]any{"routing_key": binding.RoutingKey, "arguments": arguments},
-	})
-	return err
+	return rabbithole.BindingInfo{
+		Source: binding.Source, Destination: binding.Destination, DestinationType: kind,
+		RoutingKey: binding.RoutingKey, Arguments: binding.Arguments, PropertiesKey: propertiesKey,
+	}
 }
 
 // between is the path of the bindings from a binding's source to its destination.
@@ -138,11 +144,7 @@ func between(binding broker.Binding) path {
 	if binding.ToExchange {
 		kind = "e"
 	}
-	p := at("bindings").named(binding.VHost)
-	p.words = append(p.words, segment{text: "e"})
-	p = p.named(binding.Source)
-	p.words = append(p.words, segment{text: kind})
-	return p.named(binding.Destination)
+	return at("bindings").named(binding.VHost).and("e").named(binding.Source).and(kind).named(binding.Destination)
 }
 
 // DeleteBinding implements broker.Topology. The broker knows a binding by a key that it makes of the routing key and the
@@ -159,8 +161,8 @@ func (c *client) DeleteBinding(ctx context.Context, binding broker.Binding) erro
 			return misdirected(op, r.VHost)
 		}
 		if r.RoutingKey == binding.RoutingKey && broker.EqualDefinitions(optionalTable(r.Arguments), binding.Arguments) && r.PropertiesKey != "" {
-			_, err := c.do(ctx, call{op: op, method: http.MethodDelete, path: between(binding).named(r.PropertiesKey)})
-			return err
+			api, result := c.write(ctx, call{op: op})
+			return result(api.DeleteBinding(binding.VHost, bindingRequest(binding, r.PropertiesKey)))
 		}
 	}
 	return &broker.Error{Kind: broker.NotFound, Op: op, Reason: "there is no such binding"}
@@ -228,10 +230,8 @@ const copyPatience = 5 * time.Second
 func (c *client) SynchroniseQueue(ctx context.Context, vhost, queue string) error {
 	short, cancel := context.WithTimeout(ctx, copyPatience)
 	defer cancel()
-	_, err := c.do(short, call{
-		op:     fmt.Sprintf("synchronise the mirrors of queue %q of vhost %q", queue, vhost),
-		method: http.MethodPost, path: at("queues").named(vhost, queue).and("actions"), body: map[string]any{"action": "sync"}, silent: true,
-	})
+	api, result := c.write(short, call{op: fmt.Sprintf("synchronise the mirrors of queue %q of vhost %q", queue, vhost), silent: true})
+	err := result(api.SyncQueue(vhost, queue))
 	if short.Err() != nil && ctx.Err() == nil {
 		return nil
 	}

@@ -2,7 +2,6 @@ package management
 
 import (
 	"context"
-	"net/http"
 	"slices"
 
 	"github.com/warren-mq/warren/internal/broker"
@@ -27,11 +26,8 @@ func (c *client) FeatureFlags(ctx context.Context) ([]broker.FeatureFlag, error)
 
 // EnableFeatureFlag implements broker.Upgrader.
 func (c *client) EnableFeatureFlag(ctx context.Context, name string) error {
-	_, err := c.do(ctx, call{
-		op: "enable the feature flag " + name, method: http.MethodPut,
-		path: at("feature-flags").named(name).and("enable"), body: map[string]any{"name": name}, long: true, silent: true,
-	})
-	return err
+	api, result := c.write(ctx, call{op: "enable the feature flag " + name, long: true, silent: true})
+	return result(api.EnableFeatureFlag(name))
 }
 
 // DeprecatedInUse implements broker.Upgrader.
