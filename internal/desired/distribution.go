@@ -1,10 +1,11 @@
 package desired
 
 import (
-	"fmt"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/warren-mq/warren/internal/nodeops"
 )
 
 // distribution is how the nodes, and RabbitMQ's command line, find and speak to one another.
@@ -87,18 +88,16 @@ func (d distribution) resolves() string {
 	if d.inet == "" {
 		return ""
 	}
-	return fmt.Sprintf("\nprintf '%%s\\n' \"$%s\" >> %s", envInet, resolverFile)
+	return nodeops.InetConfig(envInet, resolverFile)
 }
 
 // writeFiles continues a script that prepares the home folder. Erlang takes a certificate with a wildcard only when it is told to match names as
 // HTTPS does.
 func (d distribution) writeFiles() (script string) {
-	script = fmt.Sprintf("; echo '{inet6, %t}.' > %s", d.ipv6, resolverFile)
+	script = nodeops.InetFamily(d.ipv6, resolverFile)
 	if d.tls {
-		files := fmt.Sprintf(`{verify, verify_peer}, {cacertfile, "%[1]s/%[2]s"}, {certfile, "%[1]s/%[3]s"}, {keyfile, "%[1]s/%[4]s"}`,
-			certificateFolder, keyPeers, corev1.TLSCertKey, corev1.TLSPrivateKeyKey)
-		script += fmt.Sprintf("; echo '[{server, [%[1]s, {fail_if_no_peer_cert, true}]}, {client, [%[1]s, "+
-			"{customize_hostname_check, [{match_fun, public_key:pkix_verify_hostname_match_fun(https)}]}]}].' > %[2]s", files, peersFile)
+		const in = certificateFolder + "/"
+		script += nodeops.InternodeTLS(in+keyPeers, in+corev1.TLSCertKey, in+corev1.TLSPrivateKeyKey, peersFile)
 	}
 	return script
 }

@@ -1,7 +1,6 @@
 package desired
 
 import (
-	"fmt"
 	"net/netip"
 	"slices"
 	"strconv"
@@ -10,6 +9,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/nodeops"
 )
 
 // ipv6 tells whether the names of the nodes lead to IPv6 addresses alone. Erlang looks for IPv4 addresses unless it is told, and a
@@ -42,9 +42,7 @@ const (
 // knowsItself continues a script that prepares a node's home folder: Erlang finds the node's own name without DNS, which may not have it yet
 // when the node starts, and has it no more when the cluster's Services went first. A command then tries for 54 seconds.
 func knowsItself(in Input) string {
-	return fmt.Sprintf(`
-echo "$(hostname -i | cut -d ' ' -f 1) %s" > %s
-echo '{hosts_file, "%s"}. {lookup, [file, native]}.' >> %s`, peerHost(in.Cluster.Namespace, in.Cluster.Name, "$(hostname)"), hostsFile, hostsFile, resolverFile)
+	return nodeops.Hosts(peerHost(in.Cluster.Namespace, in.Cluster.Name, "$(hostname)"), hostsFile, resolverFile)
 }
 
 // withAddresses adds the lines by which listeners that take IPv4 alone take IPv6 as well. An address needs its port beside it.

@@ -1,7 +1,6 @@
 package desired
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -10,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/nodeops"
 	"github.com/warren-mq/warren/internal/object"
 )
 
@@ -19,14 +19,7 @@ const foreignPrefix = "foreign data: "
 // dataCheck is a script that reports a data directory of another node in the file report. RabbitMQ would ignore it and start empty, so
 // the script fails, unless the node already has data of its own. Some charts mount the volume one level higher, hence mnesia/.
 func dataCheck(directory, node, report string) string {
-	return fmt.Sprintf(`
-own="%[1]s/%[2]s"
-for found in %[1]s/*@* %[1]s/mnesia/*@*; do
-  case "$found" in "$own"|*-plugins-expand) continue;; esac
-  [ -d "$found" ] || continue
-  echo "%[3]s${found#%[1]s/}" | tee %[4]s
-  [ -d "$own" ] || exit 1
-done`, directory, node, foreignPrefix, report)
+	return nodeops.DataCheck(directory, node, foreignPrefix, report)
 }
 
 // withDataCheck has the init container check the volume.

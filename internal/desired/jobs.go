@@ -3,9 +3,7 @@ package desired
 import (
 	"crypto/sha256"
 	"encoding/hex"
-	"fmt"
 	"maps"
-	"strconv"
 	"strings"
 	"time"
 
@@ -17,6 +15,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/nodeops"
 	"github.com/warren-mq/warren/internal/object"
 )
 
@@ -114,16 +113,8 @@ func withPassword(c *v1alpha1.WorkloadCluster, pod corev1.PodSpec) corev1.PodSpe
 // SetLogin has the nodes take the credentials of the administrator's Secret, whatever they know of them. It asks no password of the
 // broker: whoever has the cookie is one of its nodes. version is that of the Secret.
 func SetLogin(through, username, version string) Action {
-	// Commands that take a password read it from a terminal or, on some versions of Erlang, from nowhere, else it is an argument that
-	// others see. So an expression has it, in a file and as octets, which need no quotes.
-	const script = `octets() { od -An -v -tu1 | tr -s ' \n' , | sed 's/^,//; s/,$//'; }
-printf 'User = <<%s>>, Password = <<%s>>, By = <<"warren">>, ok = case rabbit_auth_backend_internal:exists(User) of
-true -> rabbit_auth_backend_internal:change_password(User, Password, By);
-false -> rabbit_auth_backend_internal:add_user(User, Password, By) end.
-' "$(printf %s "$2" | octets)" "$(octets < "$3")" > "$HOME/login"
-rabbitmqctl -n "$1" eval_file "$HOME/login"`
 	return Action{Name: "login", Password: version, Commands: [][]string{
-		{"sh", "-c", script, "sh", through, username, passwordFolder + "/" + KeyAdminPassword},
+		{"sh", "-c", nodeops.SetLogin, "sh", through, username, passwordFolder + "/" + KeyAdminPassword},
 		{"rabbitmqctl", "-n", through, "set_user_tags", username, broker.Administrator},
 		{"rabbitmqctl", "-n", through, "set_permissions", "-p", "/", username, ".*", ".*", ".*"},
 	}}
@@ -143,7 +134,7 @@ func actionPod(c *v1alpha1.WorkloadCluster, set *appsv1.StatefulSet, action Acti
 		SecurityContext: podSecurity(),
 		Containers: []corev1.Container{{
 			Name: "action", Image: ImageOf(of.Containers),
-			Command: []string{"/bin/sh", "-ec", "umask 077; cp " + cookieFolder + "/" + KeyErlangCookie + " " + homeFolder + speech.writeFiles() + speech.resolves() + "\n" + withoutReferences(action.script())},
+			Command: []string{"/bin/sh", "-ec", nodeops.JobCookie(cookieFolder+"/"+KeyErlangCookie, homeFolder) + speech.writeFiles() + speech.resolves() + "\n" + withoutReferences(action.script())},
 			Env: append([]corev1.EnvVar{
 				{Name: "HOME", Value: homeFolder},
 				{Name: envResolver, Value: resolverFile},
@@ -189,118 +180,40 @@ func Forget(through, node string) Action {
 // afterwards: it has no majority, and up to 4.2 it would pause. What RabbitMQ coordinates streams with is a cluster of its own, from which no command
 // removes a node that runs, and which may take a node back until it has stopped: so one expression removes and stops it.
 func Leave(through, node string) Action {
-	const script = `if ! rabbitmqctl -q -n "$1" cluster_status | grep -qF "$0"; then exit 0; fi
-rabbitmqctl -q -n "$0" start_app
-coordinating() { rabbitmqctl -q -n "$1" eval 'case ra:members({rabbit_stream_coordinator, node()}) of {ok, Nodes, _} -> length(Nodes); {error, noproc} -> 0; Silent -> Silent end.'; }
-nodes="$(coordinating "$0") $(coordinating "$1")"
-case $nodes in
-"0 0"|"0 1"|"2 2") ;;
-*) echo "nodes that coordinate streams have yet to come or to go: $nodes"; exit 1;;
-esac
-handling() { rabbitmqctl -q -n "$1" eval "application:set_env(rabbit, cluster_partition_handling, $2)."; }
-handling "$1" autoheal
-trap 'handling "$1" pause_minority' EXIT
-rabbitmq-upgrade -q -n "$0" drain
-queues=$(rabbitmqctl -q -n "$0" eval 'length([Q || Q <- rabbit_amqqueue:list(), amqqueue:get_type(Q) =:= rabbit_classic_queue,
-  amqqueue:get_exclusive_owner(Q) =:= none, node(amqqueue:get_pid(Q)) =:= node()]
-  ++ rabbit_amqqueue:list_local_quorum_queues() ++ rabbit_amqqueue:list_local_stream_queues()).')
-if [ "$queues" != 0 ]; then rabbitmq-upgrade -q -n "$0" revive; echo "it has $queues queues"; exit 0; fi
-if [ "$nodes" = "2 2" ]; then
-  rabbitmqctl -q -n "$0" eval "ra:leave_and_delete_server(coordination, {rabbit_stream_coordinator, '$1'}, {rabbit_stream_coordinator, node()}), rabbit:stop()."
-fi
-rabbitmqctl -q -n "$0" stop_app
-nodes=$(coordinating "$1")
-case $nodes in
-0|1) rabbitmqctl -q -n "$0" reset;;
-*) rabbitmqctl -q -n "$0" start_app; echo "it coordinates streams again: $nodes"; exit 1;;
-esac`
-	return Action{Name: "leave", Commands: [][]string{{"/bin/sh", "-ec", script, node, through}}}
+	return Action{Name: "leave", Commands: [][]string{{"/bin/sh", "-ec", nodeops.Leave, node, through}}}
 }
 
 // Replica is a member of a quorum queue or stream that comes to a node or leaves it.
-type Replica struct {
-	VHost, Queue, Node string
-	Add                bool
-}
+type Replica = nodeops.Replica
 
 // MoveReplicas adds members of streams, or removes them. RabbitMQ elects the next leader among a majority of those that are left, whether they have everything yet or
 // not. So one goes only when all others have what the leader had when it was asked first; else the action fails, and is to be tried again.
 func MoveReplicas(through string, replicas []Replica) Action {
-	const code = `Have = fun Have(Leader, Last, Nodes, Tries) ->
-  State = osiris_writer:query_replication_state(Leader),
-  lists:all(fun(N) -> case maps:find(N, State) of {ok, {Offset, _}} -> Offset >= Last; error -> false end end, Nodes)
-    orelse (Tries > 0 andalso begin timer:sleep(200), Have(Leader, Last, Nodes, Tries - 1) end) end,
-Remove = fun(Stream, V, Q, Node) ->
-  Leader = amqqueue:get_pid(Stream),
-  {Last, _} = maps:get(node(Leader), osiris_writer:query_replication_state(Leader)),
-  case Have(Leader, Last, rabbit_amqqueue:get_quorum_nodes(Stream) -- [Node], 15) of
-    true -> rabbit_stream_queue:delete_replica(V, Q, Node);
-    false -> copying end end,
-Move = fun(V, Q, Node, Add) ->
-  case rabbit_amqqueue:lookup(rabbit_misc:r(V, queue, Q)) of
-    {ok, _} when Add -> rabbit_stream_queue:add_replica(V, Q, Node);
-    {ok, Stream} -> Remove(Stream, V, Q, Node);
-    {error, not_found} -> ok end end`
-	return moving("replicas", through, code, replicas)
+	return moving("replicas", through, nodeops.MoveReplicas(replicas))
 }
 
 // MoveMembers adds members of quorum queues, or removes them, where the management API cannot. It calls what add_member and delete_member of the command line call: those
 // start an Erlang for each queue, which takes seconds on a busy host.
 func MoveMembers(through string, members []Replica) Action {
-	const code = `Move = fun(V, Q, Node, true) -> rabbit_quorum_queue:add_member(V, Q, Node, 30000);
-  (V, Q, Node, false) -> rabbit_quorum_queue:delete_member(V, Q, Node) end`
-	return moving("members", through, code, members)
+	return moving("members", through, nodeops.MoveMembers(members))
 }
 
-// moving calls the function Move, which code defines, for each member, and fails with those for which it does not answer ok.
-func moving(name, through, code string, members []Replica) Action {
-	var list []string
-	for _, m := range members {
-		list = append(list, fmt.Sprintf("{%s, %s, %s, %t}", erlangText(m.VHost), erlangText(m.Queue), erlangText(m.Node), m.Add))
-	}
-	return Action{Name: name, Commands: [][]string{{"/bin/sh", "-ec",
-		`left=$(rabbitmqctl -q -n "$0" eval "$1"); if [ "$left" != "[]" ]; then echo "members have yet to move: $left"; exit 1; fi`,
-		through, code + ",\n[{Q, Left} || {V, Q, N, Add} <- [" + strings.Join(list, ", ") + "], Left <- [catch Move(V, Q, binary_to_atom(N, utf8), Add)], Left =/= ok]."}}}
+func moving(name, through, expression string) Action {
+	return Action{Name: name, Commands: [][]string{{"/bin/sh", "-ec", nodeops.RunMoves, through, expression}}}
 }
 
 // Leader is a member of a quorum queue that is to lead it.
-type Leader struct{ VHost, Queue, Node string }
+type Leader = nodeops.Leader
 
 // Lead has queues led by other members. RabbitMQ's commands only balance all queues at once, so this asks for what they do for each.
 func Lead(through string, leaders []Leader) Action {
-	var list []string
-	for _, l := range leaders {
-		list = append(list, fmt.Sprintf("{%s, %s, %s}", erlangText(l.VHost), erlangText(l.Queue), erlangText(l.Node)))
-	}
-	return Action{Name: "leaders", Commands: [][]string{{"rabbitmqctl", "-n", through, "eval", fmt.Sprintf(
-		"[case rabbit_amqqueue:lookup(rabbit_misc:r(V, queue, Q)) of "+
-			"{ok, R} -> rabbit_quorum_queue:transfer_leadership(R, binary_to_atom(N, utf8)); Gone -> Gone end || {V, Q, N} <- [%s]].",
-		strings.Join(list, ", "))}}}
-}
-
-// erlangText is a binary that needs no escaping, whatever is in it.
-func erlangText(text string) string {
-	codes := make([]string, len(text))
-	for i := range len(text) {
-		codes[i] = strconv.Itoa(int(text[i]))
-	}
-	return "<<" + strings.Join(codes, ",") + ">>"
+	return Action{Name: "leaders", Commands: [][]string{{"rabbitmqctl", "-n", through, "eval", nodeops.Lead(leaders)}}}
 }
 
 // Join has a node that formed a cluster of its own join that of another one, if it holds no queue. Its clients go first, and what came
 // meanwhile keeps it from being reset: then it stays in maintenance mode, in which no Service selects it.
 func Join(through, node string) Action {
-	const script = `rabbitmqctl -q -n "$0" start_app
-if rabbitmqctl -q -n "$0" cluster_status | grep -qF "$1"; then exit 0; fi
-rabbitmq-upgrade -q -n "$0" drain
-queues=$(rabbitmqctl -q -n "$0" eval 'length(rabbit_amqqueue:list()).')
-if [ "$queues" != 0 ]; then echo "it has $queues queues"; exit 0; fi
-rabbitmqctl -q -n "$0" stop_app
-rabbitmqctl -q -n "$1" forget_cluster_node "$0" || true
-rabbitmqctl -q -n "$0" reset
-rabbitmqctl -q -n "$0" join_cluster "$1"
-rabbitmqctl -q -n "$0" start_app`
-	return Action{Name: "join", Commands: [][]string{{"/bin/sh", "-ec", script, node, through}}}
+	return Action{Name: "join", Commands: [][]string{{"/bin/sh", "-ec", nodeops.Join, node, through}}}
 }
 
 // JobEnd says when a Job ended, and whether it failed; no time while it runs.

@@ -1,10 +1,9 @@
 package desired
 
 import (
-	"fmt"
-
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/warren-mq/warren/internal/nodeops"
 	"github.com/warren-mq/warren/internal/tuning"
 )
 
@@ -16,12 +15,10 @@ var limitsVariable = corev1.EnvVar{Name: "RABBITMQ_CONF_ENV_FILE", Value: limits
 
 // limits is the content of limitsFile. The image's own file comes last, so that it still counts.
 func limits(s tuning.Settings) string {
-	return fmt.Sprintf(`ulimit -S -n %d 2> /dev/null || ulimit -S -n "$(ulimit -H -n)"
-export ERL_MAX_PORTS="${ERL_MAX_PORTS:-%d}"
-if [ -f /etc/rabbitmq/rabbitmq-env.conf ]; then . /etc/rabbitmq/rabbitmq-env.conf; fi`, s.OpenFiles, s.Ports)
+	return nodeops.Limits(s.OpenFiles, s.Ports)
 }
 
 // writeLimits continues a script that prepares the home directory.
 func writeLimits(s tuning.Settings) string {
-	return fmt.Sprintf("\necho '%s' > %s", limits(s), limitsFile)
+	return nodeops.WriteLimits(limits(s), limitsFile)
 }

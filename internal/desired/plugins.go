@@ -9,6 +9,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/warren-mq/warren/internal/nodeops"
 	"github.com/warren-mq/warren/internal/object"
 )
 
@@ -85,9 +86,7 @@ const PluginsRefused = "could not start its plugins"
 
 // EnablePlugins has nodes start the plugins that their files have and they do not run, one node after the other, up to the first that cannot.
 func EnablePlugins(nodes []string, c Configuration) Action {
-	const script = `said=$(rabbitmqctl -q -n "$0" eval 'rabbit_plugins:ensure(rabbit_plugins:enabled_plugins_file()).' 2>&1) || { printf '%s: %s' "$0" "$said"; exit 1; }
-case "$said" in "{ok,"*) ;; *) printf '%s ` + PluginsRefused + `: %s' "$0" "$said" | head -c 1000; exit 1 ;; esac
-# $1`
+	script := nodeops.EnablePlugins(PluginsRefused)
 	action := Action{Name: "plugins"}
 	for _, node := range nodes {
 		action.Commands = append(action.Commands, []string{"/bin/sh", "-ec", script, node, c.Revision + " " + strings.Join(c.Enabling(), " ")})

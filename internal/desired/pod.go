@@ -7,6 +7,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/warren-mq/warren/internal/nodeops"
 )
 
 const (
@@ -79,8 +81,8 @@ func cookieContainer(in Input) corev1.Container {
 	return corev1.Container{
 		Name:  cookieContainerName,
 		Image: in.Image,
-		Command: []string{"/bin/sh", "-ec", fmt.Sprintf(
-			"umask 077; cp %[1]s/%[2]s %[3]s/%[2]s.new; mv %[3]s/%[2]s.new %[3]s/%[2]s", cookieFolder, KeyErlangCookie, homeFolder) + in.distribution().writeFiles() + knowsItself(in) + in.distribution().resolves() + writeLimits(in.Tuning) + in.watchdog()},
+		Command: []string{"/bin/sh", "-ec", nodeops.NodeCookie(cookieFolder+"/"+KeyErlangCookie, homeFolder+"/"+KeyErlangCookie) +
+			in.distribution().writeFiles() + knowsItself(in) + in.distribution().resolves() + writeLimits(in.Tuning) + in.watchdog()},
 		Env:             in.distribution().resolver(),
 		Resources:       resources(in),
 		SecurityContext: containerSecurity(),

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/nodeops"
 	"github.com/warren-mq/warren/test/brokers"
 )
 
@@ -58,7 +58,7 @@ func TestANodeWhoseNewStoreContradictsTheOldOneJoins(t *testing.T) {
 		got := evaluate(t, lost, `O = {rabbitmq_metadata, node()}, #{state := S} = ra:key_metrics(O), {S =/= leader, element(2, ra:members({local, O})) =:= [O]}.`)
 		return got == "{true,true}", "its store does not follow another one that it does not know: " + got
 	})
-	evaluate(t, lost, desired.Watch(3*time.Second))
+	evaluate(t, lost, nodeops.Watch(3*time.Second))
 	logs(t, lost, "is to forget it")
 	select {
 	case err := <-started:

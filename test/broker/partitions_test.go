@@ -14,7 +14,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/nodeops"
 	"github.com/warren-mq/warren/test/brokers"
 )
 
@@ -132,7 +132,7 @@ func TestANodeThatMissedItsPauseEnds(t *testing.T) {
 // watched has a node handle partitions as in Warren's pods.
 func watched(t *testing.T, node *brokers.Broker) {
 	t.Helper()
-	evaluate(t, node, "group_leader(whereis(init), self()), application:set_env(rabbit, cluster_partition_handling, pause_minority), "+desired.Watch(10*time.Second))
+	evaluate(t, node, "group_leader(whereis(init), self()), application:set_env(rabbit, cluster_partition_handling, pause_minority), "+nodeops.Watch(10*time.Second))
 }
 
 // sees waits until a node has so many connections, and knows so many nodes to run.

@@ -1,0 +1,1 @@
+rabbitmqctl -q -n "$0" eval "$1" > /dev/termination-log

@@ -1,0 +1,52 @@
+package nodeops
+
+import (
+	"fmt"
+)
+
+// A script that prepares the home directory begins with NodeCookie or JobCookie. Each other part begins with its own separator.
+
+// NodeCookie replaces the Erlang cookie of a node in one step.
+func NodeCookie(source, target string) string {
+	return render("node_cookie.sh", values{"SOURCE": source, "TARGET": target})
+}
+
+// JobCookie copies the Erlang cookie into the home directory of a Job.
+func JobCookie(source, home string) string {
+	return render("job_cookie.sh", values{"SOURCE": source, "HOME": home})
+}
+
+// InetFamily creates the configuration of Erlang's resolver.
+func InetFamily(ipv6 bool, inetrc string) string {
+	return "; " + render("inet_family.sh", values{"IPV6": fmt.Sprint(ipv6), "INETRC": inetrc})
+}
+
+// InternodeTLS writes the TLS options of the Erlang distribution to file.
+func InternodeTLS(ca, certificate, key, file string) string {
+	return "; " + render("internode_tls.sh", values{"CA": ca, "CERTIFICATE": certificate, "KEY": key, "FILE": file})
+}
+
+// Hosts makes Erlang resolve host to the pod's address without DNS.
+func Hosts(host, hostsFile, inetrc string) string {
+	return "\n" + render("hosts.sh", values{"HOST": host, "HOSTS_FILE": hostsFile, "INETRC": inetrc})
+}
+
+// InetConfig appends the value of an environment variable to the configuration of Erlang's resolver.
+func InetConfig(variable, inetrc string) string {
+	return "\n" + render("inet_config.sh", values{"VARIABLE": variable, "INETRC": inetrc})
+}
+
+// Limits is a rabbitmq-env.conf that sets the limits of open files and Erlang ports.
+func Limits(openFiles, ports int64) string {
+	return render("limits.sh", values{"OPEN_FILES": fmt.Sprint(openFiles), "PORTS": fmt.Sprint(ports)})
+}
+
+// WriteLimits writes a result of Limits to file.
+func WriteLimits(limits, file string) string {
+	return "\n" + render("write_limits.sh", values{"LIMITS": limits, "FILE": file})
+}
+
+// DataCheck writes prefix and the name of another node's data directory to the file report, and fails unless node has data too.
+func DataCheck(directory, node, prefix, report string) string {
+	return "\n" + render("data_check.sh", values{"DIRECTORY": directory, "NODE": node, "PREFIX": prefix, "REPORT": report})
+}

@@ -1,0 +1,1 @@
+echo '{inet6, @IPV6@}.' > @INETRC@

@@ -1,0 +1,1 @@
+echo '[{server, [{verify, verify_peer}, {cacertfile, "@CA@"}, {certfile, "@CERTIFICATE@"}, {keyfile, "@KEY@"}, {fail_if_no_peer_cert, true}]}, {client, [{verify, verify_peer}, {cacertfile, "@CA@"}, {certfile, "@CERTIFICATE@"}, {keyfile, "@KEY@"}, {customize_hostname_check, [{match_fun, public_key:pkix_verify_hostname_match_fun(https)}]}]}].' > @FILE@
