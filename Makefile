@@ -87,7 +87,7 @@ clean: ## Remove what was built in this checkout; caches outside it stay
 ##@ Check
 
 .PHONY: verify
-verify: verify-generate verify-tidy verify-text vet lint verify-rules verify-chart verify-manifests verify-image verify-modules ## Check all that needs no cluster: generated files, format, lint, chart, samples, installation
+verify: verify-generate verify-tidy verify-text vet lint verify-rules verify-scripts verify-chart verify-manifests verify-image verify-modules ## Check all that needs no cluster: generated files, format, lint, chart, samples, installation
 	@echo "verify: all is well"
 
 .PHONY: lint
@@ -119,6 +119,11 @@ verify-text: ## See that no file holds a path of a machine, a private address or
 .PHONY: verify-rules
 verify-rules: ## Plant a violation of each house rule and see that the linter finds it
 	go run ./hack/verify/rules --linter $(call TOOL,golangci-lint)
+
+.PHONY: verify-scripts
+verify-scripts: ## Check the rendered node scripts with shellcheck and Erlang's parser
+	@shellcheck=$(call TOOL,shellcheck); escript=$(call TOOL,escript); \
+	go run ./hack/verify/scripts --shellcheck "$$shellcheck" --escript "$$escript" --out $(OUT)/scripts
 
 .PHONY: verify-chart
 verify-chart: ## Lint the chart and render it with many values

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/hack/local/internal/cache"
+	"github.com/warren-mq/warren/hack/local/internal/host"
 )
 
 // Builder builds tools from one checkout into the cache.
@@ -54,6 +55,11 @@ func Checkout() (string, error) {
 func (b Builder) Dir(tool Tool) (string, error) {
 	if b.Conda != "" && tool.Conda != nil {
 		return b.prebuilt(tool)
+	}
+	if tool.Debian != "" {
+		if err := host.Ensure([]host.Need{{File: "/usr/bin/" + tool.Name, Package: tool.Debian}}); err != nil {
+			return "", err
+		}
 	}
 	if tool.Package == "" {
 		path, err := exec.LookPath(tool.Name)

@@ -23,6 +23,7 @@ type Tool struct {
 	Links   []string // further names under which the program acts as something else
 	Takes   string   // how long the first build takes on two cores
 	Conda   []string // pinned conda-forge packages that contain the program, or all of its Links
+	Debian  string   // Debian package that contains a program without a Package, for a machine without micromamba
 }
 
 // catalogue lists all tools by name. The flags of "kube" decide whether Go's build cache is warm: keep them.
@@ -47,6 +48,8 @@ var catalogue = map[string]Tool{
 	"helm":                    {Package: "helm.sh/helm/v4/cmd/helm", Takes: "about 2 minutes", Conda: []string{"kubernetes-helm=4.2.0"}},
 	"goreleaser":              {Conda: []string{"goreleaser=2.11.2"}},
 	"syft":                    {Conda: []string{"syft=1.44.0"}},
+	"shellcheck":              {Conda: []string{"shellcheck=0.11.0"}, Debian: "shellcheck"},
+	"escript":                 {Conda: []string{"erlang=25.3.2.21"}, Debian: "erlang-base"},
 	"golangci-lint": {
 		Package: "github.com/golangci/golangci-lint/v2/cmd/golangci-lint", Takes: "about 5 minutes", Conda: []string{"golangci-lint=2.12.2"},
 	},
@@ -89,7 +92,7 @@ func Find(program string) (Tool, error) {
 // All returns every tool, the longest build first.
 func All() []Tool {
 	order := []string{"kube", "containerd", "containerd-shim-runc-v2", "ctr", "etcd", "coredns", "kube-router", "localvolumes",
-		"controller-gen", "helm", "golangci-lint", "goreleaser", "syft"}
+		"controller-gen", "helm", "golangci-lint", "shellcheck", "escript", "goreleaser", "syft"}
 	all := make([]Tool, 0, len(order))
 	for _, name := range order {
 		tool := catalogue[name]

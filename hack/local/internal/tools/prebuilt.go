@@ -30,6 +30,7 @@ func (b Builder) prebuilt(tool Tool) (string, error) {
 	dir := filepath.Join(b.Cache, "tools", tool.Name, cache.Key([]byte(packages)))
 	entry := cache.Entry{Dir: dir, Label: "installing " + packages + " from conda-forge", Build: func(tmp string) error {
 		args := []string{"create", "--yes", "--quiet", "--prefix", filepath.Join(tmp, "env"), "--override-channels", "--channel", "conda-forge"}
+		args = append(args, "--relocate-prefix", filepath.Join(dir, "env")) // Erlang has its own path in its start script
 		if output, err := exec.Command(b.Conda, append(args, tool.Conda...)...).CombinedOutput(); err != nil {
 			return fmt.Errorf("cannot install %s (set WARREN_PREBUILT=0 to build from Go modules instead): %w\n%s",
 				packages, err, tail(string(output), 30))
