@@ -136,6 +136,7 @@ linters:
              k8s.io/apimachinery/pkg, k8s.io/component-helpers/scheduling, github.com/robfig/cron/v3,
              github.com/warren-mq/warren/api, github.com/warren-mq/warren/internal/broker$,
              github.com/warren-mq/warren/internal/tuning, github.com/warren-mq/warren/internal/desired,
+             github.com/warren-mq/warren/internal/nodeops,
              github.com/warren-mq/warren/internal/gate, github.com/warren-mq/warren/internal/policy,
              github.com/warren-mq/warren/internal/schedule, github.com/warren-mq/warren/internal/numbers, github.com/warren-mq/warren/internal/definitions,
              github.com/warren-mq/warren/internal/split, github.com/warren-mq/warren/internal/migration,
@@ -157,6 +158,10 @@ linters:
              github.com/warren-mq/warren/internal/bench, github.com/warren-mq/warren/internal/numbers]
           deny:
             - {pkg: math/rand, desc: "chance is an argument here"}
+        # nodeops is as pure, and fills in its embedded scripts.
+        pure-nodeops:
+          files: ["${base-path}/internal/nodeops/**", "!$test"]
+          allow: [embed, fmt, strconv, strings, time]
         # The report of a plan is as pure, and draws a page.
         pure-split-report:
           files: ["${base-path}/internal/split/report/**", "!$test"]
@@ -201,16 +206,22 @@ linters:
           allow:
             [github.com/warren-mq/warren/internal/broker, github.com/warren-mq/warren/internal/definitions,
              github.com/warren-mq/warren/internal/schedule, github.com/warren-mq/warren/internal/tuning,
+             github.com/warren-mq/warren/internal/nodeops,
              github.com/warren-mq/warren/internal/object, github.com/warren-mq/warren/internal/status]
           deny:
-            - {pkg: github.com/warren-mq/warren/internal, desc: "desired, policy and gate import only tuning, schedule and definitions of the pure packages"}
+            - {pkg: github.com/warren-mq/warren/internal, desc: "desired, policy and gate import only tuning, schedule, definitions, nodeops, object and status of the pure packages"}
+        only-desired-uses-nodeops:
+          list-mode: lax
+          files: ["$all", "!$test", "!${base-path}/internal/desired/**", "!${base-path}/test/**"]
+          deny:
+            - {pkg: github.com/warren-mq/warren/internal/nodeops, desc: "only desired puts node scripts into pods and Jobs"}
         policy-rollout:
           list-mode: lax
           files: ["${base-path}/internal/policy/rollout/**", "!$test"]
           allow:
             [github.com/warren-mq/warren/internal/broker, github.com/warren-mq/warren/internal/policy, github.com/warren-mq/warren/internal/status]
           deny:
-            - {pkg: github.com/warren-mq/warren/internal, desc: "rollout knows policy and broker"}
+            - {pkg: github.com/warren-mq/warren/internal, desc: "rollout knows policy, status and broker"}
         split-migration-bench:
           list-mode: lax
           files:
@@ -299,6 +310,11 @@ linters:
           deny:
             - {pkg: github.com/warren-mq/warren/internal/broker/, desc: "the plugin sees the interfaces of broker; cli chooses the adapter"}
             - {pkg: github.com/warren-mq/warren/controllers, desc: "the plugin writes what people may write, and controllers answer"}
+        only-management-uses-rabbit-hole:
+          list-mode: lax
+          files: ["$all", "!$test", "!${base-path}/internal/broker/management/**"]
+          deny:
+            - {pkg: github.com/michaelklishin/rabbit-hole, desc: "rabbit-hole needs the transport of the management adapter"}
         no-fakes:
           list-mode: lax
           files: ["$all", "!$test", "!${base-path}/internal/broker/brokertest/**", "!${base-path}/test/**"]
@@ -352,7 +368,7 @@ linters:
     rules:
       # Who may have a clock: all but the pure packages.
       - linters: [forbidigo]
-        path-except: ^(internal/(tuning|desired|gate|policy|definitions|split|migration|bench|object|status|schedule|numbers|plugin/page)|client/(envelope|internal/(adapt|ring)))/|^controllers/[^/]+/[^/]*status\.go$
+        path-except: ^(internal/(tuning|desired|nodeops|gate|policy|definitions|split|migration|bench|object|status|schedule|numbers|plugin/page)|client/(envelope|internal/(adapt|ring)))/|^controllers/[^/]+/[^/]*status\.go$
         text: pure packages have no clock
       - linters: [forbidigo]
         path: ^(hack|test|internal/cli)/|_test\.go$

@@ -33,7 +33,7 @@ const (
 		"func planted(ctx context.Context, c %s) error { return c.%s(ctx, &corev1.Pod{}%s) }\n\nvar _ = planted"
 )
 
-var pure = []string{"tuning", "desired", "gate", "policy", "definitions", "split", "migration", "bench", "object", "status"}
+var pure = []string{"tuning", "desired", "nodeops", "gate", "policy", "definitions", "split", "migration", "bench", "object", "status"}
 
 // kindStatus stands for the status file of a controller.
 const kindStatus = "controllers/KIND/status.go"
@@ -68,6 +68,9 @@ func plants() []plant {
 		{kindStatus, imports("context"), "list 'pure'"},
 		{kindStatus, fmt.Sprintf(usesTime, "Now"), "pure packages have no clock"},
 		{"internal/policy", imports(module + "/internal/tuning"), ""},
+		{"internal/desired", imports(module + "/internal/nodeops"), ""},
+		{"internal/gate", imports(module + "/internal/nodeops"), "only desired puts node scripts"},
+		{"internal/observe", imports("github.com/michaelklishin/rabbit-hole/v2"), "needs the transport of the management adapter"},
 		{"internal/split", imports(module + "/internal/migration"), "do not know one another"},
 		{"internal/bench", imports(module + "/internal/status"), "list 'pure-bench'"},
 		{"internal/load", imports(module + "/internal/broker/management"), "knows bench and broker and the client library"},
