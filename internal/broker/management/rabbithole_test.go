@@ -48,14 +48,13 @@ func TestWritesOnTheWire(t *testing.T) {
 	check(c.PutExchange(ctx, broker.Exchange{VHost: "/", Name: "x", Internal: true}), `"internal":true`)
 	check(c.PutVHost(ctx, "v"), "PUT /api/vhosts/v {}")
 
-	guest := c.(broker.Guest)
-	check(guest.PutDescribedVHost(ctx, broker.VHost{Name: "v"}), "PUT /api/vhosts/v ")
-	check(guest.PutLimit(ctx, broker.Limit{Of: "/", Name: "a/b?"}), `PUT /api/vhost-limits/%2F/a%2Fb%3F {"value":0}`)
-	check(guest.DeleteLimit(ctx, broker.Limit{OfUser: true, Of: "u", Name: "a/b?"}), "DELETE /api/user-limits/u/a%2Fb%3F ")
-	check(guest.PutUser(ctx, broker.User{Name: "n", Password: "p"}), "PUT /api/users/n ", `"tags":""`, `"password":"p"`)
-	check(c.(broker.Replacer).DeleteUnusedQueue(ctx, "/", "q"), "DELETE /api/queues/%2F/q?if-empty=true&if-unused=true ")
+	check(c.PutDescribedVHost(ctx, broker.VHost{Name: "v"}), "PUT /api/vhosts/v ")
+	check(c.PutLimit(ctx, broker.Limit{Of: "/", Name: "a/b?"}), `PUT /api/vhost-limits/%2F/a%2Fb%3F {"value":0}`)
+	check(c.DeleteLimit(ctx, broker.Limit{OfUser: true, Of: "u", Name: "a/b?"}), "DELETE /api/user-limits/u/a%2Fb%3F ")
+	check(c.PutUser(ctx, broker.User{Name: "n", Password: "p"}), "PUT /api/users/n ", `"tags":""`, `"password":"p"`)
+	check(c.DeleteUnusedQueue(ctx, "/", "q"), "DELETE /api/queues/%2F/q?if-empty=true&if-unused=true ")
 	fetch := broker.Fetch{VHost: "/", Name: "s", Most: 7, Target: broker.Capabilities{PredeclaredShovels: true}}
-	check(c.(broker.Fetcher).PutFetch(ctx, fetch),
+	check(c.PutFetch(ctx, fetch),
 		"PUT /api/parameters/shovel/%2F/s ", `"src-predeclared":true`, `"dest-predeclared":true`, `"src-delete-after":7`)
 }
 
@@ -69,7 +68,6 @@ func TestFailedWritesAreTypedErrors(t *testing.T) {
 	}))
 	defer server.Close()
 	c, ctx := clientAt(t, server.URL, management.Options{}), t.Context()
-	guest := c.(broker.Guest)
 	canceled, cancel := context.WithCancel(ctx)
 	cancel()
 	for name, test := range map[string]struct {
@@ -77,11 +75,11 @@ func TestFailedWritesAreTypedErrors(t *testing.T) {
 		want broker.ErrorKind
 	}{
 		"404 to a DELETE": {c.DeleteVHost(ctx, "v"), broker.NotFound},
-		"401":             {guest.PutUser(ctx, broker.User{Name: "n", Password: "hunter2"}), broker.Unauthorized},
-		"empty password":  {guest.PutUser(ctx, broker.User{Name: "n"}), broker.Invalid},
+		"401":             {c.PutUser(ctx, broker.User{Name: "n", Password: "hunter2"}), broker.Unauthorized},
+		"empty password":  {c.PutUser(ctx, broker.User{Name: "n"}), broker.Invalid},
 		"empty name":      {c.DeleteQueue(ctx, "v", ""), broker.Invalid},
 		"dots":            {c.DeletePolicy(ctx, "..", "p"), broker.Invalid},
-		"not UTF-8":       {guest.DeleteUser(ctx, "\xff"), broker.Invalid},
+		"not UTF-8":       {c.DeleteUser(ctx, "\xff"), broker.Invalid},
 		"not JSON":        {c.PutPolicy(ctx, broker.Policy{VHost: "v", Name: "p", Definition: map[string]any{"a": math.NaN()}}), broker.Invalid},
 	} {
 		if text := fmt.Sprint(test.err); broker.KindOf(test.err) != test.want || strings.Contains(text, "/api") || strings.Contains(text, "hunter2") {
