@@ -75,7 +75,7 @@ func TestPlanSeed(t *testing.T) {
 
 // TestLeadersAreNamedByTheirBytes: nothing that a queue may be called ends the expression.
 func TestLeadersAreNamedByTheirBytes(t *testing.T) {
-	script := Lead("rabbit@a", []Leader{{"/", "it's }]. \"", "rabbit@b"}}).script()
+	script := Lead("rabbit@a", []Leader{{VHost: "/", Queue: "it's }]. \"", Node: "rabbit@b"}}).script()
 	if want := "{<<47>>, <<105,116,39,115,32,125,93,46,32,34>>, <<114,97,98,98,105,116,64,98>>}"; !strings.Contains(script, want) || strings.Contains(script, "it's") {
 		t.Error(script)
 	}
