@@ -252,6 +252,8 @@ const (
 	AnnotationLine = "rabbitmq.warren.dev/line"
 	// AnnotationDataVersion of a volume claim is the version of RabbitMQ that last ran on it.
 	AnnotationDataVersion = "rabbitmq.warren.dev/data-version"
+	// AnnotationImagePin of a StatefulSet and of its volume claims records the digest that a floating image tag is pinned to.
+	AnnotationImagePin = "rabbitmq.warren.dev/image-pin"
 	// AnnotationApplied carries a hash of what Warren last wrote to an object.
 	AnnotationApplied = "rabbitmq.warren.dev/applied"
 	// AnnotationBaseConfig carries the revision of the configuration whose keys in the ConfigMap have no suffix, when that is not

@@ -561,6 +561,11 @@ type WorkloadClusterStatus struct {
 	// +optional
 	Image string `json:"image,omitempty"`
 
+	// PinnedImage is the image, with its digest, that new pods get while the tag names no exact version. To upgrade to another patch
+	// release, set spec.version to it. It is empty for an exact version, and if the container runtime reports no pullable digest.
+	// +optional
+	PinnedImage string `json:"pinnedImage,omitempty"`
+
 	// Schedulers that are online on each node, as the nodes report them; "8, 4" if they differ, and "12 (auto)" in mode Auto.
 	// +optional
 	Schedulers string `json:"schedulers,omitempty"`

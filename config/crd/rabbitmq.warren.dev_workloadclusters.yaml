@@ -4274,6 +4274,11 @@ spec:
                   PendingUpdate is what waits for approval: the value that the annotation rabbitmq.warren.dev/update.approve is to have for it. It is
                   absent while nothing waits.
                 type: string
+              pinnedImage:
+                description: |-
+                  PinnedImage is the image, with its digest, that new pods get while the tag names no exact version. To upgrade to another patch
+                  release, set spec.version to it. It is empty for an exact version, and if the container runtime reports no pullable digest.
+                type: string
               readyNodes:
                 description: ReadyNodes over wanted nodes, as "3/3".
                 type: string

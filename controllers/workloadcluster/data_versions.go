@@ -6,7 +6,15 @@ import (
 	"github.com/warren-mq/warren/internal/desired"
 )
 
-// dataVersions writes on each volume claim what runs on it.
+// dataVersions writes on each volume claim what runs on it, and the pin of the image.
 func (r *Reconciler) dataVersions(ctx context.Context, s *state) error {
-	return r.Writer.Edits(ctx, desired.RecordVersions(s.Object, s.Claims, s.Broker.Nodes, s.Broker.Overview))
+	edits := desired.RecordVersions(s.Object, s.Claims, s.Broker.Nodes, s.Broker.Overview)
+	if len(edits) == 0 { // a second patch of a claim would conflict, and the first one triggers the next reconcile
+		edits = desired.RecordPin(s.Object, imageFacts(s))
+	}
+	return r.Writer.Edits(ctx, edits)
+}
+
+func imageFacts(s *state) desired.ImageFacts {
+	return desired.ImageFacts{StatefulSet: s.StatefulSet, Pods: s.Pods, Claims: s.Claims, Nodes: s.Broker.Nodes, Overview: s.Broker.Overview}
 }

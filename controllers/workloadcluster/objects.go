@@ -97,6 +97,7 @@ func (r *Reconciler) applyObjects(ctx context.Context, s *state, resolved desire
 	s.Configuration = desired.PlanConfiguration(in, s.StatefulSet, s.Live, s.Pods)
 	in.Configuration = &s.Configuration
 	wanted := desired.Build(in)
+	desired.PinImage(in, wanted, imageFacts(s))
 	if err := r.Reader.Unseen(ctx, c.Namespace, wanted, s.Live, s.Absent); err != nil {
 		return nil, err
 	}

@@ -106,7 +106,9 @@ func Rollout(s *state, outdated bool, now time.Time) gate.Facts {
 	out.Settled = !outdated && set.Status.ObservedGeneration >= set.Generation && set.Status.UpdateRevision != ""
 	for i := range s.Pods {
 		node := desired.NodeName(c.Namespace, c.Name, s.Pods[i].Name)
-		out.Pods = append(out.Pods, gate.PodOf(&s.Pods[i], node, set.Status.UpdateRevision, now))
+		pod := gate.PodOf(&s.Pods[i], node, set.Status.UpdateRevision, now)
+		pod.Latest = desired.UpToDate(set, &s.Pods[i])
+		out.Pods = append(out.Pods, pod)
 	}
 	return out
 }
@@ -118,8 +120,7 @@ func ThroughUnready(ctx context.Context, r observe.Reader, s state) *state {
 		return &s
 	}
 	i := slices.IndexFunc(s.Pods, func(p corev1.Pod) bool {
-		outdated := p.Labels[appsv1.ControllerRevisionHashLabelKey] != s.StatefulSet.Status.UpdateRevision
-		return outdated && p.DeletionTimestamp.IsZero() && gate.Started(&p)
+		return !desired.UpToDate(s.StatefulSet, &p) && p.DeletionTimestamp.IsZero() && gate.Started(&p)
 	})
 	if i < 0 {
 		return &s

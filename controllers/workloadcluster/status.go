@@ -24,13 +24,15 @@ type Broker struct {
 
 // ForCluster is the status that follows from what a pass saw.
 func ForCluster(in state, now time.Time) v1alpha1.WorkloadClusterStatus {
+	image, pinned := desired.PinnedImage(in.StatefulSet)
 	before := in.Object.Status
 	out := v1alpha1.WorkloadClusterStatus{
 		ObservedGeneration: in.Object.Generation,
 		Conditions:         slices.Clone(before.Conditions),
 		ReadyNodes:         fmt.Sprintf("%d/%d", readyPods(in.Pods), in.Object.Spec.Nodes()),
 		Version:            before.Version,
-		Image:              image(in),
+		Image:              image,
+		PinnedImage:        pinned,
 		Schedulers:         onlineSchedulers(in.Runtime, in.Search.Search != nil),
 		Memory:             memoryUse(in, before.Memory),
 		Binding:            &corev1.LocalObjectReference{Name: desired.AdminSecretName(in.Object.Name)},
@@ -132,9 +134,3 @@ func updatePending(in state) status.Verdict {
 	return status.Yes(v1alpha1.ReasonWaitingForApproval, message)
 }
 
-func image(in state) string {
-	if in.StatefulSet == nil {
-		return ""
-	}
-	return desired.ImageOf(in.StatefulSet.Spec.Template.Spec.Containers)
-}

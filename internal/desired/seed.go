@@ -23,7 +23,8 @@ func PlanSeed(c *v1alpha1.WorkloadCluster, image string, live map[object.Key]obj
 		names = append(names, NodeName(c.Namespace, c.Name, PodName(c.Name, i)))
 	}
 	seed := names[0]
-	if !c.Spec.Storage.Ephemeral && slices.ContainsFunc(pods, func(p corev1.Pod) bool { return ImageOf(p.Spec.Containers) != image }) {
+	otherImage := func(p corev1.Pod) bool { return !isImage(ImageOf(p.Spec.Containers), image) }
+	if !c.Spec.Storage.Ephemeral && slices.ContainsFunc(pods, otherImage) {
 		return seed
 	}
 	if obj, ok := live[object.Key{Kind: "ConfigMap", Name: ConfigMapName(c.Name)}].(*corev1.ConfigMap); ok {
