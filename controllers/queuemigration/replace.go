@@ -19,9 +19,7 @@ import (
 )
 
 const (
-	// statisticsLate is how long a connection may be there before the broker's lists have it, with room to spare.
-	statisticsLate = 12 * time.Second
-	// countsLate is how late quorum queues say what they hold, likewise.
+	// countsLate is how late quorum queues say what they hold, with room to spare. It follows their tick, not the statistics.
 	countsLate = 7 * time.Second
 	// mustOpen is how long a vhost is tried to be opened again before the next pass goes on with that.
 	mustOpen = time.Minute
@@ -54,7 +52,7 @@ func (r *Reconciler) replace(ctx context.Context, m *v1alpha1.QueueMigration, ro
 	if len(round.Queues) == 0 {
 		stage = migration.Restore
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), round.Within+statisticsLate+mustOpen)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), round.Within+round.ConnectionsListedAfter()+mustOpen)
 	defer cancel()
 	var opened time.Time
 	var err error
@@ -121,7 +119,7 @@ func (do *replacing) stage(ctx context.Context, s migration.Stage) (well bool, e
 	case migration.Shut:
 		err = do.api.PutLimit(ctx, broker.Limit{Of: vhost, Name: broker.MaxConnections})
 		if err == nil && do.round.Strangers {
-			err = wait(ctx, statisticsLate) // so that the list has all who are connected
+			err = wait(ctx, do.round.ConnectionsListedAfter()) // so that the list has all who are connected
 		}
 	case migration.Part:
 		do.parted = do.Now()

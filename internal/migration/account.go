@@ -95,7 +95,7 @@ func (p *pass) account(i int, q *broker.Queue) (done bool) {
 		p.out.Heard[q.Name] = heard
 	}
 	missing := kept - max(heard.tally.messages, count(q.Messages)) - count(q.Delivered) - p.deadLettered(q)
-	if missing > 0 && p.in.Source.ReadAt.Sub(heard.tally.at) < statisticsSettle {
+	if missing > 0 && p.in.Source.ReadAt.Sub(heard.tally.at) < p.patience(statisticsSettle) {
 		return false
 	}
 	if missing > 0 {

@@ -166,7 +166,7 @@ func (p *pass) unripe(g group, i int) string {
 		return "consumers of " + name + " to leave " + p.in.SourceName + ", where the target fetches now"
 	case old.Ready == nil || *old.Ready > lowWater:
 		return p.noise(name, old)
-	case !announced && len(p.in.Object.Spec.FencedUsers) == 0 && !p.out.Heard[name].lasted(p.in.Object.Spec.Quiet.Duration):
+	case !announced && len(p.in.Object.Spec.FencedUsers) == 0 && !p.out.Heard[name].lasted(p.quiet()):
 		return "publishers of " + name + " to follow the routes, or to end"
 	case p.in.Now.Sub(tried.At) < betweenTries:
 		return "another try with publishers of " + name + ": " + tried.Why

@@ -248,6 +248,8 @@ func (p *pass) unready(i int) string {
 		return p.in.SourceName + " to say what is in " + p.name(i)
 	case p.in.Strangers && q.Consumers == nil:
 		return p.in.SourceName + " to say who is connected: it collects no statistics, and users may come from elsewhere"
+	case p.in.Strangers && p.in.Source.StatisticsUnmeasured:
+		return p.in.SourceName + " to renew its statistics, which list the connections to close"
 	}
 	if why := p.fed(q.Name); why != "" {
 		return why
@@ -419,6 +421,7 @@ func (p *pass) carry(i int, way string, wanted bool) (none bool) {
 // round is what there is to do for queues that are replaced together.
 func (p *pass) round(ripe []int) *Replacement {
 	out := &Replacement{Queues: map[string]string{}, Within: p.in.Object.Spec.MaxPause.Duration, Strangers: p.in.Strangers}
+	out.SlowStatistics = p.in.Source.SlowStatistics
 	for _, i := range ripe {
 		name := p.name(i)
 		out.Queues[name] = p.shovelOf(name)

@@ -461,7 +461,7 @@ func (p *pass) unwatched(i int) string {
 	switch {
 	case old == nil || old.Consumers == nil:
 		return p.in.SourceName + " to say whether " + name + " has consumers"
-	case *old.Consumers == 0 && p.out.Heard[consumersOf(name)].lasted(withoutConsumers):
+	case *old.Consumers == 0 && p.out.Heard[consumersOf(name)].lasted(p.patience(withoutConsumers)):
 		return p.subscribers(name)
 	case *old.Consumers == 0:
 		return "consumers of " + name + ", which has none now"
@@ -480,7 +480,7 @@ func (p *pass) after(i int) Step {
 	switch step := p.ledger[i]; {
 	case step == Flipped:
 		return p.emptied(i, old, shovel)
-	case step == Closes && p.strict() && p.at(i) < withoutConsumers:
+	case step == Closes && p.strict() && p.at(i) < p.patience(withoutConsumers):
 		p.waits[i] = p.in.SourceName + " to say what is in " + name // its counts may be those of before
 	case step == Closes && holds:
 		p.late(old)
@@ -511,7 +511,7 @@ func (p *pass) late(old *broker.Queue) {
 
 // emptied is the step of a queue that runs empty.
 func (p *pass) emptied(i int, old *broker.Queue, shovel bool) Step {
-	switch quiet := p.in.Object.Spec.Quiet.Duration; {
+	switch quiet := p.quiet(); {
 	case old != nil && !p.out.Heard[old.Name].lasted(quiet):
 		p.waits[i] = p.noise(old.Name, old)
 		return Flipped
@@ -542,7 +542,7 @@ func (p *pass) noise(name string, old *broker.Queue) string {
 	case old.State != "running":
 		return fmt.Sprintf("queue %s of %s to run: it is said to be %q", name, p.in.SourceName, old.State)
 	}
-	return "publishers of " + name
+	return "publishers of " + name + p.slowStatistics()
 }
 
 // record writes down the ledger, and of each queue in flight since when it has been at its step and what it held.

@@ -52,7 +52,7 @@ func (p *pass) remove() {
 
 // needed says why an old queue stays; "" when nothing speaks against its removal.
 func (p *pass) needed(old *broker.Queue) string {
-	now, quiet := p.target[old.Name], p.in.Object.Spec.Quiet.Duration
+	now, quiet := p.target[old.Name], p.quiet()
 	switch {
 	case now == nil:
 		return "the target has no such queue"
@@ -63,7 +63,7 @@ func (p *pass) needed(old *broker.Queue) string {
 	case !isZero(old.Consumers):
 		return "it has consumers, or the source does not say"
 	case !p.out.Heard[consumersOf(old.Name)].lasted(quiet) || !p.out.Heard[old.Name].lasted(quiet):
-		return "it has to be empty and unused for a while first"
+		return "it has to be empty and unused for a while first" + p.slowStatistics()
 	}
 	return ""
 }

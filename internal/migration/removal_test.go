@@ -19,6 +19,7 @@ func TestOldQueuesAreRemoved(t *testing.T) {
 	now := time.Date(2027, 3, 1, 9, 0, 0, 0, time.UTC)
 	quiet := Silence{Since: now.Add(-10 * time.Minute), Last: now.Add(-20 * time.Second), Looks: 30}
 	type state struct {
+		statistics  time.Duration
 		m           *v1alpha1.QueueMigration
 		old, target *broker.Queue
 		heard       map[string]Silence
@@ -47,6 +48,7 @@ func TestOldQueuesAreRemoved(t *testing.T) {
 		{name: "somebody published", change: func(s *state) { s.old.Published = &one }, says: "empty and unused for a while"},
 		{name: "a consumer a moment ago", change: func(s *state) { delete(s.heard, consumersOf("a")) }, says: "empty and unused for a while"},
 		{name: "Warren has just begun to listen", change: func(s *state) { clear(s.heard) }, says: "empty and unused for a while"},
+		{name: "slow statistics", change: func(s *state) { s.statistics = time.Hour }, says: "collect_statistics_interval"},
 		{name: "nothing on the target", change: func(s *state) { s.target.Name = "x" }, says: "the target has no such queue"},
 		{name: "no leader on the target", change: func(s *state) { s.target.State = "down" }, says: "the queue on the target does not run"},
 		{name: "it is gone", change: func(s *state) { s.old.Name = "x" }, says: "0 []"},
@@ -62,7 +64,8 @@ func TestOldQueuesAreRemoved(t *testing.T) {
 			}
 			s.old, s.target = queue(), queue()
 			c.change(s)
-			d, err := Next(Input{Object: m, Now: now, Heard: s.heard, Target: &policy.Vhost{Queues: []broker.Queue{*s.target}}, Source: &policy.Vhost{Queues: []broker.Queue{*s.old}, ReadAt: now}})
+			d, err := Next(Input{Object: m, Now: now, Heard: s.heard, Target: &policy.Vhost{Queues: []broker.Queue{*s.target}},
+				Source: &policy.Vhost{Queues: []broker.Queue{*s.old}, ReadAt: now, SlowStatistics: s.statistics}})
 			if err != nil || len(d.Remove) > 0 != c.goes || !strings.Contains(fmt.Sprint(d.Old), c.says) {
 				t.Errorf("%v is removed, and of old queues it says %v (%v)", d.Remove, d.Old, err)
 			}

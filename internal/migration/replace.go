@@ -38,6 +38,8 @@ type Replacement struct {
 	Late bool
 	// Strangers: there may be users that the broker does not know itself.
 	Strangers bool
+	// SlowStatistics is the broker's statistics interval, if that is longer than the default.
+	SlowStatistics time.Duration
 	// Within is how long the vhost may be closed until the queues are empty.
 	Within time.Duration
 }

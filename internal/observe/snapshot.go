@@ -46,6 +46,7 @@ func (s *Snapshots) Poll() time.Duration { return s.poll }
 type brokerSnapshot struct {
 	target broker.Target
 	facts  Cell[ClusterFacts]
+	clock  Cell[broker.StatisticsClock]
 	vhosts map[string]*vhostSnapshot
 	used   time.Time
 }
@@ -151,7 +152,7 @@ func (s *Snapshots) sweep(now time.Time) {
 	s.swept = now
 	oldest := now.Add(-EvictAfter * s.poll)
 	for key, b := range s.brokers {
-		if b.used.Before(oldest) {
+		if b.used.Before(oldest) && now.Sub(b.used) > clockLifetime {
 			delete(s.brokers, key)
 			continue
 		}
@@ -310,6 +311,11 @@ func (b Broker) Vhost(ctx context.Context, name string, parts Parts, notOlderTha
 	}
 	older(begun)
 	out.Queues, out.Counted, out.Match = queues.queues, queues.counted, queues.match
+	if parts.Bytes {
+		if err := b.statisticsInto(ctx, out, notOlderThan); err != nil {
+			return nil, err
+		}
+	}
 	return out, nil
 }
 

@@ -31,6 +31,11 @@ type Vhost struct {
 	Exchanges []broker.Exchange
 	Bindings  []broker.Binding
 
+	// SlowStatistics is the broker's measured collect_statistics_interval if that is longer than the default, and otherwise 0.
+	// StatisticsUnmeasured: it may yet prove to be longer. Both are set only when statistics were read.
+	SlowStatistics       time.Duration
+	StatisticsUnmeasured bool
+
 	// ReadAt is when the oldest part was asked for.
 	ReadAt time.Time
 }

@@ -41,6 +41,13 @@ func (s *Server) SetRuntimeAt(host string, runtime broker.Runtime) {
 	s.runtimeAt[host] = runtime
 }
 
+// StallStatistics keeps the uptime of the nodes from advancing, as a long collect_statistics_interval does.
+func (s *Server) StallStatistics(stalled bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.stalled = stalled
+}
+
 func (s *Server) runningNodes() []string {
 	var names []string
 	for _, node := range s.nodes {
@@ -74,7 +81,12 @@ func (s *Server) nodeReply(node broker.Node) map[string]any {
 	put("mem_limit", node.MemoryLimit)
 	put("disk_free", node.DiskFree)
 	put("disk_free_limit", node.DiskFreeLimit)
-	put("uptime", node.Uptime)
+	if node.Uptime != nil {
+		if !s.stalled {
+			s.collections++
+		}
+		reply["uptime"] = *node.Uptime + s.collections
+	}
 	if node.MemoryAlarm != nil {
 		reply["mem_alarm"] = *node.MemoryAlarm
 	}

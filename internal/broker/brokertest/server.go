@@ -48,6 +48,8 @@ type Server struct {
 	synchronised bool
 	busy         bool // processes of queues do not come to changes of policies
 	statistics   bool
+	stalled      bool  // the uptime of nodes stands still
+	collections  int64 // of statistics; each adds a millisecond to the uptime
 	username     string
 	password     string
 	forbidden    map[string]bool

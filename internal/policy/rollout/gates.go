@@ -311,6 +311,9 @@ func refusesAtLimit(definition map[string]any) bool {
 	return definition["overflow"] == "reject-publish" || definition["overflow"] == "reject-publish-dlx"
 }
 
+// settleTime is settle, or two intervals of a broker that renews its statistics more slowly.
+func (f *facts) settleTime() time.Duration { return max(settle, 2*f.Vhost.SlowStatistics) }
+
 // settled counts how long queues have been protected; it gives the state to record, or nil when it is as recorded.
 func (f *facts) settled() (done bool, next *v1alpha1.RolloutStatus) {
 	if f.state.ProtectedSince == nil {
@@ -318,7 +321,7 @@ func (f *facts) settled() (done bool, next *v1alpha1.RolloutStatus) {
 		next.ProtectedSince = stamp(f.Now)
 		return false, next
 	}
-	return f.Now.Sub(f.state.ProtectedSince.Time) >= settle, nil
+	return f.Now.Sub(f.state.ProtectedSince.Time) >= f.settleTime(), nil
 }
 
 // protect is the gate before a limit. It is open when no queue would drop messages and that has been so for a while; until
@@ -378,7 +381,7 @@ func (f *facts) followsSoon() string {
 
 // protected tells whether the gate before a limit was open and still is.
 func (f *facts) protected(queues []broker.Queue) bool {
-	return f.state.ProtectedSince != nil && f.Now.Sub(f.state.ProtectedSince.Time) >= settle && len(f.unready(queues)) == 0
+	return f.state.ProtectedSince != nil && f.Now.Sub(f.state.ProtectedSince.Time) >= f.settleTime() && len(f.unready(queues)) == 0
 }
 
 // actAnew is act for what comes before limits: how long queues have been protected is counted anew from it.
