@@ -151,6 +151,17 @@ func TestPodsAreRestricted(t *testing.T) {
 	})
 }
 
+// TestTheStopHookCanKillErlang: PID 1 ignores a SIGKILL from its own container, and the image would make Erlang PID 1.
+func TestTheStopHookCanKillErlang(t *testing.T) {
+	const script = `pid=$(cat "/var/lib/rabbitmq/mnesia/$RABBITMQ_NODENAME.pid") && kill -0 "$pid" && echo "$pid $(cat "/proc/$pid/comm")"`
+	eachLine(t, func(t *testing.T, l *line) {
+		out, err := k.Exec(t.Context(), l.namespace, l.cluster+"-0", "rabbitmq", "sh", "-c", script)
+		if pid, program, _ := strings.Cut(strings.TrimSpace(out), " "); err != nil || pid == "1" || program != "beam.smp" {
+			t.Errorf("the pid file names %q (%v), want beam.smp with a PID other than 1", out, err)
+		}
+	})
+}
+
 // TestNodesRememberWhereTheirCodeIs: nothing but a slower start would tell that they do not. Erlang 25, which 3.10 has, cannot.
 func TestNodesRememberWhereTheirCodeIs(t *testing.T) {
 	const cached = `{_, _, _, Status} = sys:get_status(code_server), is_integer(proplists:get_value(filename:dirname(code:which(rabbit)), element(4, lists:last(Status)))).`

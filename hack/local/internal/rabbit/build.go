@@ -186,6 +186,8 @@ func config(version string) image.Config {
 			// 3.10 opens a log of upgrades whatever RABBITMQ_LOGS says; with a read-only root file system only
 			// the data folder is sure to be writable.
 			"RABBITMQ_LOG_BASE=" + dataDir + "/log",
+			// As in the official image: the start script execs Erlang, which becomes PID 1.
+			"RUNNING_UNDER_SYSTEMD=true",
 		},
 		Entrypoint: []string{"docker-entrypoint.sh"},
 		Cmd:        []string{"rabbitmq-server"},
