@@ -166,7 +166,7 @@ func Wanted(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, c *
 	if err != nil {
 		return needs, err
 	}
-	has, err := definitions.Parse(text)
+	has, err := observe.ParseExport(ctx, text)
 	if err != nil {
 		return needs, err
 	}

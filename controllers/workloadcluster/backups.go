@@ -11,7 +11,6 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/definitions"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/reconciler"
@@ -97,7 +96,7 @@ func Export(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster) 
 			}
 		}
 	}
-	return definitions.Ordered(text, hidden)
+	return observe.OrderExport(ctx, text, hidden)
 }
 
 // Backups are the saved definitions of a cluster, the oldest first. The API server is asked: no informer has what they hold, and one may lag behind.

@@ -33,7 +33,10 @@ func (r *Reconciler) keepDefinitions(ctx context.Context, s *state) *Definitions
 	if problem := missing("definitionsFrom", []desired.Source{source}); problem != nil {
 		return &Definitions{Problem: problem}
 	}
-	document, err := source.Definitions()
+	document, err := observe.ParseDefinitions(ctx, source)
+	if err != nil && ctx.Err() != nil {
+		return &Definitions{Problem: &status.Problem{Reason: v1alpha1.ReasonUnknown, Message: "definitionsFrom: " + err.Error()}}
+	}
 	if err != nil {
 		return &Definitions{Problem: &status.Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: fmt.Sprintf("definitionsFrom: %s: %v", source, err)}}
 	}

@@ -37,7 +37,7 @@ func (r Reader) Definitions(ctx context.Context, c *v1alpha1.WorkloadCluster, ap
 		if err != nil {
 			return export{}, err
 		}
-		document, err := definitions.Parse(text)
+		document, err := ParseExport(ctx, text)
 		if err != nil {
 			err = &broker.Error{Kind: broker.Unavailable, Op: "read the definitions", Reason: err.Error(), Err: err}
 		} else {
