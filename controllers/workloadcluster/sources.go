@@ -35,7 +35,7 @@ func (r *Reconciler) resolve(ctx context.Context, s *state, volumes desired.Volu
 		return resolved, problem, nil
 	}
 	resolved.Sourced, faults = sources.Read(c.Spec, resolved.Capabilities)
-	if faults = append(faults, desired.LockoutFaults(c, resolved.Lines)...); len(faults) > 0 {
+	if faults = append(faults, desired.LockoutFaults(c, resolved.Sourced)...); len(faults) > 0 {
 		return resolved, &status.Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: strings.Join(faults, "; ")}, nil
 	}
 	return resolved, nil, nil

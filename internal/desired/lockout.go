@@ -1,7 +1,11 @@
 package desired
 
 import (
+	"cmp"
+	"fmt"
+	"maps"
 	"net/netip"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -40,6 +44,10 @@ func lockouts(c *v1alpha1.WorkloadCluster) []lockout {
 		{"prometheus.path", oneOf("/metrics"), "would hide the metrics that verify the tuning: remove it"},
 		{"distribution.listener.interface", notLoopback, "would cut the node off from its peers and from the operator's Jobs: remove it"},
 	}
+	for _, key := range []string{"raft.data_dir", "stream.data_dir"} {
+		out = append(out, lockout{key, onVolume(c), "is on no volume, so messages would be lost with the pod: remove it, or name a " +
+			"directory below " + dataFolder + " or below one of pod.volumeMounts"})
+	}
 	if c.Spec.TLS == nil { // with TLS the operator uses other ports
 		out = append(out, lockout{"management.tcp.ip", notLoopback, useNetworkPolicy},
 			lockout{"prometheus.tcp.ip", notLoopback, useNetworkPolicy},
@@ -60,17 +68,51 @@ func lockouts(c *v1alpha1.WorkloadCluster) []lockout {
 	return out
 }
 
+// onVolume tells the directories that are on the data volume, or on one that the user mounts.
+func onVolume(c *v1alpha1.WorkloadCluster) func(string) bool {
+	return func(directory string) bool {
+		below := func(mount string) bool { return strings.HasPrefix(path.Clean(directory)+"/", path.Clean(mount)+"/") }
+		for _, mount := range c.Spec.Pod.VolumeMounts {
+			if below(mount.MountPath) {
+				return true
+			}
+		}
+		return below(dataFolder)
+	}
+}
+
 func ownAdministrator(c *v1alpha1.WorkloadCluster) bool {
 	return c.Spec.Admin != nil && c.Spec.Admin.SecretRef != nil
 }
 
-// LockoutFaults describes the lines of config, and those read from configFrom, that would lock the operator out. It quotes no value.
-func LockoutFaults(c *v1alpha1.WorkloadCluster, sourced []broker.ConfigLine) (faults []string) {
+// LockoutFaults describes the settings of config and advancedConfig, and of their sources, that would lock the operator out or put
+// data on no volume. It quotes no value.
+func LockoutFaults(c *v1alpha1.WorkloadCluster, sourced Sourced) []string {
 	values := map[string]string{}
-	for _, line := range slices.Concat(withLines(broker.Capabilities{QuotedConfigValues: true}, nil, c.Spec.Config), sourced) {
+	for _, line := range slices.Concat(withLines(broker.Capabilities{QuotedConfigValues: true}, nil, c.Spec.Config), sourced.Lines) {
 		value, _, _ := strings.Cut(line.Value, "#")
 		values[line.Key] = strings.Trim(value, " \t'")
 	}
+	advanced := broker.AdvancedLines(cmp.Or(c.Spec.AdvancedConfig, sourced.Advanced))
+	for _, setting := range advanced { // advanced.config wins
+		maps.DeleteFunc(values, func(key, _ string) bool { return strings.HasPrefix(key+".", setting.Key+".") })
+		if len(setting.Lines) == 0 && (setting.Key == "default_user_tags" || setting.Key == "auth_backends") {
+			values[setting.Key+".none"] = "" // an empty list replaces the default too
+		}
+		for _, line := range setting.Lines {
+			values[line.Key] = line.Value
+		}
+	}
+	faults := faultsOfValues(c, values)
+	for i, fault := range faults {
+		if at := slices.IndexFunc(advanced, func(s broker.AdvancedSetting) bool { return strings.HasPrefix(fault, s.Key) }); at >= 0 {
+			faults[i] = fmt.Sprintf("advancedConfig: %s, in the terms of config: %s", advanced[at].Name, fault)
+		}
+	}
+	return faults
+}
+
+func faultsOfValues(c *v1alpha1.WorkloadCluster, values map[string]string) (faults []string) {
 	for _, l := range lockouts(c) {
 		if value, set := values[l.key]; set && !l.harmless(value) {
 			faults = append(faults, l.key+" "+l.why)
