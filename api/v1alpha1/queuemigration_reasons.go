@@ -33,3 +33,7 @@ const FinalizerQueueMigration = "rabbitmq.warren.dev/migration"
 
 // LabelMigration carries the QueueMigration's name on the ConfigMap with its routes.
 const LabelMigration = "rabbitmq.warren.dev/migration"
+
+// ConditionFencedUsersReleased of a QueueMigration: a grant was revoked, and the fencedUsers may connect to the source again. The
+// operator leaves their limits alone until the grant returns.
+const ConditionFencedUsersReleased = "FencedUsersReleased"

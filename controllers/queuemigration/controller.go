@@ -70,7 +70,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	outcome := Migration{Object: &m}
 	decision, err := r.pass(ctx, &m, &outcome)
 	if err != nil {
-		cleanup := r.revoke(ctx, &m)
+		cleanup := r.revoke(ctx, &m, &outcome)
 		if errors.Is(cleanup, errReturning) { // it has written the status
 			return ctrl.Result{RequeueAfter: reconciler.Jitter(min(migrationLook, r.PollInterval))}, nil
 		}

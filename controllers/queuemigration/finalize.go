@@ -69,6 +69,10 @@ func (r *Reconciler) leave(ctx context.Context, m *v1alpha1.QueueMigration) erro
 	if m.Spec.InPlace() {
 		return r.giveBack(ctx, m)
 	}
+	if usersReleased(m) {
+		m = m.DeepCopy()
+		m.Spec.FencedUsers = nil
+	}
 	if m.Spec.Strategy != v1alpha1.StrategyShovel && len(m.Spec.FencedUsers) == 0 {
 		return nil
 	}

@@ -6,17 +6,19 @@ import (
 	"fmt"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/writelog"
 )
 
 // revoke removes the shovels and logins of a migration whose grant was revoked: they would keep taking messages without the operator.
-func (r *Reconciler) revoke(ctx context.Context, m *v1alpha1.QueueMigration) error {
+func (r *Reconciler) revoke(ctx context.Context, m *v1alpha1.QueueMigration, outcome *Migration) error {
 	ctx = writelog.WithReason(ctx, "the grant was revoked")
 	if revoked, err := Revoked(ctx, r.Reader, m); err != nil || !revoked {
 		return err
@@ -32,14 +34,32 @@ func (r *Reconciler) revoke(ctx context.Context, m *v1alpha1.QueueMigration) err
 	}
 	source, target, err := Ends(ctx, r.Reader, leaving)
 	// The tenant may control one end, and keep it from answering: that must not delay the other.
-	err = errors.Join(err, removeAccess(ctx, m, source, owner), removeAccess(ctx, m, target, owner))
+	err = errors.Join(err, removeAccess(ctx, m, source, owner), releaseUsers(ctx, m, source, outcome), removeAccess(ctx, m, target, owner))
 	if err == nil && len(m.Spec.FencedUsers) > 0 {
+		leaving.Spec.FencedUsers = nil // they are released
 		err = r.leave(ctx, leaving)
 	}
 	if err != nil {
 		return fmt.Errorf("the grant was revoked, and the cleanup is not complete: %w", err)
 	}
 	return nil
+}
+
+// releaseUsers lets the fencedUsers connect again, once: a limit that appears later is that of the cluster's owner.
+func releaseUsers(ctx context.Context, m *v1alpha1.QueueMigration, source reconciler.End, outcome *Migration) error {
+	if len(m.Spec.FencedUsers) == 0 || source.Client == nil || usersReleased(m) {
+		return nil
+	}
+	limits, err := LimitsOf(ctx, source.Broker, m.Spec.FencedUsers)
+	if err == nil {
+		err = letIn(ctx, migration.Outside(m, limits), source)
+	}
+	outcome.UsersReleased = err == nil
+	return err
+}
+
+func usersReleased(m *v1alpha1.QueueMigration) bool {
+	return meta.IsStatusConditionTrue(m.Status.Conditions, v1alpha1.ConditionFencedUsersReleased)
 }
 
 // removeAccess deletes the shovels and users of a migration on one cluster. Deleting a user closes its connections.

@@ -26,6 +26,8 @@ type Migration struct {
 	Paused time.Duration
 	// DeletionBlocked: the object is being deleted, and Problem is in the way.
 	DeletionBlocked bool
+	// UsersReleased: this reconcile let the fencedUsers connect again, since a grant was revoked.
+	UsersReleased bool
 }
 
 // mostBlocked is how many queues that cannot begin the status names.
@@ -39,6 +41,7 @@ func ForMigration(in Migration, now time.Time) v1alpha1.QueueMigrationStatus {
 	set := status.Setter{Conditions: &out.Conditions, Generation: m.Generation, Now: now}
 	if in.Source != "" {
 		out.Source, out.Target = in.Source, in.Target
+		set.Drop(v1alpha1.ConditionFencedUsersReleased) // both clusters are granted
 	}
 	reachable := status.Yes(v1alpha1.ReasonAsExpected, "both clusters answer")
 	if in.Problem != nil {
@@ -50,6 +53,10 @@ func ForMigration(in Migration, now time.Time) v1alpha1.QueueMigrationStatus {
 	}
 	set.Set(v1alpha1.ConditionBrokerReachable, reachable)
 	out.Left = nil // of a broker that is silent nobody knows it
+	if in.UsersReleased {
+		set.Set(v1alpha1.ConditionFencedUsersReleased, status.Yes(v1alpha1.ReasonAsExpected,
+			"a grant was revoked, so the fencedUsers may connect to the source again. Restore the grant to resume"))
+	}
 	if d := in.Decision; d != nil {
 		out.Ledger, out.InFlight, out.BlockedCount, out.OutOfOrder = d.Ledger, explained(d.InFlight), int32(len(d.Blocked)), d.OutOfOrder
 		out.InFlightCount, out.Messages, out.Left = int32(len(d.InFlight)), movedMessages(d), left(d.Left)

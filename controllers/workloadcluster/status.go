@@ -133,4 +133,3 @@ func updatePending(in state) status.Verdict {
 	}
 	return status.Yes(v1alpha1.ReasonWaitingForApproval, message)
 }
-
