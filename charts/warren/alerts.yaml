@@ -1,18 +1,20 @@
-# What to be woken for. Each says what it means and where to look. The first go by Warren's own metrics, as serviceMonitor brings them.
+# Alerts on the operator's metrics, from serviceMonitor. Each has a runbook in docs/operations/runbooks.md.
 - alert: RabbitMQBlocksPublishers
   expr: warren_workloadcluster_nodes_with_alarm > 0
   for: 1m
   labels: {severity: critical}
   annotations:
     summary: RabbitMQ {{ $labels.namespace }}/{{ $labels.name }} has a {{ $labels.alarm }} alarm
-    description: A node is short of {{ $labels.alarm }}, and nobody can publish to the cluster until that is over. `kubectl get wlc` names the node; let consumers catch up, or give it more.
+    description: A node is low on {{ $labels.alarm }}, which blocks all publishers of the cluster. The AlarmsClear condition names the node. Let consumers catch up, or raise the memory limit or storage.size.
+    runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#rabbitmqblockspublishers
 - alert: RabbitMQClusterNotReady
   expr: max by (namespace, name) (warren_workloadcluster_condition{condition="Ready",status!="True",reason!="Stopped"}) == 1
   for: 15m
   labels: {severity: warning}
   annotations:
     summary: RabbitMQ {{ $labels.namespace }}/{{ $labels.name }} is not ready
-    description: The conditions of the WorkloadCluster say what is in the way and what to do.
+    description: The Ready condition has not been True for 15 minutes. `kubectl describe wlc` shows the cause and the next action.
+    runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#rabbitmqclusternotready
 - alert: RabbitMQConnectionLimitReached
   expr: max by (namespace, name) (warren_workloadcluster_condition{condition="ConnectionsAvailable",status="False"}) == 1
   for: 2m
@@ -20,54 +22,62 @@
   annotations:
     summary: A node of RabbitMQ {{ $labels.namespace }}/{{ $labels.name }} rejects new connections
     description: It has reached connections.maxPerNode; the condition ConnectionsAvailable names it. Raise the limit, add nodes, or find the client that leaks connections.
+    runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#rabbitmqconnectionlimitreached
 - alert: RabbitMQCannotSpareANode
   expr: warren_workloadcluster_nodes_quorum_critical > 0 and on (namespace, name) warren_workloadcluster_nodes{state="wanted"} > 2
   for: 15m
   labels: {severity: warning}
   annotations:
-    summary: "{{ $value }} nodes of RabbitMQ {{ $labels.namespace }}/{{ $labels.name }} may not fail"
-    description: Without one of them a quorum queue, a stream or the cluster itself loses its majority. Look for a node that is down, or for queues with too few members.
+    summary: "{{ $value }} nodes of RabbitMQ {{ $labels.namespace }}/{{ $labels.name }} are quorum-critical"
+    description: If one of them fails, a quorum queue, a stream or the cluster loses its majority. Restore the node that is down, or add members to queues that have too few.
+    runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#rabbitmqcannotspareanode
 - alert: RabbitMQCertificateEnds
   expr: warren_workloadcluster_certificate_expiry_timestamp_seconds - time() < 7 * 24 * 3600
   for: 1h
   labels: {severity: warning}
   annotations:
-    summary: The certificate of RabbitMQ {{ $labels.namespace }}/{{ $labels.name }} ends in {{ $value | humanizeDuration }}
-    description: Nobody has renewed the Secret that spec.tls names. A new one is served without a restart.
+    summary: The certificate of RabbitMQ {{ $labels.namespace }}/{{ $labels.name }} expires in {{ $value | humanizeDuration }}
+    description: The served certificate has not been renewed. Renew the Secret that spec.tls names; no restart is needed.
+    runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#rabbitmqcertificateends
 - alert: RabbitMQVolumesTooSmall
   expr: warren_workloadcluster_volumes_too_small > 0
   for: 1h
   labels: {severity: warning}
   annotations:
-    summary: Volumes of RabbitMQ {{ $labels.namespace }}/{{ $labels.name }} do not grow
-    description: They are smaller than storage.size. The condition VolumesReady has the storage's own words.
+    summary: Volumes of RabbitMQ {{ $labels.namespace }}/{{ $labels.name }} are not expanding
+    description: They have been smaller than storage.size for an hour. Check the VolumesReady condition and allowVolumeExpansion of the StorageClass.
+    runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#rabbitmqvolumestoosmall
 - alert: RabbitMQDefinitionsNotSaved
   expr: max by (namespace, name) (warren_workloadcluster_condition{condition="DefinitionsSaved",status="False"}) == 1
   for: 1h
   labels: {severity: warning}
   annotations:
-    summary: The definitions of RabbitMQ {{ $labels.namespace }}/{{ $labels.name }} are not saved
-    description: The last ones that could be are in the Secret that status.definitionsBackup names. The condition DefinitionsSaved says what was in the way.
+    summary: The definitions backup of RabbitMQ {{ $labels.namespace }}/{{ $labels.name }} fails
+    description: Check the DefinitionsSaved condition for the cause. status.definitionsBackup names the last good backup.
+    runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#rabbitmqdefinitionsnotsaved
 - alert: RabbitMQPoliciesNotInForce
   expr: sum by (cluster) (warren_queuepolicy_policies{ready!="True"}) > 0
   for: 15m
   labels: {severity: warning}
   annotations:
     summary: "{{ $value }} QueuePolicies for {{ $labels.cluster }} are not ready"
-    description: "`kubectl get qpol -A` names them with the reason."
+    description: Queues may lack replicas, limits or dead-lettering. `kubectl get qpol -A` shows the reasons.
+    runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#rabbitmqpoliciesnotinforce
 - alert: RabbitMQBecameSlower
   expr: warren_benchmark_regressed == 1
   labels: {severity: warning}
   annotations:
-    summary: Benchmark {{ $labels.namespace }}/{{ $labels.name }} finds {{ $labels.scenario }} slower than before
-    description: The status of the Benchmark says by how much, and what has changed since.
+    summary: Benchmark {{ $labels.namespace }}/{{ $labels.name }} reports a regression in {{ $labels.scenario }}
+    description: The scenario is worse than its history allows. `kubectl describe qbench` shows by how much, and what changed.
+    runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#rabbitmqbecameslower
 - alert: WarrenLacksADefinition
   expr: max by (kind) (warren_kind_watched) == 0
   for: 5m
   labels: {severity: warning}
   annotations:
-    summary: Nobody looks after the Kind {{ $labels.kind }}
-    description: A CustomResourceDefinition is missing, which Warren's log names. Install those of its version, with the chart or from config/crd.
+    summary: Warren does not reconcile the Kind {{ $labels.kind }}
+    description: A CustomResourceDefinition is missing; the operator's log names it. Install the CRDs of the operator's version, with the chart or from config/crd.
+    runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#warrenlacksadefinition
 - alert: WarrenCannotDecodeObject
   expr: max by (kind, namespace, name) (warren_object_undecodable) == 1
   for: 5m
@@ -75,35 +85,40 @@
   annotations:
     summary: "{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} is not reconciled"
     description: The stored object has a value that the operator cannot decode. Its Undecodable event and the operator's log name the value; correct it.
+    runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#warrencannotdecodeobject
 - alert: WarrenDoesNotWork
   expr: absent(leader_election_master_status{name="warren.rabbitmq.warren.dev"} == 1)
   for: 10m
   labels: {severity: warning}
   annotations:
-    summary: No Warren looks after RabbitMQ
-    description: The brokers go on. Nothing follows a changed spec, and objects with a finalizer of Warren cannot be deleted until it is back.
-# From here on by the metrics of RabbitMQ's nodes, as podMonitor brings them; all of them are told by 3.10 to 4.3.
+    summary: No Warren operator is running as leader
+    description: Brokers keep running, but nothing is reconciled, and Warren's finalizers block deletions. Check the operator's pods and log.
+    runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#warrendoesnotwork
+# Alerts on the metrics of RabbitMQ nodes, from podMonitor. RabbitMQ 3.10 to 4.3 export all of them.
 - alert: RabbitMQMemoryNearAlarm
   expr: rabbitmq_process_resident_memory_bytes / rabbitmq_resident_memory_limit_bytes > 0.8
   for: 10m
   labels: {severity: warning}
   annotations:
-    summary: RabbitMQ node {{ $labels.namespace }}/{{ $labels.pod }} uses {{ $value | humanizePercentage }} of the memory that it may use
-    description: At 100 % nobody can publish to the cluster. Let consumers catch up, look for clients with many connections or channels, or raise resources.limits.memory.
+    summary: RabbitMQ node {{ $labels.namespace }}/{{ $labels.pod }} uses {{ $value | humanizePercentage }} of its memory watermark
+    description: At 100% the memory alarm blocks all publishers. Let consumers catch up, reduce connections and channels, or raise resources.limits.memory.
+    runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#rabbitmqmemorynearalarm
 - alert: RabbitMQDiskFillsUp
   expr: predict_linear(rabbitmq_disk_space_available_bytes[6h], 24 * 3600) < rabbitmq_disk_space_available_limit_bytes
   for: 1h
   labels: {severity: warning}
   annotations:
-    summary: The disk of RabbitMQ node {{ $labels.namespace }}/{{ $labels.pod }} is too full within a day
-    description: If it goes on as in the last six hours, the disk alarm stops all publishers. Look for queues that grow, and for streams without a limit, or raise storage.size.
+    summary: RabbitMQ node {{ $labels.namespace }}/{{ $labels.pod }} will reach its disk alarm within a day
+    description: At the rate of the last six hours, the disk alarm will block all publishers. Check for growing queues and streams without retention, or raise storage.size.
+    runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#rabbitmqdiskfillsup
 - alert: RabbitMQFileDescriptorsNearLimit
   expr: rabbitmq_process_open_fds / rabbitmq_process_max_fds > 0.8
   for: 10m
   labels: {severity: warning}
   annotations:
     summary: RabbitMQ node {{ $labels.namespace }}/{{ $labels.pod }} has {{ $value | humanizePercentage }} of its file descriptors open
-    description: Without free ones it takes no connections, and queues cannot write. Most belong to connections; look for clients that open too many.
+    description: Without free file descriptors, the node cannot accept connections or write queues. Check for clients that leak connections.
+    runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#rabbitmqfiledescriptorsnearlimit
 - alert: RabbitMQConnectionsAreShort
   expr: >-
     sum by (namespace, rabbitmq_warren_dev_cluster) (rate(rabbitmq_connections_opened_total[5m])) > 5
@@ -113,7 +128,8 @@
   labels: {severity: warning}
   annotations:
     summary: Clients open {{ $value | humanize }} connections a second to RabbitMQ {{ $labels.namespace }}/{{ $labels.rabbitmq_warren_dev_cluster }}
-    description: On average one lasts less than a minute. Opening one costs more than thousands of messages; let clients keep theirs, and look for some that fail and try again.
+    description: The average connection lasts less than a minute, which wastes broker CPU. Make clients reuse connections, and check for clients that fail and retry.
+    runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#rabbitmqconnectionsareshort
 - alert: RabbitMQNodesAreNotConnected
   expr: >-
     count by (namespace, rabbitmq_warren_dev_cluster) (rabbitmq_erlang_uptime_seconds)
@@ -123,8 +139,9 @@
   for: 10m
   labels: {severity: critical}
   annotations:
-    summary: Nodes of RabbitMQ {{ $labels.namespace }}/{{ $labels.rabbitmq_warren_dev_cluster }} run without a link to one another
-    description: The network between them is cut, or one has formed a cluster of its own. Conditions of the WorkloadCluster say more; look at NetworkPolicies and at the hosts.
+    summary: Nodes of RabbitMQ {{ $labels.namespace }}/{{ $labels.rabbitmq_warren_dev_cluster }} are not connected to each other
+    description: The network is partitioned, or a node has formed a separate cluster. Check the WorkloadCluster's conditions, NetworkPolicies and the Kubernetes nodes.
+    runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#rabbitmqnodesarenotconnected
 - alert: RabbitMQMessagesGoNowhere
   expr: >-
     sum by (namespace, rabbitmq_warren_dev_cluster) (rate(rabbitmq_global_messages_unroutable_dropped_total[5m])
@@ -132,26 +149,30 @@
   for: 5m
   labels: {severity: warning}
   annotations:
-    summary: No queue takes {{ $value | humanize }} messages a second of RabbitMQ {{ $labels.namespace }}/{{ $labels.rabbitmq_warren_dev_cluster }}
-    description: They are dropped, or returned to publishers that ask for it. A binding or a queue is missing, or a routing key is wrong; an alternate exchange keeps such messages.
+    summary: RabbitMQ {{ $labels.namespace }}/{{ $labels.rabbitmq_warren_dev_cluster }} receives {{ $value | humanize }} unroutable messages a second
+    description: They are dropped or returned, because a binding or queue is missing or a routing key is wrong. Correct it, or add an alternate exchange.
+    runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#rabbitmqmessagesgonowhere
 - alert: RabbitMQNodeRestarts
   expr: resets(rabbitmq_erlang_uptime_seconds[30m]) > 0
   labels: {severity: warning}
   annotations:
-    summary: RabbitMQ in the pod {{ $labels.namespace }}/{{ $labels.pod }} has started again
-    description: The pod is the same, so this was no update. `kubectl describe pod` says why its container ended; the usual reason is a lack of memory.
-# By what podMonitor brings of each queue.
+    summary: RabbitMQ in the pod {{ $labels.namespace }}/{{ $labels.pod }} has restarted
+    description: The container restarted within the same pod, often because it was OOMKilled. `kubectl describe pod` shows its last state.
+    runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#rabbitmqnoderestarts
+# Alerts on per-queue metrics, from podMonitor.queues.
 - alert: RabbitMQQueueGrows
   expr: min_over_time(rabbitmq_detailed_queue_messages[10m]) > max_over_time(rabbitmq_detailed_queue_messages[10m] offset 30m)
   for: 1h
   labels: {severity: warning}
   annotations:
-    summary: The queue {{ $labels.queue }} of RabbitMQ {{ $labels.namespace }}/{{ $labels.rabbitmq_warren_dev_cluster }} grows
-    description: Since more than an hour more comes to it than is consumed; it has {{ $value | humanize }} messages in the vhost {{ $labels.vhost }}. Add consumers, or look why they are slow.
+    summary: The queue {{ $labels.queue }} of RabbitMQ {{ $labels.namespace }}/{{ $labels.rabbitmq_warren_dev_cluster }} keeps growing
+    description: Publishers have outpaced consumers for over an hour; the queue has {{ $value | humanize }} messages in the vhost {{ $labels.vhost }}. Add consumers, or find out why they are slow.
+    runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#rabbitmqqueuegrows
 - alert: RabbitMQQueueHasNoConsumer
   expr: rabbitmq_detailed_queue_messages_ready > 0 and rabbitmq_detailed_queue_consumers == 0
   for: 30m
   labels: {severity: warning}
   annotations:
-    summary: Nobody consumes from the queue {{ $labels.queue }} of RabbitMQ {{ $labels.namespace }}/{{ $labels.rabbitmq_warren_dev_cluster }}
-    description: "{{ $value | humanize }} messages wait in the vhost {{ $labels.vhost }}. If it is a queue for dead letters, somebody should look at them."
+    summary: The queue {{ $labels.queue }} of RabbitMQ {{ $labels.namespace }}/{{ $labels.rabbitmq_warren_dev_cluster }} has no consumer
+    description: "{{ $value | humanize }} messages are waiting in the vhost {{ $labels.vhost }}. Start the consumer; if this is a dead-letter queue, inspect the messages."
+    runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#rabbitmqqueuehasnoconsumer
