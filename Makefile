@@ -69,12 +69,18 @@ dist: ## Write the files of a release into dist/ (VERSION=0.1.0)
 	@hack/dist $(VERSION)
 
 .PHONY: generate
-generate: ## Generate deep copies, CRDs, RBAC, and their copies in the chart
+generate: ## Generate deep copies, CRDs, RBAC, their copies in the chart, and the references in docs/reference
 	$(call TOOL,controller-gen) object:headerFile=hack/boilerplate.go.txt paths=./api/...
 	$(call TOOL,controller-gen) crd:allowDangerousTypes=true paths=./api/... output:crd:dir=config/crd
 	go run ./internal/crdgen config/crd/rabbitmq.warren.dev_*.yaml
 	$(call TOOL,controller-gen) rbac:roleName=warren paths=./controllers/... output:rbac:dir=config/rbac
 	charts/sync
+	go build -buildvcs=false -ldflags "-s -w" -o $(OUT)/docgen/warren .
+	go run ./hack/docgen $(OUT)/docgen/warren
+
+.PHONY: docs
+docs: ## Build the manual as a site with search into out/site (ARGS=serve serves it)
+	@hack/site/build $(ARGS)
 
 .PHONY: pin-client
 pin-client: ## Require the last commit of client/ (or ARGS=vX.Y.Z) in the modules that import it
@@ -87,7 +93,7 @@ clean: ## Remove what was built in this checkout; caches outside it stay
 ##@ Check
 
 .PHONY: verify
-verify: verify-generate verify-tidy verify-text vet lint verify-rules verify-scripts verify-chart verify-manifests verify-image verify-modules ## Check all that needs no cluster: generated files, format, lint, chart, samples, installation
+verify: verify-generate verify-tidy verify-text verify-docs vet lint verify-rules verify-scripts verify-chart verify-manifests verify-image verify-modules ## Check all that needs no cluster: generated files, format, lint, chart, samples, installation
 	@echo "verify: all is well"
 
 .PHONY: lint
@@ -115,6 +121,10 @@ verify-tidy: ## See that go.mod and go.sum are tidy
 .PHONY: verify-text
 verify-text: ## See that no file holds a path of a machine, a private address or an unfinished note
 	@hack/verify/text
+
+.PHONY: verify-docs
+verify-docs: ## Check links, anchors and the alerts' runbooks
+	go test -count 1 ./hack/verify/links
 
 .PHONY: verify-rules
 verify-rules: ## Plant a violation of each house rule and see that the linter finds it

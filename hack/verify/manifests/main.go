@@ -1,4 +1,4 @@
-// Command manifests has a real API server check what users apply: the samples, the kustomize default and what the chart
+// Command manifests has a real API server check what users apply: the samples, the manual, the kustomize default and what the chart
 // renders. Nothing is stored: every object is a strict dry run, so that unknown fields, values out of range and CEL rules
 // count. Pods of Deployments and Jobs are checked against the restricted Pod Security Standard too.
 //
@@ -48,6 +48,10 @@ func run(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	pages, err := manual()
+	if err != nil {
+		return err
+	}
 	server := &envtest.Environment{CRDDirectoryPaths: []string{"config/crd"}, ErrorIfCRDPathMissing: true}
 	config, err := server.Start()
 	if err != nil {
@@ -63,7 +67,7 @@ func run(ctx context.Context) (err error) {
 		return err
 	}
 	var failures []error
-	for _, source := range sources {
+	for _, source := range slices.Concat(sources, pages) {
 		checked, err := checker.source(ctx, source)
 		if err != nil {
 			failures = append(failures, err)

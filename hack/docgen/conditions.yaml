@@ -1,0 +1,457 @@
+# Notes for docs/reference/conditions-and-reasons.md, in Markdown. A constant of the API without an entry is listed with its Go comment.
+
+# NAME: [true when, Kinds]
+conditions:
+  Accepted:
+    - "the spec is valid for the broker and passes the safety checks; for a Benchmark, its scenarios can run and its references exist"
+    - "QueuePolicy, Benchmark"
+  AlarmsClear:
+    - "no node has a memory or disk alarm"
+    - "WorkloadCluster"
+  BrokerReachable:
+    - "the management API responds, and all nodes run in one cluster; for a migration, both clusters can be read"
+    - "WorkloadCluster, QueueMigration"
+  CertificateExpiring:
+    - "the served certificate is due for renewal; *informational*"
+    - "WorkloadCluster"
+  CleanedUp:
+    - "no finished run has left anything on the broker"
+    - "Benchmark"
+  Conflict:
+    - "another policy has the same name, or the same priority on a queue"
+    - "QueuePolicy"
+  ConnectionsAvailable:
+    - "no node has reached `connections.maxPerNode`; *informational*"
+    - "WorkloadCluster"
+  CredentialsInForce:
+    - "the administrator has the credentials of `spec.admin`"
+    - "WorkloadCluster"
+  DefaultsInForce:
+    - "the broker has `spec.defaults`"
+    - "WorkloadCluster"
+  DefinitionsInForce:
+    - "the broker has everything in `spec.definitionsFrom`"
+    - "WorkloadCluster"
+  DefinitionsSaved:
+    - "the last scheduled definitions backup succeeded; *informational*"
+    - "WorkloadCluster"
+  DeletionBlocked:
+    - "the object is being deleted, and the broker cannot be cleaned up"
+    - "QueuePolicy, QueueMigration"
+  Executable:
+    - "the plan has no blocker; it affects Ready only while queues lack a QueueMigration"
+    - "ClusterSplit"
+  FeatureFlagsEnabled:
+    - "all stable feature flags are enabled; *informational*"
+    - "WorkloadCluster"
+  InForce:
+    - "every matching queue has the policy and its replicas"
+    - "QueuePolicy"
+  InSync:
+    - "the broker stores exactly this policy"
+    - "QueuePolicy"
+  LeftBehind:
+    - "the connection Secret names a new broker, and the previous one still has the policy"
+    - "QueuePolicy"
+  LimitsInForce:
+    - "the broker has `spec.limits`"
+    - "WorkloadCluster"
+  MessagesAccounted:
+    - "the message count check after an in-place conversion found no shortfall"
+    - "QueueMigration"
+  Moved:
+    - "all queues are on their targets; a ClusterSplit has it from its first approval"
+    - "QueueMigration, ClusterSplit"
+  NodesReady:
+    - "all pods are ready and at the current revision"
+    - "WorkloadCluster"
+  OldQueuesRemoved:
+    - "the source queues are deleted, with `sourceRetention`; *informational*"
+    - "QueueMigration, ClusterSplit"
+  Planned:
+    - "the plan reflects the current source and targets"
+    - "ClusterSplit"
+  QuorumDecisionDue:
+    - "the date in `quorumDecision.by` has passed; *informational*"
+    - "QueuePolicy"
+  Ready:
+    - "all conditions that it summarises are met; an unapproved ClusterSplit is Ready when its plan has no blocker"
+    - "all"
+  Reconciled:
+    - "the spec is valid and applied to the Kubernetes objects"
+    - "WorkloadCluster"
+  Regressed:
+    - "the latest comparable run is worse than its history; *informational*"
+    - "Benchmark"
+  Running:
+    - "a run is active; otherwise the reason explains why not; *informational*"
+    - "Benchmark"
+  Schedulable:
+    - "no pod is unschedulable"
+    - "WorkloadCluster"
+  Stored:
+    - "the latest run is on the volume of `history.volumeClaimRef`; *informational*"
+    - "Benchmark"
+  TLSReady:
+    - "the certificate is valid, and every node serves it"
+    - "WorkloadCluster"
+  TargetReady:
+    - "the cluster is ready and has no alarm"
+    - "Benchmark"
+  Tuned:
+    - "the running nodes report the values of `status.tuning`"
+    - "WorkloadCluster"
+  UpdatePending:
+    - "a restart after an operator upgrade awaits approval; *informational*"
+    - "WorkloadCluster"
+  VolumesReady:
+    - "every volume has at least `storage.size`"
+    - "WorkloadCluster"
+
+# NAME: [cause, action]
+reasons:
+  Alarm:
+    - "A memory or disk alarm blocks publishers."
+    - "Follow the [runbook](../operations/runbooks.md#rabbitmqblockspublishers)."
+  AlarmActive:
+    - "A rollout is paused by an alarm."
+    - "Clear the alarm; the rollout resumes."
+  ApplyFailed:
+    - "A write failed."
+    - "Check the quoted error for RBAC, quota or admission causes."
+  AsExpected:
+    - "The condition is met."
+    - "None."
+  AuthFailed:
+    - "The broker rejects the credentials."
+    - "Correct the connection Secret. A WorkloadCluster [resets its own](../clusters/credentials.md#lost-credentials)."
+  BacklogGrows:
+    - "A rollout is paused because the backlog has grown or is not reported."
+    - "Let consumers catch up, or remove `BacklogGrowth` from `rollout.pauseOn`."
+  BelowTargetSize:
+    - "Queues have fewer replicas than the policy specifies."
+    - "Add nodes, or wait for [members to be added](../policies/replication.md#quorum-queues)."
+  BrokerCgroupsNotAllowed:
+    - "The operator cannot grant `pods/exec` for `generator.brokerCgroups`."
+    - "Set the chart's `benchmark.brokerCgroups`, or remove the field."
+  BudgetsCollide:
+    - "Two PodDisruptionBudgets select the pods, so none can be evicted."
+    - "Delete your own budget."
+  Cancelled:
+    - "`cancel` stopped the migration; unstarted queues stay on the source."
+    - "Delete the QueueMigration when you no longer need it."
+  CannotEvaluatePattern:
+    - "Only the broker can evaluate the pattern, so matching queues are not counted."
+    - "Use a pattern that is also valid RE2."
+  CannotStage:
+    - "The policy [cannot be rolled out in batches](../policies/staged-rollout.md#what-is-not-staged)."
+    - "Simplify the pattern, or roll out `limits` before `hardLimits`."
+  CertificateExpired:
+    - "The served certificate has expired."
+    - "Renew the Secret in `spec.tls`."
+  CertificateRefused:
+    - "The certificate is missing, invalid or lacks a name."
+    - "Meet the [requirements](../clusters/tls.md)."
+  ChangeSettling:
+    - "A run starts when the cluster has been unchanged for a minute."
+    - "Wait."
+  ChannelNotFound:
+    - "The Secret of `notify` is missing or has no URL."
+    - "Create it."
+  ClaimNotFound:
+    - "The claim of `history.volumeClaimRef` is missing or being deleted."
+    - "Create it."
+  ClaimNotShared:
+    - "Several generator pods cannot mount the claim."
+    - "Use `ReadWriteMany`, or one pod."
+  CleaningUp:
+    - "A finished run is being removed."
+    - "Wait."
+  CleanupFailed:
+    - "A run's vhost or user cannot be removed."
+    - "Restore access to the broker; Warren retries."
+  ClusterNotFound:
+    - "No usable WorkloadCluster matches the reference."
+    - "Check the name, namespace and [access grant](../operations/security.md#access-from-other-namespaces)."
+  ClusterNotReady:
+    - "The referenced WorkloadCluster is not ready."
+    - "Check its conditions."
+  ConfigurationTakenBack:
+    - "A node failed to boot, and the configuration was [rolled back](../clusters/configuration.md#automatic-rollback)."
+    - "Correct the spec."
+  ConnectionLimitReached:
+    - "A node has reached `connections.maxPerNode`."
+    - "Follow the [runbook](../operations/runbooks.md#rabbitmqconnectionlimitreached)."
+  DateInFuture:
+    - "`quorumDecision.by` is more than 30 days away."
+    - "None."
+  DatePassed:
+    - "`quorumDecision.by` has passed."
+    - "[Convert the queues](../migration/classic-to-quorum.md), or set a new date."
+  DeadLetterLoop:
+    - "Dead-lettered messages would return to a queue of the policy."
+    - "Use another exchange, or remove the binding."
+  DeadLetterMissing:
+    - "The dead-letter exchange or queue in `definition` does not exist."
+    - "Create it, or use `deadLetter`."
+  DeadLetterUnusable:
+    - "The dead-letter exchange or queue has a reserved name or an unusable type."
+    - "Choose another name."
+  DepthUnknown:
+    - "The broker does not report the depth of a queue that would get a limit."
+    - "Wait, or set `acceptDataLoss`."
+  Differs:
+    - "Queues or exchanges exist with other properties than in `definitionsFrom`. The cluster stays Ready."
+    - "Correct the export, or delete the object in the broker."
+  DueSoon:
+    - "`quorumDecision.by` is within 30 days."
+    - "Plan the [conversion](../migration/classic-to-quorum.md)."
+  EnablingPlugins:
+    - "Running nodes are enabling plugins."
+    - "Wait."
+  EqualPriority:
+    - "Two policies of equal priority match a queue."
+    - "Change one priority."
+  ExpiresSoon:
+    - "The certificate is due for renewal."
+    - "Renew the Secret in `spec.tls`."
+  FlagsDisabled:
+    - "Stable feature flags are disabled."
+    - "With `update.featureFlags: Keep`, enable them before the next upgrade."
+  ForeignData:
+    - "A volume holds [another node's data](../clusters/storage.md#data-of-another-node)."
+    - "Migrate that data, or give the node an empty volume."
+  ForeignPolicy:
+    - "The broker has a different policy of this name that Warren did not create."
+    - "[Adopt it](../policies/ownership.md#conflicts), or use another name."
+  Growing:
+    - "Volumes are being expanded."
+    - "Wait; see `status.storage`."
+  GrowthRefused:
+    - "The API server or the storage rejects the expansion."
+    - "Check `allowVolumeExpansion` and quotas."
+  Idle:
+    - "No run is due."
+    - "None."
+  InTheWay:
+    - "The plan or some queues are blocked."
+    - "Resolve the [plan's blockers](../migration/splitting-a-cluster.md#2-resolve-the-blockers) or [`status.blocked`](../migration/moving-queues.md#blocked-queues)."
+  InvalidSpec:
+    - "The spec is invalid and was not applied."
+    - "Correct the field that the message names."
+  Leaving:
+    - "The policy is being removed from a cluster that is no longer selected."
+    - "Wait."
+  MaskedByPriority:
+    - "Another policy has a higher or equal priority on some queues."
+    - "Raise `priority`, or narrow a pattern."
+  MatchesNothing:
+    - "The pattern matches no queue. This is not a fault."
+    - "If you expect matches, check `pattern` and `vhost`."
+  MessagesMissing:
+    - "A converted queue has [fewer messages than expected](../migration/classic-to-quorum.md#the-message-count-check)."
+    - "Check the queue and its dead-letter queues; deleting the QueueMigration clears the condition."
+  Moving:
+    - "Queues are moving."
+    - "Watch [`WAITS FOR`](../operations/troubleshooting.md#a-migration-does-not-progress)."
+  NameTaken:
+    - "An object that Warren needs exists and is not its own."
+    - "Delete that object, or use another name."
+  NeedsAcceptDataLoss:
+    - "The policy [could drop messages or queues](../policies/limits-and-dead-letters.md#safety-checks)."
+    - "Drain the queues, change the policy, or set `acceptDataLoss`."
+  NeedsAcceptMaskedKeys:
+    - "Queues would lose keys of a lower-priority policy."
+    - "Repeat the keys, or set `acceptMaskedKeys`."
+  NeedsMigration:
+    - "The policy specifies quorum queues, but matches classic ones."
+    - "[Convert them](../migration/classic-to-quorum.md)."
+  NeedsRollout:
+    - "A policy that could drop messages matches every queue."
+    - "Add [`rollout`](../policies/staged-rollout.md)."
+  NoConflict:
+    - "No other policy conflicts."
+    - "None."
+  NoHistory:
+    - "There is no earlier run to compare with."
+    - "None."
+  NoImage:
+    - "The operator does not know the generator's image."
+    - "Start it with `--image`."
+  NoLimit:
+    - "The tuning is applied, with warnings such as a missing resource limit."
+    - "Read the warnings in the message."
+  NodeDown:
+    - "A RabbitMQ node or its Kubernetes node is down."
+    - "See [failure modes](../operations/failure-modes.md)."
+  NodeNotReady:
+    - "A pod cannot run, or is no longer ready."
+    - "Check the pod's events and log."
+  NodeStopping:
+    - "A node is [waiting to stop](../concepts/node-watchdog.md#the-prestop-hook)."
+    - "Restore the other replicas of the named queues."
+  NodesStarting:
+    - "Pods are being created or are starting."
+    - "Wait."
+  NotAllQueues:
+    - "The policy is not in effect on some matching queues."
+    - "See the reasons in `status.clusters[].queues`."
+  NotClustered:
+    - "Not all nodes have joined the cluster."
+    - "If it persists, check DNS and the network between the pods."
+  NotComparable:
+    - "The run is inconclusive."
+    - "Read the message; a generator-bound run needs more CPU or pods."
+  NotFound:
+    - "A vhost or user in `limits` or `defaults` does not exist."
+    - "Create it, or correct the name."
+  NotInForce:
+    - "The broker or a node does not have the specified setting."
+    - "Wait one poll interval, then check the message and `spec.paused`."
+  NotSaved:
+    - "The definitions backup failed."
+    - "Follow the [runbook](../operations/runbooks.md#rabbitmqdefinitionsnotsaved)."
+  NotYetApplied:
+    - "The broker has not applied the policy to some queues yet."
+    - "Wait."
+  OtherQueuePolicy:
+    - "Another QueuePolicy owns the policy name."
+    - "Rename or delete one."
+  OutsideGate:
+    - "The run has regressed."
+    - "Follow the [runbook](../operations/runbooks.md#rabbitmqbecameslower)."
+  OverflowFirst:
+    - "A length limit waits until the queues [report `overflow`](../policies/limits-and-dead-letters.md#length-limits-and-existing-backlogs)."
+    - "Wait. The check needs broker statistics."
+  OverriddenByArgument:
+    - "A queue argument overrides a key of the policy."
+    - "Recreate the queue without the argument."
+  OverriddenByOperatorPolicy:
+    - "An operator policy sets a lower value."
+    - "Raise that value, or lower yours."
+  Paused:
+    - "`spec.paused` is true."
+    - "Set it to false to resume."
+  Pending:
+    - "Warren is waiting for Kubernetes or the broker, for example to remove a previous cluster's objects."
+    - "Wait; the message has the cause."
+  PlanStale:
+    - "The plan has changed since its approval."
+    - "Review and approve the new hash."
+  PluginMissing:
+    - "A node's image lacks a plugin."
+    - "Correct the image or the plugin list."
+  Preparing:
+    - "Targets are being created or are receiving definitions."
+    - "Wait; check the target clusters."
+  Queued:
+    - "Another Benchmark is running on the cluster."
+    - "Wait."
+  Ready:
+    - "All conditions are met."
+    - "None."
+  RefusedByServer:
+    - "The broker rejected a request."
+    - "Correct the cause that the message quotes."
+  Removing:
+    - "Source queues are being deleted."
+    - "Wait."
+  Retained:
+    - "Source queues are kept until `sourceRetention` expires."
+    - "None."
+  RolledBack:
+    - "The previous policy is restored."
+    - "Edit the spec, or unset `rollout.rollBack`."
+  RollingBack:
+    - "The previous policy is being restored in batches."
+    - "Wait."
+  RollingOut:
+    - "The policy is being applied in batches."
+    - "Wait; see `status.clusters[].rollout.waitsFor`."
+  RollingUpdate:
+    - "Pods are being replaced."
+    - "If it stalls, see [the checks](../clusters/rolling-updates.md)."
+  RunActive:
+    - "A run is in progress."
+    - "Wait."
+  ScaleInRefused:
+    - "The scale-in would lose messages or replicas."
+    - "Resolve [the blocker](../clusters/scaling.md#scaling-in), or restore `replicas`."
+  ScalingIn:
+    - "Nodes are leaving the cluster."
+    - "Wait; see `status.scaling`."
+  SecretMissing:
+    - "A required Secret is missing or incomplete."
+    - "Create or restore it."
+  SeparateCluster:
+    - "A node has formed its own cluster."
+    - "See [separate clusters](../operations/failure-modes.md#separate-clusters)."
+  Soaking:
+    - "A batch is in its soak period."
+    - "Wait."
+  SourceMissing:
+    - "A referenced Secret or ConfigMap does not exist."
+    - "Create it."
+  SpreadingQueues:
+    - "Quorum queue members and leaders are being rebalanced. The cluster stays Ready."
+    - "None."
+  StatsDisabled:
+    - "The broker collects no statistics, so steps that depend on consumers or connections wait."
+    - "Enable the management plugin's metrics collector."
+  StillUsed:
+    - "A source queue is still in use."
+    - "Move the client that the message names."
+  Stopped:
+    - "The cluster has `replicas: 0`."
+    - "Raise `replicas` to start it."
+  StoreFailed:
+    - "Results could not be written to, or removed from, the volume."
+    - "Check its free space and permissions."
+  Synchronising:
+    - "Mirrors or members are missing messages."
+    - "Wait. With `sync: Manual`, synchronise the queues yourself."
+  TooManyQueues:
+    - "The routes exceed one ConfigMap, which holds about 15,000 queues."
+    - "Split fewer vhosts or classes at a time, with `unassignedQueues: Leave`."
+  Unknown:
+    - "The broker has not reported the value."
+    - "Wait; check that the broker is reachable and collects statistics."
+  Unreachable:
+    - "The management API does not respond."
+    - "Check the pods, address, TLS, NetworkPolicies and `allowedHosts`."
+  Unschedulable:
+    - "A pod cannot be scheduled."
+    - "Read the scheduler's message; check requests, node pools and volumes."
+  UnsupportedByServer:
+    - "The broker's version lacks the feature."
+    - "Use the alternative in the message, or upgrade RabbitMQ."
+  UnsupportedForType:
+    - "A key is not supported by the queue type, so RabbitMQ skips the whole policy."
+    - "Remove the key, or use one policy per type."
+  UpgradeRefused:
+    - "The version cannot be reached from the current one."
+    - "See [Upgrading RabbitMQ](../clusters/rabbitmq-upgrades.md)."
+  UpgradeWaits:
+    - "A precondition of the upgrade is not met."
+    - "Resolve the blocker in the message."
+  VHostNotFound:
+    - "The vhost does not exist."
+    - "Create it, or correct `vhost`."
+  VolumeInTheWay:
+    - "A new node would get the volume of a node that has left the cluster."
+    - "Delete the named PersistentVolumeClaim."
+  Waiting:
+    - "No queue can start now."
+    - "Check the message for `window`, `maxInFlight` or an alarm; a conversion also needs `approved`."
+  WaitingForApproval:
+    - "An update or a plan is not approved."
+    - "[Approve it](../operations/gitops.md#approvals-in-git)."
+  WaitingForNodes:
+    - "The step needs nodes that are not ready yet."
+    - "Check `NodesReady`."
+  WaitingForWave:
+    - "Policies of an earlier wave are not done."
+    - "Check those policies."
+  WithinGate:
+    - "The run has not regressed."
+    - "None."
