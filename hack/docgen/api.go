@@ -79,7 +79,7 @@ func kindSection(kind string, root schema, goType reflect.Type) string {
 		if rules := s.rules(); len(rules) > 0 {
 			text += "Validation:\n\n- " + strings.Join(rules, "\n- ") + "\n\n"
 		}
-		text += tableHead("Field", "Type", "Description") + fieldRows("", s, fieldTypes(goType)[part])
+		text += tableHead("Field and type", "Description") + fieldRows("", s, fieldTypes(goType)[part])
 	}
 	return text
 }
@@ -99,7 +99,7 @@ func fieldRows(prefix string, s schema, goType reflect.Type) string {
 		if facts := field.facts(slices.Contains(s.Required, name)); len(facts) > 0 {
 			description = strings.TrimPrefix(description+"<br>"+strings.Join(facts, " "), "<br>")
 		}
-		rows.WriteString(row(codes(path), plain(typeName+suffix), description))
+		rows.WriteString(row(codes(path)+"<br>"+plain(typeName+suffix), description))
 		if own {
 			rows.WriteString(fieldRows(path+suffix+".", element, types[name]))
 		}

@@ -56,12 +56,14 @@ func f() {
 	}
 	desc("nodes", "C.", "state")
 }`))
-	wantRows(t, page, err, "| `warren_a_total` | `method` | A. |\n| `warren_b` | `kind` | B. |\n| `warren_c_nodes` | `name`, `state` | C. |\n")
+	wantRows(t, page, err, "| `warren_a_total` | `method` | A. |\n| `warren_b` | `kind` | B. |\n"+
+		"| `warren_c_nodes` | `name`, `state` | C. |\n")
 }
 
 func TestTheAPIPageExpandsOnlyWarrensTypes(t *testing.T) {
 	page, err := apiPage("../../config/crd")
-	wantRows(t, page, err, "| `scheduling.affinity` | Affinity |", "| `config[].key` | string |", "Values: `Retain`, `Delete`.", "**Required.**")
+	wantRows(t, page, err, "| `scheduling.affinity`<br>Affinity |", "| `config[].key`<br>string |",
+		"Values: `Retain`, `Delete`.", "**Required.**")
 	if strings.Contains(page, "affinity.nodeAffinity") {
 		t.Error("a type of Kubernetes is expanded")
 	}

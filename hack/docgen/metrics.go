@@ -45,7 +45,8 @@ func metricsPage(dirs ...string) (string, error) {
 	return page, nil
 }
 
-// directMetrics finds prometheus.NewX(Opts{Name: "warren_…", Help: "…"}, labels) and prometheus.NewDesc("warren_…", "…", labels, nil).
+// directMetrics finds prometheus.NewX(Opts{Name: "warren_…", Help: "…"}, labels)
+// and prometheus.NewDesc("warren_…", "…", labels, nil).
 func directMetrics(file *ast.File) []metric {
 	var found []metric
 	for _, call := range nodes[*ast.CallExpr](file) {

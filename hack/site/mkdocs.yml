@@ -6,10 +6,12 @@ site_dir: ../../out/site
 use_directory_urls: false
 strict: true
 hooks: [hooks.py]
+extra_css: [site.css]
 validation:
   anchors: warn
 theme:
   name: material
+  custom_dir: theme
   font: false
   features: [content.code.copy, navigation.footer, search.highlight]
   palette:
