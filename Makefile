@@ -260,7 +260,7 @@ schedulers-long: ## Load a node whose schedulers are in mode Auto, until the sea
 	@PURPOSE=schedulers go test -v -tags e2e -timeout 30m -count 1 ./test/e2e -long -run TestSchedulersAreSearchedUnderLoad $(ARGS) 2>&1 | tee $(OUT)/schedulers-long.log
 
 .PHONY: split-long
-split-long: ## Go through docs/splitting-a-cluster.md: a cluster with 72 queues and live applications becomes four (about half an hour)
+split-long: ## Go through docs/migration/splitting-a-cluster.md: a cluster with 72 queues and live applications becomes four (about half an hour)
 	@mkdir -p $(OUT)
 	@PURPOSE=split go test -v -tags e2e -timeout 120m -count 1 ./test/e2e -long -run TestOneClusterBecomesFour $(ARGS) 2>&1 | tee $(OUT)/split-long.log
 

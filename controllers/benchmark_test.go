@@ -393,7 +393,7 @@ func TestBenchmarkFindsARegression(t *testing.T) {
 	}
 }
 
-// shows wants texts in the report of the newest run, which is read as docs/benchmark-kind.md says.
+// shows wants texts in the report of the newest run, which is read as docs/benchmarks/scheduled-runs.md says.
 func shows(t *testing.T, b *v1alpha1.Benchmark, texts ...string) {
 	t.Helper()
 	kept := &corev1.ConfigMap{}

@@ -137,7 +137,7 @@ func TestTheDashboardOfAClusterIsAboutMetricsThatBrokersHave(t *testing.T) {
 // Every metric of the operator stands in the documentation, and the documentation names none that there is not.
 func TestMetricsAreThoseOfTheDocumentation(t *testing.T) {
 	names := registered(t)
-	pages, err := filepath.Glob(filepath.Join("..", "docs", "*.md"))
+	pages, err := filepath.Glob(filepath.Join("..", "docs", "*", "*.md"))
 	if err != nil || len(pages) == 0 {
 		t.Fatalf("no pages: %v", err)
 	}

@@ -31,7 +31,7 @@ func benchCommand() *cobra.Command {
 		Long: `Measure a RabbitMQ cluster under load, and say what limits it.
 
 A benchmark works in a vhost and as a user of its own, which it removes again. It refuses clusters that raise an alarm or
-that others use. docs/benchmark.md says what is measured and how.`,
+that others use. docs/benchmarks/reading-results.md says what is measured and how.`,
 		Args: misused(cobra.NoArgs),
 		RunE: func(command *cobra.Command, _ []string) error { return command.Help() },
 		// A library that is linked for the manager complains, in the middle of a result, that nobody gave it a log.

@@ -118,7 +118,7 @@ func (u *upgrades) refused(version, says string) {
 	}
 }
 
-// replaceMirrors has the mirrored queue replaced by a quorum queue, as docs/queuemigration.md says.
+// replaceMirrors has the mirrored queue replaced by a quorum queue, as docs/migration/classic-to-quorum.md says.
 func (u *upgrades) replaceMirrors(flow *traffic) {
 	u.Helper()
 	flow.marked(u.T)

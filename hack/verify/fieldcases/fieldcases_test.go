@@ -1,4 +1,4 @@
-// Package fieldcases holds docs/field-cases.md to the tests that exist.
+// Package fieldcases holds docs/development/field-cases.md to the tests that exist.
 package fieldcases
 
 import (
@@ -32,7 +32,7 @@ func TestEveryTestNamedInTheFieldCasesExists(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	page, err := os.ReadFile(filepath.Join(root, "docs", "field-cases.md"))
+	page, err := os.ReadFile(filepath.Join(root, "docs", "development", "field-cases.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -42,7 +42,7 @@ func TestEveryTestNamedInTheFieldCasesExists(t *testing.T) {
 	}
 	for _, match := range names {
 		if name := string(match[1]); !exist[name] {
-			t.Errorf("docs/field-cases.md names %s, which does not exist", name)
+			t.Errorf("docs/development/field-cases.md names %s, which does not exist", name)
 		}
 	}
 }

@@ -37,7 +37,7 @@ func TestPages(t *testing.T) {
 
 // The documentation shows a page as it is.
 func TestThePageOfTheDocumentation(t *testing.T) {
-	documentation, err := os.ReadFile("../../../docs/kubectl-plugin.md")
+	documentation, err := os.ReadFile("../../../docs/reference/kubectl-plugin.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -46,7 +46,7 @@ func TestThePageOfTheDocumentation(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !bytes.Contains(documentation, shown) {
-		t.Error("docs/kubectl-plugin.md does not have testdata/troubled.txt in it: copy it there")
+		t.Error("docs/reference/kubectl-plugin.md does not have testdata/troubled.txt in it: copy it there")
 	}
 }
 
