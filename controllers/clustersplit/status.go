@@ -86,7 +86,7 @@ func ForSplit(in Split, now time.Time) v1alpha1.ClusterSplitStatus {
 	case e.Old == nil || e.Moved < e.Total+e.Left:
 		set.Set(v1alpha1.ConditionOldQueuesRemoved, status.No(v1alpha1.ReasonRetained, "old queues stay until all queues of the plan have moved"))
 	default:
-		set.Set(v1alpha1.ConditionOldQueuesRemoved, status.Verdict{e.Old.Status, e.Old.Reason, e.Old.Message})
+		set.Set(v1alpha1.ConditionOldQueuesRemoved, status.Verdict{Status: e.Old.Status, Reason: e.Old.Reason, Message: e.Old.Message})
 	}
 	types := []string{v1alpha1.ConditionPlanned, v1alpha1.ConditionMoved}
 	if e.Left > 0 { // what is in the way holds up no queue that has its migration

@@ -48,7 +48,7 @@ func setBackup(s status.Setter, in state) {
 	case in.Backup != nil:
 		s.Set(v1alpha1.ConditionDefinitionsSaved, status.Yes(v1alpha1.ReasonAsExpected, "Secret "+in.Backup.Secret+" has them"))
 	case last != nil:
-		s.Set(v1alpha1.ConditionDefinitionsSaved, status.Verdict{last.Status, last.Reason, last.Message})
+		s.Set(v1alpha1.ConditionDefinitionsSaved, status.Verdict{Status: last.Status, Reason: last.Reason, Message: last.Message})
 	default:
 		s.Set(v1alpha1.ConditionDefinitionsSaved, status.Unknown(v1alpha1.ReasonUnknown, "the broker was not asked yet"))
 	}

@@ -20,8 +20,8 @@ func TestDataIsSettledByTheSpecOfTheMoment(t *testing.T) {
 			t.Run(string(was)+" to "+string(is), func(t *testing.T) {
 				in.Cluster.Spec.Storage.DeletionPolicy = was
 				live := stored(t, Build(in))
-				set := live[object.Key{"StatefulSet", StatefulSetName(in.Cluster.Name)}].(*appsv1.StatefulSet)
-				cookie := live[object.Key{"Secret", CookieSecretName(in.Cluster.Name)}].(*corev1.Secret)
+				set := live[object.Key{Kind: "StatefulSet", Name: StatefulSetName(in.Cluster.Name)}].(*appsv1.StatefulSet)
+				cookie := live[object.Key{Kind: "Secret", Name: CookieSecretName(in.Cluster.Name)}].(*corev1.Secret)
 				in.Cluster.Spec.Storage.DeletionPolicy = is
 				edits := SettleData(in.Cluster, set, cookie, nil)
 				if was == is {

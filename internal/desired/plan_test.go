@@ -177,21 +177,21 @@ func TestAdditionsOfOthersAreLeftAlone(t *testing.T) {
 		o.SetLabels(labels)
 		o.SetFinalizers([]string{"example.org/keep"})
 	}
-	s := live[object.Key{"StatefulSet", "runtime"}].(*appsv1.StatefulSet)
+	s := live[object.Key{Kind: "StatefulSet", Name: "runtime"}].(*appsv1.StatefulSet)
 	pod := &s.Spec.Template.Spec
 	pod.Containers = append([]corev1.Container{{Name: "sidecar", Image: "mesh"}}, pod.Containers...)
 	pod.Containers[1].Env = append([]corev1.EnvVar{{Name: "ADDED", Value: "1"}}, pod.Containers[1].Env...)
 	pod.Containers[1].VolumeMounts = append(pod.Containers[1].VolumeMounts, corev1.VolumeMount{Name: "home", MountPath: "/second"})
 	pod.Volumes = append(pod.Volumes, corev1.Volume{Name: "mesh"})
 	s.Spec.Template.Annotations["mesh/injected"] = "true"
-	live[object.Key{"Secret", "runtime-admin"}].(*corev1.Secret).Data["extra"] = []byte("x")
-	live[object.Key{"ServiceAccount", "runtime-rabbitmq"}].(*corev1.ServiceAccount).ImagePullSecrets = []corev1.LocalObjectReference{{Name: "registry"}}
+	live[object.Key{Kind: "Secret", Name: "runtime-admin"}].(*corev1.Secret).Data["extra"] = []byte("x")
+	live[object.Key{Kind: "ServiceAccount", Name: "runtime-rabbitmq"}].(*corev1.ServiceAccount).ImagePullSecrets = []corev1.LocalObjectReference{{Name: "registry"}}
 	expect(t, "applied", applied(plan(t, c, wanted, live)))
 }
 
 // E6: a field that differs from what is wanted is put back.
 func TestDriftIsPutBack(t *testing.T) {
-	statefulSet, client, nodes := object.Key{"StatefulSet", "runtime"}, object.Key{"Service", "runtime"}, object.Key{"Service", "runtime-nodes"}
+	statefulSet, client, nodes := object.Key{Kind: "StatefulSet", Name: "runtime"}, object.Key{"Service", "runtime"}, object.Key{"Service", "runtime-nodes"}
 	pod := func(o object.Object) *corev1.PodSpec { return &o.(*appsv1.StatefulSet).Spec.Template.Spec }
 	for _, c := range []struct {
 		name  string
@@ -221,9 +221,9 @@ func TestDriftIsPutBack(t *testing.T) {
 		{"a port's number", client, func(o object.Object) { o.(*corev1.Service).Spec.Ports[0].Port = 1 }},
 		{"a label taken off", client, func(o object.Object) { o.SetLabels(nil) }},
 		{"the hash taken off", client, func(o object.Object) { o.SetAnnotations(nil) }},
-		{"configuration", object.Key{"ConfigMap", "runtime-config"}, func(o object.Object) { o.(*corev1.ConfigMap).Data[keyConfig] = "" }},
-		{"configuration taken off", object.Key{"ConfigMap", "runtime-config"}, func(o object.Object) { o.(*corev1.ConfigMap).Data = nil }},
-		{"B8: a disruption budget", object.Key{"PodDisruptionBudget", "runtime"}, func(o object.Object) {
+		{"configuration", object.Key{Kind: "ConfigMap", Name: "runtime-config"}, func(o object.Object) { o.(*corev1.ConfigMap).Data[keyConfig] = "" }},
+		{"configuration taken off", object.Key{Kind: "ConfigMap", Name: "runtime-config"}, func(o object.Object) { o.(*corev1.ConfigMap).Data = nil }},
+		{"B8: a disruption budget", object.Key{Kind: "PodDisruptionBudget", Name: "runtime"}, func(o object.Object) {
 			o.(*policyv1.PodDisruptionBudget).Spec.MaxUnavailable = nil
 		}},
 	} {
@@ -281,7 +281,7 @@ func TestWhatAnEarlierClusterLeftIsWaitedFor(t *testing.T) {
 	earlier := read(t, "minimal", func(c *v1alpha1.WorkloadCluster) { c.UID = "earlier" })
 	c := read(t, "minimal")
 	left := stored(t, Build(input(t, earlier)))
-	delete(left, object.Key{"ConfigMap", ConfigMapName(c.Name)})
+	delete(left, object.Key{Kind: "ConfigMap", Name: ConfigMapName(c.Name)})
 	p := plan(t, c, Build(input(t, c)), left)
 	expect(t, "taken", p.Taken)
 	if len(p.Leaving) == 0 || !slices.Contains(p.Leaving, "StatefulSet runtime") || len(p.Apply)+len(p.Delete) > 0 {
@@ -352,10 +352,10 @@ func TestAnObjectOfSomebodyElsesStopsEverything(t *testing.T) {
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			live := stored(t, ours[:3])
-			key := object.Key{"Service", "runtime"}
+			key := object.Key{Kind: "Service", Name: "runtime"}
 			live[key] = stored(t, ours)[key]
 			test.change(live[key])
-			live[object.Key{"Role", "old"}] = controlled(c, &rbacv1.Role{}, "Role", "old")
+			live[object.Key{Kind: "Role", Name: "old"}] = controlled(c, &rbacv1.Role{}, "Role", "old")
 			p := plan(t, c, ours, live)
 			if len(p.Taken) != 1 || !strings.Contains(p.Taken[0], "Service runtime "+test.says) {
 				t.Errorf("taken %q, want %q", p.Taken, test.says)
@@ -398,18 +398,18 @@ func TestWhatIsWantedNoMoreIsDeleted(t *testing.T) {
 		c := read(t, "minimal")
 		other := read(t, "minimal", func(c *v1alpha1.WorkloadCluster) { c.UID = "another" })
 		live := stored(t, Build(input(t, c)))
-		live[object.Key{"Secret", "by-hand"}] = &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "by-hand", Labels: labels(c)}}
-		live[object.Key{"PersistentVolumeClaim", "data-runtime-0"}] = &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: "data-runtime-0", Labels: labels(c)}}
-		live[object.Key{"Role", "of-another"}] = controlled(other, &rbacv1.Role{}, "Role", "of-another")
+		live[object.Key{Kind: "Secret", Name: "by-hand"}] = &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "by-hand", Labels: labels(c)}}
+		live[object.Key{Kind: "PersistentVolumeClaim", Name: "data-runtime-0"}] = &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: "data-runtime-0", Labels: labels(c)}}
+		live[object.Key{Kind: "Role", Name: "of-another"}] = controlled(other, &rbacv1.Role{}, "Role", "of-another")
 		expect(t, "deleted", deleted(plan(t, c, Build(input(t, c)), live)))
 	})
 	t.Run("in one order, also when names are equal", func(t *testing.T) {
 		c := read(t, "minimal")
 		live := map[object.Key]object.Object{}
 		for _, name := range []string{"b", "a"} {
-			live[object.Key{"RoleBinding", name}] = controlled(c, &rbacv1.RoleBinding{}, "RoleBinding", name)
-			live[object.Key{"Role", name}] = controlled(c, &rbacv1.Role{}, "Role", name)
-			live[object.Key{"Service", name}] = controlled(c, &corev1.Service{}, "Service", name)
+			live[object.Key{Kind: "RoleBinding", Name: name}] = controlled(c, &rbacv1.RoleBinding{}, "RoleBinding", name)
+			live[object.Key{Kind: "Role", Name: name}] = controlled(c, &rbacv1.Role{}, "Role", name)
+			live[object.Key{Kind: "Service", Name: name}] = controlled(c, &corev1.Service{}, "Service", name)
 		}
 		for range 20 {
 			expect(t, "deleted", deleted(plan(t, c, nil, live)),

@@ -70,6 +70,7 @@ func (r Reader) ListOf(ctx context.Context, c *v1alpha1.WorkloadCluster, list cl
 	return nil
 }
 
+// OfCluster selects the objects of a cluster from the informers.
 func OfCluster(c *v1alpha1.WorkloadCluster) []client.ListOption {
 	return []client.ListOption{client.InNamespace(c.Namespace), client.MatchingFields{IndexCluster: c.Name}}
 }

@@ -265,15 +265,15 @@ func (a *assessment) losses() []status.Problem {
 	var out []status.Problem
 	for _, l := range a.lossKeys() {
 		n, examples := a.count(l.reaches)
-		out = append(out, status.Problem{v1alpha1.ReasonNeedsAcceptDataLoss, fmt.Sprintf("%s, and would reach %s now%s: set acceptDataLoss: true if that is meant",
+		out = append(out, status.Problem{Reason: v1alpha1.ReasonNeedsAcceptDataLoss, Message: fmt.Sprintf("%s, and would reach %s now%s: set acceptDataLoss: true if that is meant",
 			l.does, queuesOf(n, examples), a.cannotTell())})
 	}
 	if over := a.overLimit(); over.queues > 0 {
-		out = append(out, status.Problem{v1alpha1.ReasonNeedsAcceptDataLoss, over.message() + a.cannotTell() +
+		out = append(out, status.Problem{Reason: v1alpha1.ReasonNeedsAcceptDataLoss, Message: over.message() + a.cannotTell() +
 			": drain them, raise the limit, or set acceptDataLoss: true"})
 	}
 	if n, examples := a.count(a.dropsByArgument); n > 0 {
-		out = append(out, status.Problem{v1alpha1.ReasonNeedsAcceptDataLoss, fmt.Sprintf("%s would drop the oldest messages at the limit, since overflow reject-publish of a policy does not count there: "+
+		out = append(out, status.Problem{Reason: v1alpha1.ReasonNeedsAcceptDataLoss, Message: fmt.Sprintf("%s would drop the oldest messages at the limit, since overflow reject-publish of a policy does not count there: "+
 			"the queue's own argument x-overflow does, or another policy, or the type has no such overflow; set acceptDataLoss: true if that is meant", queuesOf(n, examples))})
 	}
 	return out
@@ -385,10 +385,10 @@ func (a *assessment) catchAll() *status.Problem {
 		return nil // it is in force already
 	}
 	if staged {
-		return &status.Problem{v1alpha1.ReasonCannotStage, fmt.Sprintf("the pattern %q matches every queue of the vhost and %s; hardLimits do not go in batches, so it would reach %s at once in spite of rollout: "+
+		return &status.Problem{Reason: v1alpha1.ReasonCannotStage, Message: fmt.Sprintf("the pattern %q matches every queue of the vhost and %s; hardLimits do not go in batches, so it would reach %s at once in spite of rollout: "+
 			"set the same in limits, which do, and in hardLimits when that is in force, or narrow the pattern", a.want.Policy.Pattern, losses[0].does, queuesOf(n, examples))}
 	}
-	return &status.Problem{v1alpha1.ReasonNeedsRollout, fmt.Sprintf("the pattern %q matches every queue of the vhost and %s; it would reach %s at once: set rollout so that it begins with a few, or narrow the pattern",
+	return &status.Problem{Reason: v1alpha1.ReasonNeedsRollout, Message: fmt.Sprintf("the pattern %q matches every queue of the vhost and %s; it would reach %s at once: set rollout so that it begins with a few, or narrow the pattern",
 		a.want.Policy.Pattern, losses[0].does, queuesOf(n, examples))}
 }
 
@@ -416,10 +416,10 @@ func (a *assessment) masked() ([]Masked, *status.Problem) {
 	slices.SortFunc(out, func(x, y Masked) int { return cmp.Or(cmp.Compare(x.Queue, y.Queue), cmp.Compare(x.Policy, y.Policy)) })
 	switch {
 	case len(out) > 0:
-		return out, &status.Problem{v1alpha1.ReasonNeedsAcceptMaskedKeys, "definitions are never merged, and queues would lose keys that another policy gives them: " + summary(out) + a.cannotTell() +
+		return out, &status.Problem{Reason: v1alpha1.ReasonNeedsAcceptMaskedKeys, Message: "definitions are never merged, and queues would lose keys that another policy gives them: " + summary(out) + a.cannotTell() +
 			"; repeat the keys here, lower the priority, or set acceptMaskedKeys: true"}
 	case unknown > 0:
-		return nil, &status.Problem{v1alpha1.ReasonNeedsAcceptMaskedKeys, fmt.Sprintf("the broker does not say which policy %d of the queues have now, so that keys might be lost: "+
+		return nil, &status.Problem{Reason: v1alpha1.ReasonNeedsAcceptMaskedKeys, Message: fmt.Sprintf("the broker does not say which policy %d of the queues have now, so that keys might be lost: "+
 			"wait until their nodes are back, or set acceptMaskedKeys: true", unknown)}
 	}
 	return nil, nil

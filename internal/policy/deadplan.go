@@ -20,7 +20,7 @@ type DeadPlan struct {
 }
 
 func (d *DeadPlan) refuse(reason, format string, args ...any) {
-	d.Refusals = append(d.Refusals, status.Problem{reason, fmt.Sprintf(format, args...)})
+	d.Refusals = append(d.Refusals, status.Problem{Reason: reason, Message: fmt.Sprintf(format, args...)})
 }
 
 func (d *DeadPlan) warn(format string, args ...any) {

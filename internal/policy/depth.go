@@ -125,6 +125,6 @@ func (a *assessment) unknownDepths() []status.Problem {
 	if n == 0 {
 		return nil
 	}
-	return []status.Problem{{v1alpha1.ReasonDepthUnknown, fmt.Sprintf("the broker does not say how much is in %s, so that a limit might be below it: "+
+	return []status.Problem{{Reason: v1alpha1.ReasonDepthUnknown, Message: fmt.Sprintf("the broker does not say how much is in %s, so that a limit might be below it: "+
 		"wait until it does, or set acceptDataLoss: true", queuesOf(n, examples))}}
 }

@@ -68,7 +68,7 @@ func (a *assessment) dropsNow() *status.Problem {
 	if n == 0 {
 		return nil
 	}
-	return &status.Problem{v1alpha1.ReasonNeedsAcceptDataLoss, fmt.Sprintf("all but its limits is put back: they would drop messages of %s that came while the policy was not in force, or may do%s; "+
+	return &status.Problem{Reason: v1alpha1.ReasonNeedsAcceptDataLoss, Message: fmt.Sprintf("all but its limits is put back: they would drop messages of %s that came while the policy was not in force, or may do%s; "+
 		"drain the queues, raise the limit, or set acceptDataLoss: true", queuesOf(n, examples), a.cannotTell())}
 }
 

@@ -235,7 +235,7 @@ func LossByLeaving(p *v1alpha1.QueuePolicy, uncovered []Uncovered) *status.Probl
 		return nil
 	}
 	slices.Sort(by)
-	return &status.Problem{v1alpha1.ReasonNeedsAcceptDataLoss, fmt.Sprintf("%s would come under others instead, which drop messages that are there, or may be, or the queue itself: %s; "+
+	return &status.Problem{Reason: v1alpha1.ReasonNeedsAcceptDataLoss, Message: fmt.Sprintf("%s would come under others instead, which drop messages that are there, or may be, or the queue itself: %s; "+
 		"drain them, change that policy, or set acceptDataLoss: true", queuesOf(n, examples), strings.Join(by[:min(len(by), 3)], ", "))}
 }
 

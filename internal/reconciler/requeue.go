@@ -42,14 +42,17 @@ type Together struct{ handler.EventHandler }
 // togetherness is how long the first of them waits for the others.
 const togetherness = 100 * time.Millisecond
 
+// Create implements handler.EventHandler.
 func (h Together) Create(ctx context.Context, e event.CreateEvent, q workqueue.TypedRateLimitingInterface[reconcile.Request]) {
 	h.EventHandler.Create(ctx, e, patient{q})
 }
 
+// Update implements handler.EventHandler.
 func (h Together) Update(ctx context.Context, e event.UpdateEvent, q workqueue.TypedRateLimitingInterface[reconcile.Request]) {
 	h.EventHandler.Update(ctx, e, patient{q})
 }
 
+// Delete implements handler.EventHandler.
 func (h Together) Delete(ctx context.Context, e event.DeleteEvent, q workqueue.TypedRateLimitingInterface[reconcile.Request]) {
 	h.EventHandler.Delete(ctx, e, patient{q})
 }

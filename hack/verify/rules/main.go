@@ -110,6 +110,11 @@ func plants() []plant {
 		{"client/internal/ring", imports("sync/atomic"), "belong to one goroutine"},
 		{"client/envelope", imports("sync"), ""},
 	}
+	return append(all, impurities()...)
+}
+
+// impurities lists the violations in pure packages.
+func impurities() (all []plant) {
 	for _, dir := range clientPure {
 		for _, pkg := range []string{"os", "context", "net", "math/rand/v2", "crypto/rand", "sync/atomic", module + "/client",
 			"github.com/prometheus/client_golang/prometheus"} {
