@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
@@ -28,6 +29,7 @@ func TestSteadyStateWritesNothing(t *testing.T) {
 		waitCluster(t, l.namespace, l.cluster)
 		waitPolicy(t, l.namespace, l.policy)
 	}
+	waitForDeletedNamespaces(t)
 	log, err := k.AuditLog(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -56,6 +58,21 @@ func TestSteadyStateWritesNothing(t *testing.T) {
 	for _, write := range warrenWrites(t, log) {
 		t.Errorf("Warren wrote: %s", write)
 	}
+}
+
+// waitForDeletedNamespaces waits for those of earlier tests: the operator writes while it finalizes their objects.
+func waitForDeletedNamespaces(t *testing.T) {
+	t.Helper()
+	eventually(t, 10*time.Minute, "deleted namespaces are gone", func(ctx context.Context) (string, error) {
+		var list corev1.NamespaceList
+		err := k.Client.List(ctx, &list, client.HasLabels{labelOurs})
+		for _, namespace := range list.Items {
+			if !namespace.DeletionTimestamp.IsZero() {
+				return namespace.Name + " is still terminating", err
+			}
+		}
+		return "", err
+	})
 }
 
 // waitPolls waits until both controllers have looked at every object so many times more, and answers the figures then.
