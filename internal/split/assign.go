@@ -75,6 +75,7 @@ func (v *vhost) assign() {
 		default:
 			v.retype(q, has, class.QueueType)
 		}
+		v.transient(q, has)
 	}
 }
 
@@ -114,14 +115,19 @@ func (v *vhost) block(q *Queue, code Code, detail string) {
 
 func (v *vhost) note(q *Queue, code Code, detail string) {
 	q.Reasons = append(q.Reasons, Reason{Code: code, Detail: detail})
-	example := q.Name
-	if v.has.Name != "/" {
-		example = v.has.Name + ": " + example
-	}
+	example := v.named(q.Name)
 	if detail != "" {
 		example += " (" + detail + ")"
 	}
 	v.find(code, example)
+}
+
+// named is the name of a queue or an exchange in the examples of a finding.
+func (v *vhost) named(name string) string {
+	if v.has.Name == "/" {
+		return name
+	}
+	return v.has.Name + ": " + name
 }
 
 // retype says which type a queue gets, and with what arguments.
@@ -145,9 +151,6 @@ func (v *vhost) retype(q *Queue, has *broker.Queue, wanted broker.QueueType) {
 // keepType says what a queue loses although it stays of its type.
 func (v *vhost) keepType(q *Queue, has *broker.Queue) {
 	to := v.in.Targets[q.Target].Capabilities
-	if !has.Durable && to.DeprecatedFeatures {
-		v.note(q, TransientKept, "")
-	}
 	mirrored := len(has.Mirrors) > 0 || has.EffectiveDefinition["ha-mode"] != nil
 	if q.Type == broker.Classic && mirrored && !to.MirroredQueues {
 		v.note(q, LosesMirrors, "")

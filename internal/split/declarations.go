@@ -2,6 +2,7 @@ package split
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
@@ -9,23 +10,32 @@ import (
 	"github.com/warren-mq/warren/internal/policy"
 )
 
-// Declarations is how a target treats clients that declare a quorum queue without a type, or as classic.
+// transientFeature is the deprecated feature of non-durable, non-exclusive queues.
+const transientFeature = "transient_nonexcl_queues"
+
+// Declarations is which declarations of the source's clients a target accepts. A setting that may be in configuration which the spec
+// only references counts as present.
 type Declarations struct {
-	// Relaxed: it has relaxed redeclaration checks.
+	// Relaxed: it has relaxed redeclaration checks, for clients that declare a quorum queue without a type or as classic.
 	Relaxed bool
+	// MaybeRelaxed: its spec.config does not relax them, but other configuration may.
+	MaybeRelaxed bool
+	// Transient: its configuration permits non-durable, non-exclusive queues.
+	Transient bool
 	// Typed are the vhosts that have a default queue type.
 	Typed []string
 }
 
-// declarationsOf a cluster by its spec; nil if configuration that the spec only references may have the setting.
+// declarationsOf a cluster by its spec.
 func declarationsOf(c *v1alpha1.WorkloadCluster, can broker.Capabilities) *Declarations {
-	out := &Declarations{Relaxed: slices.ContainsFunc(c.Spec.Config, func(line v1alpha1.ConfigLine) bool {
-		return line.Key == broker.RelaxedRedeclarationKey && line.Value == "true"
-	})}
-	elsewhere := len(c.Spec.ConfigFrom) > 0 || c.Spec.AdvancedConfig != "" || c.Spec.AdvancedConfigFrom != nil
-	if !out.Relaxed && elsewhere && can.RelaxedDeclarations {
-		return nil
+	has := func(key, value string) bool {
+		return slices.ContainsFunc(c.Spec.Config, func(line v1alpha1.ConfigLine) bool { return line.Key == key && line.Value == value })
 	}
+	referenced := len(c.Spec.ConfigFrom) > 0 || c.Spec.AdvancedConfigFrom != nil
+	out := &Declarations{Relaxed: has(broker.RelaxedRedeclarationKey, "true")}
+	out.MaybeRelaxed = !out.Relaxed && can.RelaxedDeclarations && (referenced || c.Spec.AdvancedConfig != "")
+	permit := broker.PermitKey(transientFeature)
+	out.Transient = has(permit, "true") || strings.Contains(c.Spec.AdvancedConfig, transientFeature) || (referenced && !has(permit, "false"))
 	if c.Spec.Defaults != nil && c.Spec.Defaults.QueueType != "" {
 		out.Typed = policy.DefaultVHosts(c)
 	}
@@ -36,13 +46,35 @@ func declarationsOf(c *v1alpha1.WorkloadCluster, can broker.Capabilities) *Decla
 func (v *vhost) declarations(q *Queue) {
 	t := v.in.Targets[q.Target]
 	exempt := slices.ContainsFunc(v.in.Classes, func(c Class) bool { return c.Name == q.Class && c.DeclaresQuorum })
-	if q.Type == q.TargetType || exempt || v.in.Accepted[Object{q.VHost, q.Name}] || t.Declarations == nil {
+	if q.Type == q.TargetType || exempt || v.in.Accepted[Object{q.VHost, q.Name}] || t.Declarations == nil || t.Declarations.MaybeRelaxed {
 		return
 	}
 	// Warren sets the default queue type on the clusters that it creates.
 	typed := t.Capabilities.UntypedIsClassic || t.Templated || slices.Contains(t.Declarations.Typed, q.VHost)
 	if !t.Declarations.Relaxed || !typed {
 		v.block(q, RedeclarationRejected, "on "+t.Name+", "+t.Capabilities.RedeclarationAdvice())
+	}
+}
+
+// transient checks that the target of a non-durable, non-exclusive queue accepts it, whether Warren or an application declares it there.
+func (v *vhost) transient(q *Queue, has *broker.Queue) {
+	if has.Durable || has.Exclusive || q.target < 0 || q.TargetType == broker.Quorum {
+		return
+	}
+	t := v.in.Targets[q.Target]
+	denied, _ := t.Capabilities.Denies(transientFeature)
+	denied = denied && (t.Declarations == nil || !t.Declarations.Transient)
+	at := Object{q.VHost, q.Name}
+	switch {
+	case q.Fate == Stays:
+		// Such queues come and go, so the queue itself is not blocked: that would change the hash.
+		if denied && v.in.Accepted == nil {
+			v.find(TransientDenied, v.named(q.Name)+" (on "+t.Name+")")
+		}
+	case denied && !v.in.Accepted[at] && !v.in.Begun[at]:
+		v.block(q, TransientDenied, "on "+t.Name)
+	case t.Capabilities.DeprecatedFeatures:
+		v.note(q, TransientKept, "")
 	}
 }
 
@@ -62,6 +94,6 @@ func KeepClientsWorking(c *v1alpha1.WorkloadCluster) {
 		add(broker.RelaxedRedeclarationKey)
 	}
 	if !resolved.Capabilities.TransientQueues { // Celery declares such queues for its control messages
-		add(broker.PermitKey("transient_nonexcl_queues"))
+		add(broker.PermitKey(transientFeature))
 	}
 }

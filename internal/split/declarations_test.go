@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"k8s.io/apimachinery/pkg/api/resource"
+
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
@@ -42,6 +44,66 @@ func TestTargetsThatRejectDeclarations(t *testing.T) {
 			}
 			if in.Accepted = map[Object]bool{{"/", "runtime.a"}: true}; !Make(in).Executable {
 				t.Error("a plan that was approved earlier is blocked")
+			}
+		})
+	}
+}
+
+func permitTransient(in *Input) {
+	for key, target := range in.Targets {
+		target.Declarations = &Declarations{Relaxed: true, Transient: true}
+		in.Targets[key] = target
+	}
+}
+
+// A target that denies non-durable, non-exclusive queues blocks them, whoever declares them. The hash does not depend on it.
+func TestTargetsThatDenyTransientQueues(t *testing.T) {
+	type spec = v1alpha1.WorkloadClusterSpec
+	permit := func(value string) []v1alpha1.ConfigLine {
+		return []v1alpha1.ConfigLine{{Key: broker.PermitKey(transientFeature), Value: value}}
+	}
+	template := &v1alpha1.WorkloadCluster{Spec: spec{Version: "4.3", Replicas: new(int32(1))}}
+	template.Spec.Memory.HighWatermark = 1
+	one := resource.MustParse("1Gi")
+	template.Spec.Resources.Limits.CPU, template.Spec.Resources.Limits.Memory, template.Spec.Storage.Size = resource.MustParse("1"), one, one
+	KeepClientsWorking(template)
+	for _, c := range []struct {
+		name, version string
+		spec          *spec
+		denied        bool
+	}{
+		{name: "unknown target", version: "4.3", denied: true},
+		{name: "default", version: "4.3.0", spec: &spec{}, denied: true},
+		{name: "explicitly denied", version: "4.3.6", spec: &spec{Config: permit("false")}, denied: true},
+		{name: "unrelated advanced config", version: "4.3.6", spec: &spec{AdvancedConfig: "[]."}, denied: true},
+		{name: "permitted", version: "4.3.6", spec: &spec{Config: permit("true")}},
+		{name: "permitted in advanced config", version: "4.3.6",
+			spec: &spec{AdvancedConfig: "[{rabbit, [{permit_deprecated_features, #{transient_nonexcl_queues => true}}]}]."}},
+		{name: "created from a template", version: "4.3.6", spec: &template.Spec},
+		{name: "before 4.3", version: "4.2.9", spec: &spec{}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			in := two(t, definitions.Document{Queues: []broker.Queue{
+				queue("worker.a", func(q *broker.Queue) { q.Durable = false }),
+				queue("worker.b", func(q *broker.Queue) { q.Durable, q.AutoDelete = false, true }),
+				queue("worker.c", func(q *broker.Queue) { q.Durable, q.Exclusive = false, true }),
+			}})
+			target := in.Targets["worker"]
+			if target.Capabilities = capabilities(t, c.version); c.spec != nil {
+				target.Declarations = declarationsOf(&v1alpha1.WorkloadCluster{Spec: *c.spec}, target.Capabilities)
+			}
+			in.Targets["worker"] = target
+			want := ""
+			if c.denied {
+				want = "TransientDenied worker.a (on worker), worker.b (on worker)"
+			}
+			p := Make(in)
+			if got := codes(p, Blocks); got != want {
+				t.Errorf("blocked by %q, want %q", got, want)
+			}
+			in.Accepted = map[Object]bool{{"/", "worker.a"}: true}
+			if approved := Make(in); !approved.Executable || approved.Hash != p.Hash {
+				t.Errorf("an approved plan is blocked by %q; hash %s, was %s", codes(approved, Blocks), approved.Hash, p.Hash)
 			}
 		})
 	}

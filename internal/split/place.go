@@ -140,10 +140,7 @@ func (v *vhost) alternates() {
 
 // serve says of an exchange whether its publishers would miss queues when they publish to one cluster alone.
 func (v *vhost) serve(e *broker.Exchange) {
-	name := e.Name
-	if v.has.Name != "/" {
-		name = v.has.Name + ": " + name
-	}
+	name := v.named(e.Name)
 	if rest, given := v.router.Alternate(e); given {
 		if queue := v.elsewhere(v.feeds[e.Name], rest, nil); queue != "" {
 			v.find(AlternateLeaves, name+" (queue "+queue+")")

@@ -35,6 +35,7 @@ const (
 	TwoActiveConsumers  Code = "TwoActiveConsumers"
 
 	RedeclarationRejected Code = "RedeclarationRejected"
+	TransientDenied       Code = "TransientDenied"
 )
 
 // What blocks and is no queue.
@@ -123,6 +124,8 @@ var meanings = map[Code]meaning{
 	RedeclarationRejected: {queues, Blocks, "they become quorum queues, and the target would reject clients that declare them without " +
 		"a type or as classic (406): add the setting to the target's spec.config (the default queue type to spec.defaults), or set " +
 		"clientsDeclareQuorum on their class if no application declares them that way"},
+	TransientDenied: {queues, Blocks, "they are neither durable nor exclusive, and RabbitMQ 4.3 and later rejects such queues by default: set " +
+		"deprecated_features.permit.transient_nonexcl_queues to true in the target's spec.config, or have applications declare durable queues"},
 
 	SharedExchange: {exchanges, Blocks, "queues of several clusters are bound to them, and who publishes to one cluster reaches no queue of another: put the queues into one class, " +
 		"or give each class an exchange of its own, let publishers publish to each, and remove the old bindings"},

@@ -87,7 +87,7 @@ type Target struct {
 	Rate *float64
 	// Plugins that all its nodes have.
 	Plugins []string
-	// Declarations is how it treats clients that declare a quorum queue as they did the classic one; nil if unknown.
+	// Declarations that it accepts; nil if its spec is unknown.
 	Declarations *Declarations
 	// Has is what is in it already; nil when it is not known.
 	Has *definitions.Document
