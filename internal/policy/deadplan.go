@@ -302,64 +302,7 @@ func findExchange(exchanges []broker.Exchange, name string) *broker.Exchange {
 
 // routes are the queues that a message gets to from an exchange, for sure or perhaps; key nil is any.
 func routes(v Vhost, exchange string, key *string) (sure, maybe []string) {
-	return routesBy(v, nil, exchange, key)
-}
-
-func routesBy(v Vhost, r *Router, exchange string, key *string) (sure, maybe []string) {
-	if exchange == "" {
-		if key != nil {
-			sure = append(sure, *key)
-		}
-		return sure, nil
-	}
-	w := walk{v: v, router: r, key: key, exchanges: map[string]bool{}, queues: map[string]bool{}}
-	w.from(exchange, true)
-	for name, is := range w.queues {
-		if is {
-			sure = append(sure, name)
-		} else {
-			maybe = append(maybe, name)
-		}
-	}
-	slices.Sort(sure)
-	slices.Sort(maybe)
-	return sure, maybe
-}
-
-// walk follows bindings; the values say whether what it came to is reached for sure.
-type walk struct {
-	v                 Vhost
-	router            *Router // nil to look through all
-	key               *string
-	exchanges, queues map[string]bool
-}
-
-func (w walk) from(exchange string, certain bool) {
-	if was, seen := w.exchanges[exchange]; seen && (was || !certain) {
-		return
-	}
-	w.exchanges[exchange] = certain
-	e := w.router.exchange(w.v, exchange)
-	if e == nil {
-		return
-	}
-	taken, maybe := false, false
-	for _, b := range w.router.leaving(w.v, e, w.key) {
-		if b.Source != exchange || never(e.Type, b, w.key) {
-			continue
-		}
-		is := surely(e.Type, b, w.key)
-		taken, maybe = taken || is, true
-		is = is && certain
-		if b.ToExchange {
-			w.from(b.Destination, is)
-		} else {
-			w.queues[b.Destination] = w.queues[b.Destination] || is
-		}
-	}
-	if rest, given := alternateOf(*e, w.v); given && !taken {
-		w.from(rest, certain && !maybe)
-	}
+	return (&Router{vhost: v}).Routes(exchange, key)
 }
 
 // alternateOf is the exchange that gets what no binding of an exchange takes.

@@ -9,22 +9,32 @@ import (
 	"github.com/warren-mq/warren/internal/policy"
 )
 
-// patterns on the names of one vhost.
-type patterns []*policy.Matches
+// patterns on the names of queues.
+type patterns []policy.Matcher
 
 func (v *vhost) patterns(all []string) patterns {
 	var out patterns
 	for _, pattern := range all {
-		out = append(out, policy.MatchAll(pattern, v.has.Queues))
+		out = append(out, v.matcher(pattern))
 	}
 	return out
 }
 
-// at answers whether one of the patterns matches the queue at a place. One that surely does settles it.
-func (p patterns) at(i int) (matches, known bool) {
+// matcher compiles a pattern once for all vhosts.
+func (p *planner) matcher(pattern string) policy.Matcher {
+	m, known := p.matchers[pattern]
+	if !known {
+		m = policy.NewMatcher(pattern)
+		p.matchers[pattern] = m
+	}
+	return m
+}
+
+// at answers whether one of the patterns matches a name. One that surely does settles it.
+func (p patterns) at(name string) (matches, known bool) {
 	known = true
 	for _, one := range p {
-		is, sure := one.At(i)
+		is, sure := one.Match(name)
 		if is && sure {
 			return true, true
 		}
@@ -42,7 +52,6 @@ func (v *vhost) assign() {
 		}
 	}
 	shared := v.patterns(v.in.Options.SharedQueues)
-	v.plan.Queues = slices.Grow(v.plan.Queues, len(v.has.Queues))
 	for i := range v.has.Queues {
 		has := &v.has.Queues[i]
 		q := &Queue{
@@ -56,11 +65,11 @@ func (v *vhost) assign() {
 			q.OperatorPolicy = *has.OperatorPolicy
 		}
 		v.queues, v.at[has.Name] = append(v.queues, q), i
-		class, code := v.classOf(classes, i)
+		class, code := v.classOf(classes, has.Name)
 		if class != nil {
 			q.Class, q.Target, q.target = class.Name, class.Target, v.bits[class.Target]
 		}
-		q.shared, _ = shared.at(i)
+		q.shared, _ = shared.at(has.Name)
 		switch own := definitions.Nature(has); {
 		case own != "":
 			v.stay(q, Code(own))
@@ -86,10 +95,10 @@ func typeOf(q *broker.Queue) broker.QueueType {
 	return q.Type
 }
 
-// classOf the queue at a place; nil with a code when nobody can tell.
-func (v *vhost) classOf(classes []patterns, i int) (*Class, Code) {
+// classOf a queue; nil with a code when nobody can tell.
+func (v *vhost) classOf(classes []patterns, name string) (*Class, Code) {
 	for c, of := range classes {
-		matches, known := of.at(i)
+		matches, known := of.at(name)
 		switch {
 		case !known:
 			return nil, Ambiguous
@@ -133,6 +142,13 @@ func (v *vhost) named(name string) string {
 // retype says which type a queue gets, and with what arguments.
 func (v *vhost) retype(q *Queue, has *broker.Queue, wanted broker.QueueType) {
 	becomes := definitions.Retype(*has, wanted)
+	if hindrances := hindrancesTo(becomes, has); len(hindrances) > 0 {
+		for _, one := range hindrances {
+			v.note(q, Code(one.Hindrance), one.Detail)
+		}
+		q.Changes = append(q.Changes, "stays a classic queue")
+		becomes = definitions.Retype(*has, broker.Classic)
+	}
 	q.TargetType, q.Arguments = becomes.Queue.Type, becomes.Queue.Arguments
 	if q.TargetType == q.Type {
 		v.keepType(q, has)
@@ -143,9 +159,16 @@ func (v *vhost) retype(q *Queue, has *broker.Queue, wanted broker.QueueType) {
 	for _, name := range becomes.Dropped {
 		q.Changes = append(q.Changes, fmt.Sprintf("without %s, which quorum queues do not need", name))
 	}
-	for _, one := range becomes.Hindrances {
-		v.block(q, Code(one.Hindrance), one.Detail)
+}
+
+// hindrancesTo the new type of a queue, by its arguments or its policy.
+func hindrancesTo(becomes definitions.Retyped, has *broker.Queue) []definitions.HindranceTo {
+	const overflow = "reject-publish-dlx"
+	byPolicy := has.EffectiveDefinition["overflow"] == overflow && has.Arguments["x-overflow"] == nil
+	if byPolicy && becomes.Queue.Type != typeOf(has) {
+		return append(becomes.Hindrances, definitions.HindranceTo{Hindrance: definitions.UnsupportedArgument, Detail: "overflow: " + overflow})
 	}
+	return becomes.Hindrances
 }
 
 // keepType says what a queue loses although it stays of its type.

@@ -15,13 +15,22 @@ import (
 // conclude sums up, checks the targets' sizes and says whether the plan can be executed.
 func (p *planner) conclude() {
 	plan := p.plan
+	plan.Queues = slices.Grow(plan.Queues, len(p.in.Source.Has.Queues))
 	for _, v := range p.vhosts {
 		for _, q := range v.queues {
+			if held := v.held[q]; len(held) > 0 {
+				q.Fate, q.Reasons = Blocked, append(q.Reasons, held...)
+			}
 			plan.Queues = append(plan.Queues, *q)
 		}
 	}
 	p.totals()
 	p.capacity()
+	for i := range plan.Queues {
+		if q := &plan.Queues[i]; q.Fate == Blocked && q.TargetType != "" {
+			plan.Targets[q.target].Queues-- // its capacity is checked with them
+		}
+	}
 	if !plan.Live {
 		p.find(FromExport, plan.Source)
 	}
@@ -117,7 +126,7 @@ func (s *sum) add(q *Queue) {
 		s.Stay++
 		return
 	}
-	if q.Type != q.TargetType && q.TargetType != "" {
+	if q.Fate == Moves && q.Type != q.TargetType {
 		s.Retyped++
 	}
 	if q.Messages == nil {

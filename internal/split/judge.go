@@ -47,68 +47,25 @@ func federated(definition map[string]any) string {
 
 // deadLetters must find their queue on the target.
 func (v *vhost) deadLetters(q *Queue, has *broker.Queue) {
-	exchange, key, given := deadLetters(has)
+	exchange, _, given := deadLetters(has)
 	if !given {
 		return
 	}
-	sure, maybe := v.dying(q, exchange, key)
-	for _, name := range slices.Concat(sure, maybe) {
-		if at, there := v.at[name]; there {
-			v.queues[at].TakesDead = true
-		}
+	var sure, maybe []*Queue
+	exists := false
+	for _, r := range v.deadRoutes(has) {
+		v.takesDead(r)
+		sure, maybe, exists = firsts(sure, r.sure...), firsts(maybe, r.maybe...), exists || r.exists
 	}
 	bit := uint64(1) << q.target
-	switch lost := v.missing(bit, sure); {
-	case lost != "":
-		v.block(q, DeadLettersLeave, "to "+lost)
-	case v.missing(bit, maybe) != "":
-		v.note(q, DeadLettersMayLeave, "to "+v.missing(bit, maybe))
-	case !v.exist(sure) && !v.exist(maybe):
+	switch {
+	case missing(bit, sure) != "":
+		v.block(q, DeadLettersLeave, "to "+missing(bit, sure))
+	case missing(bit, maybe) != "":
+		v.note(q, DeadLettersMayLeave, "to "+missing(bit, maybe))
+	case !exists:
 		v.note(q, DeadLettersVanish, fmt.Sprintf("exchange %q", exchange))
 	}
-}
-
-// dying messages of a queue that keep their routing key have one by which they came: the queue's name, or that of a binding.
-func (v *vhost) dying(q *Queue, exchange string, key *string) (sure, maybe []string) {
-	if key != nil {
-		return v.routes(exchange, key)
-	}
-	if v.anyKey[q.Name] {
-		sure, maybe = v.routes(exchange, nil)
-		if pattern, bound := v.pattern[q.Name]; bound { // read as a routing key, a topic pattern matches itself
-			matched, _ := v.routes(exchange, &pattern)
-			sure = slices.Concat(sure, matched)
-		}
-		return sure, maybe
-	}
-	for _, own := range append([]string{q.Name}, v.keys[q.Name]...) {
-		to, perhaps := v.routes(exchange, &own)
-		sure, maybe = append(sure, to...), append(maybe, perhaps...)
-	}
-	return sure, maybe
-}
-
-func (v *vhost) exist(names []string) bool {
-	return slices.ContainsFunc(names, func(name string) bool { _, there := v.at[name]; return there })
-}
-
-// route of dead letters. Thousands of queues have the same one.
-type route struct {
-	exchange, key string
-	any           bool
-}
-
-func (v *vhost) routes(exchange string, key *string) (sure, maybe []string) {
-	of := route{exchange: exchange, any: key == nil}
-	if key != nil {
-		of.key = *key
-	}
-	known, done := v.known[of]
-	if !done {
-		known[0], known[1] = v.router.Routes(exchange, key)
-		v.known[of] = known
-	}
-	return known[0], known[1]
 }
 
 // policies compares what is in force on a queue with what will be.

@@ -15,6 +15,7 @@ import (
 // Make plans a split. The same input gives the same plan, in whatever order a broker lists what it has.
 func Make(in Input) *Plan {
 	p := &planner{in: in, plan: &Plan{Source: in.Source.Name, Live: in.Source.Live}, found: map[Code]*Finding{}, bits: map[string]int{}, byName: map[string]*vhost{}}
+	p.matchers, p.parts = map[string]policy.Matcher{}, partsOf(in.Source)
 	p.targets()
 	for _, name := range p.names() {
 		v := p.vhost(name)
@@ -32,6 +33,7 @@ func Make(in Input) *Plan {
 		}
 	}
 	p.fencedInSeveral()
+	p.leftOut()
 	p.conclude()
 	return p.plan
 }
@@ -44,6 +46,9 @@ type planner struct {
 	byName map[string]*vhost
 	// bits of the targets, by their keys.
 	bits map[string]int
+	// parts of the source by vhost, and matchers by pattern.
+	parts    map[string]*part
+	matchers map[string]policy.Matcher
 }
 
 // onSource is the bit of what stays on the source and still wants its messages. There are fewer targets than that.
@@ -137,38 +142,82 @@ type vhost struct {
 	// pattern is one topic pattern with wildcards that a queue is bound by.
 	pattern map[string]string
 	joins   []broker.Binding
-	// known routes of dead letters: the queues that they surely get to, and those that they may.
-	known map[route][2][]string
+	// all are the targets that get a queue of the vhost.
+	all uint64
+	routing
+	// held are queues that a blocker of an exchange applies to, and heldBehind the exchanges that were searched for them.
+	held       map[*Queue][]Reason
+	heldBehind map[heldKey]bool
 }
 
 func (p *planner) vhost(name string) *vhost {
-	d := p.in.Source.Has
+	d := p.parts[name]
 	v := &vhost{planner: p, at: map[string]int{}, needed: map[string]uint64{}, feeds: map[string]uint64{}, dead: map[string]bool{},
-		reached: map[string]uint64{}, classic: map[string]uint64{}, known: map[route][2][]string{},
-		keys: map[string][]string{}, anyKey: map[string]bool{}, pattern: map[string]string{}}
+		reached: map[string]uint64{}, classic: map[string]uint64{}, routing: newRouting(),
+		keys: map[string][]string{}, anyKey: map[string]bool{}, pattern: map[string]string{},
+		held: map[*Queue][]Reason{}, heldBehind: map[heldKey]bool{}}
 	v.has = policy.Vhost{Name: name, Capabilities: p.in.Source.Capabilities}
 	// What migrations have there for a while is nobody's plan.
-	plans := func(vhost, object string) bool { return vhost == name && !definitions.OfWarren(object) }
-	v.has.Queues = of(d.Queues, func(q *broker.Queue) bool { return plans(q.VHost, q.Name) }, func(a, b *broker.Queue) int { return strings.Compare(a.Name, b.Name) })
-	v.has.Exchanges = of(d.Exchanges, func(e *broker.Exchange) bool { return plans(e.VHost, e.Name) }, func(a, b *broker.Exchange) int { return strings.Compare(a.Name, b.Name) })
-	v.has.Bindings = of(d.Bindings, func(b *broker.Binding) bool { return plans(b.VHost, b.Source) && !definitions.OfWarren(b.Destination) }, compareBindings)
-	inVHost, byName := func(p *broker.Policy) bool { return p.VHost == name }, func(a, b *broker.Policy) int { return strings.Compare(a.Name, b.Name) }
-	v.has.Policies, v.has.OperatorPolicies = of(d.Policies, inVHost, byName), of(d.OperatorPolicies, inVHost, byName)
+	plans := func(object string) bool { return !definitions.OfWarren(object) }
+	v.has.Queues = of(d.queues, func(q *broker.Queue) bool { return plans(q.Name) },
+		func(a, b *broker.Queue) int { return strings.Compare(a.Name, b.Name) })
+	v.has.Exchanges = of(d.exchanges, func(e *broker.Exchange) bool { return plans(e.Name) },
+		func(a, b *broker.Exchange) int { return strings.Compare(a.Name, b.Name) })
+	v.has.Bindings = of(d.bindings, func(b *broker.Binding) bool { return plans(b.Source) && plans(b.Destination) }, compareBindings)
+	every, byName := func(*broker.Policy) bool { return true }, func(a, b *broker.Policy) int { return strings.Compare(a.Name, b.Name) }
+	v.has.Policies, v.has.OperatorPolicies = of(d.policies, every, byName), of(d.operatorPolicies, every, byName)
 	v.ownExchanges()
 	v.complete()
 	v.router = policy.NewRouter(v.has)
-	v.shovels = v.shovelled()
+	v.shovels = v.shovelled(d.shovels)
 	return v
 }
 
-// of all things those that are in, sorted.
-func of[T any](all []T, in func(*T) bool, compare func(a, b *T) int) []T {
-	var found []*T // what is sorted is copied once and not with each comparison
-	for i := range all {
-		if in(&all[i]) {
-			found = append(found, &all[i])
+// part is what the source has in one vhost.
+type part struct {
+	queues                     []*broker.Queue
+	exchanges                  []*broker.Exchange
+	bindings                   []*broker.Binding
+	policies, operatorPolicies []*broker.Policy
+	shovels                    []broker.Shovel
+}
+
+// partsOf groups the source by vhost in one scan.
+func partsOf(s Source) map[string]*part {
+	out := map[string]*part{}
+	in := func(vhost string) *part {
+		if out[vhost] == nil {
+			out[vhost] = &part{}
+		}
+		return out[vhost]
+	}
+	each(s.Has.Queues, func(q *broker.Queue) *[]*broker.Queue { return &in(q.VHost).queues })
+	each(s.Has.Exchanges, func(e *broker.Exchange) *[]*broker.Exchange { return &in(e.VHost).exchanges })
+	each(s.Has.Bindings, func(b *broker.Binding) *[]*broker.Binding { return &in(b.VHost).bindings })
+	each(s.Has.Policies, func(p *broker.Policy) *[]*broker.Policy { return &in(p.VHost).policies })
+	each(s.Has.OperatorPolicies, func(p *broker.Policy) *[]*broker.Policy { return &in(p.VHost).operatorPolicies })
+	for _, shovel := range s.Shovels {
+		in(shovel.VHost).shovels = append(in(shovel.VHost).shovels, shovel)
+	}
+	for _, p := range s.Has.Parameters {
+		if value, is := p.Value.(map[string]any); is && p.Component == "shovel" {
+			in(p.VHost).shovels = append(in(p.VHost).shovels, broker.ShovelOf(p.VHost, p.Name, value))
 		}
 	}
+	return out
+}
+
+// each appends every item to the list that into returns for it.
+func each[T any](all []T, into func(*T) *[]*T) {
+	for i := range all {
+		list := into(&all[i])
+		*list = append(*list, &all[i])
+	}
+}
+
+// of all things those that are in, sorted.
+func of[T any](all []*T, in func(*T) bool, compare func(a, b *T) int) []T {
+	found := slices.DeleteFunc(all, func(one *T) bool { return !in(one) }) // what is sorted is copied once and not with each comparison
 	slices.SortFunc(found, compare)
 	out := make([]T, len(found))
 	for i, one := range found {
@@ -187,18 +236,9 @@ func compareBindings(a, b *broker.Binding) int {
 
 // shovelled are the queues that shovels take from or bring to, by themselves or by an exchange, with the shovel. Which end is in this broker only addresses
 // would tell.
-func (v *vhost) shovelled() map[string]string {
+func (v *vhost) shovelled(all []broker.Shovel) map[string]string {
 	out := map[string]string{}
-	all := v.in.Source.Shovels
-	for _, p := range v.in.Source.Has.Parameters {
-		if value, is := p.Value.(map[string]any); is && p.Component == "shovel" {
-			all = append(slices.Clip(all), broker.ShovelOf(p.VHost, p.Name, value))
-		}
-	}
 	for _, s := range all {
-		if s.VHost != v.has.Name {
-			continue
-		}
 		for _, end := range []broker.ShovelEnd{s.Source, s.Destination} {
 			if end.Exchange == "" {
 				out[end.Queue] = s.Name
@@ -208,7 +248,7 @@ func (v *vhost) shovelled() map[string]string {
 			if end.Key == "" || end == s.Source { // who takes from an exchange has its publishers in common with all queues behind it
 				key = nil
 			}
-			sure, maybe := v.routes(end.Exchange, key)
+			sure, maybe := v.router.Routes(end.Exchange, key)
 			for _, queue := range slices.Concat(sure, maybe) {
 				out[queue] = s.Name + " by exchange " + end.Exchange
 			}

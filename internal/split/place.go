@@ -22,19 +22,10 @@ func (q *Queue) bit() uint64 {
 	return 1 << q.target
 }
 
-// all targets that get something of this vhost.
-func (v *vhost) all() uint64 {
-	var out uint64
-	for _, q := range v.queues {
-		out |= q.bit()
-	}
-	return out &^ (1 << onSource)
-}
-
 // place finds which targets need which exchanges, and which exchanges serve several.
 func (v *vhost) place() {
-	all := v.all()
 	for _, q := range v.queues {
+		v.all |= q.bit() &^ (1 << onSource)
 		if q.TargetType == broker.Classic {
 			v.classic[q.Policy] |= q.bit()
 		}
@@ -48,7 +39,7 @@ func (v *vhost) place() {
 		v.arrives(b)
 		v.feeds[b.Source] |= v.queues[at].bit()
 		if v.queues[at].shared {
-			v.needed[b.Source] |= all
+			v.needed[b.Source] |= v.all
 		}
 	}
 	v.upwards(v.feeds)
@@ -59,11 +50,12 @@ func (v *vhost) place() {
 	for i := range v.has.Exchanges {
 		// Applications may bind queues of their own, which no plan knows, to an exchange without any other.
 		if e := &v.has.Exchanges[i]; v.needed[e.Name] == 0 && !strings.HasPrefix(e.Name, "amq.") && e.Name != "" {
-			v.needed[e.Name] = all
+			v.needed[e.Name] = v.all
 		}
 	}
 	v.upwards(v.needed)
 	v.alternates()
+	v.explain()
 	for i := range v.has.Exchanges {
 		v.serve(&v.has.Exchanges[i])
 	}
@@ -141,35 +133,59 @@ func (v *vhost) alternates() {
 // serve says of an exchange whether its publishers would miss queues when they publish to one cluster alone.
 func (v *vhost) serve(e *broker.Exchange) {
 	name := v.named(e.Name)
-	if rest, given := v.router.Alternate(e); given {
-		if queue := v.elsewhere(v.feeds[e.Name], rest, nil); queue != "" {
+	if rest, given := v.router.Alternate(e); given && rest != "" {
+		if queue := missing(v.feeds[e.Name], v.reachOf(rest, nil).sure); queue != "" {
 			v.find(AlternateLeaves, name+" (queue "+queue+")")
+			v.holdBehind(e.Name, everywhere, Reason{AlternateLeaves, "exchange " + e.Name})
 		}
 	}
+	v.subscribers(e)
 	if in := policy.Find(v.has.Policies, *cmp.Or(e.Policy, new(string))); in != nil && federated(in.Definition) != "" {
 		v.find(FederatedExchange, name+" (policy "+in.Name+")")
 	}
-	if bits.OnesCount64(v.feeds[e.Name]) < 2 || v.deadOnly(e) {
+	if !v.severalClusters(e.Name) {
 		return
 	}
-	v.find(SharedExchange, name+" ("+strings.Join(v.clusters(v.feeds[e.Name]), ", ")+")")
+	name += " (" + strings.Join(v.clusters(v.feeds[e.Name]), ", ") + ")"
+	switch {
+	case !v.deadOnly(e.Name):
+		v.find(SharedExchange, name)
+		v.holdBehind(e.Name, everywhere, Reason{SharedExchange, "exchange " + e.Name})
+	case v.delayed[e.Name] || v.unexplained(e.Name):
+		v.find(AssumedDeadLettersOnly, name)
+	}
 }
 
-// deadOnly: the exchange is named for dead letters, and no queue behind it sends on what dies there. Each cluster then has one of its
-// own. An exchange through which messages come back to be tried again has publishers too.
-func (v *vhost) deadOnly(e *broker.Exchange) bool {
-	if !v.dead[e.Name] {
-		return false
-	}
-	sure, maybe := v.router.Routes(e.Name, nil)
-	return !slices.ContainsFunc(append(sure, maybe...), func(name string) bool {
-		at, there := v.at[name]
-		if !there {
-			return false
+func (v *vhost) severalClusters(exchange string) bool { return bits.OnesCount64(v.feeds[exchange]) > 1 }
+
+// subscribers warns of queues that applications declare on their own cluster, behind an exchange whose publishers go to another one.
+func (v *vhost) subscribers(e *broker.Exchange) {
+	publishers := v.feeds[e.Name]
+	for _, q := range v.subscribersOf(e.Name) {
+		if q.target < 0 || strings.HasPrefix(q.Name, "amq.") {
+			continue // the name does not tell whose it is
 		}
-		_, _, further := deadLetters(&v.has.Queues[at])
-		return further
-	})
+		bit := uint64(1) << q.target
+		if publishers == 0 {
+			publishers = bit
+		}
+		if publishers&^bit != 0 {
+			v.note(q, SubscriberElsewhere, "exchange "+e.Name)
+		}
+	}
+}
+
+// subscribersOf an exchange are the exclusive, auto-delete and server-named queues that are bound to it.
+func (v *vhost) subscribersOf(exchange string) (out []*Queue) {
+	seen := map[*Queue]bool{}
+	for _, fan := range v.router.Fans(exchange) {
+		for _, q := range v.queuesOf(fan) {
+			if q.Fate == Stays && q.bit() == 0 && !seen[q] {
+				out, seen[q] = append(out, q), true
+			}
+		}
+	}
+	return out
 }
 
 // clusters by their bits.
@@ -184,24 +200,4 @@ func (v *vhost) clusters(set uint64) []string {
 		out = append(out, "the source")
 	}
 	return out
-}
-
-// elsewhere is a queue that messages surely go to from an exchange and that one of these targets will not have; "" for none.
-func (v *vhost) elsewhere(targets uint64, exchange string, key *string) string {
-	sure, _ := v.router.Routes(exchange, key)
-	return v.missing(targets, sure)
-}
-
-// missing is the first queue that one of these targets will not have.
-func (v *vhost) missing(targets uint64, names []string) string {
-	for _, name := range names {
-		at, there := v.at[name]
-		if !there || v.queues[at].shared {
-			continue
-		}
-		if bit := v.queues[at].bit(); bit != 0 && targets&^bit != 0 {
-			return name
-		}
-	}
-	return ""
 }

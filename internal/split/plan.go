@@ -21,6 +21,8 @@ type Plan struct {
 	Findings   []Finding `json:"findings"`
 	Targets    []Sent    `json:"targets"`
 	Queues     []Queue   `json:"queues"`
+	// LeftOut are objects of the source, other than queues, that no target gets: the first 1000.
+	LeftOut []string `json:"leftOut,omitempty"`
 }
 
 // Totals sum up the queues of a class, or all.

@@ -22,17 +22,15 @@ const (
 
 // Why queues are blocked.
 const (
-	Unassigned          Code = "Unassigned"
-	Ambiguous           Code = "Ambiguous"
-	Transient           Code = Code(definitions.Transient)
-	UnsupportedArgument Code = Code(definitions.UnsupportedArgument)
-	HasShovel           Code = "HasShovel"
-	HasFederation       Code = "HasFederation"
-	DeadLettersLeave    Code = "DeadLettersLeave"
-	LosesPolicy         Code = "LosesPolicy"
-	DropsOnArrival      Code = "DropsOnArrival"
-	DiffersOnTarget     Code = "DiffersOnTarget"
-	TwoActiveConsumers  Code = "TwoActiveConsumers"
+	Unassigned         Code = "Unassigned"
+	Ambiguous          Code = "Ambiguous"
+	HasShovel          Code = "HasShovel"
+	HasFederation      Code = "HasFederation"
+	DeadLettersLeave   Code = "DeadLettersLeave"
+	LosesPolicy        Code = "LosesPolicy"
+	DropsOnArrival     Code = "DropsOnArrival"
+	DiffersOnTarget    Code = "DiffersOnTarget"
+	TwoActiveConsumers Code = "TwoActiveConsumers"
 
 	RedeclarationRejected Code = "RedeclarationRejected"
 	TransientDenied       Code = "TransientDenied"
@@ -71,6 +69,14 @@ const (
 	CapacityUnknown     Code = "CapacityUnknown"
 	FromExport          Code = "FromExport"
 	ShovelRepublishes   Code = "ShovelRepublishes"
+
+	Transient              Code = Code(definitions.Transient)
+	UnsupportedArgument    Code = Code(definitions.UnsupportedArgument)
+	AssumedDeadLettersOnly Code = "AssumedDeadLettersOnly"
+	SubscriberElsewhere    Code = "SubscriberElsewhere"
+	ExchangeTypeUnverified Code = "ExchangeTypeUnverified"
+	DelayedMessages        Code = "DelayedMessages"
+	LeftOut                Code = "LeftOut"
 )
 
 // meaning of a code: what it is about, whether it blocks, what it means and what to do.
@@ -87,6 +93,7 @@ const (
 	clusters  = "clusters"
 	classes   = "classes"
 	vhosts    = "vhosts"
+	objects   = "objects"
 )
 
 // Counted is "1 queue" or "12 queues" for what findings are about.
@@ -101,6 +108,9 @@ func Counted(n int, about string) string {
 	return fmt.Sprintf("%d %s", n, one)
 }
 
+const addPlugin = "add it to the target's spec.plugins if it ships with RabbitMQ; otherwise use an image that contains it, and add it to " +
+	"spec.uncheckedPlugins"
+
 var meanings = map[Code]meaning{
 	Exclusive:    {queues, Notes, "exclusive queues live as long as their connection: the application makes them on its new cluster when it connects there"},
 	ServerNamed:  {queues, Notes, "queues that the server named (amq.…) cannot be declared by that name: the application gets new ones on its new cluster"},
@@ -109,11 +119,8 @@ var meanings = map[Code]meaning{
 	IsStream:     {queues, Notes, "streams are never emptied by reading, and their consumers' offsets hold on one cluster only: copy them by hand, from the first message, once"},
 	NotAssigned:  {queues, Notes, "no class has them, and unassignedQueues is Leave: they stay on the source"},
 
-	Unassigned: {queues, Blocks, "no class has them: give them one, as the last one with the pattern .*, or set unassignedQueues: Leave"},
-	Ambiguous:  {queues, Blocks, "only RabbitMQ itself could tell whether a pattern matches them: write it without what Perl's expressions have and RE2 does not"},
-	Transient:  {queues, Blocks, "quorum queues are durable, and applications that declare these as not durable would be refused (406): let them declare durable queues first, or put them into a class with queueType: Classic"},
-	UnsupportedArgument: {queues, Blocks, "quorum queues do not take an argument that these have, and RabbitMQ refuses to declare them: put them into a class with queueType: Classic, " +
-		"or let their application do without it"},
+	Unassigned:         {queues, Blocks, "no class has them: give them one, as the last one with the pattern .*, or set unassignedQueues: Leave"},
+	Ambiguous:          {queues, Blocks, "only RabbitMQ itself could tell whether a pattern matches them: write it without what Perl's expressions have and RE2 does not"},
 	HasShovel:          {queues, Blocks, "a shovel takes from them or brings to them: let it end, or point it to the new cluster when its queue is there, and remove it here"},
 	HasFederation:      {queues, Blocks, "they are federated: two ways for the same messages bring them twice or round in a circle; take them out of the policy with federation-upstream first"},
 	DeadLettersLeave:   {queues, Blocks, "their dead letters go to a queue of another cluster, and would be dropped without a word: put both into one class, or list the dead-letter queue in sharedQueues, so that every cluster gets one"},
@@ -130,7 +137,7 @@ var meanings = map[Code]meaning{
 	SharedExchange: {exchanges, Blocks, "queues of several clusters are bound to them, and who publishes to one cluster reaches no queue of another: put the queues into one class, " +
 		"or give each class an exchange of its own, let publishers publish to each, and remove the old bindings"},
 	AlternateLeaves:     {exchanges, Blocks, "what none of their bindings takes goes to a queue of another cluster, and would be dropped: put both into one class, or list that queue in sharedQueues"},
-	ExchangeTypeMissing: {exchanges, Blocks, "their type comes with a plugin that the target does not have: add it to the target's spec.plugins"},
+	ExchangeTypeMissing: {exchanges, Blocks, "their type comes with a plugin that the target does not have: " + addPlugin},
 	ExchangeDiffers:     {exchanges, Blocks, "the target has exchanges of these names that are not the same, and an exchange never changes: delete those that nobody uses there"},
 	PolicyRefused:       {policies, Blocks, "the target's version would refuse them: change them on the source, or write a QueuePolicy for the target"},
 	VHostUnreadable:     {vhosts, Blocks, "they cannot be read, so that the plan is not whole: give the user of the connection the tag administrator, and permissions in every vhost"},
@@ -162,4 +169,18 @@ var meanings = map[Code]meaning{
 	FederatedExchange:   {exchanges, Notes, "they get messages of other clusters by federation: the targets need the same upstreams, and the source must lose them when its queues have gone"},
 	CapacityUnknown:     {clusters, Notes, "whether they are large enough is not known in full"},
 	FromExport:          {clusters, Notes, "an export has no exclusive queues, no counts and no consumers: sizes, times and loads are unknown"},
+
+	Transient: {queues, Notes, "they stay classic queues, without replicas on RabbitMQ 4, because they are not durable and quorum queues " +
+		"always are: have applications declare durable queues, then convert them with a QueueMigration"},
+	UnsupportedArgument: {queues, Notes, "they stay classic queues, without replicas on RabbitMQ 4, because quorum queues do not support " +
+		"one of their settings: have applications do without it, then convert them with a QueueMigration"},
+	AssumedDeadLettersOnly: {exchanges, Notes, "they lead to queues of several clusters, and the plan assumes that only dead letters " +
+		"reach them: a message that an application publishes to them would miss the queues of other clusters. If applications do, put " +
+		"those queues into one class"},
+	SubscriberElsewhere: {queues, Notes, "applications declare them on the cluster of their class, where they get nothing from the " +
+		"publishers of their exchange, which connect to another cluster: put them into the class of the exchange's other queues"},
+	ExchangeTypeUnverified: {exchanges, Notes, "their type comes with a plugin, and it is not known whether the target has it: " + addPlugin},
+	DelayedMessages: {exchanges, Notes, "messages that wait inside these exchanges are not moved and not counted. They reach the old " +
+		"queues when their delay ends: keep the source, its queues and this ClusterSplit until the longest delay has passed"},
+	LeftOut: {objects, Notes, "no target gets them: create those that applications need. leftOut in the plan's JSON lists them"},
 }

@@ -2,6 +2,7 @@ package split
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -10,7 +11,7 @@ import (
 )
 
 // Large is an export of a cluster with n queues that are made by a framework: each with a queue for its dead messages behind one
-// exchange, in three vhosts, under policies of its teams. Every hundredth queue has something in its way.
+// exchange, in three vhosts, under policies of its teams. Every hundredth queue has priorities.
 func large(n int) definitions.Document {
 	var d definitions.Document
 	classes := []string{"runtime", "worker", "analytics", "admin"}
@@ -53,21 +54,25 @@ func TestFiftyThousandQueues(t *testing.T) {
 	begun := time.Now()
 	p := Make(in)
 	t.Logf("%d queues and %d bindings planned in %s", n, len(in.Source.Has.Bindings), time.Since(begun).Round(time.Millisecond))
-	if p.Totals.Queues != n || p.Totals.Blocked != n/100 || p.Totals.Move != n-n/100 || p.Totals.Retyped != n {
+	// The work queues are too many behind one exchange. Their dead-letter queues move.
+	if p.Totals.Queues != n || p.Totals.Blocked != n/2 || p.Totals.Move != n/2 || p.Totals.Retyped != n/2 {
 		t.Errorf("totals are %+v", p.Totals)
 	}
 	bindings := 0
 	for i, target := range p.Targets {
 		bindings += len(target.Bindings)
-		if target.Queues != n/4 {
+		if target.Queues != n/8 {
 			t.Errorf("%s gets %d queues", p.Targets[i].Name, target.Queues)
 		}
 	}
 	if bindings != n {
 		t.Errorf("the targets get %d bindings in all", bindings)
 	}
-	if got := codes(p, Blocks); len(p.Findings) == 0 || got[:19] != "UnsupportedArgument" {
-		t.Errorf("in the way: %s", got)
+	if got := codes(p, Blocks); !strings.HasPrefix(got, "TooManyTogether") {
+		t.Errorf("blockers: %s", got)
+	}
+	if got := codes(p, Notes); !strings.Contains(got, "UnsupportedArgument") {
+		t.Errorf("notes: %s", got)
 	}
 }
 
@@ -77,5 +82,50 @@ func BenchmarkFiftyThousandQueues(b *testing.B) {
 	b.ReportAllocs()
 	for b.Loop() {
 		Make(in)
+	}
+}
+
+// shapes add the i-th pair of queues to a source.
+var shapes = map[string]func(d *definitions.Document, i int){
+	"flat": func(d *definitions.Document, i int) {
+		d.Queues = append(d.Queues, queue(nameOfPair(i)), queue(nameOfPair(i)+".dead"))
+	},
+	"topic-dead-letters": func(d *definitions.Document, i int) {
+		name := nameOfPair(i)
+		d.Queues = append(d.Queues, queue(name, with("x-dead-letter-exchange", "amq.topic"), with("x-dead-letter-routing-key", name)),
+			queue(name+".dead"))
+		d.Bindings = append(d.Bindings, bind("amq.topic", name+".dead", name+".#"))
+	},
+	"any-key-dead-letters": func(d *definitions.Document, i int) {
+		name := nameOfPair(i)
+		d.Queues = append(d.Queues, queue(name, with("x-dead-letter-exchange", "amq.topic")), queue(name+".dead"))
+		d.Exchanges = append(d.Exchanges, exchange(name, "fanout"))
+		d.Bindings = append(d.Bindings, bind(name, name, ""), bind("amq.topic", name+".dead", name))
+	},
+	"many-vhosts": func(d *definitions.Document, i int) {
+		work, dead := queue(nameOfPair(i)), queue(nameOfPair(i)+".dead")
+		work.VHost, dead.VHost = fmt.Sprint(i/5), fmt.Sprint(i/5)
+		d.Queues = append(d.Queues, work, dead)
+	},
+}
+
+func nameOfPair(i int) string { return fmt.Sprintf("%s.q%d", []string{"runtime", "worker"}[i%2], i) }
+
+// BenchmarkShapes shows whether planning is linear: ten times the queues should take about ten times as long.
+func BenchmarkShapes(b *testing.B) {
+	for name, add := range shapes {
+		for _, n := range []int{10_000, 100_000} {
+			b.Run(fmt.Sprint(name, "/", n), func(b *testing.B) {
+				var d definitions.Document
+				for i := range n / 2 {
+					add(&d, i)
+				}
+				in := two(b, d)
+				b.ReportAllocs()
+				for b.Loop() {
+					Make(in)
+				}
+			})
+		}
 	}
 }

@@ -1,6 +1,7 @@
 package split
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -16,7 +17,7 @@ func (p *planner) send(i int) {
 	target := p.in.Targets[sent.Key]
 	var want definitions.Document
 	for _, v := range p.vhosts {
-		if v.all()&(1<<i) != 0 {
+		if v.all&(1<<i) != 0 {
 			v.collect(i, &want)
 		}
 	}
@@ -31,10 +32,8 @@ func (p *planner) send(i int) {
 	sent.Needs = mapped
 	for _, e := range mapped.Exchanges {
 		sent.Exchanges = append(sent.Exchanges, Exchange{Object: Object{e.VHost, e.Name}, Type: e.Type, Durable: e.Durable, AutoDelete: e.AutoDelete,
-			Internal: e.Internal, DeadLetters: p.byName[e.VHost].deadOnly(&e), Arguments: e.Arguments})
-		if plugin := pluginOf[e.Type]; plugin != "" && target.Plugins != nil && !slices.Contains(target.Plugins, plugin) {
-			p.find(ExchangeTypeMissing, e.Name+" ("+plugin+" on "+sent.Name+")")
-		}
+			Internal: e.Internal, DeadLetters: p.byName[e.VHost].deadOnly(e.Name), Arguments: e.Arguments})
+		p.byName[e.VHost].exchangeType(i, e)
 	}
 	for _, b := range mapped.Bindings {
 		sent.Bindings = append(sent.Bindings, Binding(b))
@@ -43,19 +42,7 @@ func (p *planner) send(i int) {
 		p.declared(i, q, changes[definitions.ObjectOfQueue(q)])
 	}
 	p.compare(i, mapped, target.Has)
-	for _, v := range p.vhosts {
-		v.rankings = append(v.rankings, v.inForceOn(mapped, target))
-	}
-}
-
-// pluginOf are the types of exchanges that come with a plugin.
-var pluginOf = map[string]string{
-	"x-delayed-message": "rabbitmq_delayed_message_exchange",
-	"x-consistent-hash": "rabbitmq_consistent_hash_exchange",
-	"x-modulus-hash":    "rabbitmq_sharding",
-	"x-random":          "rabbitmq_random_exchange",
-	"x-recent-history":  "rabbitmq_recent_history_exchange",
-	"x-jms-topic":       "rabbitmq_jms_topic_exchange",
+	p.rank(i, mapped, target)
 }
 
 // collect what the target number i needs of a vhost.
@@ -108,7 +95,7 @@ func (v *vhost) reach(p broker.Policy) uint64 {
 		return known
 	}
 	var out uint64
-	matcher, all := policy.NewMatcher(p.Pattern), v.all()
+	matcher, all := v.matcher(p.Pattern), v.all
 	for _, q := range v.queues {
 		if bit := q.bit(); out&bit != bit {
 			if matches, known := matcher.Match(q.Name); matches || !known {
@@ -228,6 +215,7 @@ func (p *planner) fixed(i int, finding definitions.Finding) {
 		p.find(DiffersOnTarget, finding.Name+" ("+finding.What+")")
 	case definitions.KindExchange:
 		p.find(ExchangeDiffers, finding.Name+" ("+finding.What+")")
+		p.byName[finding.VHost].holdBehind(finding.Name, 1<<i, Reason{ExchangeDiffers, "exchange " + finding.Name})
 	}
 }
 
@@ -243,22 +231,24 @@ func (p *planner) queue(vhost, name string) (*vhost, *Queue) {
 	return v, v.queues[at]
 }
 
-// inForceOn ranks what the target will have in this vhost: its own policies, and those that it has not.
-func (v *vhost) inForceOn(mapped definitions.Document, target Target) [2]*policy.Ranking {
-	both := func(ours, theirs []broker.Policy) *policy.Ranking {
-		var all []broker.Policy
-		there := map[string]bool{}
-		for _, p := range append(slices.Clone(theirs), ours...) {
-			if p.VHost == v.has.Name && !there[p.Name] {
-				there[p.Name] = true
-				all = append(all, p)
+// rank ranks, in each vhost, the policies that the target number i will have: its own, and those that it has not.
+func (p *planner) rank(i int, mapped definitions.Document, target Target) {
+	has := cmp.Or(target.Has, &definitions.Document{})
+	both := func(ours, theirs []broker.Policy) map[string][]broker.Policy {
+		out, there := map[string][]broker.Policy{}, map[Object]bool{}
+		for _, one := range slices.Concat(theirs, ours) {
+			if at := (Object{one.VHost, one.Name}); !there[at] {
+				out[one.VHost], there[at] = append(out[one.VHost], one), true
 			}
 		}
-		return policy.Rank(all, target.Capabilities)
+		return out
 	}
-	has := definitions.Document{}
-	if target.Has != nil {
-		has = *target.Has
+	users, operators := both(mapped.Policies, has.Policies), both(mapped.OperatorPolicies, has.OperatorPolicies)
+	for _, v := range p.vhosts {
+		v.rankings = append(v.rankings, [2]*policy.Ranking{})
+		if v.all&(1<<i) != 0 {
+			v.rankings[i] = [2]*policy.Ranking{
+				policy.Rank(users[v.has.Name], target.Capabilities), policy.Rank(operators[v.has.Name], target.Capabilities)}
+		}
 	}
-	return [2]*policy.Ranking{both(mapped.Policies, has.Policies), both(mapped.OperatorPolicies, has.OperatorPolicies)}
 }

@@ -105,7 +105,8 @@ func TestFates(t *testing.T) {
 		{name: "auto-delete", queues: []broker.Queue{queue("runtime.a", func(q *broker.Queue) { q.AutoDelete = true }), queue("worker.a")}, notes: "AutoDelete runtime.a"},
 		{name: "of federation", queues: []broker.Queue{queue("federation: x -> y"), queue("worker.a"), queue("runtime.a")}, notes: "OfFederation federation: x -> y"},
 		{name: "stream", queues: []broker.Queue{queue("runtime.a", func(q *broker.Queue) { q.Type = broker.Stream }), queue("worker.a")}, notes: "Stream runtime.a"},
-		{name: "transient becomes quorum", queues: []broker.Queue{queue("runtime.a", func(q *broker.Queue) { q.Durable = false }), queue("worker.a")}, blocks: "Transient runtime.a"},
+		{name: "transient cannot become quorum", queues: []broker.Queue{queue("runtime.a", func(q *broker.Queue) { q.Durable = false }), queue("worker.a")}, notes: "Transient runtime.a; TransientKept runtime.a",
+			change: permitTransient},
 		{name: "transient stays classic", queues: []broker.Queue{queue("worker.a", func(q *broker.Queue) { q.Durable = false }), queue("runtime.a")}, notes: "TransientKept worker.a",
 			change: permitTransient},
 		{name: "no class", queues: []broker.Queue{queue("other"), queue("worker.a"), queue("runtime.a")}, blocks: "Unassigned other"},
@@ -113,16 +114,22 @@ func TestFates(t *testing.T) {
 			change: func(in *Input) { in.Options.LeaveUnassigned = true }},
 		{name: "only the broker can tell", queues: []broker.Queue{queue("worker.a"), queue("runtime.a")}, blocks: "Ambiguous runtime.a, worker.a", notes: "MatchesNothing runtime, worker",
 			change: func(in *Input) { in.Classes[0].Patterns = []string{`^runtime(?<!x)`} }},
-		{name: "priorities", queues: []broker.Queue{queue("runtime.a", with("x-max-priority", int64(5))), queue("worker.a", with("x-max-priority", int64(5)))}, blocks: "UnsupportedArgument runtime.a (x-max-priority: 5)"},
+		{name: "priorities", queues: []broker.Queue{queue("runtime.a", with("x-max-priority", int64(5))), queue("worker.a", with("x-max-priority", int64(5)))}, notes: "UnsupportedArgument runtime.a (x-max-priority: 5)"},
 		{name: "refused to a dead-letter exchange", queues: []broker.Queue{queue("runtime.a", with("x-overflow", "reject-publish-dlx")), queue("worker.a")},
-			blocks: "LosesPolicy runtime.a (overflow reject-publish-dlx, which quorum queues do not have); UnsupportedArgument runtime.a (x-overflow: reject-publish-dlx)"},
+			notes: "UnsupportedArgument runtime.a (x-overflow: reject-publish-dlx)"},
+		{name: "the same by policy", queues: []broker.Queue{queue("runtime.a"), queue("worker.a")},
+			notes: "UnsupportedArgument runtime.a (overflow: reject-publish-dlx)",
+			change: func(in *Input) {
+				in.Source.Has.Policies = []broker.Policy{policy("p", ".*", "overflow", "reject-publish-dlx")}
+			}},
 		{name: "lazy", queues: []broker.Queue{queue("runtime.a", with("x-queue-mode", "lazy")), queue("worker.a")}},
 		{name: "one active consumer", queues: []broker.Queue{queue("runtime.a", with("x-single-active-consumer", true)), queue("worker.a")}, blocks: "TwoActiveConsumers runtime.a"},
 		{name: "one active consumer, and order kept", queues: []broker.Queue{queue("runtime.a", with("x-single-active-consumer", true)), queue("worker.a")},
 			change: func(in *Input) { in.Classes[0].Strict = true }},
-		{name: "a shovel", queues: []broker.Queue{queue("runtime.a"), queue("worker.a")}, blocks: "HasShovel worker.a (shovel s)", change: func(in *Input) {
-			in.Source.Has.Parameters = []definitions.Parameter{{VHost: "/", Component: "shovel", Name: "s", Value: map[string]any{"src-uri": "amqp://u:secret@h", "dest-queue": "worker.a"}}}
-		}},
+		{name: "a shovel", queues: []broker.Queue{queue("runtime.a"), queue("worker.a")}, blocks: "HasShovel worker.a (shovel s)",
+			notes: `LeftOut parameter "shovel/s" in vhost "/" (not copied)`, change: func(in *Input) {
+				in.Source.Has.Parameters = []definitions.Parameter{{VHost: "/", Component: "shovel", Name: "s", Value: map[string]any{"src-uri": "amqp://u:secret@h", "dest-queue": "worker.a"}}}
+			}},
 		{name: "federation", queues: []broker.Queue{queue("runtime.a"), queue("worker.a")}, blocks: "HasFederation worker.a (policy f); PolicyRefused f (needs rabbitmq_federation on worker)",
 			change: func(in *Input) {
 				in.Source.Has.Policies = []broker.Policy{policy("f", "^worker", "federation-upstream-set", "all")}
@@ -333,6 +340,51 @@ func TestExchanges(t *testing.T) {
 				Bindings:  []broker.Binding{bind("late", "runtime.a", "a")},
 			},
 			blocks: "ExchangeTypeMissing late (rabbitmq_delayed_message_exchange on runtime)", runtime: "late",
+			notes: "DelayedMessages late (for runtime)",
+		}, {
+			name: "of an unknown plugin",
+			has:  oneExchange("x-unheard-of"), blocks: "ExchangeTypeMissing in (the plugin of type x-unheard-of on runtime)", runtime: "in",
+		}, {
+			name: "of an unknown plugin, which the target may have",
+			has:  oneExchange("x-unheard-of"), notes: "ExchangeTypeUnverified in (the plugin of type x-unheard-of on runtime)", runtime: "in",
+			change: withPlugins("third_party"),
+		}, {
+			name: "of a plugin, on a target whose plugins are unknown",
+			has:  oneExchange("x-lvc"), notes: "ExchangeTypeUnverified in (rabbitmq_lvc_exchange on runtime)", runtime: "in",
+			change: withPlugins(),
+		}, {
+			name: "of a plugin that the target has",
+			has:  oneExchange("x-lvc"), runtime: "in", change: withPlugins("rabbitmq_lvc_exchange"),
+		}, {
+			name: "events behind a delay queue",
+			has:  delayedEvents(with("x-dead-letter-routing-key", "retry")), runtime: "delay events", worker: "events",
+			blocks: "SharedExchange events (runtime, worker)",
+		}, {
+			name: "events behind a delay queue that keeps routing keys",
+			has:  delayedEvents(), runtime: "delay events", worker: "events",
+			blocks: "SharedExchange events (runtime, worker)", notes: "DeadLettersMayLeave runtime.wait (to worker.a)",
+		}, {
+			name: "events behind a delay queue, in a plan that an earlier release executes",
+			has:  delayedEvents(with("x-dead-letter-routing-key", "retry")), runtime: "delay events", worker: "events",
+			change: func(in *Input) { in.Accepted = map[Object]bool{{"/", "runtime.a"}: true} },
+			notes:  "AssumedDeadLettersOnly events (runtime, worker)",
+		}, {
+			name: "retries by the default exchange",
+			has: definitions.Document{
+				Queues:    []broker.Queue{queue("runtime.a"), queue("worker.wait", with("x-dead-letter-exchange", ""))},
+				Exchanges: []broker.Exchange{exchange("wait", "fanout")},
+				Bindings:  []broker.Binding{bind("wait", "worker.wait", "")},
+			},
+			notes: "DeadLettersMayLeave worker.wait (to runtime.a)", worker: "wait",
+		}, {
+			name: "a subscriber of another class",
+			has: definitions.Document{
+				Queues: []broker.Queue{queue("runtime.a"), queue("worker.a"), queue("worker.cache", autoDelete),
+					queue("runtime.cache", autoDelete)},
+				Exchanges: []broker.Exchange{exchange("events", "fanout")},
+				Bindings:  []broker.Binding{bind("events", "runtime.a", ""), bind("events", "worker.cache", ""), bind("events", "runtime.cache", "")},
+			},
+			notes: "AutoDelete runtime.cache, worker.cache; SubscriberElsewhere worker.cache (exchange events)", runtime: "events",
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {

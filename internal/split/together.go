@@ -23,6 +23,9 @@ func (v *vhost) together(i int) {
 			names, queues = append(names, q.Name), append(queues, q)
 		}
 	}
+	if len(queues) < 2 {
+		return
+	}
 	number := 0
 	for _, group := range definitions.Together(names, append(v.fenced(queues), v.joining()...)) {
 		if len(group.Queues) == 1 {
@@ -36,6 +39,9 @@ func (v *vhost) together(i int) {
 		}
 		if len(group.Queues) > MostTogether || size > mostNames {
 			v.find(TooManyTogether, fmt.Sprintf("%s (%d queues)", group.Exchanges[0], len(group.Queues)))
+			for _, at := range group.Queues {
+				v.hold(queues[at], Reason{TooManyTogether, group.Exchanges[0]})
+			}
 		}
 	}
 }
@@ -72,7 +78,7 @@ func (v *vhost) joining() []broker.Binding {
 	if v.joins == nil {
 		dead := map[string]bool{}
 		for i := range v.has.Exchanges {
-			dead[v.has.Exchanges[i].Name] = v.deadOnly(&v.has.Exchanges[i])
+			dead[v.has.Exchanges[i].Name] = v.deadOnly(v.has.Exchanges[i].Name)
 		}
 		v.joins = slices.DeleteFunc(slices.Clone(v.has.Bindings), func(b broker.Binding) bool { return dead[b.Source] })
 	}

@@ -90,18 +90,18 @@ func NeedOf(s *v1alpha1.ClusterSplit, plan *split.Plan, migrations []*v1alpha1.Q
 			}
 		})
 	}
-	left := leftOf(plan, has)
-	out.Left = len(left)
+	left := leftOf(plan, has, split.Moves)
+	out.Left = len(left) + len(leftOf(plan, has, split.Blocked))
 	if len(out.Cancel) == 0 && !returning {
 		out.Make = pack(s, plan, left, migrations)
 	}
 	return out
 }
 
-// leftOf a plan are the queues that move and that no migration has.
-func leftOf(plan *split.Plan, has map[Queue]bool) (left []*split.Queue) {
+// leftOf a plan are the queues with a fate that no migration has.
+func leftOf(plan *split.Plan, has map[Queue]bool, fate split.Fate) (left []*split.Queue) {
 	for i := range plan.Queues {
-		if q := &plan.Queues[i]; q.Fate == split.Moves && !has[Queue{VHost: q.VHost, Name: q.Name}] {
+		if q := &plan.Queues[i]; q.Fate == fate && !has[Queue{VHost: q.VHost, Name: q.Name}] {
 			left = append(left, q)
 		}
 	}
