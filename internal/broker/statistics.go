@@ -38,8 +38,8 @@ func (n nodeClock) observe(uptime time.Duration, at time.Time) nodeClock {
 		out.first = n.first
 	case step-at.Sub(n.last) > slowStatistics || n.last.Sub(n.first) > slowStatistics: // the previous read was that stale
 		out.interval, out.advanced = step, true
-	default: // a step is at least one interval
-		out.interval, out.advanced = min(n.interval, step), true
+	default: // a step is at least one interval, and a long one between distant reads proves nothing
+		out.interval, out.advanced = min(n.interval, step), n.advanced || step <= slowStatistics
 	}
 	return out
 }

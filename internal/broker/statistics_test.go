@@ -49,3 +49,10 @@ func TestAStallOfTheStatisticsIsForgotten(t *testing.T) {
 		}
 	}
 }
+
+func TestDistantReadsDoNotMakeSlowStatisticsLookFast(t *testing.T) {
+	clock := readClock(readClock(StatisticsClock{}, time.Minute, 0, 0), time.Minute, 0, time.Minute)
+	if interval, measured := clock.Interval(); measured && interval < time.Minute {
+		t.Errorf("an interval of one minute was measured as %s", interval)
+	}
+}

@@ -311,8 +311,11 @@ func refusesAtLimit(definition map[string]any) bool {
 	return definition["overflow"] == "reject-publish" || definition["overflow"] == "reject-publish-dlx"
 }
 
-// settleTime is settle, or two intervals of a broker that renews its statistics more slowly.
-func (f *facts) settleTime() time.Duration { return max(settle, 2*f.Vhost.SlowStatistics) }
+// statisticsSettled reports whether queues have been protected for settle, or for two intervals of a broker that renews its
+// statistics more slowly. It is false while that interval is unknown.
+func (f *facts) statisticsSettled() bool {
+	return !f.Vhost.StatisticsUnmeasured && f.Now.Sub(f.state.ProtectedSince.Time) >= max(settle, 2*f.Vhost.SlowStatistics)
+}
 
 // settled counts how long queues have been protected; it gives the state to record, or nil when it is as recorded.
 func (f *facts) settled() (done bool, next *v1alpha1.RolloutStatus) {
@@ -321,7 +324,7 @@ func (f *facts) settled() (done bool, next *v1alpha1.RolloutStatus) {
 		next.ProtectedSince = stamp(f.Now)
 		return false, next
 	}
-	return f.Now.Sub(f.state.ProtectedSince.Time) >= f.settleTime(), nil
+	return f.statisticsSettled(), nil
 }
 
 // protect is the gate before a limit. It is open when no queue would drop messages and that has been so for a while; until
@@ -381,7 +384,7 @@ func (f *facts) followsSoon() string {
 
 // protected tells whether the gate before a limit was open and still is.
 func (f *facts) protected(queues []broker.Queue) bool {
-	return f.state.ProtectedSince != nil && f.Now.Sub(f.state.ProtectedSince.Time) >= f.settleTime() && len(f.unready(queues)) == 0
+	return f.state.ProtectedSince != nil && f.statisticsSettled() && len(f.unready(queues)) == 0
 }
 
 // actAnew is act for what comes before limits: how long queues have been protected is counted anew from it.
