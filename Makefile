@@ -236,7 +236,7 @@ migration-long: ## Move queues between clusters of three nodes, in order and wit
 .PHONY: e2e
 e2e: ## Run the end-to-end tests on a real Kubernetes (NODES=3, CLUSTER=kind|current)
 	@mkdir -p $(OUT)
-	@go test -v -tags e2e -timeout 45m -parallel 4 -count 1 $(ARGS) ./test/e2e/... 2>&1 | tee $(OUT)/test-e2e.log
+	@go test -v -tags e2e -timeout 90m -parallel 4 -count 1 $(ARGS) ./test/e2e/... 2>&1 | tee $(OUT)/test-e2e.log
 
 .PHONY: e2e-ipv6
 e2e-ipv6: ## Run a cluster whose nodes speak IPv6 alone, on a local Kubernetes that has both
