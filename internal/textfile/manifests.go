@@ -1,0 +1,123 @@
+package textfile
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	yamlstream "go.yaml.in/yaml/v2"
+	"sigs.k8s.io/yaml"
+)
+
+// MaxManifestBytes is the limit for files of Kubernetes manifests.
+const MaxManifestBytes MaxBytes = 16 << 20
+
+// Manifest is one Kubernetes object of a file.
+type Manifest struct {
+	// Place locates it for messages, as "document 2" or "document 2, item 1". Empty documents are not counted.
+	Place string
+	// APIVersion and Kind are empty if the object has none.
+	APIVersion, Kind string
+	// JSON is the whole object.
+	JSON []byte
+}
+
+// Manifests returns the objects of a YAML or JSON stream, as kubectl reads it: documents without content are skipped, and lists
+// (kind: List, or any other kind that ends in List and has items) are replaced by their items.
+func Manifests(text []byte) ([]Manifest, error) {
+	documents, err := documents(text)
+	if err != nil {
+		return nil, err
+	}
+	var all []Manifest
+	for i, document := range documents {
+		if all, err = appendObjects(all, fmt.Sprintf("document %d", i+1), document, 0); err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
+}
+
+// maxListDepth bounds the work for lists in lists, each level of which is decoded again.
+const maxListDepth = 4
+
+func appendObjects(all []Manifest, place string, document []byte, depth int) ([]Manifest, error) {
+	var head struct {
+		APIVersion string          `json:"apiVersion"`
+		Kind       string          `json:"kind"`
+		Items      json.RawMessage `json:"items"`
+	}
+	if json.Unmarshal(document, &head) != nil {
+		return nil, fmt.Errorf("%s is not a Kubernetes object with apiVersion and kind", place)
+	}
+	if !strings.HasSuffix(head.Kind, "List") || head.Items == nil {
+		return append(all, Manifest{Place: place, APIVersion: head.APIVersion, Kind: head.Kind, JSON: document}), nil
+	}
+	if depth == maxListDepth {
+		return nil, fmt.Errorf("%s: lists are nested more than %d deep", place, maxListDepth)
+	}
+	var items []json.RawMessage
+	if json.Unmarshal(head.Items, &items) != nil {
+		return nil, fmt.Errorf("%s: items is not a list", place)
+	}
+	for i, item := range items {
+		var err error
+		if all, err = appendObjects(all, fmt.Sprintf("%s, item %d", place, i+1), item, depth+1); err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
+}
+
+// documents returns each document that has content as JSON.
+func documents(text []byte) ([][]byte, error) {
+	if !bytes.HasPrefix(bytes.TrimSpace(text), []byte("{")) {
+		return yamlDocuments(text)
+	}
+	all, err := jsonDocuments(text)
+	if err == nil {
+		return all, nil
+	}
+	if all, yamlErr := yamlDocuments(text); yamlErr == nil { // YAML in flow style also starts with a brace
+		return all, nil
+	}
+	return nil, JSONError(text, err)
+}
+
+func jsonDocuments(text []byte) (all [][]byte, err error) {
+	for decoder := json.NewDecoder(bytes.NewReader(text)); ; {
+		var document json.RawMessage
+		if err := decoder.Decode(&document); errors.Is(err, io.EOF) {
+			return all, nil
+		} else if err != nil {
+			return nil, err
+		}
+		all = append(all, document)
+	}
+}
+
+func yamlDocuments(text []byte) (all [][]byte, err error) {
+	for decoder := yamlstream.NewDecoder(bytes.NewReader(text)); ; {
+		var value any
+		if err := decoder.Decode(&value); errors.Is(err, io.EOF) {
+			return all, nil
+		} else if err != nil {
+			return nil, fmt.Errorf("invalid YAML: %s", strings.TrimPrefix(err.Error(), "yaml: "))
+		}
+		if value == nil {
+			continue
+		}
+		// The conversion of Kubernetes takes one document, as text.
+		document, err := yamlstream.Marshal(value)
+		if err == nil {
+			document, err = yaml.YAMLToJSON(document)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("document %d: %w", len(all)+1, err)
+		}
+		all = append(all, document)
+	}
+}
