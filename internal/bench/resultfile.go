@@ -3,6 +3,8 @@ package bench
 import (
 	"encoding/json"
 	"fmt"
+
+	"github.com/warren-mq/warren/internal/textfile"
 )
 
 // EncodeResult writes a result as its file has it.
@@ -22,7 +24,7 @@ func DecodeResult(text []byte) (Result, error) {
 		SchemaVersion *int `json:"schemaVersion"`
 	}
 	if err := json.Unmarshal(text, &head); err != nil {
-		return Result{}, fmt.Errorf("this is not the result of a benchmark: %w", err)
+		return Result{}, fmt.Errorf("this is not the result of a benchmark: %w", textfile.JSONError(text, err))
 	}
 	if head.SchemaVersion == nil {
 		return Result{}, fmt.Errorf("this is not the result of a benchmark: it has no schemaVersion")
@@ -32,7 +34,7 @@ func DecodeResult(text []byte) (Result, error) {
 	}
 	var r Result
 	if err := json.Unmarshal(text, &r); err != nil {
-		return Result{}, fmt.Errorf("reading a result: %w", err)
+		return Result{}, fmt.Errorf("reading a result: %w", textfile.JSONError(text, err))
 	}
 	if r.Scenario.Name == "" {
 		return Result{}, fmt.Errorf("the result names no scenario")

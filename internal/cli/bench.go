@@ -22,6 +22,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker/management"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/load"
+	"github.com/warren-mq/warren/internal/textfile"
 )
 
 func benchCommand() *cobra.Command {
@@ -290,6 +291,9 @@ func firstText(texts ...string) string {
 	return ""
 }
 
+// maxScenarioBytes limits the file of a scenario.
+const maxScenarioBytes = 1 << 20
+
 // scenariosOf reads names of built-in scenarios and files.
 func scenariosOf(names []string) ([]bench.Scenario, error) {
 	var all []bench.Scenario
@@ -306,7 +310,7 @@ func scenariosOf(names []string) ([]bench.Scenario, error) {
 			all = append(all, s)
 			continue
 		}
-		text, err := os.ReadFile(name)
+		text, err := textfile.Read(name, nil, maxScenarioBytes)
 		if err != nil {
 			return nil, err
 		}

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/warren-mq/warren/internal/bench"
+	"github.com/warren-mq/warren/internal/textfile"
 )
 
 // exitError ends the program with a code of its own and without another word when text is empty.
@@ -75,10 +76,13 @@ func parseRatio(text string) (float64, error) {
 	return value, nil
 }
 
+// maxResultBytes limits the file of a result, also when it is decompressed.
+const maxResultBytes = 1 << 30
+
 func readResults(files []string) ([]bench.Result, error) {
 	var results []bench.Result
 	for _, file := range files {
-		text, err := readResultFile(file)
+		text, err := textfile.Read(file, nil, maxResultBytes)
 		if err != nil {
 			return nil, err
 		}

@@ -1,10 +1,6 @@
 package cli
 
 import (
-	"bytes"
-	"compress/gzip"
-	"fmt"
-	"io"
 	"os"
 	"time"
 
@@ -79,26 +75,4 @@ func pageOf(results []bench.Result, limit float64) report.Input {
 		}
 	}
 	return in
-}
-
-// mostResultBytes bounds what the file of a result may unpack to.
-const mostResultBytes = 1 << 30
-
-// readResultFile reads a file, and unpacks what is packed by gzip.
-func readResultFile(path string) ([]byte, error) {
-	text, err := os.ReadFile(path)
-	if err != nil || !bytes.HasPrefix(text, []byte{0x1f, 0x8b}) {
-		return text, err
-	}
-	unpacked, err := gzip.NewReader(bytes.NewReader(text))
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
-	}
-	if text, err = io.ReadAll(io.LimitReader(unpacked, mostResultBytes+1)); err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
-	}
-	if len(text) > mostResultBytes {
-		return nil, fmt.Errorf("%s unpacks to more than %d MiB", path, mostResultBytes>>20)
-	}
-	return text, nil
 }

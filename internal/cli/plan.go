@@ -92,7 +92,7 @@ func planOf(in io.Reader, f planFlags) (*split.Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	has, err := definitions.ParseFile(text)
+	has, err := definitions.ParseFile(text, "")
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", f.definitions, err)
 	}
@@ -104,7 +104,7 @@ func planOf(in io.Reader, f planFlags) (*split.Plan, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", f.split, err)
 	}
-	asked.Source = split.Source{Name: filepath.Base(f.definitions), Has: has}
+	asked.Source = split.Source{Name: filepath.Base(f.definitions), Has: has.Document}
 	if asked.Source.Capabilities, err = capabilitiesOf(has.Version); err != nil {
 		return nil, fmt.Errorf("%s: %w", f.definitions, err)
 	}

@@ -121,12 +121,15 @@ func TestParseRefuses(t *testing.T) {
 	for _, c := range []struct{ name, text, says string }{
 		{"nothing", "", "it is empty"},
 		{"half", `{"users":[{"name":"a","password":"hunter2"`, "it ends too early"},
-		{"no JSON", `{"users": hunter2}`, "wrong at byte"},
+		{"no JSON", `{"users": hunter2}`, "invalid JSON at line 1, column 11"},
 		{"a list", `[]`, "is not one JSON object"},
-		{"another kind", `{"users":[{"name":{"x":"hunter2"}}]}`, "name is not what it should be"},
+		{"another kind", `{"users":[{"name":{"x":"hunter2"}}]}`, "users.name has the wrong type at line 1, column 19"},
 		{"two documents", `{}{}`, "something behind"},
 		{"of one vhost", `{"queues":[{"name":"a"}],"exchanges":[{"name":"x"}]}`, "2 objects name no vhost"},
 		{"without a name", `{"queues":[{"vhost":"/","name":"a"},{"vhost":"/"}]}`, "queue number 2 has no name"},
+		{"a table of another kind", "\n" + `{"queues":[{"arguments":"hunter2"}]}`, "queues.arguments has the wrong type"},
+		{"a failed login", `{"error":"not_authorized","reason":"hunter2"}`, "the broker rejected the login"},
+		{"another error", `{"error":"hunter2","reason":"hunter2"}`, "an error response of the management API"},
 		{"broken package", "\x1f\x8bhunter2", "cannot be unpacked"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

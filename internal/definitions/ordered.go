@@ -14,7 +14,7 @@ import (
 func Ordered(export []byte, hidden []broker.Exchange) ([]byte, error) {
 	var sections map[string]json.RawMessage
 	if err := json.Unmarshal(export, &sections); err != nil {
-		return nil, errors.New(sentence(err))
+		return nil, errors.New(describe(export, err))
 	}
 	for name, section := range sections {
 		var items []json.RawMessage
@@ -54,7 +54,7 @@ func orderedKeys(text json.RawMessage) (json.RawMessage, error) {
 	decoder.UseNumber()
 	var value any
 	if err := decoder.Decode(&value); err != nil {
-		return nil, errors.New(sentence(err))
+		return nil, errors.New(describe(text, err))
 	}
 	return json.Marshal(value)
 }

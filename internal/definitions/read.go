@@ -2,104 +2,15 @@ package definitions
 
 import (
 	"bytes"
-	"compress/gzip"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"math"
 	"slices"
 	"strings"
 
 	"github.com/warren-mq/warren/internal/broker"
 )
-
-// most is how long a document may be when it is unpacked.
-const most = 64 << 20
-
-// Parse reads an export of a whole broker (GET /api/definitions, rabbitmqctl export_definitions), as it is or packed by gzip. No error
-// holds anything of a value.
-func Parse(text []byte) (Document, error) {
-	return parse(text, broker.JSONLimits{Bytes: most, Elements: broker.MaxElements})
-}
-
-// ParseFile is Parse for a command on the user's own machine, whose memory nobody shares: only the length is limited, to 1 GiB.
-func ParseFile(text []byte) (Document, error) {
-	return parse(text, broker.JSONLimits{Bytes: 1 << 30, Elements: math.MaxInt / 8})
-}
-
-func parse(text []byte, limits broker.JSONLimits) (Document, error) {
-	text, err := unpacked(text, limits)
-	if err != nil {
-		return Document{}, err
-	}
-	decoder := json.NewDecoder(bytes.NewReader(text))
-	decoder.UseNumber()
-	var w wire
-	if err := decoder.Decode(&w); err != nil {
-		return Document{}, fmt.Errorf("this is no export of definitions: %s", sentence(err))
-	}
-	if _, err := decoder.Token(); !errors.Is(err, io.EOF) {
-		return Document{}, errors.New("this is no export of definitions: there is something behind the JSON object")
-	}
-	if fault := w.fault(); fault != "" {
-		return Document{}, errors.New(fault)
-	}
-	return w.document(), nil
-}
-
-// unpacked checks the limits before it allocates anything.
-func unpacked(text []byte, limits broker.JSONLimits) ([]byte, error) {
-	if !bytes.HasPrefix(text, []byte{0x1f, 0x8b}) {
-		if _, err := limits.Check(bytes.NewReader(text)); err != nil {
-			return nil, fmt.Errorf("the definitions are %w", err)
-		}
-		return text, nil
-	}
-	text, err := Gunzip(text, limits)
-	switch {
-	case errors.Is(err, broker.ErrTooLarge):
-		return nil, fmt.Errorf("the definitions are %w", err)
-	case err != nil:
-		return nil, fmt.Errorf("this looks packed by gzip and cannot be unpacked: %w", err)
-	}
-	return text, nil
-}
-
-// Gunzip decompresses a JSON document that is within the limits. It reads twice, so that a rejection allocates nothing.
-func Gunzip(packed []byte, limits broker.JSONLimits) ([]byte, error) {
-	reader, err := gzip.NewReader(bytes.NewReader(packed))
-	if err != nil {
-		return nil, err
-	}
-	length, err := limits.Check(reader)
-	if err != nil {
-		return nil, err
-	}
-	if err := reader.Reset(bytes.NewReader(packed)); err != nil {
-		return nil, err
-	}
-	text := make([]byte, length)
-	_, err = io.ReadFull(reader, text)
-	return text, err
-}
-
-// sentence says where JSON is wrong, and not what stands there.
-func sentence(err error) string {
-	var syntax *json.SyntaxError
-	var kind *json.UnmarshalTypeError
-	switch {
-	case errors.As(err, &syntax):
-		return fmt.Sprintf("the JSON is wrong at byte %d", syntax.Offset)
-	case errors.As(err, &kind) && kind.Field != "":
-		return fmt.Sprintf("%s is not what it should be", kind.Field)
-	case errors.Is(err, io.EOF):
-		return "it is empty"
-	case errors.Is(err, io.ErrUnexpectedEOF):
-		return "it ends too early"
-	}
-	return "it is not one JSON object"
-}
 
 // wire is the broker's own form.
 type wire struct {
@@ -129,7 +40,7 @@ func (w *words) UnmarshalJSON(text []byte) error {
 	}
 	var one string
 	if err := json.Unmarshal(text, &one); err != nil {
-		return err
+		return withoutOffset(err)
 	}
 	*w = nil
 	for word := range strings.SplitSeq(one, ",") {
@@ -151,6 +62,15 @@ func (t *table) UnmarshalJSON(text []byte) error {
 	}
 	decoded, err := broker.DecodeDefinition(text)
 	*t = decoded
+	return withoutOffset(err)
+}
+
+// withoutOffset drops the position of a type error in a nested decoder, which is not a position in the file.
+func withoutOffset(err error) error {
+	if kind := new(json.UnmarshalTypeError); errors.As(err, &kind) {
+		kind.Offset = 0
+		return kind
+	}
 	return err
 }
 
