@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/warren-mq/warren/internal/printable"
 )
 
 // collection is the files of an archive.
@@ -38,7 +40,7 @@ func (c *collection) add(name string, text []byte) {
 func (c *collection) addYAML(name string, value any) {
 	text, err := json.Marshal(value)
 	if err == nil {
-		text, err = yaml.JSONToYAML(text)
+		text, err = yaml.JSONToYAML(printable.JSON(text))
 	}
 	c.miss(name, err)
 	c.add(name, text)

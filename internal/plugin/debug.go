@@ -25,6 +25,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/printable"
 )
 
 // brokerPatience is how long one node may take for all that is asked of it.
@@ -119,7 +120,7 @@ func (a access) collectObjects(ctx context.Context, c *v1alpha1.WorkloadCluster,
 	var text bytes.Buffer
 	for _, e := range events.Items {
 		if names[e.InvolvedObject.Name] {
-			fmt.Fprintf(&text, "%s %s %s %s/%s: %s\n", happened(e).UTC().Format(time.RFC3339), e.Type, e.Reason, e.InvolvedObject.Kind, e.InvolvedObject.Name, e.Message)
+			fmt.Fprintf(&text, "%s %s %s %s/%s: %s\n", happened(e).UTC().Format(time.RFC3339), e.Type, e.Reason, e.InvolvedObject.Kind, e.InvolvedObject.Name, printable.Line(e.Message))
 		}
 	}
 	into.add("events.txt", text.Bytes())

@@ -19,6 +19,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/printable"
 )
 
 // logFlags say which lines are wanted.
@@ -73,7 +74,7 @@ type line struct {
 	node, text string
 }
 
-func (l line) String() string { return l.node + "  " + l.text }
+func (l line) String() string { return l.node + "  " + printable.Text(l.text) }
 
 // read calls each with every line of a pod.
 func (a access) read(ctx context.Context, pod corev1.Pod, options *corev1.PodLogOptions, each func(line)) error {

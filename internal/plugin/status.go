@@ -14,6 +14,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/plugin/page"
+	"github.com/warren-mq/warren/internal/printable"
 )
 
 // watchEvery is how often a page that is watched is made anew.
@@ -89,6 +90,7 @@ func write(out io.Writer, p page.Page, format string, now time.Time) error {
 		return page.Text(out, p, now)
 	}
 	text, err := json.MarshalIndent(p, "", "  ")
+	text = printable.JSON(text)
 	if err == nil && format == "yaml" {
 		text, err = yaml.JSONToYAML(text)
 	}

@@ -83,3 +83,18 @@ func TestManyPolicies(t *testing.T) {
 		t.Errorf("the page has %d policies that are in force, want 9", n)
 	}
 }
+
+// Messages quote the names of queues, which any client of the broker chooses.
+func TestControlCharactersAreEscaped(t *testing.T) {
+	p := read(t, "testdata/troubled.yaml")
+	for i := range p.Cluster.Status.Conditions {
+		p.Cluster.Status.Conditions[i].Message = "queue a\x1b[2J\r\n\tb"
+	}
+	var out bytes.Buffer
+	if err := page.Text(&out, page.Of(p.Cluster, nil, nil), time.Now()); err != nil {
+		t.Fatal(err)
+	}
+	if strings.ContainsAny(out.String(), "\x1b\r") || !strings.Contains(out.String(), `queue a\x1b[2J\r\n\tb`) {
+		t.Errorf("the page is %q", &out)
+	}
+}

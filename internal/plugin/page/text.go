@@ -13,6 +13,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/printable"
 )
 
 // shown is how many policies and migrations the page lists at most.
@@ -54,6 +55,9 @@ func table(out io.Writer, rows ...[]string) {
 			if row[i] == "" {
 				row[i] = "-"
 			}
+		}
+		for i := range row {
+			row[i] = printable.Line(row[i])
 		}
 		fmt.Fprintln(w, strings.Join(row, "\t"))
 	}
