@@ -130,6 +130,7 @@ type Client interface {
 	PolicyStore
 	QueueReader
 	QueueInspector
+	ConsumerReader
 	NodeReader
 	Declarer
 	Parameters

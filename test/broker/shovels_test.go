@@ -123,6 +123,11 @@ func testConsumers(t *testing.T, s *subject) {
 		consumers, err := client.ConsumersOf(ctx, vhost, "q/ö")
 		return err == nil && len(consumers) == 1 && consumers[0].Tag != "" && consumers[0].User != "" && strings.Contains(consumers[0].Connection, " -> "), fmt.Sprintf("%+v, %v", consumers, err)
 	})
+	eventually(t, func() (bool, string) {
+		all, err := client.Consumers(ctx, vhost)
+		of := all["q/ö"]
+		return err == nil && len(all) == 1 && len(of) == 1 && strings.Contains(of[0].Connection, " -> "), fmt.Sprintf("%+v, %v", all, err)
+	})
 	_, err := client.ConsumersOf(ctx, vhost, "absent")
 	s.wantKind(t, err, broker.NotFound)
 }

@@ -36,6 +36,21 @@ func (s *Server) listQueues(r exchange) (reply, *refusal) {
 	return s.paged(r, queues, see)
 }
 
+func (s *Server) listConsumers(r exchange) (reply, *refusal) {
+	v, refused := s.vhostOf(r.names[0])
+	if refused != nil {
+		return reply{}, refused
+	}
+	rows := []map[string]any{}
+	for _, name := range v.names() {
+		for _, row := range consumerDetails(v.queues[name].consumers) {
+			row["queue"] = map[string]any{"vhost": r.names[0], "name": name}
+			rows = append(rows, row)
+		}
+	}
+	return reply{http.StatusOK, rows}, nil
+}
+
 func (s *Server) getQueue(r exchange) (reply, *refusal) {
 	v, refused := s.vhostOf(r.names[0])
 	if refused != nil {

@@ -89,6 +89,7 @@ func (s *Server) actions() []action {
 		{http.MethodDelete, "queues/quorum/*/*/replicas/delete", s.deleteReplica},
 		{http.MethodPut, "feature-flags/*/enable", s.enableFlag},
 		{http.MethodGet, "vhosts/*/permissions", s.listPermitted},
+		{http.MethodGet, "consumers/*", s.listConsumers},
 		{http.MethodGet, "vhosts/*/channels", s.listChannels},
 		{http.MethodDelete, "connections/username/*", s.disconnect},
 	}

@@ -30,29 +30,50 @@ func (c *client) GlobalQoS(ctx context.Context, vhost string) (map[string]broker
 	if err != nil || len(global) == 0 {
 		return nil, err
 	}
+	out := map[string]broker.Consumer{}
+	err = c.eachConsumer(ctx, vhost, func(queue, channel string, consumer broker.Consumer) {
+		if global[channel] {
+			out[queue] = consumer
+		}
+	})
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+// Consumers implements broker.ConsumerReader.
+func (c *client) Consumers(ctx context.Context, vhost string) (map[string][]broker.Consumer, error) {
+	out := map[string][]broker.Consumer{}
+	err := c.eachConsumer(ctx, vhost, func(queue, _ string, consumer broker.Consumer) { out[queue] = append(out[queue], consumer) })
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *client) eachConsumer(ctx context.Context, vhost string, visit func(queue, channel string, consumer broker.Consumer)) error {
 	var consumers []struct {
 		Tag   string `json:"consumer_tag"`
 		Queue struct {
 			Name string `json:"name"`
 		} `json:"queue"`
-		Channel json.RawMessage `json:"channel_details"` // an empty list when the channel is gone
+		Channel json.RawMessage `json:"channel_details"`
 	}
-	op = fmt.Sprintf("list consumers of vhost %q", vhost)
+	op := fmt.Sprintf("list consumers of vhost %q", vhost)
 	if err := c.list(ctx, op, at("consumers").named(vhost), nil, &consumers); err != nil {
-		return nil, err
+		return err
 	}
-	out := map[string]broker.Consumer{}
 	for _, consumer := range consumers {
 		var channel struct {
 			Name       string `json:"name"`
 			User       string `json:"user"`
 			Connection string `json:"connection_name"`
 		}
-		if json.Unmarshal(consumer.Channel, &channel) == nil && global[channel.Name] {
-			out[consumer.Queue.Name] = broker.Consumer{Tag: consumer.Tag, User: channel.User, Connection: channel.Connection}
-		}
+		_ = json.Unmarshal(consumer.Channel, &channel) // an empty list when the channel is gone
+		visit(consumer.Queue.Name, channel.Name, broker.Consumer{Tag: consumer.Tag, User: channel.User, Connection: channel.Connection})
 	}
-	return out, nil
+	return nil
 }
 
 // Redeclaration implements broker.Fetcher. The management API checks a declaration as an AMQP channel does.
