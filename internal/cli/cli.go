@@ -13,6 +13,8 @@ import (
 
 	"github.com/spf13/cobra"
 	ctrl "sigs.k8s.io/controller-runtime"
+
+	"github.com/warren-mq/warren/internal/printable"
 )
 
 // What the build gives to Run.
@@ -42,7 +44,7 @@ func Run(buildVersion string, crds fs.FS, commandLine []string) int {
 			code = exit.code
 		}
 		if err.Error() != "" {
-			fmt.Fprintf(os.Stderr, "%s: %v\n", program.DisplayName(), err)
+			fmt.Fprintf(os.Stderr, "%s: %s\n", program.DisplayName(), printable.Text(err.Error()))
 		}
 		return code
 	}
@@ -65,8 +67,12 @@ Under the name kubectl-warren this program is a plugin of kubectl, which looks a
 }
 
 // untilSignalled ends with the first signal. A second one ends the program at once, but not a benchmark, which removes from
-// the broker what it made: who runs it may signal its whole process group twice.
+// the broker what it made: who runs it may signal its whole process group twice. A plan has nothing to clean up, so the first
+// signal ends it.
 func untilSignalled(args []string) context.Context {
+	if len(args) > 0 && args[0] == "plan" {
+		return context.Background()
+	}
 	if len(args) == 0 || args[0] != "bench" {
 		return ctrl.SetupSignalHandler()
 	}

@@ -1,61 +1,128 @@
 package cli
 
 import (
-	"bytes"
+	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
-	"path/filepath"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
-	"sigs.k8s.io/yaml"
 
-	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
+	"github.com/warren-mq/warren/internal/printable"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/report"
-	"github.com/warren-mq/warren/internal/stored"
+	"github.com/warren-mq/warren/internal/split/suggest"
+	"github.com/warren-mq/warren/internal/textfile"
 )
 
 // planFlags are the flags of the plan command.
-type planFlags struct{ definitions, split, output, html string }
+type planFlags struct {
+	definitions, vhost, sourceVersion string
+	live                              place
+	split, output, html               string
+	suggest                           bool
+	maxClasses                        int
+}
+
+// planStreams are the standard streams. Results go to out; progress and warnings go to log.
+type planStreams struct {
+	in       io.Reader
+	out, log io.Writer
+}
+
+const planHelp = `Plan how the queues of one RabbitMQ cluster move to several. The command changes nothing on any cluster.
+
+The source is a definitions export ("rabbitmqctl export_definitions", GET /api/definitions), or with --management a running broker.
+An export has no exclusive queues, message counts or consumers, so values that depend on them are shown as "?".
+
+The --split file holds a ClusterSplit, and may hold the WorkloadClusters that it names, from which versions and sizes are read. A target
+that is not in the file is assumed to run the newest RabbitMQ. Manifests are validated as the API server would validate them.
+With --suggest instead, the command prints a first ClusterSplit for you to edit.
+
+Files may be UTF-8 or UTF-16, and compressed with gzip. The limits are %d MiB for an export and %d MiB for manifests.
+
+For --management, set WARREN_BENCH_USERNAME and WARREN_BENCH_PASSWORD, or use --username and --password-file, as for "warren bench".
+A password is never an argument, because other users of the machine could read it.
+
+Exit codes: 0 the plan has no blockers, or a suggestion was written; 1 the plan has blockers; 2 invalid arguments or files, or the broker
+cannot be read.`
 
 func planCommand() *cobra.Command {
 	var f planFlags
 	command := &cobra.Command{
-		Use:   "plan --definitions EXPORT.json --split SPLIT.yaml",
-		Short: "Plan how one RabbitMQ cluster becomes several, from an export of its definitions",
-		Long: `Plan how the queues of one RabbitMQ cluster go to several, without touching any cluster.
-
-The export is what "rabbitmqctl export_definitions" and GET /api/definitions give. The other file holds a ClusterSplit, and may hold the
-WorkloadClusters that it names, from which versions and sizes are read; a target that is not in it is taken to run the newest RabbitMQ.
-
-An export has no exclusive queues, no counts and no consumers: what follows from those is unknown, and written as "?".
-
-Exit codes: 0 nothing is in the way of the plan; 1 something is; 2 wrong arguments or files.`,
-		Example: `  curl -su admin https://rabbit.example.org:15671/api/definitions > export.json
-  warren plan --definitions export.json --split split.yaml --html plan.html`,
+		Use:   "plan (--definitions EXPORT.json | --management URL) (--split SPLIT.yaml | --suggest)",
+		Short: "Plan how one RabbitMQ cluster becomes several, from a definitions export or a running broker",
+		Long:  fmt.Sprintf(planHelp, definitions.MaxFileBytes>>20, textfile.MaxManifestBytes>>20),
+		Example: `  curl -fsSu admin https://rabbit.example.org:15671/api/definitions > export.json
+  warren plan --definitions export.json --suggest > split.yaml
+  warren plan --definitions export.json --split split.yaml --html plan.html
+  warren plan --management https://rabbit.example.org:15671 --username admin --password-file password.txt --split split.yaml`,
 		Args: misused(cobra.NoArgs),
 		RunE: func(command *cobra.Command, _ []string) error {
-			return runPlan(command.InOrStdin(), command.OutOrStdout(), f, time.Now())
+			if command.Flags().Changed("max-classes") && !f.suggest {
+				return exitError{2, "--max-classes applies only to --suggest"}
+			}
+			return runPlan(command.Context(), planStreams{command.InOrStdin(), command.OutOrStdout(), command.ErrOrStderr()}, f, time.Now())
 		},
 	}
 	flags := command.Flags()
-	flags.StringVar(&f.definitions, "definitions", "", "export of the definitions, as it is or packed by gzip; - reads standard input")
-	flags.StringVar(&f.split, "split", "", "file with a ClusterSplit")
+	flags.StringVar(&f.definitions, "definitions", "", "definitions export; - reads standard input")
+	flags.StringVar(&f.vhost, "vhost", "", `name of the vhost, for the export of a single one (default: the name in the export, or "/")`)
+	flags.StringVar(&f.sourceVersion, "source-version", "", "plan as if the source ran this RabbitMQ version (default: the one it reports)")
+	f.live.flags(command)
+	flags.StringVar(&f.split, "split", "", "file with a ClusterSplit; - reads standard input")
+	flags.BoolVar(&f.suggest, "suggest", false, "print a ClusterSplit based on queue names, bindings and, with --management, consumers")
+	flags.IntVar(&f.maxClasses, "max-classes", 4, "maximum number of classes for --suggest")
 	flags.StringVarP(&f.output, "output", "o", "table", "table or json; json has every queue")
 	flags.StringVar(&f.html, "html", "", "also write the plan as one page of HTML to this file")
 	command.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return exitError{2, err.Error()} })
 	return command
 }
 
-func runPlan(in io.Reader, out io.Writer, f planFlags, now time.Time) error {
-	plan, err := planOf(in, f)
+func (f planFlags) checkSource() error {
+	switch live := f.live.management != ""; {
+	case live == (f.definitions != ""):
+		return errors.New("specify the source with either --definitions or --management")
+	case live && f.vhost != "":
+		return errors.New("--vhost applies only to --definitions; to plan some vhosts of a broker, set vhosts in the classes")
+	case !live && f.live != place{}:
+		return errors.New("--username, --password-file and --ca-file apply only to --management")
+	case f.definitions == "-" && f.split == "-":
+		return errors.New("only one of --definitions and --split can read standard input")
+	}
+	return nil
+}
+
+func (f planFlags) check() error {
+	switch {
+	case f.suggest == (f.split != ""):
+		return errors.New("specify either --split with a ClusterSplit, or --suggest to get a first one")
+	case f.output != "table" && f.output != "json":
+		return fmt.Errorf("--output %q is neither table nor json", f.output)
+	case f.suggest && f.output != "table":
+		return errors.New("--suggest prints YAML and takes no --output")
+	case f.suggest && (f.maxClasses < 2 || f.maxClasses > split.MostClasses):
+		return fmt.Errorf("--max-classes must be 2 to %d", split.MostClasses)
+	}
+	return f.checkSource()
+}
+
+func runPlan(ctx context.Context, streams planStreams, f planFlags, now time.Time) error {
+	if err := f.check(); err != nil {
+		return exitError{2, err.Error()}
+	}
+	var plan *split.Plan
+	var suggested []byte
+	var err error
+	if f.suggest {
+		plan, suggested, err = suggestedPlan(ctx, streams, f)
+	} else {
+		plan, err = requestedPlan(ctx, streams, f)
+	}
 	if err != nil {
 		return exitError{2, err.Error()}
 	}
@@ -68,160 +135,74 @@ func runPlan(in io.Reader, out io.Writer, f planFlags, now time.Time) error {
 			return exitError{2, err.Error()}
 		}
 	}
-	if f.output == "json" {
-		encoder := json.NewEncoder(out)
-		encoder.SetIndent("", " ")
-		err = encoder.Encode(plan)
-	} else {
-		err = report.Text(out, plan)
+	if f.suggest {
+		return printSuggestion(streams, plan, suggested)
 	}
-	if err == nil && !plan.Executable {
-		return exitError{code: 1}
-	}
-	return err
-}
-
-func planOf(in io.Reader, f planFlags) (*split.Plan, error) {
-	switch {
-	case f.definitions == "" || f.split == "":
-		return nil, fmt.Errorf("--definitions and --split are needed")
-	case f.output != "table" && f.output != "json":
-		return nil, fmt.Errorf("--output %q is neither table nor json", f.output)
-	}
-	text, err := readFileOr(in, f.definitions)
-	if err != nil {
-		return nil, err
-	}
-	has, err := definitions.ParseFile(text, "")
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", f.definitions, err)
-	}
-	manifests, err := os.ReadFile(f.split)
-	if err != nil {
-		return nil, err
-	}
-	asked, err := splitOf(manifests)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", f.split, err)
-	}
-	asked.Source = split.Source{Name: filepath.Base(f.definitions), Has: has.Document}
-	if asked.Source.Capabilities, err = capabilitiesOf(has.Version); err != nil {
-		return nil, fmt.Errorf("%s: %w", f.definitions, err)
-	}
-	return split.Make(asked), nil
-}
-
-func readFileOr(in io.Reader, path string) ([]byte, error) {
-	if path == "-" {
-		return io.ReadAll(in)
-	}
-	return os.ReadFile(path)
-}
-
-// capabilitiesOf a version; those of the oldest line when an export does not say it.
-func capabilitiesOf(version string) (broker.Capabilities, error) {
-	if version == "" {
-		version = broker.OldestLine
-	}
-	v, err := broker.ParseVersion(version)
-	if err != nil {
-		return broker.Capabilities{}, err
-	}
-	return broker.CapabilitiesOf(v)
-}
-
-// splitOf reads a ClusterSplit, and the WorkloadClusters beside it.
-func splitOf(manifests []byte) (split.Input, error) {
-	found, clusters, err := splitsAndClusters(manifests)
-	if err != nil {
-		return split.Input{}, err
-	}
-	if len(found) != 1 {
-		return split.Input{}, fmt.Errorf("there are %d ClusterSplits in it, and one is needed", len(found))
-	}
-	namespace := found[0].Namespace
-	if namespace == "" {
-		namespace = "default"
-	}
-	in := split.Read(found[0].Spec, namespace)
-	for _, class := range found[0].Spec.Classes {
-		key := split.KeyOf(split.RefOf(class), namespace)
-		if class.Target.Template != nil && clusters[key] == nil {
-			manifest, err := split.Manifest(namespace, found[0].Name, class)
-			if err != nil {
-				return split.Input{}, fmt.Errorf("the template of class %s: %w", class.Name, err)
-			}
-			clusters[key] = &v1alpha1.WorkloadCluster{}
-			if err := readManifest("workloadclusters", manifest, clusters[key]); err != nil {
-				return split.Input{}, fmt.Errorf("the template of class %s: %w", class.Name, err)
-			}
-			split.KeepClientsWorking(clusters[key])
-		}
-	}
-	for key, target := range in.Targets {
-		if c := clusters[key]; c != nil {
-			in.Targets[key] = target.Describe(c)
-		} else {
-			in.Targets[key] = target.Suppose()
-		}
-	}
-	return in, nil
-}
-
-// splitsAndClusters are by Kind; clusters have keys as split.KeyOf makes them.
-func splitsAndClusters(manifests []byte) (found []v1alpha1.ClusterSplit, clusters map[string]*v1alpha1.WorkloadCluster, err error) {
-	clusters = map[string]*v1alpha1.WorkloadCluster{}
-	for i, manifest := range documents(manifests) {
-		var head struct {
-			Kind string `json:"kind"`
-		}
-		if err := yaml.Unmarshal(manifest, &head); err != nil {
-			return nil, nil, fmt.Errorf("document %d: %w", i+1, err)
-		}
-		var err error
-		switch head.Kind {
-		case "ClusterSplit":
-			var one v1alpha1.ClusterSplit
-			err = readManifest("clustersplits", manifest, &one)
-			found = append(found, one)
-		case "WorkloadCluster":
-			var one v1alpha1.WorkloadCluster
-			err = readManifest("workloadclusters", manifest, &one)
-			clusters[split.KeyOf(v1alpha1.PolicyClusterReference{Name: one.Name, Namespace: one.Namespace}, "default")] = &one
-		case "":
-			err = fmt.Errorf("it has no kind: it must be a ClusterSplit or a WorkloadCluster")
-		}
-		if err != nil {
-			return nil, nil, fmt.Errorf("document %d: %w", i+1, err)
-		}
-	}
-	return found, clusters, nil
-}
-
-// documents of a file, between lines of three dashes.
-func documents(text []byte) [][]byte {
-	var out [][]byte
-	for _, one := range strings.Split("\n"+string(text), "\n---") {
-		if lines := strings.TrimSpace(one); lines != "" {
-			out = append(out, []byte(one))
-		}
-	}
-	return out
-}
-
-func readManifest(plural string, manifest []byte, into any) error {
-	schema, err := schemaOf(plural)
-	if err != nil {
+	if err := printPlan(streams.out, plan, f.output); err != nil || plan.Executable {
 		return err
 	}
-	return schema.Into(manifest, into)
+	return exitError{code: 1}
 }
 
-// schemaOf a Kind, by its plural.
-func schemaOf(plural string) (stored.Schema, error) {
-	definition, err := fs.ReadFile(kinds, "config/crd/rabbitmq.warren.dev_"+plural+".yaml")
+// requestedPlan reads the manifests first, so that a typing error is reported before a large source is read.
+func requestedPlan(ctx context.Context, streams planStreams, f planFlags) (*split.Plan, error) {
+	text, err := textfile.Read(f.split, streams.in, textfile.MaxManifestBytes)
 	if err != nil {
 		return nil, err
 	}
-	return stored.SchemaOf(bytes.TrimSpace(definition))
+	in, warnings, err := splitOf(ctx, text)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", textfile.Name(f.split), err)
+	}
+	for _, warning := range warnings {
+		fmt.Fprintln(streams.log, printable.Line("Warning: "+textfile.Name(f.split)+": "+warning))
+	}
+	source, err := readSource(ctx, streams, f)
+	if err != nil {
+		return nil, err
+	}
+	in.Source = source.Source
+	return split.Make(in), nil
+}
+
+// suggestedPlan returns a suggested ClusterSplit and its plan. The manifest goes through the same validation as a user's.
+func suggestedPlan(ctx context.Context, streams planStreams, f planFlags) (*split.Plan, []byte, error) {
+	source, err := readSource(ctx, streams, f)
+	if err != nil {
+		return nil, nil, err
+	}
+	suggestion, err := suggest.Make(suggest.Input{Source: source.Source, Consumers: source.consumers, MaxClasses: f.maxClasses})
+	if err != nil {
+		return nil, nil, fmt.Errorf("%s: %w", source.Name, err)
+	}
+	manifest := suggestion.Manifest()
+	in, _, err := splitOf(ctx, manifest)
+	if err != nil {
+		return nil, nil, fmt.Errorf("the suggested ClusterSplit: %w", err)
+	}
+	in.Source = source.Source
+	return split.Make(in), manifest, nil
+}
+
+func printSuggestion(streams planStreams, plan *split.Plan, manifest []byte) error {
+	if _, err := streams.out.Write(manifest); err != nil {
+		return err
+	}
+	fmt.Fprintln(streams.log, printable.Line(report.Headline(plan)))
+	if len(plan.Targets) == 1 {
+		fmt.Fprintln(streams.log, "Only one class was found: queue names, vhosts and consumers suggest no division. Add classes by hand.")
+	}
+	fmt.Fprintln(streams.log, "Save and edit the ClusterSplit, then pass it with --split to see the whole plan.")
+	return nil
+}
+
+func printPlan(out io.Writer, plan *split.Plan, format string) error {
+	if format != "json" {
+		return report.Text(out, plan)
+	}
+	text, err := json.MarshalIndent(plan, "", " ")
+	if err == nil {
+		_, err = out.Write(append(printable.JSON(text), '\n'))
+	}
+	return err
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -58,7 +59,7 @@ func TestPlanOffline(t *testing.T) {
 	f := files(t, anExport, aSplit)
 	f.html = filepath.Join(t.TempDir(), "plan.html")
 	var out bytes.Buffer
-	if err := runPlan(nil, &out, f, time.Now()); err != nil {
+	if err := runPlan(t.Context(), planStreams{out: &out, log: io.Discard}, f, time.Now()); err != nil {
 		t.Fatalf("%v\n%s", err, out.String())
 	}
 	var p split.Plan
@@ -82,7 +83,7 @@ func TestPlanOffline(t *testing.T) {
 	}
 	f.output, f.definitions = "table", "-"
 	out.Reset()
-	if err := runPlan(strings.NewReader(anExport), &out, f, time.Now()); err != nil || !strings.HasPrefix(out.String(), "Plan "+p.Hash+" for ") {
+	if err := runPlan(t.Context(), planStreams{strings.NewReader(anExport), &out, io.Discard}, f, time.Now()); err != nil || !strings.HasPrefix(out.String(), "Plan "+p.Hash+" for ") {
 		t.Errorf("from standard input: %v\n%s", err, out.String())
 	}
 }
@@ -95,10 +96,10 @@ func TestPlanExitCodes(t *testing.T) {
 	}{
 		{name: "in the way", export: anExport, split: strings.Replace(aSplit, "queueType: Classic", "queueType: Quorum", 1), code: 1},
 		{name: "no export", export: "[]", split: aSplit, code: 2, says: "this is no export of definitions"},
-		{name: "too old a version", export: `{"rabbit_version":"3.8.1"}`, split: aSplit, code: 2, says: "supported lines are"},
+		{name: "too old a version", export: strings.Replace(anExport, "3.10.8", "3.8.1", 1), split: aSplit, code: 1},
 		{name: "no split", export: anExport, split: "kind: WorkloadCluster\n", code: 2, says: "there are 0 ClusterSplits"},
 		{name: "no kind", export: anExport, split: "spec: {}\n", code: 2, says: "it has no kind"},
-		{name: "a misspelt field", export: anExport, split: strings.Replace(aSplit, "queues:", "queue:", 1), code: 2, says: `document 1: error unmarshaling JSON: while decoding JSON: json: unknown field "queue"`},
+		{name: "a misspelt field", export: anExport, split: strings.Replace(aSplit, "queues:", "queue:", 1), code: 2, says: "document 1: the ClusterSplit is invalid:\n  unknown field \"spec.classes[0].queue\""},
 		{name: "another output", export: anExport, split: aSplit, output: "xml", code: 2, says: "neither table nor json"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -107,7 +108,7 @@ func TestPlanExitCodes(t *testing.T) {
 				f.output = c.output
 			}
 			var out bytes.Buffer
-			err := runPlan(nil, &out, f, time.Now())
+			err := runPlan(t.Context(), planStreams{out: &out, log: io.Discard}, f, time.Now())
 			if codeOf(err) != c.code || !strings.Contains(err.Error(), c.says) {
 				t.Errorf("exit code %d, want %d: %v", codeOf(err), c.code, err)
 			}
@@ -130,7 +131,7 @@ func TestPlanOfALargeExport(t *testing.T) {
 	f := files(t, export, aSplit)
 	begun := time.Now()
 	var out bytes.Buffer
-	if err := runPlan(nil, &out, f, begun); err != nil {
+	if err := runPlan(t.Context(), planStreams{out: &out, log: io.Discard}, f, begun); err != nil {
 		t.Fatal(err)
 	}
 	t.Logf("%d MiB were planned in %s", len(export)>>20, time.Since(begun).Round(time.Millisecond))

@@ -31,6 +31,7 @@ func (p *planner) conclude() {
 			plan.Targets[q.target].Queues-- // its capacity is checked with them
 		}
 	}
+	p.exportFindings()
 	if !plan.Live {
 		p.find(FromExport, plan.Source)
 	}

@@ -40,6 +40,8 @@ type Source struct {
 	Reader string
 	// Unreadable vhosts, with the reason.
 	Unreadable map[string]string
+	// Export is set by the command line.
+	Export Export
 }
 
 // Class is one class of work.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/internal/numbers"
+	"github.com/warren-mq/warren/internal/printable"
 	"github.com/warren-mq/warren/internal/split"
 )
 
@@ -35,15 +36,24 @@ func Text(into io.Writer, p *split.Plan) error {
 }
 
 func text(out io.Writer, p *split.Plan) error {
-	fmt.Fprintf(out, "%s\n\n", Headline(p))
+	fmt.Fprintf(out, "%s\n\n", printable.Line(Headline(p)))
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "CLASS\tTARGET\tQUEUES\tMOVE\tSTAY\tBLOCKED\tTO QUORUM\tMESSAGES\tSIZE\tEST. TIME")
-	for _, c := range append(p.Classes, p.Totals) {
+	fmt.Fprint(w, "CLASS\tTARGET\tQUEUES\tMOVE\tSTAY\tBLOCKED\tTO QUORUM\tMESSAGES\tSIZE\tEST. TIME")
+	if p.Live {
+		fmt.Fprint(w, "\tCONSUMERS\tRATE")
+	}
+	fmt.Fprintln(w)
+	for i, c := range append(p.Classes, p.Totals) {
 		r := rowOf(c)
+		r.Target = printable.Line(r.Target)
 		if c.Class == "" && c.Queues == p.Totals.Queues {
 			r.Class = "all"
 		}
-		fmt.Fprintf(w, "%s\t%s\t%d\t%d\t%d\t%d\t%d\t%s\t%s\t%s\n", r.Class, r.Target, c.Queues, c.Move, c.Stay, c.Blocked, c.Retyped, r.Messages, r.Size, r.Time)
+		fmt.Fprintf(w, "%s\t%s\t%d\t%d\t%d\t%d\t%d\t%s\t%s\t%s", r.Class, r.Target, c.Queues, c.Move, c.Stay, c.Blocked, c.Retyped, r.Messages, r.Size, r.Time)
+		if p.Live {
+			fmt.Fprintf(w, "\t%s\t%s", consumers(p, func(q *split.Queue) bool { return i == len(p.Classes) || q.Class == c.Class }), r.Rate)
+		}
+		fmt.Fprintln(w)
 	}
 	if err := w.Flush(); err != nil {
 		return err
@@ -54,10 +64,25 @@ func text(out io.Writer, p *split.Plan) error {
 	fmt.Fprintln(w, "TARGET\tVERSION\tQUEUES\tEXCHANGES\tBINDINGS\tPOLICIES\tRATE\tDISK\tMEMORY\t")
 	for _, t := range p.Targets {
 		made, _ := made(t.Policies)
-		fmt.Fprintf(w, "%s\t%s\t%d\t%d\t%d\t%d\t%s\t%s\t%s\t%s\n", t.Name, t.Version, t.Queues+len(t.Shared), len(t.Exchanges), len(t.Bindings), made,
+		fmt.Fprintf(w, "%s\t%s\t%d\t%d\t%d\t%d\t%s\t%s\t%s\t%s\n", printable.Line(t.Name), t.Version, t.Queues+len(t.Shared), len(t.Exchanges), len(t.Bindings), made,
 			verdict(t.Capacity, 0), verdict(t.Capacity, 1), verdict(t.Capacity, 2), t.Assumed)
 	}
 	return w.Flush()
+}
+
+// consumers of the selected queues that move or are blocked. The sum is unknown unless the broker reported it for each of them.
+func consumers(p *split.Plan, selected func(*split.Queue) bool) string {
+	var sum int64
+	for i := range p.Queues {
+		switch q := &p.Queues[i]; {
+		case q.Fate == split.Stays || !selected(q):
+		case q.Consumers == nil:
+			return unknown
+		default:
+			sum += *q.Consumers
+		}
+	}
+	return strconv.FormatInt(sum, 10)
 }
 
 // Headline is a plan in one sentence.
@@ -88,7 +113,7 @@ func findings(out io.Writer, title string, p *split.Plan, weight split.Weight) {
 			fmt.Fprintf(out, "\n%s\n", title)
 			first = false
 		}
-		fmt.Fprintf(out, "  %s: %s\n", f.Code, examples(f))
+		fmt.Fprintf(out, "  %s: %s\n", f.Code, printable.Line(examples(f)))
 		for _, line := range wrap(f.Message, textWidth-4) {
 			fmt.Fprintf(out, "    %s\n", line)
 		}
