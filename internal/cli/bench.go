@@ -86,12 +86,25 @@ func (p *place) flags(command *cobra.Command) {
 	flags.StringVar(&p.caFile, "ca-file", "", "PEM certificates that servers are checked against (default: the system's)")
 }
 
+// readCredentialFile reads a password or a CA bundle. Unlike textfile.Read it accepts bytes that are not UTF-8, which both may have.
+func readCredentialFile(path string) ([]byte, error) {
+	raw, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	text, err := textfile.Decode(raw, textfile.MaxBytes(16<<20))
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return text, nil
+}
+
 // credentials from flags, files and the environment.
 func (p *place) credentials(endpoint load.Endpoint) (username, password string, err error) {
 	username = firstText(p.username, os.Getenv("WARREN_BENCH_USERNAME"), endpoint.Username)
 	password = firstText(os.Getenv("WARREN_BENCH_PASSWORD"), endpoint.Password)
 	if p.passwordFile != "" {
-		text, err := os.ReadFile(p.passwordFile)
+		text, err := readCredentialFile(p.passwordFile)
 		if err != nil {
 			return "", "", err
 		}
@@ -133,7 +146,7 @@ func (p *place) roots() (*x509.CertPool, error) {
 	if p.caFile == "" {
 		return nil, nil
 	}
-	pem, err := os.ReadFile(p.caFile)
+	pem, err := readCredentialFile(p.caFile)
 	if err != nil {
 		return nil, err
 	}
@@ -158,7 +171,7 @@ func (p *place) connect(endpoint load.Endpoint) (connected, error) {
 	}
 	target := broker.Target{Key: "bench", URL: p.management, Username: username, Password: password}
 	if p.caFile != "" {
-		pem, err := os.ReadFile(p.caFile)
+		pem, err := readCredentialFile(p.caFile)
 		if err != nil {
 			return connected{}, err
 		}

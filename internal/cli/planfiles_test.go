@@ -218,6 +218,10 @@ func TestPlanOfALiveBroker(t *testing.T) {
 	if r := planned(t, args...); r.code != 2 || !strings.Contains(r.log, "check the password") || strings.Contains(r.log, "hunter2") {
 		t.Errorf("with a wrong password: %+v", r)
 	}
+	withBOM := files(t, "\ufeffcorrect\r\n", "").definitions
+	if r := planned(t, append(args, "--password-file", withBOM)...); r.code != 1 {
+		t.Errorf("with the password in a file from Windows: %+v", r)
+	}
 	args[1] = strings.Replace(server.URL(), "//", "//admin:hunter2@", 1)
 	if r := planned(t, args...); r.code != 2 || !strings.Contains(r.log, "must not hold a user") || strings.Contains(r.log, "hunter2") {
 		t.Errorf("with a password in the URL: %+v", r)
