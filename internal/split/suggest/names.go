@@ -141,18 +141,26 @@ const (
 	maxNameLength    = 30 // leaves room for a suffix
 )
 
-// pack joins patterns into alternations if there are more than limit. It returns nil if they cannot fit.
+// pack joins anchored patterns into alternations if there are more than limit. It returns nil if they cannot fit.
 func pack(patterns []string, limit int) []string {
-	var packed []string
+	const wrapping = len("^()")
 	size := 0
 	for _, p := range patterns {
-		if size += len(p); len(p) > maxPatternLength || size > maxPatternBytes {
+		if size += len(p); len(p)+wrapping > maxPatternLength || size > maxPatternBytes {
 			return nil
 		}
-		if last := len(packed) - 1; len(patterns) > limit && last >= 0 && len(packed[last])+len(p) < maxPatternLength {
-			packed[last] += "|" + p
+	}
+	if len(patterns) <= limit {
+		return patterns
+	}
+	var packed []string
+	for _, p := range patterns {
+		// One anchor for all alternatives matches much faster than one for each.
+		p = strings.TrimPrefix(p, "^")
+		if last := len(packed) - 1; last >= 0 && len(packed[last])+len(p) < maxPatternLength {
+			packed[last] = strings.TrimSuffix(packed[last], ")") + "|" + p + ")"
 		} else {
-			packed = append(packed, p)
+			packed = append(packed, "^("+p+")")
 		}
 	}
 	if len(packed) > limit {

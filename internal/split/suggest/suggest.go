@@ -17,7 +17,7 @@ type Input struct {
 	Source split.Source
 	// Consumers by queue; nil if they are not known.
 	Consumers map[split.Object][]broker.Consumer
-	// MaxClasses is at least 1 and at most split.MostClasses.
+	// MaxClasses is at least 2 and at most split.MostClasses.
 	MaxClasses int
 }
 
@@ -91,6 +91,7 @@ const restName = "rest"
 func suggestionOf(t *topology, groups []*group, maxClasses int, match matcher) Suggestion {
 	p := partitionOf(t, groups)
 	p.absorb(maxClasses, len(t.queues))
+	p.balance(maxClasses)
 	members := map[int][]*group{}
 	for i, g := range groups {
 		members[p.root(i)] = append(members[p.root(i)], g)
@@ -132,6 +133,34 @@ func (p *partition) absorb(maxClasses, total int) {
 		roots := p.roots(l.groups)
 		if first := slices.IndexFunc(roots, isKept); first >= 0 && !slices.ContainsFunc(roots[first+1:], isKept) {
 			p.merge(l, total*9/10)
+		}
+	}
+}
+
+// balance moves sets from the last class to the smallest other one while the last would be the largest. Otherwise a broker with many
+// similar applications would keep most of them together.
+func (p *partition) balance(maxClasses int) {
+	sets := p.sets()
+	if len(sets) <= maxClasses {
+		return
+	}
+	kept, rest, groups := sets[:maxClasses-1], 0, map[int]int{}
+	for i := range p.groups {
+		groups[p.root(i)]++
+	}
+	for _, root := range sets[len(kept):] {
+		rest += p.size[root]
+	}
+	bySize := func(a, b int) int { return p.size[a] - p.size[b] }
+	for _, root := range sets[len(kept):] {
+		if rest <= p.size[slices.MaxFunc(kept, bySize)] {
+			return
+		}
+		into := slices.MinFunc(kept, bySize)
+		if p.size[into]+p.size[root] < rest && groups[into]+groups[root] <= maxPatterns {
+			rest -= p.size[root]
+			p.merge(link{[]int{into, root}, "the limit on classes (--max-classes)"}, p.size[into]+p.size[root])
+			kept[slices.Index(kept, into)], groups[p.root(into)] = p.root(into), groups[into]+groups[root]
 		}
 	}
 }

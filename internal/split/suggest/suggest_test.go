@@ -74,6 +74,7 @@ func TestMake(t *testing.T) {
 		"a common prefix":  {input("prod.a.1", "prod.a.2", "prod.b.1", "prod.b.2"), `prod-a=^prod\.a\. prod-b=^prod\.b\.`},
 		"one prefix":       {input("a.x", "a.y", "a.z"), `a=^a\.`},
 		"too many":         {three("d.1", "e.1"), `a=^a\. b=^b\. c=^c\. rest=.*`},
+		"many alike":       {input("a.1", "b.1", "c.1", "d.1", "e.1", "f.1", "g.1", "h.1"), `a=^a\.,^d\. b=^b\.,^e\. c=^c\.,^f\. rest=.*`},
 		"vhosts":           {input("x|q.a", "x|q.b", "y|q.c"), `x=x,.* y=y,.*`},
 		"an exchange":      {three().fanout("x", "a.1", "c.1"), `a=^a\.,^c\. b=^b\.`},
 		"a hub":            {three().fanout("x", "a.1", "b.1", "c.1"), `a=^a\. b=^b\. c=^c\.`},
