@@ -83,7 +83,8 @@ func TestPlanOffline(t *testing.T) {
 	}
 	f.output, f.definitions = "table", "-"
 	out.Reset()
-	if err := runPlan(t.Context(), planStreams{strings.NewReader(anExport), &out, io.Discard}, f, time.Now()); err != nil || !strings.HasPrefix(out.String(), "Plan "+p.Hash+" for ") {
+	err = runPlan(t.Context(), planStreams{strings.NewReader(anExport), &out, io.Discard}, f, time.Now())
+	if err != nil || !strings.HasPrefix(out.String(), "Plan "+p.Hash+" for ") {
 		t.Errorf("from standard input: %v\n%s", err, out.String())
 	}
 }
@@ -94,7 +95,7 @@ func TestPlanExitCodes(t *testing.T) {
 		code                        int
 		says                        string
 	}{
-		{name: "in the way", export: anExport, split: strings.Replace(aSplit, "queueType: Classic", "queueType: Quorum", 1), code: 1},
+		{name: "in the way", export: anExport, split: strings.Replace(aSplit, "[.*]", "[other]", 1), code: 1},
 		{name: "no export", export: "[]", split: aSplit, code: 2, says: "this is no export of definitions"},
 		{name: "too old a version", export: strings.Replace(anExport, "3.10.8", "3.8.1", 1), split: aSplit, code: 1},
 		{name: "no split", export: anExport, split: "kind: WorkloadCluster\n", code: 2, says: "there are 0 ClusterSplits"},

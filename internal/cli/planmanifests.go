@@ -229,7 +229,8 @@ func patternFault(pattern string) string {
 	case fault.Code == syntax.ErrMissingRepeatArgument && pattern[0] == '*':
 		return fmt.Sprintf("for this wildcard, use '%s$'", strings.ReplaceAll(regexp.QuoteMeta(pattern), `\*`, ".*"))
 	case slices.Contains([]syntax.ErrorCode{
-		syntax.ErrMissingRepeatArgument, syntax.ErrMissingParen, syntax.ErrUnexpectedParen, syntax.ErrMissingBracket, syntax.ErrTrailingBackslash,
+		syntax.ErrMissingRepeatArgument, syntax.ErrMissingParen, syntax.ErrUnexpectedParen,
+		syntax.ErrMissingBracket, syntax.ErrTrailingBackslash,
 	}, fault.Code):
 		return fault.Code.String()
 	}

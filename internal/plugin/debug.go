@@ -120,7 +120,8 @@ func (a access) collectObjects(ctx context.Context, c *v1alpha1.WorkloadCluster,
 	var text bytes.Buffer
 	for _, e := range events.Items {
 		if names[e.InvolvedObject.Name] {
-			fmt.Fprintf(&text, "%s %s %s %s/%s: %s\n", happened(e).UTC().Format(time.RFC3339), e.Type, e.Reason, e.InvolvedObject.Kind, e.InvolvedObject.Name, printable.Line(e.Message))
+			fmt.Fprintf(&text, "%s %s %s %s/%s: %s\n", happened(e).UTC().Format(time.RFC3339), e.Type, e.Reason,
+				e.InvolvedObject.Kind, e.InvolvedObject.Name, printable.Line(e.Message))
 		}
 	}
 	into.add("events.txt", text.Bytes())
