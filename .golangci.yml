@@ -140,7 +140,8 @@ linters:
              github.com/warren-mq/warren/internal/gate, github.com/warren-mq/warren/internal/policy,
              github.com/warren-mq/warren/internal/schedule, github.com/warren-mq/warren/internal/numbers, github.com/warren-mq/warren/internal/definitions,
              github.com/warren-mq/warren/internal/split, github.com/warren-mq/warren/internal/migration,
-             github.com/warren-mq/warren/internal/bench, github.com/warren-mq/warren/internal/status$, github.com/warren-mq/warren/internal/object]
+             github.com/warren-mq/warren/internal/bench, github.com/warren-mq/warren/internal/status$, github.com/warren-mq/warren/internal/object,
+             github.com/warren-mq/warren/internal/textfile, github.com/warren-mq/warren/internal/printable]
           deny:
             - {pkg: math/rand, desc: "chance is an argument here"}
         # bench is as pure, and reads and writes formats that have libraries of their own.
@@ -155,7 +156,7 @@ linters:
              slices, sort, strconv, strings, time, unicode, github.com/HdrHistogram/hdrhistogram-go,
              github.com/prometheus/client_model/go, github.com/prometheus/common/expfmt,
              github.com/prometheus/common/model, sigs.k8s.io/yaml, github.com/warren-mq/warren/internal/broker$,
-             github.com/warren-mq/warren/internal/bench, github.com/warren-mq/warren/internal/numbers]
+             github.com/warren-mq/warren/internal/bench, github.com/warren-mq/warren/internal/numbers, github.com/warren-mq/warren/internal/textfile]
           deny:
             - {pkg: math/rand, desc: "chance is an argument here"}
         # nodeops is as pure, and fills in its embedded scripts.
@@ -167,7 +168,7 @@ linters:
           files: ["${base-path}/internal/split/report/**", "!$test"]
           allow:
             [bytes, embed, fmt, html/template, io$, math, strconv, strings, text/tabwriter, time, github.com/warren-mq/warren/internal/split$,
-             github.com/warren-mq/warren/internal/numbers]
+             github.com/warren-mq/warren/internal/numbers, github.com/warren-mq/warren/internal/printable]
           deny:
             - {pkg: math/rand, desc: "chance is an argument here"}
         # They import one another downwards only: object and status, tuning and definitions, then desired and policy and gate, then split
@@ -191,7 +192,7 @@ linters:
         definitions-stands-alone:
           list-mode: lax
           files: ["${base-path}/internal/definitions/**", "!$test"]
-          allow: [github.com/warren-mq/warren/internal/broker]
+          allow: [github.com/warren-mq/warren/internal/broker, github.com/warren-mq/warren/internal/textfile]
           deny:
             - {pkg: github.com/warren-mq/warren/internal, desc: "definitions knows broker and nothing else of Warren"}
             - {pkg: k8s.io, desc: "definitions knows nothing of Kubernetes"}
@@ -229,6 +230,7 @@ linters:
             - "!${base-path}/internal/split/execution/**"
             - "!${base-path}/internal/split/report/**"
             - "!${base-path}/internal/split/splittest/**"
+            - "!${base-path}/internal/split/suggest/**"
             - "${base-path}/internal/migration/**"
             - "${base-path}/internal/bench/*.go"
             - "!$test"
@@ -241,6 +243,7 @@ linters:
             - github.com/warren-mq/warren/internal/gate
             - github.com/warren-mq/warren/internal/schedule
             - github.com/warren-mq/warren/internal/object
+            - github.com/warren-mq/warren/internal/textfile
             - github.com/warren-mq/warren/internal/status
           deny:
             - {pkg: github.com/warren-mq/warren/internal, desc: "split, migration and bench do not know one another"}

@@ -105,7 +105,7 @@ func yamlDocuments(text []byte) (all [][]byte, err error) {
 		if err := decoder.Decode(&value); errors.Is(err, io.EOF) {
 			return all, nil
 		} else if err != nil {
-			return nil, fmt.Errorf("invalid YAML: %s", strings.TrimPrefix(err.Error(), "yaml: "))
+			return nil, fmt.Errorf("invalid YAML: %s", yamlFault(err, len(all)+1))
 		}
 		if value == nil {
 			continue
@@ -116,8 +116,17 @@ func yamlDocuments(text []byte) (all [][]byte, err error) {
 			document, err = yaml.YAMLToJSON(document)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("document %d: %w", len(all)+1, err)
+			return nil, fmt.Errorf("invalid YAML: %s", yamlFault(err, len(all)+1))
 		}
 		all = append(all, document)
 	}
+}
+
+// yamlFault describes an error of the YAML library. Its syntax errors name a line and quote nothing. The others quote the value,
+// which may be a password.
+func yamlFault(err error, document int) string {
+	if text := strings.TrimPrefix(err.Error(), "yaml: "); strings.HasPrefix(text, "line ") {
+		return text
+	}
+	return fmt.Sprintf("document %d has a value that cannot be read: put quotes around values that start with *, { or !", document)
 }

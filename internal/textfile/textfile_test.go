@@ -139,3 +139,11 @@ func TestManifestsKeepTypes(t *testing.T) {
 		t.Errorf("got %s, %v", all, err)
 	}
 }
+
+func TestYAMLErrorsQuoteNoValue(t *testing.T) {
+	for _, value := range []string{"*s3cret", "{{s3cret}}", "!!int s3cret", "s3cret: ["} {
+		if _, err := Manifests([]byte("kind: Secret\npassword: " + value)); err == nil || strings.Contains(err.Error(), "s3cret") {
+			t.Errorf("%s: %v", value, err)
+		}
+	}
+}

@@ -3,6 +3,7 @@
 package validation
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -96,10 +97,11 @@ func (v *Validator) check(ctx context.Context, value map[string]any) field.Error
 	faults := openapi.ValidateCustomResource(nil, value, v.openAPI)
 	faults = append(faults, listtype.ValidateListSetsAndMaps(nil, v.structural, value)...)
 	path := field.NewPath("metadata", "name")
-	if name := (&unstructured.Unstructured{Object: value}).GetName(); name == "" {
+	manifest := &unstructured.Unstructured{Object: value}
+	if name := cmp.Or(manifest.GetName(), manifest.GetGenerateName()); name == "" {
 		faults = append(faults, field.Required(path, ""))
 	} else {
-		for _, message := range apivalidation.NameIsDNSSubdomain(name, false) {
+		for _, message := range apivalidation.NameIsDNSSubdomain(name, manifest.GetName() == "") {
 			faults = append(faults, field.Invalid(path, name, message))
 		}
 	}
