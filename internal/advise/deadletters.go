@@ -1,0 +1,219 @@
+package advise
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/policy"
+)
+
+const (
+	deadLetterExchange = "dead-letter-exchange"
+	deadLetterKey      = "dead-letter-routing-key"
+	// deadLetterName ends the names of the dead-letter queues that remedies and a WorkloadCluster's defaults create.
+	deadLetterName = "dead-letters"
+	// maxKeyMatches bounds the work of matching routing keys against the bindings of exchanges that are not direct.
+	maxKeyMatches = 5_000_000
+)
+
+// route is where a queue sends its dead letters. Without hasKey, each message keeps its routing key.
+type route struct {
+	vhost, exchange, key string
+	hasKey               bool
+}
+
+func (q *queue) deadLetterRoute() (r route, set bool) {
+	r.vhost = q.VHost
+	r.exchange, set = q.settings[deadLetterExchange].(string)
+	r.key, r.hasKey = q.settings[deadLetterKey].(string)
+	return r, set
+}
+
+// deadLetters is the result of following the routes of all queues.
+type deadLetters struct {
+	// broken gives the cause for each route that leads to no queue.
+	broken map[route]string
+	// receivers are the queues that a route can lead to.
+	receivers map[key]bool
+	// approximate: some routing keys were not matched.
+	approximate bool
+}
+
+// routers returns a Router for each vhost, and the number of bindings of each exchange.
+func (c *cluster) routers() (map[string]*policy.Router, map[key]int) {
+	vhosts, bindings := map[string]policy.Vhost{}, map[key]int{}
+	for _, e := range c.After.Exchanges {
+		v := vhosts[e.VHost]
+		v.Exchanges = append(v.Exchanges, broker.Exchange{Name: e.Name, Type: e.Type, Arguments: e.Arguments, Policy: &e.Policy})
+		if p := c.policies[key{e.VHost, e.Policy}]; p != nil {
+			v.Policies = append(v.Policies, *p)
+		}
+		vhosts[e.VHost] = v
+	}
+	for _, b := range c.Bindings {
+		v := vhosts[b.VHost]
+		v.Bindings = append(v.Bindings, b)
+		vhosts[b.VHost] = v
+		bindings[key{b.VHost, b.Source}]++
+	}
+	routers := map[string]*policy.Router{}
+	for name, v := range vhosts {
+		routers[name] = policy.NewRouter(v)
+	}
+	return routers, bindings
+}
+
+func (c *cluster) followDeadLetters() *deadLetters {
+	if c.deadLetters != nil {
+		return c.deadLetters
+	}
+	c.deadLetters = &deadLetters{broken: map[route]string{}, receivers: map[key]bool{}}
+	routers, bindings := c.routers()
+	followed, budget := map[route]bool{}, maxKeyMatches
+	for _, q := range c.queues {
+		r, set := q.deadLetterRoute()
+		router := routers[q.VHost]
+		if !set || router == nil || followed[r] {
+			continue
+		}
+		if e := router.Exchange(r.exchange); r.hasKey && e != nil && e.Type != "direct" {
+			if budget -= bindings[key{r.vhost, r.exchange}]; budget < 0 {
+				c.deadLetters.approximate, r.key, r.hasKey = true, "", false
+			}
+		}
+		if !followed[r] {
+			followed[r] = true
+			c.follow(r, router)
+		}
+	}
+	return c.deadLetters
+}
+
+func (c *cluster) follow(r route, router *policy.Router) {
+	var routingKey *string
+	if r.hasKey {
+		routingKey = &r.key
+	}
+	sure, maybe := router.Routes(r.exchange, routingKey)
+	for _, name := range append(sure, maybe...) {
+		c.deadLetters.receivers[key{r.vhost, name}] = true
+	}
+	switch {
+	case r.exchange == "":
+		if r.hasKey && c.queueByName[key{r.vhost, r.key}] == nil && c.Inputs[Queues].Gap == "" {
+			c.deadLetters.broken[r] = fmt.Sprintf("dead-letter queue %q does not exist", r.key)
+		}
+	case len(sure)+len(maybe) > 0 || c.Inputs[Exchanges].Gap != "":
+	case router.Exchange(r.exchange) == nil:
+		c.deadLetters.broken[r] = fmt.Sprintf("dead-letter exchange %q does not exist", r.exchange)
+	case r.hasKey:
+		c.deadLetters.broken[r] = fmt.Sprintf("exchange %q routes key %q to no queue", r.exchange, r.key)
+	default:
+		c.deadLetters.broken[r] = fmt.Sprintf("exchange %q routes to no queue", r.exchange)
+	}
+}
+
+func (c *cluster) holdsDeadLetters(q *queue) bool {
+	return c.followDeadLetters().receivers[key{q.VHost, q.Name}] || strings.HasSuffix(q.Name, deadLetterName)
+}
+
+func deadLettersUnroutable(c *check) {
+	dead := c.followDeadLetters()
+	if dead.approximate {
+		c.skip("there are too many bindings to match every dead-letter routing key")
+	}
+	var subjects []Subject
+	var changes []change
+	for _, q := range c.configured() {
+		r, set := q.deadLetterRoute()
+		cause, broken := dead.broken[r]
+		if !set || !broken {
+			continue
+		}
+		subjects = append(subjects, q.subject(q.Messages.Value, "%s", cause))
+		if r.exchange != "" && (!r.hasKey || r.key != "") {
+			to := v1alpha1.DeadLetterSpec{Exchange: r.exchange, RoutingKey: r.key,
+				Queue: strings.TrimPrefix(r.exchange, "amq.") + "." + deadLetterName}
+			changes = append(changes, deadLetterTo(q, to))
+		}
+	}
+	c.report(Finding{
+		Severity: Critical, Title: "Dead letters are routed to no queue", Subjects: subjects,
+		Evidence: "The dead-letter exchange of " + count(len(subjects), "queue") +
+			" leads nowhere, so rejected and expired messages are not kept.",
+		Effect: "Dead-lettered messages are kept, and can be inspected and replayed.",
+		Remedy: c.override(changes, "Create the missing exchange, queue or binding."),
+	})
+}
+
+func deadLetterTo(q *queue, to v1alpha1.DeadLetterSpec) change {
+	return change{q, to.Exchange + "\x00" + to.RoutingKey, func(spec *v1alpha1.QueuePolicySpec, definition map[string]any) {
+		delete(definition, deadLetterExchange)
+		delete(definition, deadLetterKey)
+		spec.DeadLetter = &to
+	}}
+}
+
+// withoutDeadLetters visits the permanent queues that have no dead-letter exchange and are not dead-letter queues themselves. visit
+// returns whether to include the queue in the remedy.
+func (c *check) withoutDeadLetters(visit func(*queue) bool) Remedy {
+	var changes []change
+	for _, q := range c.configured() {
+		if q.permanent() && q.Type != broker.Stream && !q.has(deadLetterExchange) && !c.holdsDeadLetters(q) && visit(q) {
+			changes = append(changes, deadLetterTo(q, v1alpha1.DeadLetterSpec{Exchange: deadLetterName, Queue: deadLetterName}))
+		}
+	}
+	return c.override(changes, "Give these queues a dead-letter exchange that leads to a queue, and monitor the length of that queue.")
+}
+
+func ttlDrops(c *check) {
+	var subjects []Subject
+	remedy := c.withoutDeadLetters(func(q *queue) bool {
+		ttl := q.settings["message-ttl"]
+		if ttl != nil {
+			subjects = append(subjects, q.subject(q.Ready.Value, "TTL of %v ms", ttl))
+		}
+		return ttl != nil
+	})
+	c.report(Finding{
+		Severity: Warning, Title: "A TTL drops messages", Subjects: subjects, Remedy: remedy,
+		Evidence: "Expired messages are discarded by " + count(len(subjects), "queue") + " with a message TTL and no dead-letter exchange.",
+		Effect:   "Messages that expire while consumers are unavailable are kept.",
+	})
+}
+
+func noDeadLetters(c *check) {
+	var subjects []Subject
+	remedy := c.withoutDeadLetters(func(q *queue) bool {
+		if q.has("message-ttl") {
+			return false // ttlDrops reports it
+		}
+		detail, weight := "drops rejected messages", 0.0
+		if limit := c.deliveryLimit(q); limit >= 0 {
+			detail, weight = fmt.Sprintf("drops rejected messages, and those over its delivery limit of %d", limit), 1
+		}
+		subjects = append(subjects, q.subject(weight, "%s", detail))
+		return true
+	})
+	c.report(Finding{
+		Severity: Notice, Title: "Queues have no dead-letter exchange", Subjects: subjects, Remedy: remedy,
+		Evidence: "No dead-letter exchange is set for " + count(len(subjects), "durable queue") + ".",
+		Effect:   "A message that consumers cannot process is kept, and can be inspected and replayed.",
+	})
+}
+
+// deliveryLimit is negative for a queue that has none.
+func (c *check) deliveryLimit(q *queue) int64 {
+	if q.Type != broker.Quorum {
+		return -1
+	}
+	for _, value := range []any{q.Arguments["x-delivery-limit"], q.Definition["delivery-limit"]} {
+		if limit, set := value.(int64); set {
+			return limit
+		}
+	}
+	return int64(*cmp.Or(c.Capabilities.DefaultDeliveryLimit, new(-1)))
+}

@@ -1,0 +1,134 @@
+package advise
+
+import (
+	"cmp"
+	"slices"
+)
+
+// rule runs only if every input of needs was read. Gaps in needs and in uses are reported.
+type rule struct {
+	name, group string
+	needs, uses []Input
+	run         func(*check)
+}
+
+// rules are in the order in which findings of equal severity are ranked: measured gains first.
+var rules = []rule{
+	{"prefetch-one", "clients", []Input{Consumers, Queues, Rates}, nil, prefetchOne},
+	{"single-confirms", "clients", []Input{Channels, Rates}, nil, singleConfirms},
+	{"mirror-all", "queues", []Input{Queues, Policies, Nodes}, nil, mirrorAll},
+	{"schedulers", "nodes", []Input{Nodes}, []Input{Runtime}, schedulers},
+	{"memory-headroom", "nodes", []Input{Nodes}, nil, memoryHeadroom},
+	{"disk-headroom", "nodes", []Input{Nodes}, nil, diskHeadroom},
+	{"dead-letters-unroutable", "queues", []Input{Queues, Policies, Exchanges, Bindings}, nil, deadLettersUnroutable},
+	{"unroutable", "clients", []Input{Rates}, []Input{Channels}, unroutable},
+	{"ttl-drops", "queues", []Input{Queues, Policies, Exchanges, Bindings}, nil, ttlDrops},
+	{"no-confirms", "clients", []Input{Channels, Rates}, nil, noConfirms},
+	{"unbounded-backlog", "queues", []Input{Queues, Policies}, nil, unboundedBacklog},
+	{"cpu-throttling", "nodes", []Input{Nodes}, []Input{Runtime}, cpuThrottling},
+	{"run-queue", "nodes", []Input{Nodes}, []Input{Runtime}, runQueue},
+	{"cpu-headroom", "nodes", []Input{Nodes}, []Input{Runtime}, cpuHeadroom},
+	{"wal-size", "nodes", []Input{Nodes, Queues}, nil, walSize},
+	{"open-files", "nodes", []Input{Nodes}, nil, openFiles},
+	{"connection-limit", "nodes", []Input{Nodes, Connections}, []Input{Limits}, connectionLimit},
+	{"polling", "clients", []Input{Queues, Rates}, nil, polling},
+	{"prefetch-unlimited", "clients", []Input{Consumers, Channels, Queues}, nil, prefetchUnlimited},
+	{"connection-churn", "clients", nil, []Input{Connections}, connectionChurn},
+	{"channel-churn", "clients", nil, []Input{Channels}, channelChurn},
+	{"connection-leak", "clients", []Input{Connections}, nil, connectionLeak},
+	{"channel-leak", "clients", []Input{Channels, Rates}, nil, channelLeak},
+	{"skipped-policy", "queues", []Input{Queues, Policies}, nil, skippedPolicy},
+	{"leader-imbalance", "nodes", []Input{Nodes, Queues}, nil, leaderImbalance},
+	{"even-nodes", "nodes", []Input{Nodes}, nil, evenNodes},
+	{"mirrored-queues", "queues", []Input{Queues}, nil, mirroredQueues},
+	{"global-qos", "clients", []Input{Channels}, nil, globalQoS},
+	{"deprecated-features", "queues", []Input{Queues}, []Input{Deprecated}, deprecatedFeatures},
+	{"no-dead-letters", "queues", []Input{Queues, Policies, Exchanges, Bindings}, nil, noDeadLetters},
+	{"large-messages", "queues", []Input{Queues}, []Input{Runtime}, largeMessages},
+	{"wide-fanout", "queues", []Input{Exchanges, Rates}, nil, wideFanout},
+	{"mixed-classes", "classes", []Input{Histories}, nil, mixedClasses},
+}
+
+// RuleNames lists all rules.
+func RuleNames() (names []string) {
+	for _, r := range rules {
+		names = append(names, r.name)
+	}
+	return names
+}
+
+// Evaluate runs all rules.
+func Evaluate(o *Observation, target Target) Report {
+	report := Report{
+		Cluster: o.Cluster, Version: o.Version, SampledAt: o.After.Totals.At.UTC(),
+		SampleSeconds: o.After.Totals.At.Sub(o.Before.Totals.At).Seconds(),
+		Findings:      []Finding{}, NotChecked: []Gap{}, Passed: []string{},
+	}
+	cluster := index(o, target)
+	for _, r := range rules {
+		c := r.evaluate(cluster)
+		report.Findings = append(report.Findings, c.findings...)
+		for _, reason := range c.gaps {
+			report.addGap(r.name, reason)
+		}
+		if len(c.findings)+len(c.gaps) == 0 {
+			report.Passed = append(report.Passed, r.name)
+		}
+	}
+	slices.SortStableFunc(report.Findings, func(a, b Finding) int { return a.Severity.rank() - b.Severity.rank() })
+	return report
+}
+
+func (r *Report) addGap(rule, reason string) {
+	i := slices.IndexFunc(r.NotChecked, func(g Gap) bool { return g.Reason == reason })
+	if i < 0 {
+		i, r.NotChecked = len(r.NotChecked), append(r.NotChecked, Gap{Reason: reason})
+	}
+	r.NotChecked[i].Rules = append(r.NotChecked[i].Rules, rule)
+}
+
+func (r rule) evaluate(cluster *cluster) *check {
+	c := &check{cluster: cluster, rule: r}
+	for _, input := range r.needs {
+		if coverage := c.Inputs[input]; !coverage.Read {
+			c.skip(cmp.Or(coverage.Gap, "the "+string(input)+" were not read"))
+			return c
+		}
+	}
+	for _, input := range slices.Concat(r.needs, r.uses) {
+		if gap := c.Inputs[input].Gap; gap != "" {
+			c.skip(gap)
+		}
+	}
+	r.run(c)
+	return c
+}
+
+// check is the run of one rule.
+type check struct {
+	*cluster
+	rule     rule
+	findings []Finding
+	gaps     []string
+}
+
+// skip records that something could not be checked.
+func (c *check) skip(reason string) {
+	if !slices.Contains(c.gaps, reason) {
+		c.gaps = append(c.gaps, reason)
+	}
+}
+
+// report records a finding, unless it has no subjects.
+func (c *check) report(f Finding) {
+	if len(f.Subjects) == 0 {
+		return
+	}
+	slices.SortFunc(f.Subjects, func(a, b Subject) int {
+		return cmp.Or(cmp.Compare(b.weight, a.weight), cmp.Compare(a.VHost, b.VHost), cmp.Compare(a.Name, b.Name),
+			cmp.Compare(a.Detail, b.Detail))
+	})
+	f.Rule, f.Group, f.SubjectCount = c.rule.name, c.rule.group, len(f.Subjects)
+	f.Subjects = slices.Clone(f.Subjects[:min(len(f.Subjects), MaxSubjects)])
+	c.findings = append(c.findings, f)
+}

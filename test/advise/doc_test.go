@@ -1,0 +1,2 @@
+// Package advise_test provokes every rule of warren advise on real brokers. Its tests have the build tag broker.
+package advise_test
