@@ -21,6 +21,8 @@ type exitError struct {
 
 func (e exitError) Error() string { return e.text }
 
+func (e exitError) ExitCode() int { return e.code }
+
 func benchCompareCommand() *cobra.Command {
 	var threshold string
 	var across, asJSON bool

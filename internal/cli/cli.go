@@ -39,9 +39,9 @@ func Run(buildVersion string, crds fs.FS, commandLine []string) int {
 	program.SetArgs(args)
 	if err := program.ExecuteContext(untilSignalled(args)); err != nil {
 		code := 1
-		var exit exitError
+		var exit interface{ ExitCode() int }
 		if errors.As(err, &exit) {
-			code = exit.code
+			code = exit.ExitCode()
 		}
 		if err.Error() != "" {
 			fmt.Fprintf(os.Stderr, "%s: %s\n", program.DisplayName(), printable.Text(err.Error()))
@@ -62,7 +62,7 @@ Under the name kubectl-warren this program is a plugin of kubectl, which looks a
 		SilenceErrors: true,
 		Version:       programVersion(),
 	}
-	root.AddCommand(managerCommand(), benchCommand(), planCommand(), detachCommand())
+	root.AddCommand(managerCommand(), benchCommand(), adviseCommand(), planCommand(), detachCommand())
 	return root
 }
 

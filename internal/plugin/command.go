@@ -76,7 +76,7 @@ Clusters are named as in "kubectl get wlc". Each command uses your own rights in
 		f.Hidden = f.Name != "namespace" && f.Name != "context" && f.Name != "kubeconfig"
 	})
 	root.AddCommand(s.statusCommand(), s.logsCommand(), s.manageCommand(), s.credentialsCommand(), s.approveCommand(),
-		s.restartCommand(), s.pauseCommand(), s.resumeCommand(), s.debugCommand())
+		s.restartCommand(), s.pauseCommand(), s.resumeCommand(), s.debugCommand(), s.adviseCommand())
 	return root
 }
 
