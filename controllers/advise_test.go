@@ -26,8 +26,8 @@ func TestRemediesAreAccepted(t *testing.T) {
 	cluster.Spec.Paused = true
 	cluster.Spec.Erlang.Schedulers = v1alpha1.SchedulersSpec{Mode: v1alpha1.SchedulersFixed, Count: new(int32(72))}
 	must(t, kube.Create(t.Context(), cluster))
-	managed := advise.Target{
-		Cluster: cluster.Name, Namespace: namespace, CPUs: 0.5, MemoryBytes: 4 << 30, VolumeBytes: cluster.Spec.Storage.Size.Value(),
+	managed := advise.Target{ // with the CPU quota of the recordings
+		Cluster: cluster.Name, Namespace: namespace, CPUs: 0.08, MemoryBytes: 4 << 30, VolumeBytes: cluster.Spec.Storage.Size.Value(),
 		MaxConnections: 5,
 	}
 	strictly := client.WithFieldValidation(client.NewDryRunClient(kube), "Strict")
