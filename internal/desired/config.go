@@ -64,7 +64,7 @@ func configMap(in Input) *corev1.ConfigMap {
 func filesOf(in Input) files {
 	spec := in.Cluster.Spec
 	out := files{
-		keyConfig:  render(withLines(in.Capabilities, without(config(in), in.Lines), spec.Config)),
+		keyConfig:  render(withLines(in.Capabilities, without(config(in), in.Lines), effectiveConfig(in.Cluster))),
 		keyPlugins: pluginsFile(plugins(spec)),
 	}
 	if spec.AdvancedConfig != "" {
@@ -184,14 +184,15 @@ func withLines(c broker.Capabilities, lines []broker.ConfigLine, further []v1alp
 }
 
 // configFaults says which plugins and lines of the spec the version does not take.
-func configFaults(spec v1alpha1.WorkloadClusterSpec, c broker.Capabilities) []string {
+func configFaults(cluster *v1alpha1.WorkloadCluster, c broker.Capabilities) []string {
 	var faults []string
+	spec := cluster.Spec
 	for _, name := range spec.Plugins {
 		if fault := c.PluginFault(name); fault != "" {
 			faults = append(faults, "plugins: "+fault)
 		}
 	}
-	for _, line := range spec.Config {
+	for _, line := range effectiveConfig(cluster) {
 		if fault := c.ConfigFault(line.Key, plugins(spec), line.Unchecked); fault != "" {
 			faults = append(faults, "config: "+fault)
 		}

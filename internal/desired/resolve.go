@@ -31,7 +31,7 @@ func Resolve(c *v1alpha1.WorkloadCluster, template string) (Resolved, []string) 
 	if err != nil {
 		faults = append(faults, err.Error())
 	} else {
-		faults = append(faults, configFaults(c.Spec, resolved.Capabilities)...)
+		faults = append(faults, configFaults(c, resolved.Capabilities)...)
 	}
 	if d := c.Spec.Defaults; err == nil && d != nil && d.QueueType == v1alpha1.DefaultQuorum && !resolved.Capabilities.DefaultQueueType {
 		faults = append(faults, fmt.Sprintf("defaults.queueType Quorum needs RabbitMQ 3.11.1 or later, and this is %s: leave it out, and have clients say x-queue-type",

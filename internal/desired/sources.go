@@ -177,6 +177,9 @@ func SourceLines(spec v1alpha1.WorkloadClusterSpec, c broker.Capabilities, sourc
 			faultOf = c.SecretConfigFault
 		}
 		read, wrong := source.lines(c)
+		read = slices.DeleteFunc(read, func(line broker.ConfigLine) bool {
+			return Repeats(&v1alpha1.WorkloadCluster{Spec: spec}, line.Key, line.Value)
+		})
 		for _, line := range read {
 			if fault := faultOf(line.Key, plugins(spec), spec.ConfigFrom[i].Unchecked); fault != "" {
 				wrong = append(wrong, fault)
