@@ -1,0 +1,213 @@
+// Package convert turns the description of a RabbitMQ cluster that something else runs into Warren's manifests. It is pure.
+//
+// The input is a tree of nodes. Reading a node does not consume it; only a Note about it does, and every node that is left at the end
+// gets a Note too. So no field is dropped silently. Notes name fields and never quote free text, which may hold a password.
+package convert
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/object"
+	"github.com/warren-mq/warren/internal/printable"
+)
+
+// Document is one input: a Kubernetes object or chart values in JSON, or else the text of a rabbitmq.conf.
+type Document struct {
+	// File names it in notes.
+	File string
+	JSON []byte
+	Conf string
+}
+
+// Chart is a Helm chart whose values can be converted.
+type Chart string
+
+// The charts.
+const (
+	Bitnami      Chart = "bitnami"
+	CloudPirates Chart = "cloudpirates"
+)
+
+// Options are what the documents do not specify. All but Admit are optional.
+type Options struct {
+	// Name and Class of the WorkloadCluster.
+	Name, Class string
+	// Namespace of the old cluster, if its documents have none, and TargetNamespace of the new one.
+	Namespace, TargetNamespace string
+	// Version of RabbitMQ for the new cluster.
+	Version string
+	// Chart of the values, the name of its Release, and the AppVersion of RabbitMQ that it runs by default.
+	Chart               Chart
+	Release, AppVersion string
+	// Admit decodes a manifest of a resource (as "workloadclusters") with the defaults of its schema, or returns why it is invalid.
+	Admit func(resource string, manifest []byte, into any) error
+}
+
+// Manifest is an object of the output.
+type Manifest = object.Object
+
+// Result holds the manifests, and a Note for every field of the input.
+type Result struct {
+	Objects []Manifest
+	Notes   []Note
+}
+
+// Blocked reports whether the manifests must not be applied as they are.
+func (r Result) Blocked() bool {
+	return slices.ContainsFunc(r.Notes, func(n Note) bool { return n.Outcome == Blocker })
+}
+
+// MaxClusters is the limit of clusters in one conversion.
+const MaxClusters = 100
+
+// inputs are the documents by what they are.
+type inputs struct {
+	clusters, topology, others, confs []*node
+	// values of all files, merged as Helm does.
+	values *node
+}
+
+// Convert converts every cluster of the documents. An error means that the documents or options are unusable.
+func Convert(documents []Document, options Options) (Result, error) {
+	if err := options.check(); err != nil {
+		return Result{}, err
+	}
+	in, err := classify(documents)
+	if err != nil {
+		return Result{}, err
+	}
+	conversions, err := in.start(options)
+	if err != nil {
+		return Result{}, err
+	}
+	var out Result
+	var rest ledger
+	for _, root := range in.topology {
+		if i := slices.IndexFunc(conversions, func(c *conversion) bool { return c.owns(root, len(conversions) == 1) }); i >= 0 {
+			conversions[i].topology = append(conversions[i].topology, root)
+		} else {
+			rest.note(NotCarried, root, "its rabbitmqClusterReference names no cluster of the input")
+		}
+	}
+	for _, root := range in.others {
+		rest.note(NotCarried, root, "this Kind is not converted: keep the object if the new cluster or your applications need it")
+	}
+	for _, c := range conversions {
+		out.Objects = append(out.Objects, c.finish()...)
+		out.Notes = append(out.Notes, c.notes...)
+	}
+	out.Notes = append(out.Notes, rest.notes...)
+	return out, distinct(out.Objects)
+}
+
+func (o Options) check() error {
+	if o.Chart != "" && o.Chart != Bitnami && o.Chart != CloudPirates {
+		return fmt.Errorf("--chart %q is neither %s nor %s", o.Chart, Bitnami, CloudPirates)
+	}
+	for _, flag := range [][2]string{{"name", o.Name}, {"class", o.Class}} {
+		if flag[1] != "" && flag[1] != shortLabel(flag[1], maxName) {
+			return fmt.Errorf("--%s must be a DNS label of at most %d characters that begins with a letter", flag[0], maxName)
+		}
+	}
+	if reservedClass(o.Class) {
+		return errors.New("--class cannot be old or end with -old: applications find the previous cluster by such names")
+	}
+	if o.Version == "" {
+		return nil
+	}
+	version, err := broker.ParseVersion(o.Version)
+	if err == nil {
+		_, err = broker.CapabilitiesOf(version)
+	}
+	if err != nil {
+		return fmt.Errorf("--rabbitmq-version: %w", err)
+	}
+	return nil
+}
+
+func classify(documents []Document) (in inputs, err error) {
+	for _, d := range documents {
+		if d.JSON == nil {
+			in.confs = append(in.confs, &node{source: d.File, value: d.Conf})
+			continue
+		}
+		root, err := parse(d.File, d.JSON)
+		if err != nil {
+			return in, err
+		}
+		kind := root.get("kind").text()
+		if kind == "" {
+			in.values = merge(in.values, root)
+			continue
+		}
+		name := root.get("metadata.name").text()
+		root.rename(kind + " " + strings.TrimPrefix(root.get("metadata.namespace").text()+"/"+name, "/"))
+		switch group, _, _ := strings.Cut(root.get("apiVersion").text(), "/"); {
+		case kind == "RabbitmqCluster" && len(validation.IsDNS1123Subdomain(name)) > 0:
+			return in, fmt.Errorf("%s: a RabbitmqCluster has no metadata.name that is valid in Kubernetes", d.File)
+		case kind == "RabbitmqCluster":
+			in.clusters = append(in.clusters, root)
+		case group == "rabbitmq.com":
+			in.topology = append(in.topology, root)
+		default:
+			in.others = append(in.others, root)
+		}
+	}
+	return in, nil
+}
+
+// start reads the clusters. A rabbitmq.conf belongs to the only cluster, or describes one by itself.
+func (in inputs) start(options Options) ([]*conversion, error) {
+	if len(in.clusters) > MaxClusters {
+		return nil, fmt.Errorf("the input has %d clusters, and the limit is %d", len(in.clusters), MaxClusters)
+	}
+	known := knownPasswords(slices.Concat(in.clusters, in.others, in.confs, []*node{in.values}))
+	var out []*conversion
+	for _, root := range in.clusters {
+		out = append(out, fromOperator(root, options, known))
+	}
+	if in.values != nil {
+		c, err := fromChart(in.values, options, known)
+		if err != nil {
+			return nil, err
+		}
+		out = append(out, c)
+	}
+	switch {
+	case len(out) == 0 && len(in.confs) == 0:
+		found := "nothing"
+		if other := first(slices.Concat(in.others, in.topology)...); other != nil {
+			found = printable.Line(other.source)
+		}
+		return nil, fmt.Errorf("the input has no RabbitmqCluster, chart values or rabbitmq.conf: found %s", found)
+	case len(out) == 0:
+		out = append(out, fromConf(in.confs[0].source, options, known))
+	case len(out) > 1 && (len(in.confs) > 0 || options.Name != ""):
+		return nil, fmt.Errorf("the input has %d clusters, but --name and a rabbitmq.conf apply to one: convert them separately", len(out))
+	}
+	for _, conf := range in.confs {
+		out[0].roots = append(out[0].roots, conf)
+		out[0].readConf(conf)
+	}
+	return out, nil
+}
+
+// distinct rejects two objects of one name: applying the second would overwrite the first.
+func distinct(objects []Manifest) error {
+	seen := map[string]bool{}
+	for _, o := range objects {
+		key := fmt.Sprintf("%s %s/%s", o.GetObjectKind().GroupVersionKind().Kind, cmp.Or(o.GetNamespace(), "default"), o.GetName())
+		if seen[key] {
+			return fmt.Errorf("two objects of the input would both become %s: remove or rename one", printable.Line(key))
+		}
+		seen[key] = true
+	}
+	return nil
+}

@@ -1,0 +1,103 @@
+package convert
+
+import (
+	"cmp"
+	"encoding/json"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/policy"
+)
+
+var policyTargets = map[string]v1alpha1.PolicyTarget{
+	"all": v1alpha1.TargetAll, "queues": v1alpha1.TargetQueues, "exchanges": v1alpha1.TargetExchanges, "streams": v1alpha1.TargetStreams,
+	"classic_queues": v1alpha1.TargetClassicQueues, "quorum_queues": v1alpha1.TargetQuorumQueues,
+}
+
+// policy keeps the definition as it is: the typed fields of a QueuePolicy have other defaults, such as for the overflow.
+func (c *conversion) policy(object *node) []Manifest {
+	spec := object.get("spec")
+	if why := c.hazard(spec.get("definition")); why != "" {
+		c.note(NotCarried, object, "%s", why)
+		return nil
+	}
+	definition := c.policyDefinition(spec.get("definition"))
+	if definition == nil {
+		c.note(NotCarried, object, "its definition has no key that RabbitMQ %s supports", c.can.Version)
+		return nil
+	}
+	p := &v1alpha1.QueuePolicy{TypeMeta: typeMeta("QueuePolicy")}
+	p.Name, p.Namespace = object.get("metadata.name").text(), object.get("metadata.namespace").text()
+	c.identity(object, "the QueuePolicy "+p.Name)
+	p.Spec = v1alpha1.QueuePolicySpec{
+		ClusterRef:  &v1alpha1.PolicyClusterReference{Name: c.cluster.Name},
+		PolicyName:  c.name(spec.get("name"), "spec.policyName"),
+		VHost:       cmp.Or(c.name(spec.get("vhost"), "spec.vhost"), "/"),
+		Pattern:     c.name(spec.get("pattern"), "spec.pattern"),
+		Priority:    *cmp.Or(c.integer(spec.get("priority"), "spec.priority"), new(int32(0))),
+		ApplyTo:     policyTargets[cmp.Or(c.name(spec.get("applyTo"), "spec.applyTo"), "all")],
+		Replication: v1alpha1.ReplicationSpec{Mode: v1alpha1.ReplicationNone},
+		Definition:  definition,
+	}
+	if pattern := spec.get("pattern"); pattern != nil && pattern.value == "" { // it matches every name
+		p.Spec.Pattern = ".*"
+		c.note(Carried, pattern, "spec.pattern")
+	}
+	if p.Spec.ApplyTo == "" {
+		c.note(Blocker, spec.get("applyTo"), "it must be queues, classic_queues, quorum_queues, streams, exchanges or all")
+	}
+	c.carryKeys("spec.clusterRef", spec.get("rabbitmqClusterReference"), "name", "namespace")
+	if p.Namespace == "" || p.Namespace == c.old.namespace || c.cluster.Namespace == "" {
+		p.Namespace = cmp.Or(c.cluster.Namespace, p.Namespace)
+	} else if p.Namespace != c.cluster.Namespace {
+		p.Spec.ClusterRef.Namespace = c.cluster.Namespace
+		c.spec.Access.PolicyNamespaces = appendNew(c.spec.Access.PolicyNamespaces, p.Namespace)
+	}
+	c.acceptPolicy(p, spec.get("definition"))
+	return []Manifest{p}
+}
+
+// policyDefinition is nil if no key is left.
+func (c *conversion) policyDefinition(n *node) *runtime.RawExtension {
+	keys := map[string]any{}
+	for _, key := range n.entries() {
+		if strings.HasPrefix(key.key, "ha-") && !c.can.MirroredQueues {
+			c.note(NotCarried, key, "RabbitMQ %s has no mirrored queues: set queueType: Quorum in the ClusterSplit", c.can.Version)
+			continue
+		}
+		keys[key.key] = key.plain()
+		c.note(Carried, key, "spec.definition")
+	}
+	raw, err := json.Marshal(keys)
+	if err != nil || len(keys) == 0 {
+		return nil
+	}
+	return &runtime.RawExtension{Raw: raw}
+}
+
+// acceptPolicy sets the confirmations that Warren requires for what the old policy already does, and reports each.
+func (c *conversion) acceptPolicy(p *v1alpha1.QueuePolicy, definition *node) {
+	if mode := definition.get("ha-mode"); c.can.MirroredQueues && slices.Contains([]string{"all", "nodes"}, mode.text()) {
+		p.Spec.AcceptMirrorAll = true
+		c.note(Action, mode, "acceptMirrorAll is set to keep it: check any node names, and consider replication mode HATwo instead")
+	}
+	rendered, err := policy.Render(p, c.can)
+	if err != nil {
+		c.note(Blocker, definition, "%v", err)
+		return
+	}
+	for _, refusal := range policy.DangersOf(p, rendered, policy.Vhost{Name: p.Spec.VHost, Capabilities: c.can, Counted: true}).Refusals {
+		switch {
+		case refusal.Reason == v1alpha1.ReasonNeedsAcceptDataLoss && !p.Spec.AcceptDataLoss:
+			p.Spec.AcceptDataLoss = true
+			c.note(Action, definition, "acceptDataLoss is set, because this policy drops messages or queues: "+
+				"check that you still want that")
+		case refusal.Reason == v1alpha1.ReasonNeedsRollout:
+			p.Spec.Rollout = &v1alpha1.RolloutSpec{}
+			c.note(Changed, definition, "spec.rollout is set, which Warren requires for a limit on every queue of a vhost")
+		}
+	}
+}
