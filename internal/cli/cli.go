@@ -62,7 +62,7 @@ Under the name kubectl-warren this program is a plugin of kubectl, which looks a
 		SilenceErrors: true,
 		Version:       programVersion(),
 	}
-	root.AddCommand(managerCommand(), benchCommand(), adviseCommand(), planCommand(), detachCommand())
+	root.AddCommand(managerCommand(), benchCommand(), adviseCommand(), planCommand(), convertCommand(), detachCommand())
 	return root
 }
 

@@ -1,0 +1,50 @@
+package cli
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+)
+
+func TestConvertCommand(t *testing.T) {
+	const cluster = "{apiVersion: rabbitmq.com/v1beta1, kind: RabbitmqCluster, metadata: {name: mq}, spec: {image: 'rabbitmq:%s'}}"
+	version := func(v string) string { return strings.Replace(cluster, "%s", v, 1) }
+	for _, c := range []struct {
+		name, stdin, args string
+		code              int
+		out, log          string
+	}{
+		{"file", "", "../convert/testdata/operator.yaml", 0, "kind: QueuePolicy", "Not carried over"},
+		{"verbose", version("4.1"), "- -v", 0, "kind: ClusterSplit", "Carried over"},
+		{"list", "{kind: List, items: [" + version("4.1") + "]}", "-", 0, "name: mq-warren", ""},
+		{"blocker", version("3.9"), "-", 1, "kind: WorkloadCluster", "RabbitMQ 3.9 is not supported"},
+		{"rabbitmq.conf", "\ufeff# a\r\n\r\nheartbeat = 30\r\n", "-", 0, "key: heartbeat", ""},
+		{"additional rabbitmq.conf", "heartbeat = 17", "../convert/testdata/bitnami.yaml -", 0, `value: "17"`, ""},
+		{"helm get values", "USER-SUPPLIED VALUES:\nreplicaCount: 3\n", "- --chart bitnami", 0, "replicas: 3", ""},
+		{"default values", "USER-SUPPLIED VALUES:\nnull\n", "- --chart cloudpirates", 0, "replicas: 1", ""},
+		{"no input", "", "", 2, "", "name a file"},
+		{"empty", "# nothing\n", "-", 2, "", "standard input is empty"},
+		{"missing file", "", "absent.yaml", 2, "", "absent.yaml"},
+		{"unknown flag", "", "--colour", 2, "", "--colour"},
+		{"syntax", "a: b\n  c: hunter2\n", "-", 2, "", "line 2"},
+		{"password read as an alias", "password: *hunter2\n", "-", 2, "", "quote the values"},
+		{"template", "password: {{ hunter2 }}\n", "-", 2, "", "render it first"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			var out, log bytes.Buffer
+			command := rootCommand()
+			command.SetIn(strings.NewReader(c.stdin))
+			command.SetOut(&out)
+			command.SetErr(&log)
+			command.SetArgs(strings.Fields("convert " + c.args))
+			err := command.ExecuteContext(t.Context())
+			if err != nil {
+				log.WriteString(err.Error())
+			}
+			if codeOf(err) != c.code || !strings.Contains(out.String(), c.out) || !strings.Contains(log.String(), c.log) ||
+				(c.code == 2 && out.Len() > 0) || strings.Contains(out.String()+log.String(), "hunter2") {
+				t.Errorf("exit code %d, output:\n%s\n%s", codeOf(err), &out, &log)
+			}
+		})
+	}
+}
