@@ -132,7 +132,11 @@ func (s *subject) vhost(t *testing.T, client broker.Client, suffix string) strin
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		if err := client.DeleteVHost(context.Background(), name); err != nil && !broker.IsNotFound(err) {
+		err := client.DeleteVHost(context.Background(), name)
+		for tries := 1; tries < 5 && broker.KindOf(err) == broker.Unavailable; tries++ { // many queues take minutes on a loaded machine
+			err = client.DeleteVHost(context.Background(), name)
+		}
+		if err != nil && !broker.IsNotFound(err) {
 			t.Errorf("clean up: %v", err)
 		}
 	})

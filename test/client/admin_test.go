@@ -138,7 +138,7 @@ func (a admin) cut(t *testing.T, name string, times int) int {
 		end,
 		Cut = fun(Pause) ->
 			timer:sleep(Pause),
-			length([rabbit_networking:close_connection(P, "cut by a test") || P <- rabbit_networking:connections(), Mine(P)])
+			length([catch rabbit_networking:close_connection(P, "cut by a test") || P <- rabbit_networking:connections(), Mine(P)])
 		end,
 		lists:sum([Cut(1000 * min(N, 1)) || N <- lists:seq(0, %d)]).`, name, times-1))
 	n, err := strconv.Atoi(strings.TrimSpace(out))
