@@ -159,6 +159,13 @@ linters:
              github.com/warren-mq/warren/internal/bench, github.com/warren-mq/warren/internal/numbers, github.com/warren-mq/warren/internal/textfile]
           deny:
             - {pkg: math/rand, desc: "chance is an argument here"}
+        # The rules and reports of advise are as pure, and write manifests and a page.
+        pure-advise:
+          files: ["${base-path}/internal/advise/*.go", "${base-path}/internal/advise/report/**", "!$test"]
+          allow:
+            [bytes, cmp, crypto/sha256, embed, encoding, fmt, html/template, maps, math$, regexp, slices, strconv, strings, time, unicode,
+             k8s.io/apimachinery/pkg, sigs.k8s.io/yaml, github.com/warren-mq/warren/api, github.com/warren-mq/warren/internal/advise$,
+             github.com/warren-mq/warren/internal/broker$, github.com/warren-mq/warren/internal/numbers, github.com/warren-mq/warren/internal/policy$]
         # nodeops is as pure, and fills in its embedded scripts.
         pure-nodeops:
           files: ["${base-path}/internal/nodeops/**", "!$test"]
@@ -323,6 +330,7 @@ linters:
           files: ["$all", "!$test", "!${base-path}/internal/broker/brokertest/**", "!${base-path}/test/**"]
           deny:
             - {pkg: github.com/warren-mq/warren/internal/broker/brokertest, desc: "the in-memory broker is for tests"}
+            - {pkg: github.com/warren-mq/warren/internal/advise/advisetest, desc: "recordings are for tests"}
         client-no-fakes:
           list-mode: lax
           files: ["$all", "!$test", "!${base-path}/client/clienttest/**", "!${base-path}/test/**"]
@@ -371,7 +379,7 @@ linters:
     rules:
       # Who may have a clock: all but the pure packages.
       - linters: [forbidigo]
-        path-except: ^(internal/(tuning|desired|nodeops|gate|policy|definitions|split|migration|bench|object|status|schedule|numbers|plugin/page)|client/(envelope|internal/(adapt|ring)))/|^controllers/[^/]+/[^/]*status\.go$
+        path-except: ^(internal/(tuning|desired|nodeops|gate|policy|definitions|split|migration|bench|object|status|schedule|numbers|plugin/page)|client/(envelope|internal/(adapt|ring)))/|^internal/advise/(report/)?[^/]+\.go$|^controllers/[^/]+/[^/]*status\.go$
         text: pure packages have no clock
       - linters: [forbidigo]
         path: ^(hack|test|internal/cli)/|_test\.go$
