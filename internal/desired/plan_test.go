@@ -191,7 +191,7 @@ func TestAdditionsOfOthersAreLeftAlone(t *testing.T) {
 
 // E6: a field that differs from what is wanted is put back.
 func TestDriftIsPutBack(t *testing.T) {
-	statefulSet, client, nodes := object.Key{Kind: "StatefulSet", Name: "runtime"}, object.Key{"Service", "runtime"}, object.Key{"Service", "runtime-nodes"}
+	statefulSet, client, nodes := object.Key{Kind: "StatefulSet", Name: "runtime"}, object.Key{Kind: "Service", Name: "runtime"}, object.Key{Kind: "Service", Name: "runtime-nodes"}
 	pod := func(o object.Object) *corev1.PodSpec { return &o.(*appsv1.StatefulSet).Spec.Template.Spec }
 	for _, c := range []struct {
 		name  string
