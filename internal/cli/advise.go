@@ -63,7 +63,8 @@ to every vhost.
 	flags := command.Flags()
 	flags.StringSliceVar(&f.prometheus, "prometheus", nil, "Prometheus endpoint of each node, as http://HOST:15692")
 	flags.StringArrayVar(&f.pids, "pid", nil, "NODE=PID: a node on this machine, for its CPU limit and throttling")
-	flags.StringArrayVar(&f.cgroups, "cgroup", nil, "NODE=DIRECTORY: the same, by its cgroup (v2)")
+	flags.StringArrayVar(&f.cgroups, "cgroup", nil,
+		"NODE=DIRECTORY: the cgroup (v2) of a node on this machine, for its CPU limit and throttling")
 	flags.StringVar(&f.cpus, "cpus", "", "CPUs that each node may use, as 8 or 500m")
 	flags.StringVar(&f.walSize, "wal-size", "", "raft.wal_max_size_bytes of the nodes, as 512Mi")
 	flags.Int64Var(&f.target.MaxConnections, "max-connections", 0, "connection_max of the nodes")

@@ -95,6 +95,10 @@ func (c *conversion) applyWatermark() {
 		return
 	}
 	c.carry("spec.memory.highWatermark", from)
+	if from == absolute.from {
+		c.remark(Changed, "memory alarm", "it is at %.0f MiB as before, but is now a fraction of the memory limit: adjust "+
+			"spec.memory.highWatermark if you change spec.resources.limits.memory", alarm/mebi)
+	}
 }
 
 func (c *conversion) applyDiskLimit() {

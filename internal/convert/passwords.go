@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-const secretWords = `passw|passphrase|pass\b|pass_|pwd|bindpw|_pw\b|secret|token|credential|cookie|` +
+const secretWords = `passw|passphrase|pass\b|pass_|pwd|bindpw|(\b|_)pw\b|secret|token|credential|cookie|` +
 	`(private|access|api|signing|license)[-_.]?key|authorization|webhook|dsn\b`
 
 var (
@@ -15,7 +15,7 @@ var (
 	harmlessName = regexp.MustCompile(`(?i)(_endpoint|_module|_cache|_path|file|secretName|Class)$`)
 	// secretForm is a password in an address, an assignment, a key in PEM or an HTTP header.
 	secretForm = regexp.MustCompile(`(?i)://[^/\s]*@|\w:\S+@\w|(` + secretWords + `)\w*\\?["']?\s*[=:,]\s*\S|[?&](key|sig)=|` +
-		`PRIVATE KEY|\b(bearer|basic) \S{8}`)
+		`PRIVATE KEY|\b(bearer|basic) \S{8}|^(bearer|basic) \S+$|://hooks\.`)
 	// secretCommand takes a password without naming it.
 	secretCommand = regexp.MustCompile(`add_user|authenticate_user|rabbitmqadmin|(^|\s)(-\w*u|--user)[\s=]*\S+:\S|(^|\s)-[pPw]\s*[^/\s]`)
 	variable      = regexp.MustCompile(`\$[({]?\w+[)}]?`)

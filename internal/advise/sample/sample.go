@@ -97,7 +97,12 @@ const noStatistics = "the broker's management statistics are disabled"
 
 func (o *session) reading(ctx context.Context, r *advise.Reading) error {
 	overview, err := o.overview(ctx, &r.Totals)
-	if err != nil {
+	switch {
+	case broker.KindOf(err) == broker.Unauthorized:
+		return fmt.Errorf("%w; check the user name and the password, and that the user has the monitoring or administrator tag", err)
+	case err != nil && ctx.Err() == nil:
+		return fmt.Errorf("%w; check that the URL is that of RabbitMQ's management API", err)
+	case err != nil:
 		return err
 	}
 	if r.Nodes, err = o.nodes(ctx, overview); err != nil {
