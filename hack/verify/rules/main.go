@@ -232,7 +232,8 @@ type finding struct {
 // lint runs the linters of architecture on the planted packages and answers with the findings by file.
 func lint(linter, dir string, planted map[string]plant) (map[string][]finding, error) {
 	args := []string{"run", "--enable-only", "depguard,forbidigo", "--output.json.path", "stdout", "--show-stats=false",
-		"--issues-exit-code", "0", "--max-issues-per-linter", "0", "--max-same-issues", "0", "--allow-parallel-runners"}
+		"--issues-exit-code", "0", "--max-issues-per-linter", "0", "--max-same-issues", "0", "--allow-parallel-runners",
+		"--uniq-by-line=false"} // an import can break several rules
 	packages := map[string]bool{}
 	for file := range planted {
 		packages["./"+filepath.Dir(file)] = true
