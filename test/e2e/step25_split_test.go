@@ -77,10 +77,8 @@ func TestSplitIsPlannedFromARunningCluster(t *testing.T) {
 		return "", nil
 	})
 	in := condition(s, s.Status.Conditions, v1alpha1.ConditionExecutable)
-	for _, reason := range []string{"UnsupportedArgument (1 queue: " + priorities, "ShovelPluginMissing (1 cluster: " + runtime.cluster} {
-		if !strings.Contains(in, reason) {
-			t.Errorf("%q is not in the way: %s", reason, in)
-		}
+	if reason := "ShovelPluginMissing (1 cluster: " + runtime.cluster; !strings.Contains(in, reason) {
+		t.Errorf("%q is not in the way: %s", reason, in)
 	}
 	plan := wholePlan(t, s)
 	queues, err := legacy.rabbit().Queues(t.Context())
@@ -91,6 +89,9 @@ func TestSplitIsPlannedFromARunningCluster(t *testing.T) {
 		t.Errorf("the plan has %d queues, the broker %d", len(plan.Queues), len(queues))
 	}
 	for _, q := range plan.Queues {
+		if q.Name == priorities && (q.Fate != split.Moves || q.TargetType != "classic") {
+			t.Errorf("the plan of %s is %+v", priorities, q)
+		}
 		if q.Name == work && (q.Fate != split.Moves || q.TargetType != "quorum" || q.Messages == nil || *q.Messages != 50) {
 			t.Errorf("the plan of %s is %+v", work, q)
 		}
