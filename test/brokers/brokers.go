@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 
@@ -74,7 +75,10 @@ func Start(version, name string, arguments ...string) (*Broker, error) {
 	if err := json.Unmarshal(bytes.TrimSpace(out), b); err != nil {
 		return b, fmt.Errorf("hack/local printed %q: %w", out, err)
 	}
-	return b, nil
+	if slices.Contains(arguments, "--join") { // a node listens before it has booted, and misses a vhost that is created in between
+		_, err = b.Run("rabbitmqctl", "await_startup")
+	}
+	return b, err
 }
 
 // Target is how Warren reaches the broker, and where others find it.

@@ -184,11 +184,7 @@ type scene struct {
 func newScene(t *testing.T, c *cluster, name string) *scene {
 	t.Helper()
 	s := &scene{t: t, cluster: c, namespace: name, vhost: name}
-	err := c.api.PutVHost(t.Context(), s.vhost)
-	for tries := 1; tries < 5 && broker.KindOf(err) == broker.Unavailable; tries++ { // a loaded 3.10 cluster can answer with status 500
-		err = c.api.PutVHost(t.Context(), s.vhost)
-	}
-	must(t, err)
+	must(t, c.api.PutVHost(t.Context(), s.vhost))
 	must(t, lab.Connect(t.Context(), s.namespace, secretName, c.target()))
 	t.Cleanup(s.explain)
 	return s
