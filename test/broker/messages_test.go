@@ -177,8 +177,16 @@ func testSizes(t *testing.T, s *subject) {
 	eventually(t, func() (bool, string) {
 		queues, err := client.Queues(ctx, g.vhost, broker.WithStatistics)
 		must(t, err)
-		bytes, rate := queues[0].MessageBytes, queues[0].PublishRate
-		return bytes != nil && *bytes == 3 && rate != nil, fmt.Sprintf("%+v", queues[0])
+		bytes := queues[0].MessageBytes
+		return bytes != nil && *bytes == 3, fmt.Sprintf("%+v", queues[0])
+	})
+	eventually(t, func() (bool, string) {
+		queues, err := client.Queues(ctx, g.vhost, broker.WithStatistics)
+		must(t, err)
+		if queues[0].PublishRate == nil { // the broker's statistics can miss a single short burst
+			s.publish(t, g.vhost, "classic", 1)
+		}
+		return queues[0].PublishRate != nil, fmt.Sprintf("%+v", queues[0])
 	})
 	queues, err := client.Queues(ctx, g.vhost)
 	must(t, err)
