@@ -124,6 +124,8 @@ linters:
             - "${base-path}/internal/split/**"
             - "!${base-path}/internal/split/report/**"
             - "${base-path}/internal/migration/**"
+            - "${base-path}/internal/link/**"
+            - "${base-path}/internal/routes/**"
             - "${base-path}/internal/bench/plan/**"
             - "${base-path}/internal/bench/job/**"
             - "${base-path}/internal/object/**"
@@ -142,6 +144,7 @@ linters:
              github.com/warren-mq/warren/internal/gate, github.com/warren-mq/warren/internal/policy, github.com/warren-mq/warren/internal/users,
              github.com/warren-mq/warren/internal/schedule, github.com/warren-mq/warren/internal/numbers, github.com/warren-mq/warren/internal/definitions,
              github.com/warren-mq/warren/internal/split, github.com/warren-mq/warren/internal/migration,
+             github.com/warren-mq/warren/internal/link, github.com/warren-mq/warren/internal/routes,
              github.com/warren-mq/warren/internal/bench, github.com/warren-mq/warren/internal/status$, github.com/warren-mq/warren/internal/object,
              github.com/warren-mq/warren/internal/textfile, github.com/warren-mq/warren/internal/printable]
           deny:
@@ -192,6 +195,11 @@ linters:
           files: ["${base-path}/internal/migration/**", "!$test"]
           deny:
             - {pkg: github.com/warren-mq/warren/internal/desired, desc: "migration takes plans and labels from object"}
+        relay:
+          list-mode: lax
+          files: ["${base-path}/internal/split/relay/**", "${base-path}/internal/link/**", "${base-path}/internal/routes/**", "!$test"]
+          deny:
+            - {pkg: github.com/warren-mq/warren/internal/migration, desc: "what relays and migrations share is in link and routes"}
         tuning-stands-alone:
           list-mode: lax
           files: ["${base-path}/internal/tuning/**", "!$test"]
@@ -251,6 +259,8 @@ linters:
             - github.com/warren-mq/warren/internal/desired
             - github.com/warren-mq/warren/internal/policy
             - github.com/warren-mq/warren/internal/gate
+            - github.com/warren-mq/warren/internal/link
+            - github.com/warren-mq/warren/internal/routes
             - github.com/warren-mq/warren/internal/schedule
             - github.com/warren-mq/warren/internal/object
             - github.com/warren-mq/warren/internal/textfile
@@ -382,7 +392,7 @@ linters:
     rules:
       # Who may have a clock: all but the pure packages.
       - linters: [forbidigo]
-        path-except: ^(internal/(tuning|desired|adoption|nodeops|gate|policy|users|definitions|split|migration|bench|object|status|schedule|numbers|plugin/page)|client/(envelope|internal/(adapt|ring)))/|^internal/advise/(report/)?[^/]+\.go$|^controllers/[^/]+/[^/]*status\.go$
+        path-except: ^(internal/(tuning|desired|adoption|nodeops|gate|policy|users|definitions|split|migration|link|routes|bench|object|status|schedule|numbers|plugin/page)|client/(envelope|internal/(adapt|ring)))/|^internal/advise/(report/)?[^/]+\.go$|^controllers/[^/]+/[^/]*status\.go$
         text: pure packages have no clock
       - linters: [forbidigo]
         path: ^(hack|test|internal/cli)/|_test\.go$

@@ -27,6 +27,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker/brokertest"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/migration"
+	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/test/authority"
 )
 
@@ -292,7 +293,7 @@ func TestQueuesMoveToAnotherCluster(t *testing.T) {
 	phase(`"jobs":{"class":"worker","phase":"Settled"}`, `"idle":{"class":"worker","phase":"Flipped"}`)
 	for _, server := range []*brokertest.Server{old, target} {
 		for _, request := range server.Requests() {
-			lifted := server == target && strings.Contains(request.Path, "operator-policies/%2F/"+migration.CarriedPrefix) // the delivery limit
+			lifted := server == target && strings.Contains(request.Path, "operator-policies/%2F/"+policy.CarriedPrefix) // the delivery limit
 			if strings.Contains(request.Path, "polic") && request.Method != http.MethodGet && !lifted {
 				t.Errorf("a policy was changed: %s %s", request.Method, request.Path)
 			}

@@ -12,9 +12,9 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/routes"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/execution"
 	"github.com/warren-mq/warren/internal/status"
@@ -25,11 +25,11 @@ import (
 // then.
 func (r *Reconciler) carryOut(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, migrations []*v1alpha1.QueueMigration, is *known) ([]*v1alpha1.QueueMigration, error) {
 	e := is.execution
-	routed, routes := s, plan
+	routed, laid := s, plan
 	if is.relays != nil && len(s.Status.Classes) > 0 { // an edit that is not approved must not redirect applications
-		routed, routes = execution.AsApproved(s, is.relays.plan), is.relays.plan
+		routed, laid = execution.AsApproved(s, is.relays.plan), is.relays.plan
 	}
-	layouts, err := layoutsOf(ctx, r.Reader, routed, routes)
+	layouts, err := layoutsOf(ctx, r.Reader, routed, laid)
 	if err != nil {
 		return migrations, err
 	}
@@ -97,7 +97,7 @@ func (r *Reconciler) begin(ctx context.Context, s *v1alpha1.ClusterSplit, plan *
 	return migrations, nil
 }
 
-func layoutsOf(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, plan *split.Plan) (map[string]*migration.Layout, error) {
+func layoutsOf(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, plan *split.Plan) (map[string]*routes.Layout, error) {
 	source, targets, err := Wheres(ctx, r, s)
 	if err != nil {
 		return nil, err
@@ -165,7 +165,7 @@ func (r *Reconciler) meanwhile(ctx context.Context, s *v1alpha1.ClusterSplit, is
 }
 
 // tellRoutes keeps the routes of all applications of the split. layouts are nil when nothing new is known of the plan.
-func (r *Reconciler) tellRoutes(ctx context.Context, s *v1alpha1.ClusterSplit, layouts map[string]*migration.Layout, migrations []*v1alpha1.QueueMigration) error {
+func (r *Reconciler) tellRoutes(ctx context.Context, s *v1alpha1.ClusterSplit, layouts map[string]*routes.Layout, migrations []*v1alpha1.QueueMigration) error {
 	ctx = writelog.WithReason(ctx, "the application routes changed")
 	live, parts, err := SplitRoutes(ctx, r.Reader, s, migrations)
 	if err != nil || live == nil && layouts == nil {

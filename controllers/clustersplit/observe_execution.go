@@ -17,6 +17,7 @@ import (
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/routes"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/execution"
 	"github.com/warren-mq/warren/internal/status"
@@ -122,7 +123,7 @@ func SplitLogin(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit,
 }
 
 // Wheres are where applications find the source of a split and its targets, which need not be there yet.
-func Wheres(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit) (source migration.Where, targets map[string]migration.Where, err error) {
+func Wheres(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit) (source routes.Where, targets map[string]routes.Where, err error) {
 	clusters, err := r.Clusters(ctx, nil)
 	if err != nil {
 		return source, nil, err
@@ -132,7 +133,7 @@ func Wheres(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit) (so
 	if err != nil {
 		return source, nil, err
 	}
-	source, targets = reconciler.Where(b, from, s.Namespace), map[string]migration.Where{}
+	source, targets = reconciler.Where(b, from, s.Namespace), map[string]routes.Where{}
 	for _, class := range s.Spec.Classes {
 		ref := split.RefOf(class)
 		to := policy.Named(s.Namespace, ref, clusters)

@@ -11,8 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/routes"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/execution"
 	"github.com/warren-mq/warren/internal/split/relay"
@@ -154,11 +154,11 @@ func (r *Reconciler) departed(ctx context.Context, s *v1alpha1.ClusterSplit, pla
 		return nil, nil
 	}
 	source, _, _ := Wheres(ctx, r.Reader, s) // no class leads to a source that is gone
-	var routes corev1.ConfigMap
-	_, err := r.Reader.Get(ctx, s.Namespace, execution.RoutesName(s), &routes)
+	var live corev1.ConfigMap
+	_, err := r.Reader.Get(ctx, s.Namespace, execution.RoutesName(s), &live)
 	out := map[string]bool{}
-	for _, file := range routes.BinaryData {
-		for class, gone := range migration.Departed(string(file), source.Name) {
+	for _, file := range live.BinaryData {
+		for class, gone := range routes.Departed(string(file), source.Name) {
 			out[class] = out[class] || gone
 		}
 	}
@@ -185,6 +185,9 @@ func (r *Reconciler) forgetRelays(s *v1alpha1.ClusterSplit) {
 	r.Metrics.forget(s)
 }
 
+// longestPoll is the longest time between two checks of the relays. A queue counts as idle only while it is observed.
+const longestPoll = 30 * time.Second
+
 // soon is how long the next reconcile may wait. Each reads every queue of every cluster.
 func (d *Relayed) soon(poll time.Duration) time.Duration {
 	switch {
@@ -193,7 +196,7 @@ func (d *Relayed) soon(poll time.Duration) time.Duration {
 	case !d.Settled():
 		return min(poll, reconciler.UnreadyInterval+time.Duration(len(d.Links))*5*time.Millisecond)
 	}
-	return poll
+	return min(poll, longestPoll)
 }
 
 var phaseEvents = map[v1alpha1.CutoverPhase]string{

@@ -9,7 +9,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/migration"
+	"github.com/warren-mq/warren/internal/link"
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
@@ -23,7 +23,7 @@ type member struct {
 	reconciler.End
 	seen *relay.Cluster
 	// trusts is how its nodes verify the other members, by key.
-	trusts map[string]migration.Trust
+	trusts map[string]link.Trust
 }
 
 // members are the source, and then the targets.
@@ -60,7 +60,7 @@ func (r *Reconciler) observeMembers(ctx context.Context, s *v1alpha1.ClusterSpli
 	}
 	reads.Wait()
 	for _, m := range all {
-		m.trusts, m.seen.Untrusted = map[string]migration.Trust{}, map[string]string{}
+		m.trusts, m.seen.Untrusted = map[string]link.Trust{}, map[string]string{}
 		for _, peer := range all {
 			if peer == m || m.Client == nil || peer.Client == nil {
 				continue
@@ -88,6 +88,9 @@ func (r *Reconciler) read(ctx context.Context, s *v1alpha1.ClusterSplit, plan *s
 	m.Broker, m.Where = b, reconciler.Where(b, m.At, s.Namespace)
 	facts, _, err := b.Facts(ctx)
 	if err != nil {
+		return err
+	}
+	if err := b.MeasureStatistics(ctx); err != nil {
 		return err
 	}
 	var has split.Target
@@ -130,13 +133,14 @@ func (r *Reconciler) readVHost(ctx context.Context, s *v1alpha1.ClusterSplit, m 
 		return out, err
 	}
 	running, err := m.RunningShovels(ctx, name)
-	states := map[string]broker.ShovelState{}
+	states := map[string]broker.ShovelRun{}
 	for _, run := range running {
-		states[run.Name] = run.State
+		states[run.Name] = run
 	}
 	for _, shovel := range shovels {
 		if shovel.VHost == name {
-			out.Shovels[shovel.Name] = relay.Shovel{Queue: shovel.Source.Queue, State: states[shovel.Name]}
+			run := states[shovel.Name]
+			out.Shovels[shovel.Name] = relay.Shovel{Declared: true, Queue: shovel.Source.Queue, State: run.State, Reason: run.Reason}
 		}
 	}
 	return out, err

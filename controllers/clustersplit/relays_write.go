@@ -15,7 +15,9 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/link"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/execution"
 	"github.com/warren-mq/warren/internal/split/relay"
@@ -94,83 +96,53 @@ func (r *Reconciler) applyRelays(ctx context.Context, all members, d relay.Decis
 	return w.failure
 }
 
-// link creates a link with a user of its own, whose password is not stored. It deletes the shovel first: one that ran while its inlet
-// was not yet bound would have its messages confirmed and dropped.
-func (m members) link(ctx context.Context, l relay.Link) error {
-	runnerKey, peerKey := l.Ends()
-	runner, peer, home := m.at(runnerKey), m.at(peerKey), m.at(l.To)
-	user, where := broker.User{Name: l.Name, Password: rand.Text()}, peer.Where
-	where.VHost = l.VHost
-	remote := where.Addresses(user.Name, user.Password, runner.trusts[peerKey])
-	if l.Federation {
-		return inOrder(
-			func() error { return peer.PutUser(ctx, user) },
-			func() error { return peer.PermitAll(ctx, user.Name, l.VHost) },
-			func() error {
-				return secretly(runner.PutUpstream(ctx, broker.Upstream{VHost: l.VHost, Name: l.Name, URIs: remote}))
-			})
-	}
-	inlet, binding := l.Inlet()
-	fetch := broker.Fetch{VHost: l.VHost, Name: l.Name, From: remote, Queue: l.Queue, Exchange: inlet.Name, Relay: true,
-		Prefetch: relay.Prefetch, Mirrored: l.Mirrored, Target: runner.seen.VHosts[l.VHost].Capabilities}
-	permit := func() error { return peer.PermitReading(ctx, user.Name, l.VHost) }
-	if peer == home { // messages keep their user_id only if an impersonator publishes them
-		fetch.From, fetch.To, user.Tags = []string{broker.Within(l.VHost)}, remote, []string{"impersonator"}
-		permit = func() error { return peer.PermitPublishing(ctx, user.Name, l.VHost, inlet.Name) }
-	}
-	return inOrder(
-		func() error { return broker.UnlessGone(runner.DeleteShovel(ctx, l.VHost, l.Name)) },
-		func() error { return home.PutExchange(ctx, inlet) },
-		func() error { return home.PutBinding(ctx, binding) },
-		func() error { return peer.PutUser(ctx, user) },
-		permit,
-		func() error { return secretly(runner.PutFetch(ctx, fetch)) })
-}
-
-// unlink removes the parts of a link from the clusters that respond. The inlet goes last, since it shows that something is left.
-func (m members) unlink(ctx context.Context, l relay.Link) error {
+// ends are the clusters of a link.
+func (m members) ends(l relay.Link) reconciler.LinkEnds {
 	runner, peer := l.Ends()
-	on := func(key string, write func(*member) error) func() error {
-		return func() error {
-			if m.at(key).seen.Unreadable != "" {
-				return nil
-			}
-			return broker.UnlessGone(write(m.at(key)))
+	reached := func(key string) reconciler.End {
+		if m.at(key).seen.Unreadable != "" {
+			return reconciler.End{}
 		}
+		return m.at(key).End
 	}
-	deleteUser := on(peer, func(at *member) error { return at.DeleteUser(ctx, l.Name) })
-	if l.Federation {
-		return inOrder(on(runner, func(at *member) error { return at.DeleteUpstream(ctx, l.VHost, l.Name) }), deleteUser)
+	out := reconciler.LinkEnds{Runner: reached(runner), Peer: reached(peer), Trust: m.at(runner).trusts[peer]}
+	if has := m.at(runner).seen.VHosts[l.VHost]; has != nil {
+		out.Can = has.Capabilities
 	}
-	inlet, binding := l.Inlet()
-	return inOrder(
-		on(runner, func(at *member) error { return at.DeleteShovel(ctx, l.VHost, l.Name) }),
-		deleteUser,
-		on(l.To, func(at *member) error {
-			if l.Queue == "" { // it was never bound
-				return nil
-			}
-			return at.DeleteBinding(ctx, binding)
-		}),
-		on(l.To, func(at *member) error { return at.DeleteUnusedExchange(ctx, l.VHost, inlet.Name) }))
+	return out
 }
 
-func inOrder(steps ...func() error) error {
-	for _, step := range steps {
-		if err := step(); err != nil {
-			return err
-		}
+// link creates a link with a user of its own, whose password is not stored.
+func (m members) link(ctx context.Context, l relay.Link) error {
+	ends := m.ends(l)
+	if !l.Federation {
+		return ends.Create(ctx, l.Shovel())
 	}
-	return nil
-}
-
-// secretly drops the broker's text from an error: it may quote an address with its password.
-func secretly(err error) error {
-	var failure *broker.Error
-	if !errors.As(err, &failure) {
+	user, where := broker.User{Name: l.Name, Password: rand.Text()}, ends.Peer.Where
+	where.VHost = l.VHost
+	if err := ends.Peer.PutUser(ctx, user); err != nil {
 		return err
 	}
-	return &broker.Error{Kind: failure.Kind, Op: failure.Op, Reason: "see the broker's log"}
+	if err := ends.Peer.PermitAll(ctx, user.Name, l.VHost); err != nil {
+		return err
+	}
+	upstream := broker.Upstream{VHost: l.VHost, Name: l.Name, URIs: link.Addresses(where, user.Name, user.Password, ends.Trust)}
+	return reconciler.Secretly(ends.Runner.PutUpstream(ctx, upstream))
+}
+
+// unlink removes the parts of a link from the clusters that respond.
+func (m members) unlink(ctx context.Context, l relay.Link) (err error) {
+	ends := m.ends(l)
+	if !l.Federation {
+		return ends.Remove(ctx, l.Shovel())
+	}
+	if ends.Runner.Client != nil {
+		err = broker.UnlessGone(ends.Runner.DeleteUpstream(ctx, l.VHost, l.Name))
+	}
+	if err == nil && ends.Peer.Client != nil {
+		err = broker.UnlessGone(ends.Peer.DeleteUser(ctx, l.Name))
+	}
+	return err
 }
 
 // revoke removes the links and users of a split from all its clusters if one of them no longer grants the split's namespace. They
@@ -201,35 +173,20 @@ func (r *Reconciler) revoke(ctx context.Context, s *v1alpha1.ClusterSplit, plan 
 	}
 	for i, at := range all {
 		if at.Reason == "" && (revoked != "" || denied[i]) {
-			failures = errors.Join(failures, r.removeAccess(writelog.WithReason(ctx, "the grant was revoked"), s, at, i > 0))
+			failures = errors.Join(failures, r.removeAccess(writelog.WithReason(ctx, "the grant was revoked"), s, at))
 		}
 	}
 	return revoked, failures
 }
 
-func (r *Reconciler) removeAccess(ctx context.Context, s *v1alpha1.ClusterSplit, at policy.Target, runsLinks bool) error {
+func (r *Reconciler) removeAccess(ctx context.Context, s *v1alpha1.ClusterSplit, at policy.Target) error {
 	b, err := r.Reader.Open(ctx, s.Namespace, at, false)
 	if err != nil {
 		return err
 	}
-	ours := func(name string) bool { return broker.OfRelay(name) && strings.HasPrefix(name, relay.Owner(s)) }
-	users, failures := b.Users(ctx)
-	for _, user := range users {
-		if ours(user.Name) {
-			failures = errors.Join(failures, broker.UnlessGone(b.DeleteUser(ctx, user.Name)))
-		}
-	}
-	if runsLinks {
-		shovels, err := b.Shovels(ctx)
-		for _, shovel := range shovels {
-			if ours(shovel.Name) {
-				err = errors.Join(err, broker.UnlessGone(b.DeleteShovel(ctx, shovel.VHost, shovel.Name)))
-			}
-		}
-		failures = errors.Join(failures, err)
-	}
-	if failures != nil {
-		return fmt.Errorf("the cleanup is not complete: %w", failures)
+	ours := func(_, name string) bool { return broker.OfRelay(name) && strings.HasPrefix(name, relay.Owner(s)) }
+	if err := reconciler.RevokeLinks(ctx, reconciler.End{Broker: b}, ours); err != nil {
+		return fmt.Errorf("the cleanup is not complete: %w", err)
 	}
 	return nil
 }

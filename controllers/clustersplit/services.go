@@ -11,9 +11,9 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/routes"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/execution"
 	"github.com/warren-mq/warren/internal/split/relay"
@@ -64,7 +64,7 @@ func (r *Reconciler) offerServices(ctx context.Context, s *v1alpha1.ClusterSplit
 	return nil
 }
 
-func (r *Reconciler) offerService(ctx context.Context, s *v1alpha1.ClusterSplit, class v1alpha1.SplitClass, source migration.Where,
+func (r *Reconciler) offerService(ctx context.Context, s *v1alpha1.ClusterSplit, class v1alpha1.SplitClass, source routes.Where,
 	relayed bool,
 ) (fault string, err error) {
 	live, err := service(ctx, r.Reader, s, class.Name)

@@ -98,7 +98,7 @@ func (r *Reconciler) leave(ctx context.Context, m *v1alpha1.QueueMigration) erro
 			}
 		}
 	}
-	return removeUsers(ctx, source, owner)
+	return removeAccess(ctx, m, source, owner)
 }
 
 // leaveOneSided cleans up one cluster of a migration when the other one cannot be reached: it may be gone for good.
@@ -119,7 +119,7 @@ func (r *Reconciler) leaveOneSided(ctx context.Context, m *v1alpha1.QueueMigrati
 	if err := letIn(ctx, migration.Outside(m, limits), source); err != nil {
 		return err
 	}
-	return removeUsers(ctx, source, owner)
+	return removeAccess(ctx, m, source, owner)
 }
 
 // helperOwner reports whether a helper object on a broker belongs to a migration, and which queue it serves.
@@ -148,11 +148,7 @@ func leaveTarget(ctx context.Context, m *v1alpha1.QueueMigration, target reconci
 		if !owned {
 			continue
 		}
-		order := migration.ShovelOrder{Name: name, Queue: queue}
-		if err := stopShovel(ctx, m, order, target); err != nil {
-			return err
-		}
-		if err := deleteInlet(ctx, m, order, target); err != nil {
+		if err := (reconciler.LinkEnds{Runner: target}).Remove(ctx, migration.ShovelOrder{Name: name, Queue: queue}.Link(m)); err != nil {
 			return err
 		}
 	}
@@ -180,22 +176,6 @@ func (r *Reconciler) release(ctx context.Context, m *v1alpha1.QueueMigration, so
 			}
 			if err := broker.UnlessGone(source.Client.DeleteUnusedExchange(ctx, m.Spec.VHost, exchange.Name)); err != nil {
 				return fmt.Errorf("publishers have not read yet that the migration of their queues has stopped: %w", err)
-			}
-		}
-	}
-	return nil
-}
-
-func removeUsers(ctx context.Context, source reconciler.End, owner helperOwner) error {
-	guest := source.Client
-	users, err := guest.Users(ctx)
-	if err != nil {
-		return err
-	}
-	for _, user := range users {
-		if _, owned := owner(user.Name); owned {
-			if err := broker.UnlessGone(guest.DeleteUser(ctx, user.Name)); err != nil {
-				return err
 			}
 		}
 	}

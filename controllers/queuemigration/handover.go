@@ -112,7 +112,7 @@ func (r *Reconciler) do(ctx context.Context, m *v1alpha1.QueueMigration, deed mi
 	}
 	for _, o := range h.Shovels {
 		if deed == migration.Stop {
-			err = stopShovel(ctx, m, o, target) // its user and inlet are deleted after the pause
+			err = broker.UnlessGone(target.DeleteShovel(ctx, m.Spec.VHost, o.Name)) // its user and inlet are deleted after the pause
 		} else if nothing, asked := old.HoldsNothing(ctx, m.Spec.VHost, o.Queue); asked != nil || !nothing {
 			return false, asked
 		}

@@ -10,7 +10,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/reconciler"
@@ -60,20 +59,6 @@ func releaseUsers(ctx context.Context, m *v1alpha1.QueueMigration, source reconc
 
 func usersReleased(m *v1alpha1.QueueMigration) bool {
 	return meta.IsStatusConditionTrue(m.Status.Conditions, v1alpha1.ConditionFencedUsersReleased)
-}
-
-// removeAccess deletes the shovels and users of a migration on one cluster. Deleting a user closes its connections.
-func removeAccess(ctx context.Context, m *v1alpha1.QueueMigration, end reconciler.End, owner helperOwner) error {
-	if end.Client == nil {
-		return nil
-	}
-	shovels, err := end.Shovels(ctx)
-	for _, s := range shovels {
-		if _, owned := owner(s.Name); owned && s.VHost == m.Spec.VHost {
-			err = errors.Join(err, broker.UnlessGone(end.Client.DeleteShovel(ctx, s.VHost, s.Name)))
-		}
-	}
-	return errors.Join(err, removeUsers(ctx, end, owner))
 }
 
 // Revoked tells whether a cluster that a migration has worked on no longer grants its namespace.

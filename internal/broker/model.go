@@ -70,6 +70,9 @@ type Queue struct {
 	Published *int64
 	// Delivered is how many deliveries it has made, by the broker's statistics; nil also before the first one.
 	Delivered *int64
+	// Acknowledged is how many of them consumers have acknowledged, and AckRate how many per second lately; nil also before the first one.
+	Acknowledged *int64
+	AckRate      *float64
 }
 
 // Node is what the broker said of one of its nodes. A nil pointer means that it did not say.

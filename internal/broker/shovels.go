@@ -121,8 +121,8 @@ type Fetcher interface {
 	PutFetch(ctx context.Context, fetch Fetch) error
 	// DeleteShovel ends one. What was not confirmed goes back to its source. One that is gone is an error of kind NotFound.
 	DeleteShovel(ctx context.Context, vhost, name string) error
-	// PermitReading lets a user consume in a vhost, and do nothing else there.
-	PermitReading(ctx context.Context, user, vhost string) error
+	// PermitReading lets a user consume from one queue of a vhost, and do nothing else there.
+	PermitReading(ctx context.Context, user, vhost, queue string) error
 	// Tell publishes a text to an exchange; heard says whether any queue got it. A missing exchange is an error: of kind NotFound, or Invalid where it is an old broker.
 	Tell(ctx context.Context, vhost, exchange, text string) (heard bool, err error)
 	// ConsumersOf a queue, up to 5 s late. There are none where statistics are switched off.

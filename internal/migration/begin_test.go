@@ -12,6 +12,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/link"
 	"github.com/warren-mq/warren/internal/policy"
 )
 
@@ -246,7 +247,7 @@ func TestQueuesBehindOneExchange(t *testing.T) {
 		binds  []broker.Binding
 		change func(m *v1alpha1.QueueMigration, target *policy.Vhost)
 		along  string
-		trust  Trust
+		trust  link.Trust
 		next   string // ledger
 		says   string // what is in the way, or waited for
 	}{
@@ -256,8 +257,8 @@ func TestQueuesBehindOneExchange(t *testing.T) {
 		{name: "with one that was bound later", ledger: "W", source: []broker.Queue{plain("a"), plain("b")}, binds: bound("events", "a", "b"), next: "W", says: "queue b to be moved too, or unbound from events"},
 		{name: "none may begin", source: []broker.Queue{plain("a")}, next: ".", says: "spec.maxInFlight is 0",
 			change: func(m *v1alpha1.QueueMigration, _ *policy.Vhost) { m.Spec.MaxInFlight = new(int32(0)) }},
-		{name: "the target does not trust the source", source: []broker.Queue{plain("a")}, next: ".", says: "no authority", trust: Trust{Missing: "no authority"}},
-		{name: "the target does not trust the source any more", ledger: "W", source: []broker.Queue{plain("a")}, next: "F", trust: Trust{Missing: "no authority"}},
+		{name: "the target does not trust the source", source: []broker.Queue{plain("a")}, next: ".", says: "no authority", trust: link.Trust{Missing: "no authority"}},
+		{name: "the target does not trust the source any more", ledger: "W", source: []broker.Queue{plain("a")}, next: "F", trust: link.Trust{Missing: "no authority"}},
 		{name: "behind an exchange of dead letters", source: []broker.Queue{plain("a"), plain("b")}, binds: bound("dlx", "a", "b"), next: "P",
 			change: func(m *v1alpha1.QueueMigration, _ *policy.Vhost) { m.Spec.DeadLetterExchanges = []string{"dlx"} }},
 		{name: "with an application's own", source: []broker.Queue{plain("a"), own("amq.gen-1", &one)}, binds: bound("events", "a", "amq.gen-1"), next: "P"},

@@ -16,13 +16,7 @@ import (
 // Before a queue changes type or cluster, its effective settings are compared with those that it will have. A difference is carried
 // over by a policy for exactly that queue, or it blocks the queue. These policies stay after the migration.
 
-const (
-	// CarriedPrefix begins the names of the policies that carry settings over.
-	CarriedPrefix = "warren-carried-"
-	// LowestPriority lets every other operator policy take precedence over the one that lifts the default delivery limit.
-	LowestPriority = -1000
-	deliveryLimit  = "delivery-limit"
-)
+const deliveryLimit = "delivery-limit"
 
 // rankings are the policies and operator policies of a vhost.
 type rankings struct {
@@ -154,7 +148,7 @@ func (p *pass) behaviour(i int) (carry []broker.Action, blocker string) {
 		return nil, fmt.Sprintf("the new queue would drop a message after %d deliveries, the default of RabbitMQ 4: set delivery-limit "+
 			"(-1 for none) in operator policy %s or in a policy", *p.in.Target.Capabilities.DefaultDeliveryLimit, name)
 	}
-	unlimited := broker.Policy{Priority: LowestPriority, Definition: map[string]any{deliveryLimit: int64(-1)}}
+	unlimited := broker.Policy{Priority: policy.LowestPriority, Definition: map[string]any{deliveryLimit: int64(-1)}}
 	return append(carry, broker.Action{Verb: broker.PutOperatorPolicy, Policy: unlimited, Why: "the queue had no delivery limit"}), ""
 }
 
@@ -258,7 +252,7 @@ func (p *pass) carryOver(queues []int) (out []broker.Action) {
 	for at, a := range wanted {
 		for _, pattern := range policy.ExactPatterns(names[at]) {
 			a.Policy.VHost, a.Policy.Pattern, a.Policy.ApplyTo = p.in.Object.Spec.VHost, pattern, broker.ApplyToQueues
-			a.Policy.Name = CarriedPrefix + short(pattern)
+			a.Policy.Name = policy.CarriedPrefix + short(pattern)
 			out = append(out, a)
 		}
 	}

@@ -9,26 +9,6 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 )
 
-func TestAddressesOfASource(t *testing.T) {
-	for _, c := range []struct {
-		name string
-		at   Where
-		want string
-	}{
-		{"in the clear", Where{Hosts: []string{"old.messaging.svc:5672"}, VHost: "/ö"}, "amqp://reader:a%20b@old.messaging.svc:5672/%2F%C3%B6?heartbeat=5&connection_timeout=5000"},
-		{"by TLS", Where{Hosts: []string{"old.messaging.svc:5671"}, VHost: "/", TLS: true}, "amqps://reader:a%20b@old.messaging.svc:5671/%2F?heartbeat=5&connection_timeout=5000&verify=verify_peer&depth=10&" +
-			"customize_hostname_check=https&cacertfile=%2Fetc%2Fa%20file.pem&server_name_indication=old.messaging.svc"},
-		{"an address", Where{Hosts: []string{" [::1]:5671"}, VHost: "/", TLS: true}, "amqps://reader:a%20b@[::1]:5671/%2F?heartbeat=5&connection_timeout=5000&verify=verify_peer&depth=10&" +
-			"customize_hostname_check=https&cacertfile=%2Fetc%2Fa%20file.pem"},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			if got := c.at.Addresses("reader", "a b", Trust{File: "/etc/a file.pem"}); len(got) != 1 || got[0] != c.want {
-				t.Errorf("got %q\nwant %q", got, c.want)
-			}
-		})
-	}
-}
-
 // Consumers that have the last messages and do nothing with them are named, also when the shovel was started anew meanwhile, in case that it had them.
 func TestWhoHoldsTheLastMessagesIsNamed(t *testing.T) {
 	m := &v1alpha1.QueueMigration{Spec: v1alpha1.QueueMigrationSpec{Target: elsewhere, VHost: "/", Strategy: v1alpha1.StrategyShovel, Queues: []v1alpha1.MigratedQueue{{Name: "q0"}}}}

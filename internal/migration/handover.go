@@ -143,7 +143,7 @@ func (p *pass) unshifted(i int) string {
 		return "consumers of " + name + " to move from " + p.in.SourceName + " to the target"
 	case *old.Unacknowledged > 0:
 		return fmt.Sprintf("%d unacknowledged messages of %s", *old.Unacknowledged, name)
-	case (now == nil || now.Consumers == nil || *now.Consumers == 0) && !p.out.Heard[consumersOf(name)].lasted(told):
+	case (now == nil || now.Consumers == nil || *now.Consumers == 0) && !p.out.Heard[consumersOf(name)].Lasted(told):
 		return "consumers of " + name + " on the target"
 	}
 	return p.subscribers(name)
@@ -160,13 +160,13 @@ func (p *pass) unripe(g group, i int) string {
 		return ""
 	case p.at(i) < told:
 		return "applications to read their routes"
-	case !runs(shovel):
+	case !shovel.Runs():
 		return cmp.Or(p.forsaken(name), "the shovel of "+name+" to start")
 	case old.Consumers != nil && *old.Consumers > 1:
 		return "consumers of " + name + " to disconnect from " + p.in.SourceName + ", where the shovel now consumes"
 	case old.Ready == nil || *old.Ready > lowWater:
 		return p.noise(name, old)
-	case !announced && len(p.in.Object.Spec.FencedUsers) == 0 && !p.out.Heard[name].lasted(p.quiet()):
+	case !announced && len(p.in.Object.Spec.FencedUsers) == 0 && !p.out.Heard[name].Lasted(p.quiet()):
 		return "publishers of " + name + " to follow the routes or to stop"
 	case p.in.Now.Sub(tried.At) < betweenTries:
 		return "the next handover attempt for publishers of " + name + ": " + tried.Why

@@ -1,31 +1,26 @@
 package migration
 
 import (
-	"cmp"
 	"strings"
 
+	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/link"
 	"github.com/warren-mq/warren/internal/policy"
 )
 
-// A shovel that publishes straight to a queue replaces each routing key with the queue's name, and dead-lettering by routing key then
-// loses the message. So each shovel publishes to an inlet: a private fanout exchange that is bound to the one queue.
-//
-// An inlet is auto-delete. If its queue or binding is deleted, it goes too, and the shovel fails instead of publishing into an exchange
-// that confirms and drops.
-
-const inletSuffix = "-in"
-
-// Inlet returns the exchange that the shovel publishes to, and its binding.
-func (o ShovelOrder) Inlet(vhost string) (broker.Exchange, broker.Binding) {
-	name := o.Name + inletSuffix
-	return broker.Exchange{VHost: vhost, Name: name, Type: "fanout", Durable: true, AutoDelete: true},
-		broker.Binding{VHost: vhost, Source: name, Destination: cmp.Or(o.Into, o.Queue)}
+// Link returns the link that an order is about.
+func (o ShovelOrder) Link(m *v1alpha1.QueueMigration) link.Link {
+	out := link.Link{VHost: m.Spec.VHost, Name: o.Name, Queue: o.Queue, Into: o.Into, Most: o.Most, Mirrored: o.Mirrored}
+	if m.Spec.InPlace() {
+		out.Direction = link.Local
+	}
+	return out
 }
 
 // IsInlet reports whether an exchange is the inlet of a shovel.
 func IsInlet(exchange string) bool {
-	return strings.HasSuffix(exchange, inletSuffix) && helperName.MatchString(exchange)
+	return strings.HasSuffix(exchange, link.InletSuffix) && helperName.MatchString(exchange)
 }
 
 // Declared returns the shovels of a vhost by name. An inlet without a shovel counts as a shovel that still has to be cleaned up.
@@ -33,7 +28,7 @@ func Declared(shovels []broker.Shovel, v *policy.Vhost) map[string]Shovel {
 	out, bound := map[string]Shovel{}, map[string]bool{}
 	for _, e := range v.Exchanges {
 		if IsInlet(e.Name) {
-			out[strings.TrimSuffix(e.Name, inletSuffix)] = Shovel{}
+			out[strings.TrimSuffix(e.Name, link.InletSuffix)] = Shovel{}
 		}
 	}
 	for _, b := range v.Bindings {

@@ -11,6 +11,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/schedule"
 )
 
 // Without a target, classic queues become quorum queues of the same names on their cluster. What a queue holds goes to a transit queue, the queue is
@@ -149,7 +150,7 @@ func (p *pass) further(i int) Step {
 	switch step := p.ledger[i]; {
 	case step == Prepares || step == HandsOver:
 		return p.towards(i, q, t)
-	case step == Flipped && t != nil && !p.out.Heard[t.Name].lasted(settles):
+	case step == Flipped && t != nil && !p.out.Heard[t.Name].Lasted(settles):
 		p.waits[i] = p.noiseBack(i, q, t)
 		return Flipped
 	case step == Flipped:
@@ -211,7 +212,7 @@ func (p *pass) resting() bool {
 
 // notSoon tells whether a queue will not be replaced soon.
 func (p *pass) notSoon(i int) bool {
-	return p.resting() || p.notInWindow() != "" || p.at(i) >= patience && p.fed(p.name(i)) != ""
+	return p.resting() || schedule.Outside(p.in.Object.Spec.Window, p.in.Now) != "" || p.at(i) >= patience && p.fed(p.name(i)) != ""
 }
 
 func (p *pass) noiseBack(i int, q, t *broker.Queue) string {
@@ -337,7 +338,7 @@ func (p *pass) untimely(gate *Gate) string {
 
 // takes tells whether the shovel runs that empties a queue.
 func (p *pass) takes(i int) bool {
-	return runs(p.in.Shovels[p.carrier(i, outward)])
+	return p.in.Shovels[p.carrier(i, outward)].Runs()
 }
 
 // doHere is what the recorded steps need to be done, and ripe the queues whose turn it is.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/link"
 )
 
 // Left is what queues hold that run empty.
@@ -99,7 +100,7 @@ func (e ebb) look(q *broker.Queue, at time.Time) ebb {
 	switch apart := at.Sub(e.at); {
 	case !known:
 		return ebb{}
-	case e.at.IsZero() || apart > longestGap:
+	case e.at.IsZero() || apart > link.LongestGap:
 		return ebb{at: at, holds: holds}
 	case apart < ebbing:
 		return e

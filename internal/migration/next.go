@@ -11,6 +11,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/link"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/schedule"
 )
@@ -21,7 +22,7 @@ const (
 	// withoutConsumers is how long a queue must have had none before nobody waits for them: statistics are late, and applications restart.
 	withoutConsumers = 15 * time.Second
 	// hoard is how long consumers may have the last messages of a queue until they are named: they may hang, or have acknowledged them to a node that was lost.
-	hoard = 2 * stuckAfter
+	hoard = 2 * link.StuckAfter
 	// often is how often queues on their way are looked at.
 	often = 3 * time.Second
 )
@@ -36,7 +37,7 @@ type Input struct {
 	// Shovels of the vhost on the target, whoever made them, by name.
 	Shovels map[string]Shovel
 	// Trust of the target in the source, with strategy Shovel.
-	Trust Trust
+	Trust link.Trust
 	// Taken are queues that another migration has, with the reason.
 	Taken map[string]string
 	// Living are the name prefixes of all other migrations: their helper objects are not adopted.
@@ -108,17 +109,7 @@ type Decision struct {
 }
 
 // Shovel is what the target says of one.
-type Shovel struct {
-	// Declared: the parameter is there that makes it.
-	Declared bool
-	// Most messages that it fetches; 0 for all.
-	Most int64
-	// NoInlet: it is declared and does not publish to a bound inlet.
-	NoInlet bool
-	// State that a node tells of; "" when none does.
-	State  broker.ShovelState
-	Reason string
-}
+type Shovel = link.Shovel
 
 // ShovelVerb is what to do with a shovel.
 type ShovelVerb string
@@ -376,21 +367,7 @@ func (p *pass) notNow() string {
 	case p.in.Trust.Missing != "":
 		return p.in.Trust.Missing
 	}
-	return p.notInWindow()
-}
-
-// notInWindow says when the next window is; "" in one, and where there is none.
-func (p *pass) notInWindow() string {
-	if spec := p.in.Object.Spec; spec.Window != nil {
-		times, err := schedule.Parse(spec.Window.Cron)
-		if err != nil {
-			return "spec.window.cron: " + err.Error()
-		}
-		if times != nil && !schedule.Open(times, spec.Window.Duration.Duration, p.in.Now) {
-			return "the next window starts at " + times.Next(p.in.Now.UTC()).Format(time.RFC3339)
-		}
-	}
-	return ""
+	return schedule.Outside(p.in.Object.Spec.Window, p.in.Now)
 }
 
 // advance takes a group to its next step where all that it waits for is there.
@@ -463,7 +440,7 @@ func (p *pass) unwatched(i int) string {
 	switch {
 	case old == nil || old.Consumers == nil:
 		return p.in.SourceName + " to report whether " + name + " has consumers"
-	case *old.Consumers == 0 && p.out.Heard[consumersOf(name)].lasted(p.patience(withoutConsumers)):
+	case *old.Consumers == 0 && p.out.Heard[consumersOf(name)].Lasted(p.patience(withoutConsumers)):
 		return p.subscribers(name)
 	case *old.Consumers == 0:
 		return "consumers of " + name + ", which currently has none"
@@ -489,7 +466,7 @@ func (p *pass) after(i int) Step {
 		return Flipped
 	case step == Closes && shovel:
 		p.waits[i] = "the shovel of " + name + " to stop"
-	case step == Closes && old != nil && !empty(old):
+	case step == Closes && old != nil && !link.Empty(old):
 		p.waits[i] = p.in.SourceName + " to report that " + name + " is empty"
 	case step == Closes:
 		return Moved
@@ -514,7 +491,7 @@ func (p *pass) late(old *broker.Queue) {
 // emptied is the step of a queue that runs empty.
 func (p *pass) emptied(i int, old *broker.Queue, shovel bool) Step {
 	switch quiet := p.quiet(); {
-	case old != nil && !p.out.Heard[old.Name].lasted(quiet):
+	case old != nil && !p.out.Heard[old.Name].Lasted(quiet):
 		p.waits[i] = p.noise(old.Name, old)
 		return Flipped
 	case shovel || old != nil && p.shovels(): // also without the old queue, which the shovel would make anew

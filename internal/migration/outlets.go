@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/link"
 	"github.com/warren-mq/warren/internal/policy"
 )
 
@@ -231,7 +232,7 @@ func (p *pass) feeder(old string) string {
 		p.fedBy = map[string]string{}
 		source, _ := p.routers()
 		for name, q := range p.source {
-			if (p.target[name] != nil && empty(q)) || len(deadLettering(q)) == 0 {
+			if (p.target[name] != nil && link.Empty(q)) || len(deadLettering(q)) == 0 {
 				continue
 			}
 			for _, o := range p.outlets(q) {

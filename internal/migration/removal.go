@@ -62,7 +62,7 @@ func (p *pass) needed(old *broker.Queue) string {
 		return "queue " + p.feeder(old.Name) + " stays on the source and dead-letters to it"
 	case !isZero(old.Consumers):
 		return "it has consumers, or the source does not report them"
-	case !p.out.Heard[consumersOf(old.Name)].lasted(quiet) || !p.out.Heard[old.Name].lasted(quiet):
+	case !p.out.Heard[consumersOf(old.Name)].Lasted(quiet) || !p.out.Heard[old.Name].Lasted(quiet):
 		return "it has not been empty and unused for long enough" + p.slowStatistics()
 	}
 	return ""

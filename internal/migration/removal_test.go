@@ -10,6 +10,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/link"
 	"github.com/warren-mq/warren/internal/policy"
 )
 
@@ -17,7 +18,7 @@ import (
 func TestOldQueuesAreRemoved(t *testing.T) {
 	none, one := int64(0), int64(1)
 	now := time.Date(2027, 3, 1, 9, 0, 0, 0, time.UTC)
-	quiet := Silence{Since: now.Add(-10 * time.Minute), Last: now.Add(-20 * time.Second), Looks: 30}
+	quiet := Silence{Idle: link.Idle{Since: now.Add(-10 * time.Minute), Last: now.Add(-20 * time.Second), Looks: 30}}
 	type state struct {
 		statistics  time.Duration
 		m           *v1alpha1.QueueMigration

@@ -1,5 +1,7 @@
 package migration
 
+import "github.com/warren-mq/warren/internal/routes"
+
 // Published are the routes that applications were given before this QueueMigration had a status.
 type Published struct {
 	// Files are routes files, most specific first.
@@ -9,10 +11,10 @@ type Published struct {
 }
 
 // routes returns the published route of each queue that goes from the migration's source to its target.
-func (p Published) routes() map[string]route {
-	out := map[string]route{}
+func (p Published) routes() map[string]routes.Route {
+	out := map[string]routes.Route{}
 	for _, text := range p.Files {
-		f, err := parsed(text)
+		f, err := routes.Parse(text)
 		if err != nil {
 			continue // it is rewritten, and the brokers still show how far each queue is
 		}
@@ -52,9 +54,9 @@ func (p *pass) resume() {
 }
 
 // resumed is the step of a queue that exists on the target, judging by the brokers and by its published route.
-func (p *pass) resumed(name string, r route) Step {
+func (p *pass) resumed(name string, r routes.Route) Step {
 	_, shovel := p.in.Shovels[p.shovelOf(name)]
-	handover := p.strict() && r.Phase == "Handover"
+	handover := p.strict() && r.Phase == routes.Handover
 	switch {
 	case handover && !p.hasExchange(r.Marker):
 		return Closes
@@ -62,7 +64,7 @@ func (p *pass) resumed(name string, r route) Step {
 		return HandsOver
 	case shovel || r.Phase == phases[Flipped]:
 		return Flipped
-	case p.source[name] == nil || r.Phase == settled:
+	case p.source[name] == nil || r.Phase == routes.Settled:
 		return Moved
 	case handover || (r.Phase == phases[Watches] && !p.strict()):
 		return Watches

@@ -11,6 +11,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/routes"
 )
 
 // transitOf is the transit queue that the migration with this UID creates.
@@ -46,7 +47,7 @@ func TestAMoveResumesWithoutItsStatus(t *testing.T) {
 					w.heard, w.tried = map[string]Silence{}, map[string]Tried{}
 				}
 				for name, r := range w.told.Queues {
-					left := r.Phase == "Flipped" || r.Phase == settled
+					left := r.Phase == "Flipped" || r.Phase == routes.Settled
 					if gone[name] && !left {
 						w.fault("publishers of %s are sent back: %s", name, r.Phase)
 					}

@@ -26,6 +26,9 @@ func TestAShovelIsNotStartedAnewWithoutEnd(t *testing.T) {
 		in.Now = began.Add(after)
 		in.Source = emptying(in.Now, 7)
 		in.Source.Queues[0].Consumers = new(int64(0))
+		if state == broker.ShovelRunning {
+			in.Source.Queues[0].Acknowledged = new(int64(after.Seconds()))
+		}
 		d, err := Next(in)
 		if err != nil {
 			t.Fatal(err)

@@ -9,70 +9,21 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/object"
+	"github.com/warren-mq/warren/internal/routes"
 	"github.com/warren-mq/warren/internal/status"
 )
 
-// Where applications find a cluster.
-type Where struct {
-	Name  string
-	Hosts []string
-	VHost string
-	// TLS is all that it takes.
-	TLS bool
-}
-
-// file is the routes file of the client library: docs/client-routing.md.
-type file struct {
-	Version   int                `json:"version"`
-	Clusters  map[string]cluster `json:"clusters"`
-	Classes   map[string]class   `json:"classes"`
-	Queues    map[string]route   `json:"queues"`
-	Exchanges map[string]route   `json:"exchanges,omitempty"`
-}
-
-type cluster struct {
-	Hosts []string `json:"hosts"`
-	VHost string   `json:"vhost"`
-	TLS   *tls     `json:"tls,omitempty"`
-}
-
-// tls is used; whom to trust applications say by variables.
-type tls struct {
-	Enabled bool `json:"enabled"`
-}
-
-func (w Where) cluster() cluster {
-	out := cluster{Hosts: w.Hosts, VHost: w.VHost}
-	if w.TLS {
-		out.TLS = &tls{Enabled: true}
-	}
-	return out
-}
-
-type class struct {
-	Cluster string `json:"cluster"`
-	Old     string `json:"old"`
-	Phase   string `json:"phase"`
-}
-
-type route struct {
-	Class  string `json:"class"`
-	Phase  string `json:"phase,omitempty"`
-	Marker string `json:"marker,omitempty"`
-	// Old is the cluster of a queue that stays there, whatever becomes of its class.
-	Old string `json:"old,omitempty"`
-}
-
 // phases of the client library, by the steps of Warren.
-var phases = map[Step]string{Waits: "Before", Prepares: "Before", Watches: "Watching", HandsOver: "Flipped", Flipped: "Flipped", Closes: "Flipped", Moved: "Settled"}
+var phases = map[Step]string{Waits: routes.Before, Prepares: routes.Before, Watches: routes.Watching, HandsOver: routes.Flipped,
+	Flipped: routes.Flipped, Closes: routes.Flipped, Moved: routes.Settled}
 
 // routeOf the queues and exchanges of a group at a step.
-func (h Helpers) routeOf(m *v1alpha1.QueueMigration, g group, step Step) route {
-	out := route{Class: m.Spec.WorkloadClass, Phase: phases[step]}
+func (h Helpers) routeOf(m *v1alpha1.QueueMigration, g group, step Step) routes.Route {
+	out := routes.Route{Class: m.Spec.WorkloadClass, Phase: phases[step]}
 	switch {
 	case m.Spec.Ordering != v1alpha1.OrderingStrict:
 	case step == Watches || step == HandsOver:
-		out.Phase, out.Marker = "Handover", h.markerOf(m, g)
+		out.Phase, out.Marker = routes.Handover, h.markerOf(m, g)
 	case step.rank() > HandsOver.rank():
 		out.Phase = phases[Moved] // one at a time reads the old queue
 	}
@@ -81,16 +32,16 @@ func (h Helpers) routeOf(m *v1alpha1.QueueMigration, g group, step Step) route {
 
 // Routes is the routes file for the recorded steps. Queues of the class that are not in the migration are on the source. An exchange is as
 // far as the last of the queues behind it, which are told to go on together.
-func (h Helpers) Routes(m *v1alpha1.QueueMigration, source, target Where, bindings []broker.Binding) (string, error) {
+func (h Helpers) Routes(m *v1alpha1.QueueMigration, source, target routes.Where, bindings []broker.Binding) (string, error) {
 	ledger, err := Ledger(m)
 	if err != nil {
 		return "", err
 	}
 	of := m.Spec.WorkloadClass
-	out := file{
-		Version: 1, Queues: map[string]route{}, Exchanges: map[string]route{},
-		Clusters: map[string]cluster{source.Name: source.cluster(), target.Name: target.cluster()},
-		Classes:  map[string]class{of: {Cluster: target.Name, Old: source.Name, Phase: phases[Waits]}},
+	out := routes.File{
+		Version: 1, Queues: map[string]routes.Route{}, Exchanges: map[string]routes.Route{},
+		Clusters: map[string]routes.Cluster{source.Name: source.Cluster(), target.Name: target.Cluster()},
+		Classes:  map[string]routes.Class{of: {Cluster: target.Name, Old: source.Name, Phase: phases[Waits]}},
 	}
 	names := namesOf(m)
 	for _, g := range groupsOf(m, bindings) {

@@ -9,27 +9,21 @@ import (
 
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
-)
-
-const (
-	// enoughLooks at an empty queue: one may have been between two messages.
-	enoughLooks = 3
-	// longestGap between two looks that say something of the time between them.
-	longestGap = 45 * time.Second
+	"github.com/warren-mq/warren/internal/link"
 )
 
 // Silence is how long an old queue has held nothing while nothing came to it. It is kept by the running program and not recorded: what
 // nobody listened to is not silence.
 type Silence struct {
-	// Since the first and until the last look; zero when the last one was no silence.
-	Since, Last time.Time
-	Looks       int
-	published   int64
+	link.Idle
+	published int64
 	// held is how many messages nobody acknowledges, and heldSince since when nothing at all has become of the queue, which has ready ones besides.
 	held, ready int64
 	heldSince   time.Time
-	revived     revived
-	ebb         ebb
+	health      link.Health
+	// told: people were told that its shovel is left alone.
+	told bool
+	ebb  ebb
 	// fetched is when the last portion of its messages was ordered; zero when none was.
 	fetched time.Time
 	tally   tally
@@ -40,50 +34,21 @@ func (s Silence) hear(q *broker.Queue, at time.Time) Silence {
 	if at.Equal(s.Last) {
 		return s
 	}
-	out := s.quiet(q, at)
-	out.ebb, out.fetched, out.revived, out.tally = s.ebb.look(q, at), s.fetched, s.revived, s.tally
-	return out
-}
-
-// quiet is the silence after another look.
-func (s Silence) quiet(q *broker.Queue, at time.Time) Silence {
-	published, known := publishedTo(q)
-	if !empty(q) || !known {
-		out := Silence{Last: at, published: published}
-		if q.Ready != nil && q.Unacknowledged != nil && *q.Unacknowledged > 0 {
-			out.held, out.ready, out.heldSince = *q.Unacknowledged, *q.Ready, at
-			if s.held == out.held && s.ready == out.ready && s.published == published {
-				out.heldSince = s.heldSince
-			}
-		}
-		return out
+	published, _ := publishedTo(q)
+	var held, ready int64
+	if q.Ready != nil && q.Unacknowledged != nil {
+		held, ready = *q.Unacknowledged, *q.Ready
 	}
-	if s.Since.IsZero() || at.Sub(s.Last) > longestGap || published != s.published {
-		return Silence{Since: at, Last: at, Looks: 1, published: published}
+	if held != s.held || ready != s.ready || published != s.published {
+		s.held, s.ready, s.published, s.heldSince = held, ready, published, at
 	}
-	s.Last = at
-	s.Looks++
+	s.Idle, s.ebb = s.Observe(q, at), s.ebb.look(q, at)
 	return s
 }
 
 // unattended adds a look at a queue that may have no consumers to the time for which it had none.
 func (s Silence) unattended(q *broker.Queue, at time.Time) Silence {
-	switch {
-	case at.Equal(s.Last):
-		return s
-	case !isZero(q.Consumers):
-		return Silence{Last: at}
-	case s.Since.IsZero() || at.Sub(s.Last) > longestGap:
-		return Silence{Since: at, Last: at, Looks: 1}
-	}
-	s.Last = at
-	s.Looks++
-	return s
-}
-
-// lasted tells whether it was silent for so long.
-func (s Silence) lasted(long time.Duration) bool {
-	return !s.Since.IsZero() && s.Looks >= enoughLooks && s.Last.Sub(s.Since) >= long
+	return Silence{Idle: s.While(isZero(q.Consumers), at)}
 }
 
 // hoarded tells whether messages have been unacknowledged for so long, while none came and none went.
@@ -119,11 +84,6 @@ func Holders(consumers []broker.Consumer) string {
 		out = append(out[:mostHoarded], fmt.Sprintf("%d others", len(out)-mostHoarded))
 	}
 	return " (" + strings.Join(out, "; ") + ")"
-}
-
-// empty tells whether the broker surely says that a queue holds nothing. One without a leader says 0 of everything.
-func empty(q *broker.Queue) bool {
-	return q.State == "running" && isZero(q.Ready) && isZero(q.Unacknowledged) && isZero(q.Messages)
 }
 
 func isZero(n *int64) bool { return n != nil && *n == 0 }

@@ -2,21 +2,13 @@ package migration
 
 import (
 	"fmt"
-	"math"
 	"time"
+
+	"github.com/warren-mq/warren/internal/link"
 )
 
-// statisticsRounds is how many of the source's statistics intervals a wait covers. The shortest waits, of 15 s, are that many of
-// RabbitMQ's default.
-const statisticsRounds = 3
-
-// patience extends a wait that relies on the statistics of the source to their real interval. It has no end while that is unknown.
-func (p *pass) patience(wait time.Duration) time.Duration {
-	if p.in.Source.StatisticsUnmeasured {
-		return math.MaxInt64
-	}
-	return max(wait, statisticsRounds*p.in.Source.SlowStatistics)
-}
+// patience extends a wait that relies on the statistics of the source to their real interval.
+func (p *pass) patience(wait time.Duration) time.Duration { return link.Patience(p.in.Source, wait) }
 
 // quiet is how long an old queue must be empty and get no message.
 func (p *pass) quiet() time.Duration { return p.patience(p.in.Object.Spec.Quiet.Duration) }
@@ -27,7 +19,7 @@ func (p *pass) slowStatistics() string {
 		return ""
 	}
 	return fmt.Sprintf(" (the wait is %d times the collect_statistics_interval of %s, which is long or not measured yet)",
-		statisticsRounds, p.in.SourceName)
+		link.StatisticsRounds, p.in.SourceName)
 }
 
 // ConnectionsListedAfter is how long a connection may exist before the broker lists it: two statistics intervals and a margin.

@@ -17,6 +17,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/routes"
 )
 
 // world is two clusters, the applications between them, and a Warren that may die at any moment. It goes on second by second.
@@ -48,7 +49,7 @@ type world struct {
 	// late: what the source says of messages is as old as its statistics, as with quorum queues.
 	late bool
 	// told is the routes file, and about what it was made from.
-	told  file
+	told  routes.File
 	about string
 	// published is its text, and helpers are the names that the last reconcile found.
 	published string
@@ -81,6 +82,7 @@ type queue struct {
 	ready     []message
 	unacked   []message // of the shovel
 	published int64
+	acked     int64
 	consumers int64 // in a snapshot
 	hollow    bool  // has no leader
 }
@@ -279,10 +281,10 @@ func (w *world) routes() {
 		for name := range w.source.queues {
 			old.Queues = append(old.Queues, broker.Queue{Name: name})
 		}
-		text, err := w.helpers.Routes(w.object, Where{Name: "old", Hosts: []string{"old:5672"}, VHost: "/"},
-			Where{Name: "new", Hosts: []string{"new:5672"}, VHost: "/"},
+		text, err := w.helpers.Routes(w.object, routes.Where{Name: "old", Hosts: []string{"old:5672"}, VHost: "/"},
+			routes.Where{Name: "new", Hosts: []string{"new:5672"}, VHost: "/"},
 			Ways(Input{Object: w.object, Source: old, Target: &policy.Vhost{Bindings: w.target.bindings}}))
-		w.about, w.told, w.published = about, file{}, text
+		w.about, w.told, w.published = about, routes.File{}, text
 		if err != nil || json.Unmarshal([]byte(text), &w.told) != nil {
 			w.t.Fatal(err, text)
 		}
@@ -396,7 +398,7 @@ func (w *world) consume(a *app, from *side, there bool) {
 		}
 		m.from.got[m.n], m.from.last = true, max(m.from.last, m.n)
 	}
-	q.ready = q.ready[most:]
+	q.ready, q.acked = q.ready[most:], q.acked+int64(most)
 }
 
 // fetch is what the shovels do in one second.
@@ -429,6 +431,7 @@ func (w *world) fetch() {
 		if s.most >= 0 {
 			most = min(most, s.most)
 		}
+		from.acked += int64(len(from.unacked))
 		from.unacked, from.ready = slices.Clone(from.ready[:most]), from.ready[most:]
 		w.fetched[int(w.now.Sub(w.begun).Seconds())] += most
 	}
@@ -490,7 +493,7 @@ func (w *world) vhost(s *side, which, version string) *policy.Vhost {
 			continue
 		}
 		if told {
-			out.Consumers = &late.consumers
+			out.Consumers, out.Acknowledged = &late.consumers, &late.acked
 			if late.published > 0 {
 				out.Published = &late.published
 			}

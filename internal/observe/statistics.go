@@ -16,15 +16,40 @@ const clockLifetime = time.Minute
 
 // statisticsInto measures how stale the statistics in a vhost may be.
 func (b Broker) statisticsInto(ctx context.Context, v *policy.Vhost, notOlderThan time.Time) error {
-	s, shared := b.snapshots, &b.shared.clock
-	if recent := s.now().Add(-clockReadInterval); recent.Before(notOlderThan) {
+	if recent := b.snapshots.now().Add(-clockReadInterval); recent.Before(notOlderThan) {
 		notOlderThan = recent
 	}
+	interval, measured, err := b.statisticsInterval(ctx, notOlderThan)
+	v.SlowStatistics, v.StatisticsUnmeasured = interval, !measured
+	return err
+}
+
+func (b Broker) statisticsInterval(ctx context.Context, notOlderThan time.Time) (slow time.Duration, measured bool, err error) {
+	s, shared := b.snapshots, &b.shared.clock
 	clock, _, err := shared.Get(ctx, s, notOlderThan, anything, func(ctx context.Context) (broker.StatisticsClock, error) {
 		nodes, err := b.Nodes(ctx)
 		return shared.last().Observe(nodes, s.now()), err
 	})
-	interval, measured := clock.Interval()
-	v.SlowStatistics, v.StatisticsUnmeasured = interval, !measured
-	return err
+	slow, measured = clock.Interval()
+	return slow, measured, err
+}
+
+// measureReads are a second apart. They span two collections at RabbitMQ's default interval, or prove that the interval is longer.
+const measureReads = 10
+
+// MeasureStatistics waits until the statistics interval is measured, which reads that are a poll interval apart never achieve.
+func (b Broker) MeasureStatistics(ctx context.Context) error {
+	var notOlderThan time.Time
+	for range measureReads {
+		if slow, measured, err := b.statisticsInterval(ctx, notOlderThan); err != nil || measured || slow > 0 {
+			return err
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(time.Second):
+			notOlderThan = b.snapshots.now()
+		}
+	}
+	return nil
 }

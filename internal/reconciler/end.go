@@ -5,22 +5,22 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/routes"
 )
 
 // End is one of the two clusters of a QueueMigration.
 type End struct {
 	observe.Broker
-	Where migration.Where
+	Where routes.Where
 	At    policy.Target
 }
 
 // WhereOf a cluster applications find it, which an object in a namespace names. One of another namespace has that in its name.
-func WhereOf(at policy.Target, hosts string, tls bool, namespace string) migration.Where {
+func WhereOf(at policy.Target, hosts string, tls bool, namespace string) routes.Where {
 	name := strings.TrimPrefix(strings.TrimPrefix(at.Key, policy.SecretKey("")), namespace+"/")
-	out := migration.Where{Name: strings.ReplaceAll(name, "/", "-"), Hosts: strings.Split(hosts, ",")}
+	out := routes.Where{Name: strings.ReplaceAll(name, "/", "-"), Hosts: strings.Split(hosts, ",")}
 	switch c := at.Cluster; {
 	case c == nil:
 		out.TLS = tls
@@ -31,6 +31,6 @@ func WhereOf(at policy.Target, hosts string, tls bool, namespace string) migrati
 }
 
 // Where applications find a broker.
-func Where(b observe.Broker, at policy.Target, namespace string) migration.Where {
+func Where(b observe.Broker, at policy.Target, namespace string) routes.Where {
 	return WhereOf(at, b.Target().Hosts, b.Target().TLS, namespace)
 }

@@ -8,12 +8,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/migration"
+	"github.com/warren-mq/warren/internal/link"
 	"github.com/warren-mq/warren/internal/observe"
 )
 
 // Trust returns how the nodes of target verify a source that requires TLS. namespace is that of the object that connects them.
-func Trust(ctx context.Context, r observe.Reader, namespace string, source, target End) (out migration.Trust, err error) {
+func Trust(ctx context.Context, r observe.Reader, namespace string, source, target End) (out link.Trust, err error) {
 	if !source.Where.TLS {
 		return out, nil
 	}

@@ -62,7 +62,7 @@ func testShovels(t *testing.T, s *subject) {
 	const user, name = "warren-contract-reader", "warren-contract"
 	must(t, guest.PutUser(ctx, broker.User{Name: user, Password: "a secret"}))
 	t.Cleanup(func() { must(t, guest.DeleteUser(ctx, user)) })
-	must(t, fetcher.PermitReading(ctx, user, vhost))
+	must(t, fetcher.PermitReading(ctx, user, vhost, "q"))
 	must(t, client.PutQueue(ctx, broker.Queue{VHost: vhost, Name: "q", Durable: true}))
 	for range 2 { // it is started anew
 		must(t, fetcher.PutFetch(ctx, broker.Fetch{

@@ -25,7 +25,9 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/link"
 	"github.com/warren-mq/warren/internal/migration"
+	"github.com/warren-mq/warren/internal/routes"
 	"github.com/warren-mq/warren/test/authority"
 	"github.com/warren-mq/warren/test/bench/figures"
 	"github.com/warren-mq/warren/test/brokers"
@@ -44,11 +46,11 @@ func (g *ground) checks(t *testing.T) {
 	_, err := source.Tell(t.Context(), "/", "amq.fanout", "hello")
 	must(t, err)
 	fetch := func(hosts string) {
-		at := migration.Where{Hosts: strings.Split(hosts, ","), VHost: "/", TLS: true}
+		at := routes.Where{Hosts: strings.Split(hosts, ","), VHost: "/", TLS: true}
 		must(t, target.PutFetch(t.Context(),
 			broker.Fetch{VHost: "/", Name: queue, Queue: queue, Exchange: "amq.fanout", Prefetch: 10,
 				Target: broker.Capabilities{PredeclaredShovels: true},
-				From:   at.Addresses(to.Username, to.Password, migration.Trust{File: to.AuthoritiesFile})}))
+				From:   link.Addresses(at, to.Username, to.Password, link.Trust{File: to.AuthoritiesFile})}))
 	}
 	fetch(strings.ReplaceAll(to.told.Hosts, "localhost", "127.0.0.1"))
 	until(t, "the target says why it does not fetch", func() bool {

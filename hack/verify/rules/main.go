@@ -33,7 +33,8 @@ const (
 		"func planted(ctx context.Context, c %s) error { return c.%s(ctx, &corev1.Pod{}%s) }\n\nvar _ = planted"
 )
 
-var pure = []string{"tuning", "desired", "nodeops", "gate", "policy", "definitions", "split", "migration", "bench", "object", "status"}
+var pure = []string{"tuning", "desired", "nodeops", "gate", "policy", "definitions", "split", "migration", "link", "routes", "bench",
+	"object", "status"}
 
 // kindStatus stands for the status file of a controller.
 const kindStatus = "controllers/KIND/status.go"
@@ -72,6 +73,7 @@ func plants() []plant {
 		{"internal/gate", imports(module + "/internal/nodeops"), "only desired puts node scripts"},
 		{"internal/observe", imports("github.com/michaelklishin/rabbit-hole/v2"), "needs the transport of the management adapter"},
 		{"internal/split", imports(module + "/internal/migration"), "do not know one another"},
+		{"internal/split/relay", imports(module + "/internal/migration"), "is in link and routes"},
 		{"internal/bench", imports(module + "/internal/status"), "list 'pure-bench'"},
 		{"internal/load", imports(module + "/internal/broker/management"), "knows bench and broker and the client library"},
 		{"internal/load", imports("net/http"), "spoken to through package broker"},

@@ -35,7 +35,11 @@ type queueReply struct {
 	MessageStats struct {
 		Published json.RawMessage `json:"publish"`
 		Delivered json.RawMessage `json:"deliver_get"`
-		Publish   struct {
+		Acked     json.RawMessage `json:"ack"`
+		Ack       struct {
+			Rate *float64 `json:"rate"`
+		} `json:"ack_details"`
+		Publish struct {
 			Rate *float64 `json:"rate"`
 		} `json:"publish_details"`
 	} `json:"message_stats"`
@@ -83,6 +87,8 @@ func (r queueReply) count(q *broker.Queue) {
 	fill(&q.MessageBytes, r.MessageBytes)
 	fill(&q.Published, r.MessageStats.Published)
 	fill(&q.Delivered, r.MessageStats.Delivered)
+	fill(&q.Acknowledged, r.MessageStats.Acked)
+	q.AckRate = cmp.Or(q.AckRate, r.MessageStats.Ack.Rate)
 	q.PublishRate = cmp.Or(q.PublishRate, r.MessageStats.Publish.Rate)
 }
 

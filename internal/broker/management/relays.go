@@ -13,11 +13,13 @@ import (
 // relayArgument marks the consumer of a relay's link.
 const relayArgument = "warren-relay"
 
+// only is the permission for exactly one name. In the broker's regular expressions, $ would also match before a final line feed.
+func only(name string) string { return "^" + regexp.QuoteMeta(name) + `\z` }
+
 // PermitPublishing implements broker.Linker.
 func (c *client) PermitPublishing(ctx context.Context, user, vhost, exchange string) error {
 	api, result := c.write(ctx, call{op: fmt.Sprintf("permit user %q to publish in vhost %q", user, vhost)})
-	only := "^" + regexp.QuoteMeta(exchange) + "$"
-	return result(api.UpdatePermissionsIn(vhost, user, rabbithole.Permissions{Configure: "^$", Write: only, Read: "^$"}))
+	return result(api.UpdatePermissionsIn(vhost, user, rabbithole.Permissions{Configure: "^$", Write: only(exchange), Read: "^$"}))
 }
 
 // CloseConnection implements broker.Linker.

@@ -96,7 +96,7 @@ func (c *client) DeleteShovel(ctx context.Context, vhost, name string) error {
 }
 
 // PermitReading implements broker.Fetcher.
-func (c *client) PermitReading(ctx context.Context, user, vhost string) error {
+func (c *client) PermitReading(ctx context.Context, user, vhost, queue string) error {
 	api, result := c.write(ctx, call{op: fmt.Sprintf("permit user %q to read in vhost %q", user, vhost)})
-	return result(api.UpdatePermissionsIn(vhost, user, rabbithole.Permissions{Configure: "^$", Write: "^$", Read: ".*"}))
+	return result(api.UpdatePermissionsIn(vhost, user, rabbithole.Permissions{Configure: "^$", Write: "^$", Read: only(queue)}))
 }

@@ -12,8 +12,8 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/internal/object"
+	"github.com/warren-mq/warren/internal/routes"
 	"github.com/warren-mq/warren/internal/status"
 )
 
@@ -29,7 +29,7 @@ func Binding(s *v1alpha1.ClusterSplit, class v1alpha1.SplitClass, live *corev1.S
 	if username == "" || password == "" {
 		return nil, &status.Problem{Reason: v1alpha1.ReasonSecretMissing, Message: "Secret " + class.LoginSecretRef.Name + " of class " + class.Name + " has no username and password"}
 	}
-	prefix := migration.VariablesOf(class.Name)
+	prefix := routes.VariablesOf(class.Name)
 	hosts := variables[prefix+"_HOSTS"]
 	if hosts == "" {
 		return nil, nil // nobody knows yet where it is

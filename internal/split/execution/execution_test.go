@@ -16,6 +16,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/migration"
+	"github.com/warren-mq/warren/internal/routes"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/splittest"
 	"github.com/warren-mq/warren/internal/status"
@@ -65,7 +66,7 @@ func TestRoutesOfManyQueues(t *testing.T) {
 		for i := range n {
 			plan.Queues = append(plan.Queues, queue("runtime", fmt.Sprint("runtime.orders-", i)))
 		}
-		layouts := Layouts(s, plan, migration.Where{Name: "old"}, map[string]migration.Where{"messaging/runtime": {Name: "runtime"}})
+		layouts := Layouts(s, plan, routes.Where{Name: "old"}, map[string]routes.Where{"messaging/runtime": {Name: "runtime"}})
 		_, err := Routes(s, nil, layouts, nil)
 		var refusal *status.Problem
 		if refused := errors.As(err, &refusal) && refusal.Reason == v1alpha1.ReasonTooManyQueues; refused == fits || fits && err != nil {

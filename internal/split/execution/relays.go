@@ -9,7 +9,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
-	"github.com/warren-mq/warren/internal/migration"
+	"github.com/warren-mq/warren/internal/routes"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/relay"
 )
@@ -146,15 +146,15 @@ func Reassigned(s *v1alpha1.ClusterSplit, kept, now *split.Plan) string {
 }
 
 // cutovers adds the state of each class of a split with relays to the layout of its routes.
-func cutovers(s *v1alpha1.ClusterSplit, l *migration.Layout) {
-	l.Cutovers = map[string]migration.Cutover{}
+func cutovers(s *v1alpha1.ClusterSplit, l *routes.Layout) {
+	l.Cutovers = map[string]routes.Cutover{}
 	for _, c := range s.Status.Classes {
 		if _, known := l.Targets[c.Name]; !known {
 			continue
 		}
 		switching := c.Phase == v1alpha1.CutoverSwitching
 		back := relay.Announced(c) == v1alpha1.HomeSource && (switching || c.Phase == v1alpha1.CutoverDraining)
-		l.Cutovers[c.Name] = migration.Cutover{Back: back, Switching: switching, Arrived: back || c.Home == v1alpha1.HomeTarget}
+		l.Cutovers[c.Name] = routes.Cutover{Back: back, Switching: switching, Arrived: back || c.Home == v1alpha1.HomeTarget}
 	}
 }
 

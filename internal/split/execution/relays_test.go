@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/migration"
+	"github.com/warren-mq/warren/internal/routes"
 	"github.com/warren-mq/warren/internal/split"
 )
 
@@ -40,14 +40,14 @@ func TestRoutesFollowTheCutoverInBothDirections(t *testing.T) {
 		{v1alpha1.HomeSource, v1alpha1.CutoverSettled, "old", "", false},
 	} {
 		s, plan := relayedSplit(step.home, step.phase)
-		layouts := Layouts(s, plan, migration.Where{Name: "old", Hosts: []string{"old"}},
-			map[string]migration.Where{"n/a": {Name: "a", Hosts: []string{"new"}}})
+		layouts := Layouts(s, plan, routes.Where{Name: "old", Hosts: []string{"old"}},
+			map[string]routes.Where{"n/a": {Name: "a", Hosts: []string{"new"}}})
 		var err error
-		if file, err = migration.Combined(file, layouts["/"], nil); err != nil {
+		if file, err = routes.Combined(file, layouts["/"], nil); err != nil {
 			t.Fatal(err)
 		}
-		variables, _ := migration.Variables([]string{file})
-		if variables["RMQ_A_HOSTS"] != step.hosts || variables["RMQ_A_OLD_HOSTS"] != step.old || migration.Departed(file, "old")["a"] != step.departed {
+		variables, _ := routes.Variables([]string{file})
+		if variables["RMQ_A_HOSTS"] != step.hosts || variables["RMQ_A_OLD_HOSTS"] != step.old || routes.Departed(file, "old")["a"] != step.departed {
 			t.Errorf("%+v: %v\n%s", step, variables, file)
 		}
 	}
@@ -102,7 +102,7 @@ func TestServiceFaults(t *testing.T) {
 		{"old:5671", &v1alpha1.TLSSpec{}, "must name s-a.n.svc"},
 	} {
 		target := &v1alpha1.WorkloadCluster{Spec: v1alpha1.WorkloadClusterSpec{TLS: c.tls}}
-		got := ServiceFault(s, "a", migration.Where{Hosts: []string{c.host}}, target, certificate)
+		got := ServiceFault(s, "a", routes.Where{Hosts: []string{c.host}}, target, certificate)
 		if !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
 			t.Errorf("%+v: %q", c, got)
 		}

@@ -14,13 +14,14 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/internal/object"
+	"github.com/warren-mq/warren/internal/routes"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/status"
 )
 
 // Layouts by vhost: where the queues of a plan go, and which stay. targets are by their keys.
-func Layouts(s *v1alpha1.ClusterSplit, plan *split.Plan, source migration.Where, targets map[string]migration.Where) map[string]*migration.Layout {
-	out := map[string]*migration.Layout{}
+func Layouts(s *v1alpha1.ClusterSplit, plan *split.Plan, source routes.Where, targets map[string]routes.Where) map[string]*routes.Layout {
+	out := map[string]*routes.Layout{}
 	for i := range plan.Queues {
 		q := &plan.Queues[i]
 		stream := slices.ContainsFunc(q.Reasons, func(r split.Reason) bool { return r.Code == split.IsStream })
@@ -29,7 +30,7 @@ func Layouts(s *v1alpha1.ClusterSplit, plan *split.Plan, source migration.Where,
 		}
 		l := out[q.VHost]
 		if l == nil {
-			l = &migration.Layout{Targets: map[string]migration.Where{}, Queues: map[string]string{}, Exchanges: map[string]string{}, Stay: map[string]string{}}
+			l = &routes.Layout{Targets: map[string]routes.Where{}, Queues: map[string]string{}, Exchanges: map[string]string{}, Stay: map[string]string{}}
 			out[q.VHost] = l
 		}
 		if stream {
@@ -39,7 +40,7 @@ func Layouts(s *v1alpha1.ClusterSplit, plan *split.Plan, source migration.Where,
 		}
 	}
 	for vhost, l := range out {
-		at := func(w migration.Where) migration.Where { w.VHost = vhost; return w }
+		at := func(w routes.Where) routes.Where { w.VHost = vhost; return w }
 		l.Source = at(source)
 		for _, class := range s.Spec.Classes {
 			l.Targets[class.Name] = at(targets[split.KeyOf(split.RefOf(class), s.Namespace)])
@@ -53,7 +54,7 @@ func Layouts(s *v1alpha1.ClusterSplit, plan *split.Plan, source migration.Where,
 }
 
 // exchanges that lead to queues of a target have the first of the classes of these.
-func exchanges(s *v1alpha1.ClusterSplit, t *split.Sent, vhost string, l *migration.Layout) {
+func exchanges(s *v1alpha1.ClusterSplit, t *split.Sent, vhost string, l *routes.Layout) {
 	dead, classes := map[string]bool{}, places(s)
 	for _, e := range t.Exchanges {
 		dead[e.Name] = dead[e.Name] || e.VHost == vhost && e.DeadLetters
@@ -95,13 +96,13 @@ const mostRoutes = 1<<20 - 16<<10
 // Routes is the ConfigMap for the applications of the whole split. live is the one that they have, nil for none; layouts are by vhost, and nil when nothing
 // new is known; parts are the routes files of its migrations, by vhost. The files are binary data, so that envFrom takes the variables only: a file would
 // be too large for one. It belongs to nobody, so that it stays for the applications.
-func Routes(s *v1alpha1.ClusterSplit, live *corev1.ConfigMap, layouts map[string]*migration.Layout, parts map[string][]string) (*corev1.ConfigMap, error) {
-	out := routes(s, live)
+func Routes(s *v1alpha1.ClusterSplit, live *corev1.ConfigMap, layouts map[string]*routes.Layout, parts map[string][]string) (*corev1.ConfigMap, error) {
+	out := currentRoutes(s, live)
 	vhosts := slices.AppendSeq(slices.Collect(maps.Keys(layouts)), maps.Keys(parts))
 	slices.Sort(vhosts)
 	for _, vhost := range slices.Compact(vhosts) {
 		key := RoutesKey(vhost)
-		text, err := migration.Combined(string(out.BinaryData[key]), layouts[vhost], parts[vhost])
+		text, err := routes.Combined(string(out.BinaryData[key]), layouts[vhost], parts[vhost])
 		if err != nil {
 			return nil, fmt.Errorf("%s of ConfigMap %s: %w", key, out.Name, err)
 		}
@@ -117,15 +118,15 @@ func Undone(m *v1alpha1.QueueMigration) *v1alpha1.ClusterSplit {
 
 // UndoneRoutes is the ConfigMap for the applications of a split that is undone. live is the one that they have, and part the routes file of the migration.
 func UndoneRoutes(m *v1alpha1.QueueMigration, live *corev1.ConfigMap, part string) (*corev1.ConfigMap, error) {
-	out := routes(Undone(m), live)
-	if err := migration.Undone(out.BinaryData, RoutesKey(m.Spec.VHost), part); err != nil {
+	out := currentRoutes(Undone(m), live)
+	if err := routes.Undone(out.BinaryData, RoutesKey(m.Spec.VHost), part); err != nil {
 		return nil, fmt.Errorf("ConfigMap %s: %w", out.Name, err)
 	}
 	return out, complete(out)
 }
 
-// routes of a split as applications have them, to be changed.
-func routes(s *v1alpha1.ClusterSplit, live *corev1.ConfigMap) *corev1.ConfigMap {
+// currentRoutes of a split as applications have them, to be changed.
+func currentRoutes(s *v1alpha1.ClusterSplit, live *corev1.ConfigMap) *corev1.ConfigMap {
 	out := &corev1.ConfigMap{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
 		ObjectMeta: metav1.ObjectMeta{Namespace: s.Namespace, Name: RoutesName(s), Labels: routesLabels(s)},
@@ -139,19 +140,19 @@ func routes(s *v1alpha1.ClusterSplit, live *corev1.ConfigMap) *corev1.ConfigMap 
 }
 
 // complete a ConfigMap whose files are there with the variables.
-func complete(routes *corev1.ConfigMap) (err error) {
+func complete(out *corev1.ConfigMap) (err error) {
 	var files []string
 	size := 0
-	for _, key := range slices.Sorted(maps.Keys(routes.BinaryData)) {
-		files = append(files, string(routes.BinaryData[key]))
-		size += len(routes.BinaryData[key])
+	for _, key := range slices.Sorted(maps.Keys(out.BinaryData)) {
+		files = append(files, string(out.BinaryData[key]))
+		size += len(out.BinaryData[key])
 	}
 	if size > mostRoutes {
 		return &status.Problem{Reason: v1alpha1.ReasonTooManyQueues, Message: fmt.Sprintf(
 			"the routes of all queues need %d KiB, and a ConfigMap holds at most 1 MiB: split fewer vhosts or classes at a time, with "+
 				"unassignedQueues: Leave for the others", size>>10)}
 	}
-	routes.Data, err = migration.Variables(files)
+	out.Data, err = routes.Variables(files)
 	return err
 }
 

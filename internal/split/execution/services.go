@@ -16,8 +16,8 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/internal/object"
+	"github.com/warren-mq/warren/internal/routes"
 	"github.com/warren-mq/warren/internal/status"
 )
 
@@ -41,7 +41,7 @@ func Alias(hosts []string, namespace, domain string) string {
 func address(hosts []string) *url.URL { return &url.URL{Host: strings.TrimSpace(hosts[0])} }
 
 // ServiceFault returns why the Service of a class cannot lead to both clusters; "" if it can. certificate is that of the target.
-func ServiceFault(s *v1alpha1.ClusterSplit, class string, source migration.Where, target *v1alpha1.WorkloadCluster, certificate []byte) string {
+func ServiceFault(s *v1alpha1.ClusterSplit, class string, source routes.Where, target *v1alpha1.WorkloadCluster, certificate []byte) string {
 	if fault := unaliased(s, class, source); fault != "" || target == nil {
 		return fault
 	}
@@ -63,7 +63,7 @@ func ServiceFault(s *v1alpha1.ClusterSplit, class string, source migration.Where
 }
 
 // unaliased returns why no Service can lead to the source.
-func unaliased(s *v1alpha1.ClusterSplit, class string, source migration.Where) string {
+func unaliased(s *v1alpha1.ClusterSplit, class string, source routes.Where) string {
 	at, standard := address(source.Hosts), strconv.Itoa(desired.PortAMQP)
 	_, err := netip.ParseAddr(at.Hostname())
 	switch port := cmp.Or(at.Port(), standard); {

@@ -8,7 +8,8 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/migration"
+	"github.com/warren-mq/warren/internal/link"
+	"github.com/warren-mq/warren/internal/schedule"
 	"github.com/warren-mq/warren/internal/split"
 )
 
@@ -83,7 +84,7 @@ func (p *pass) held(c *class) string {
 			return "a fix: " + why
 		}
 	}
-	return cmp.Or(p.out.Pending, migration.OutsideWindow(p.in.Split.Spec.Migration.Window, p.in.Now))
+	return cmp.Or(p.out.Pending, schedule.Outside(p.in.Split.Spec.Migration.Window, p.in.Now))
 }
 
 // unfit returns why the wanted cluster cannot be the home of a class now.
@@ -173,7 +174,7 @@ func (p *pass) undrained(c *class) string {
 		case len(consumers) > 0:
 			return fmt.Sprintf("the consumers of %s to leave %s: connection %s of user %s", q.named(name), old.Cluster.Name,
 				consumers[0].Connection, consumers[0].User)
-		case p.out.Memory.traffic[place{old.Key, q.vhost.name, name}].drained.Sub(c.Since) < max(statisticsLag, 2*old.SlowStatistics):
+		case p.out.Memory.traffic[place{old.Key, q.vhost.name, name}].drained.Sub(c.Since) < link.Patience(old.Vhost, statisticsLag):
 			return "the backlog of " + q.named(name) + " to leave " + old.Cluster.Name
 		}
 	}

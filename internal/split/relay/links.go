@@ -10,17 +10,11 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/migration"
+	"github.com/warren-mq/warren/internal/link"
 )
 
-const (
-	// downAfter is how long a link may take to start.
-	downAfter = 30 * time.Second
-	// recreateAfter is how long a link is down before it gets new credentials and addresses. It reconnects by itself.
-	recreateAfter = 2 * time.Minute
-	// Prefetch is how many messages are in flight on a link, and so how many can be duplicated when it breaks.
-	Prefetch = 1000
-)
+// downAfter is how long a link may take to start, or to reconnect by itself.
+const downAfter = 30 * time.Second
 
 // Link moves the messages of a relay to the queue's home. Without a queue it is a federation upstream.
 type Link struct {
@@ -43,11 +37,17 @@ func (l Link) Ends() (runner, peer string) {
 	return l.To, l.From
 }
 
-// Inlet returns the exchange that the link publishes to, and its binding. Like that of a migration it is deleted with its binding,
-// so that the link fails instead of losing messages.
-func (l Link) Inlet() (broker.Exchange, broker.Binding) {
-	return migration.ShovelOrder{Name: l.Name, Queue: l.Queue}.Inlet(l.VHost)
+// Shovel returns the parts of a link that is not a federation upstream.
+func (l Link) Shovel() link.Link {
+	out := link.Link{VHost: l.VHost, Name: l.Name, Queue: l.Queue, Relay: true, Mirrored: l.Mirrored}
+	if runner, _ := l.Ends(); runner == l.From {
+		out.Direction = link.Push
+	}
+	return out
 }
+
+// Inlet returns the exchange that the link publishes to, and its binding.
+func (l Link) Inlet() (broker.Exchange, broker.Binding) { return l.Shovel().Inlet() }
 
 // LinkState is what is known of a link. A nil value is unknown.
 type LinkState struct {
@@ -60,8 +60,6 @@ type LinkState struct {
 	// Unused is how long the relay has been seen empty and unused.
 	Unused time.Duration
 }
-
-type outage struct{ since, created time.Time }
 
 func digest(bytes int, parts ...string) string {
 	sum := sha256.Sum256([]byte(strings.Join(parts, "\x00")))
@@ -103,8 +101,8 @@ func (v *vhost) findLinks(s *site) {
 		add(name, shovel.Queue, false)
 	}
 	for name := range s.exchanges {
-		if link, inlet := strings.CutSuffix(name, "-in"); inlet {
-			add(link, s.inlets[name], false)
+		if shovel, inlet := strings.CutSuffix(name, link.InletSuffix); inlet {
+			add(shovel, s.inlets[name], false)
 		}
 	}
 	for name := range s.Upstreams {
@@ -128,52 +126,59 @@ func (v *vhost) link(q *queue, s *site) {
 	}
 	v.wanted[l.Name] = true
 	state, intact := v.stateOf(l, q, s)
-	v.out.Links = append(v.out.Links, state)
-	if q.home.readable() && q.home.queues[q.name] == nil || state.Running != nil && *state.Running {
+	if v.out.Links = append(v.out.Links, state); q.home.readable() && q.home.queues[q.name] == nil {
 		return
 	}
-	if q.class != nil {
+	if q.class != nil && (state.Running == nil || !*state.Running) {
 		q.class.unlinked[s.Key] = true
 	}
-	if state.Running != nil { // otherwise the cluster that runs it is reported
-		v.mend(l, q, s, intact)
-	}
-}
-
-func (v *vhost) mend(l Link, q *queue, s *site, intact bool) {
-	there := s.queues[q.name]
-	l.Mirrored = there != nil && there.Type == broker.Classic && s.Capabilities.MirroredQueues
-	v.repair(l, "link of "+v.named(q.name), intact, v.protected(there) && q.home.readable())
-}
-
-// repair creates a link that is incomplete or has been down for long, if it can, and reports it.
-func (v *vhost) repair(l Link, what string, intact, possible bool) {
-	runner, peer := l.Ends()
-	from, to := v.at(l.From).Cluster.Name, v.at(l.To).Cluster.Name
-	down, known := v.in.Memory.down[l.Name]
-	if !known {
-		down = outage{v.in.Now, v.in.Now}
-	}
-	untrusted := v.at(runner).Untrusted[peer]
-	if possible && untrusted == "" && (!intact || v.in.Now.Sub(down.created) >= recreateAfter) {
-		v.out.Link, down.created = append(v.out.Link, l), v.in.Now
-	}
-	if v.out.Memory.down[l.Name] = down; v.in.Now.Sub(down.since) < downAfter || (possible && !intact && untrusted == "") {
-		v.wait("the %s from %s to %s", what, from, to)
+	if state.Running == nil { // the cluster that runs it is reported
 		return
+	}
+	there, sample := s.queues[q.name], link.Sample{Patience: link.StuckAfter}
+	if runner, _ := l.Ends(); intact {
+		sample.Shovel = v.at(runner).Shovels[l.Name]
+	}
+	if there != nil {
+		l.Mirrored = there.Type == broker.Classic && s.Capabilities.MirroredQueues
+		sample.Queue, sample.Patience = there, link.Patience(s.Vhost, link.StuckAfter)
+	}
+	sample.Blocked = !q.home.readable() || len(q.home.Alarms) > 0 || len(s.applications(q.name)) > 0
+	v.mend(l, "link of "+v.named(q.name), sample, intact, v.protected(there) && q.home.readable())
+}
+
+// repair maintains a federation link that does not run.
+func (v *vhost) repair(l Link, what string, intact, possible bool) {
+	v.mend(l, what, link.Sample{Shovel: Shovel{State: broker.ShovelStarting}}, intact, possible)
+}
+
+// mend creates a link that is incomplete or needs a restart, if that is possible, and reports one that is down.
+func (v *vhost) mend(l Link, what string, sample link.Sample, intact, possible bool) {
+	runner, peer := l.Ends()
+	from, to, untrusted := v.at(l.From).Cluster.Name, v.at(l.To).Cluster.Name, v.at(runner).Untrusted[peer]
+	health := v.in.Memory.health[l.Name].Observe(sample, v.in.Now)
+	starting := !sample.Shovel.Runs() && health.Down(v.in.Now) < downAfter
+	if possible = possible && untrusted == ""; possible && (!intact || (!starting && health.Restart(v.in.Now))) {
+		v.out.Link = append(v.out.Link, l)
+		health.Created(v.in.Now)
 	}
 	report := v.fail
 	if l.Federation {
 		report = v.problem
 	}
-	report("the %s from %s to %s is down: %s", what, from, to, cmp.Or(untrusted,
-		"check the log of "+v.at(runner).Cluster.Name+", and that its nodes can connect to "+v.at(peer).Cluster.Name))
+	switch v.out.Memory.health[l.Name] = health; {
+	case starting || (possible && !intact):
+		v.wait("the %s from %s to %s", what, from, to)
+	case !sample.Shovel.Runs():
+		report("the %s from %s to %s is down: %s", what, from, to, cmp.Or(untrusted,
+			"check the log of "+v.at(runner).Cluster.Name+", and that its nodes can connect to "+v.at(peer).Cluster.Name))
+	}
 }
 
 // stateOf a link, and whether it has both its shovel and its inlet.
 func (v *vhost) stateOf(l Link, q *queue, s *site) (state LinkState, intact bool) {
-	state = LinkState{VHost: v.name, Queue: q.name, From: s.Cluster.Name, To: q.home.Cluster.Name, Unused: v.unused(q, s),
-		Rate: v.out.Memory.traffic[place{s.Key, v.name, q.name}].rate}
+	state = LinkState{VHost: v.name, Queue: q.name, From: s.Cluster.Name, To: q.home.Cluster.Name,
+		Unused: v.traffic(q, s).idle.For(), Rate: v.traffic(q, s).rate}
 	if there := s.queues[q.name]; there != nil && there.State == "running" {
 		state.Backlog = there.Messages
 	}
@@ -185,7 +190,7 @@ func (v *vhost) stateOf(l Link, q *queue, s *site) (state LinkState, intact bool
 	inlet, _ := l.Inlet()
 	shovel, declared := runner.Shovels[l.Name]
 	intact = declared && (!q.home.readable() || q.home.inlets[inlet.Name] == q.name)
-	state.Running = new(intact && !slices.Contains([]broker.ShovelState{"", broker.ShovelStarting, broker.ShovelTerminated}, shovel.State))
+	state.Running = new(intact && shovel.Runs())
 	return state, intact
 }
 
@@ -204,7 +209,7 @@ func (v *vhost) retire(q *queue, s *site, l Link) (done bool) {
 		return true
 	}
 	v.out.Left++
-	unused := v.unused(q, s) >= v.quiet(s)
+	unused := v.unused(q, s)
 	if q.deleted { // it is unbound, and has no home to forward to
 		done = true
 	} else if done = unused && v.idleClusters[s.Key]; !done {

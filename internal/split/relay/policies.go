@@ -8,7 +8,6 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/internal/policy"
 )
 
@@ -138,8 +137,8 @@ func (v *vhost) liftDeliveryLimit(s *site) {
 		}
 		lifted.add(q, map[string]any{deliveryLimit: int64(-1)})
 	}
-	like := broker.Policy{VHost: v.name, ApplyTo: broker.ApplyToQueues, Priority: migration.LowestPriority}
-	for _, want := range lifted.policies(like, func(hash string) string { return migration.CarriedPrefix + hash }) {
+	like := broker.Policy{VHost: v.name, ApplyTo: broker.ApplyToQueues, Priority: policy.LowestPriority}
+	for _, want := range lifted.policies(like, func(hash string) string { return policy.CarriedPrefix + hash }) {
 		if policy.Find(s.OperatorPolicies, want.Name) == nil {
 			v.act(s, broker.Action{Verb: broker.PutOperatorPolicy, Policy: want, Why: "the queues had no delivery limit"})
 		}

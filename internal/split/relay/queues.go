@@ -9,6 +9,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
+	"github.com/warren-mq/warren/internal/link"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/split"
 )
@@ -213,7 +214,7 @@ func (v *vhost) watchHome(q *queue) {
 	consumed := slices.ContainsFunc(v.sites, func(s *site) bool { return q.relayed(s) && len(s.applications(q.name)) > 0 })
 	v.out.Memory.homeless[at], q.deleted = since, v.in.Now.Sub(since) >= deletedAfter && !consumed
 	for _, s := range v.sites {
-		if has := s.queues[q.name]; q.relayed(s) && has != nil && (!empty(has) || consumed || !v.protected(has)) {
+		if has := s.queues[q.name]; q.relayed(s) && has != nil && (!link.Empty(has) || consumed || !v.protected(has)) {
 			v.problem("queue %s is missing on %s, and its copy on %s is in use: declare the queue at home again, or delete the copy",
 				v.named(q.name), q.home.Cluster.Name, s.Cluster.Name)
 		}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/link"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/split"
 )
@@ -66,10 +67,7 @@ type VHost struct {
 }
 
 // Shovel is a declared shovel.
-type Shovel struct {
-	Queue string
-	State broker.ShovelState
-}
+type Shovel = link.Shovel
 
 // Memory is what earlier decisions saw. Without it, Warren waits again and removes nothing.
 type Memory struct {
@@ -78,8 +76,8 @@ type Memory struct {
 	agreed map[bindingKey]time.Time
 	// homeless is since when a queue is missing at home.
 	homeless map[split.Object]time.Time
-	// down is since when a link is not running, and when it was last created.
-	down map[string]outage
+	// health of each link, by name.
+	health map[string]link.Health
 	// closing is the state of closing the connections of each class.
 	closing map[string]closing
 }
@@ -141,7 +139,7 @@ func Next(in Input) Decision {
 	p.leaving = !in.Split.DeletionTimestamp.IsZero() && in.Split.Annotations[v1alpha1.AnnotationRemoveRelays] == "true"
 	p.out = Decision{Actions: map[string][]broker.Action{}, Close: map[string][]string{}, Queues: map[string]int{}, Memory: Memory{
 		traffic: map[place]traffic{}, agreed: map[bindingKey]time.Time{}, homeless: map[split.Object]time.Time{},
-		down: map[string]outage{}, closing: map[string]closing{},
+		health: map[string]link.Health{}, closing: map[string]closing{},
 	}}
 	p.index()
 	if !p.resume() {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/link"
 	"github.com/warren-mq/warren/internal/split"
 )
 
@@ -20,20 +21,13 @@ type place struct{ cluster, vhost, queue string }
 
 // traffic is what has passed through the copy of a queue.
 type traffic struct {
-	// events counts publishes and deliveries, and unused is since when it has been empty without any; zero if it is in use.
-	events int64
-	unused time.Time
+	idle link.Idle
 	// drained is when it last had no ready message.
 	drained time.Time
 	// delivered at measured is the base of the next rate.
 	delivered int64
 	measured  time.Time
 	rate      *float64
-}
-
-// empty reports whether a queue is known to hold nothing. One without a leader reports 0.
-func empty(q *broker.Queue) bool {
-	return q.State == "running" && q.Messages != nil && *q.Messages == 0
 }
 
 func count(n *int64) int64 { return *cmp.Or(n, new(int64)) }
@@ -61,14 +55,11 @@ func (v *vhost) watch() {
 }
 
 func (t traffic) after(q *broker.Queue, consumed bool, now time.Time) traffic {
-	events, delivered := count(q.Published)+count(q.Delivered), count(q.Delivered)
-	switch {
-	case consumed || !empty(q):
-		t.unused = time.Time{}
-	case t.unused.IsZero() || events != t.events:
-		t.unused = now
+	delivered := count(q.Delivered)
+	if t.idle = t.idle.Observe(q, now); consumed {
+		t.idle = link.Idle{}
 	}
-	if t.events = events; q.State == "running" && q.Ready != nil && *q.Ready == 0 {
+	if q.State == "running" && q.Ready != nil && *q.Ready == 0 {
 		t.drained = now
 	}
 	switch apart := now.Sub(t.measured); {
@@ -81,17 +72,13 @@ func (t traffic) after(q *broker.Queue, consumed bool, now time.Time) traffic {
 	return t
 }
 
-// unused is how long the copy of a queue has been empty and unused.
-func (v *vhost) unused(q *queue, s *site) time.Duration {
-	if since := v.out.Memory.traffic[place{s.Key, v.name, q.name}].unused; !since.IsZero() {
-		return v.in.Now.Sub(since)
-	}
-	return 0
+func (v *vhost) traffic(q *queue, s *site) traffic {
+	return v.out.Memory.traffic[place{s.Key, v.name, q.name}]
 }
 
-// quiet is how long a copy has to be unused before it can be removed.
-func (v *vhost) quiet(s *site) time.Duration {
-	return max(v.in.Split.Spec.Migration.Quiet.Duration, statisticsLag, 3*s.SlowStatistics)
+// unused reports whether the copy of a queue has been idle for long enough to be removed.
+func (v *vhost) unused(q *queue, s *site) bool {
+	return v.traffic(q, s).idle.Lasted(link.Patience(s.Vhost, max(v.in.Split.Spec.Migration.Quiet.Duration, statisticsLag)))
 }
 
 // idle reports whether the relays and delay queues of a cluster are all unused. One that is in use can dead-letter to any other.
@@ -102,7 +89,7 @@ func (p *pass) idle(key string) bool {
 			return false
 		}
 		for _, q := range v.queues {
-			if s != q.home && s.queues[q.name] != nil && (q.relayed(s) || q.reach == split.LocalCopies) && v.unused(q, s) < v.quiet(s) {
+			if s != q.home && s.queues[q.name] != nil && (q.relayed(s) || q.reach == split.LocalCopies) && !v.unused(q, s) {
 				return false
 			}
 		}

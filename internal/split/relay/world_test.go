@@ -27,7 +27,7 @@ type world struct {
 
 func durable(name string) broker.Queue {
 	return broker.Queue{VHost: "/", Name: name, Type: broker.Classic, Durable: true, State: "running",
-		Messages: new(int64), Ready: new(int64), Consumers: new(int64)}
+		Messages: new(int64), Ready: new(int64), Unacknowledged: new(int64), Consumers: new(int64)}
 }
 
 func bound(queue, key string) broker.Binding {

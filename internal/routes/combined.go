@@ -1,4 +1,4 @@
-package migration
+package routes
 
 import (
 	"encoding/json"
@@ -25,27 +25,19 @@ type Layout struct {
 	Cutovers map[string]Cutover
 }
 
-// order of the phases of the client library.
-var order = []string{"Before", "Watching", "Handover", "Held", "Flipped", "Settled"}
-
-const (
-	before  = "Before"
-	settled = "Settled"
-)
-
 // Combined is one routes file for several migrations. was is the one that applications have, "" for none: what it knows stays in it, since they refuse
 // a file that does not know any more what they asked for. layout may be nil, when nothing new is known of it. parts are the files of the migrations.
 func Combined(was string, layout *Layout, parts []string) (string, error) {
-	out, err := parsed(was)
+	out, err := Parse(was)
 	if err != nil {
 		return "", err
 	}
 	if layout != nil {
 		out.lay(*layout)
 	}
-	queues, exchanges := map[string]route{}, map[string]route{}
+	queues, exchanges := map[string]Route{}, map[string]Route{}
 	for _, text := range parts {
-		part, err := parsed(text)
+		part, err := Parse(text)
 		if err != nil {
 			return "", err
 		}
@@ -58,11 +50,11 @@ func Combined(was string, layout *Layout, parts []string) (string, error) {
 // Undone changes the routes files of a split, by key, as a migration says that brings some of its queues back; key is the file of their vhost. A class turns
 // round in all files at once, as it went: variables are one for all vhosts.
 func Undone(files map[string][]byte, key, part string) error {
-	back, err := parsed(part)
+	back, err := Parse(part)
 	if err != nil {
 		return err
 	}
-	here, err := parsed(string(files[key]))
+	here, err := Parse(string(files[key]))
 	if err != nil {
 		return fmt.Errorf("%s: %w", key, err)
 	}
@@ -74,7 +66,7 @@ func Undone(files map[string][]byte, key, part string) error {
 		if name == key {
 			continue
 		}
-		f, err := parsed(string(was))
+		f, err := Parse(string(was))
 		if err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
@@ -94,7 +86,7 @@ func Undone(files map[string][]byte, key, part string) error {
 }
 
 // wayBack that a migration takes, and the classes of all that it brings: those that had publishers in common went together.
-func (f *file) wayBack(back file) (way class, classes []string, err error) {
+func (f *File) wayBack(back File) (way Class, classes []string, err error) {
 	for name, c := range back.Classes { // it has one
 		way, classes = c, append(classes, name)
 	}
@@ -126,17 +118,17 @@ func (f *file) wayBack(back file) (way class, classes []string, err error) {
 }
 
 // between tells whether a class goes one way or the other between the same two clusters.
-func (c class) between(way class) bool {
+func (c Class) between(way Class) bool {
 	return c.Cluster == way.Cluster && c.Old == way.Old || c.Cluster == way.Old && c.Old == way.Cluster
 }
 
 // turn classes round. Those without queues, which no migration brings, go with the others when all go back that have left.
-func (f *file) turn(way class, classes []string) {
+func (f *File) turn(way Class, classes []string) {
 	for _, name := range classes {
 		f.direct(name, way.Cluster, way.Old)
 	}
 	for name := range f.busy() {
-		if c := f.Classes[name]; c.Cluster != way.Cluster && c.Phase != before {
+		if c := f.Classes[name]; c.Cluster != way.Cluster && c.Phase != Before {
 			return
 		}
 	}
@@ -148,7 +140,7 @@ func (f *file) turn(way class, classes []string) {
 }
 
 // busy are the classes with queues that move.
-func (f *file) busy() map[string]bool {
+func (f *File) busy() map[string]bool {
 	out := map[string]bool{}
 	for _, r := range f.Queues {
 		if r.Old == "" {
@@ -159,7 +151,7 @@ func (f *file) busy() map[string]bool {
 }
 
 // following is the file with the steps that migrations say of queues and exchanges.
-func (f *file) following(queues, exchanges map[string]route) (string, error) {
+func (f *File) following(queues, exchanges map[string]Route) (string, error) {
 	follow(f.Queues, queues)
 	follow(f.Exchanges, exchanges)
 	f.agree()
@@ -167,47 +159,22 @@ func (f *file) following(queues, exchanges map[string]route) (string, error) {
 	return string(text), err
 }
 
-// parsed is a file with the phase of each queue and exchange written out.
-func parsed(text string) (file, error) {
-	out := file{Version: 1}
-	if text != "" {
-		if err := json.Unmarshal([]byte(text), &out); err != nil {
-			return out, err
-		}
-	}
-	for _, into := range []*map[string]route{&out.Queues, &out.Exchanges} {
-		if *into == nil {
-			*into = map[string]route{}
-		}
-		for name, r := range *into {
-			if r.Phase == "" {
-				r.Phase = out.Classes[r.Class].Phase
-				(*into)[name] = r
-			}
-		}
-	}
-	if out.Clusters == nil {
-		out.Clusters, out.Classes = map[string]cluster{}, map[string]class{}
-	}
-	return out, nil
-}
-
 // lay down where queues go. Those that a file knows keep their phase as long as they are of the same class.
-func (f *file) lay(l Layout) {
-	f.Clusters[l.Source.Name] = l.Source.cluster()
+func (f *File) lay(l Layout) {
+	f.Clusters[l.Source.Name] = l.Source.Cluster()
 	for name, to := range l.Targets {
-		f.Clusters[to.Name] = to.cluster()
+		f.Clusters[to.Name] = to.Cluster()
 		f.direct(name, to.Name, l.Source.Name)
 	}
-	for into, wanted := range map[*map[string]route]map[string]string{&f.Queues: l.Queues, &f.Exchanges: l.Exchanges} {
+	for into, wanted := range map[*map[string]Route]map[string]string{&f.Queues: l.Queues, &f.Exchanges: l.Exchanges} {
 		for name, of := range wanted {
 			if there, known := (*into)[name]; !known || there.Class != of || there.Old != "" {
-				(*into)[name] = route{Class: of, Phase: before}
+				(*into)[name] = Route{Class: of, Phase: Before}
 			}
 		}
 	}
 	for name, of := range l.Stay {
-		f.Queues[name] = route{Class: of, Old: l.Source.Name, Phase: before}
+		f.Queues[name] = Route{Class: of, Old: l.Source.Name, Phase: Before}
 	}
 	for name, c := range l.Cutovers {
 		f.cutOver(name, c)
@@ -215,14 +182,14 @@ func (f *file) lay(l Layout) {
 }
 
 // direct a class from one cluster to another. Where it went the other way before, its queues stay where they are: what has gone furthest has not begun, and so on.
-func (f *file) direct(name, to, from string) {
+func (f *File) direct(name, to, from string) {
 	was := f.Classes[name]
-	f.Classes[name] = class{Cluster: to, Old: from, Phase: was.Phase}
+	f.Classes[name] = Class{Cluster: to, Old: from, Phase: was.Phase}
 	if was.Cluster != from || was.Old != to {
 		return
 	}
-	f.Classes[name] = class{Cluster: to, Old: from, Phase: mirrored(was.Phase)}
-	for _, all := range []map[string]route{f.Queues, f.Exchanges} {
+	f.Classes[name] = Class{Cluster: to, Old: from, Phase: mirrored(was.Phase)}
+	for _, all := range []map[string]Route{f.Queues, f.Exchanges} {
 		for object, r := range all {
 			switch {
 			case r.Class != name:
@@ -230,7 +197,7 @@ func (f *file) direct(name, to, from string) {
 				r.Phase = mirrored(r.Phase)
 				all[object] = r
 			case r.Old == to: // it never left
-				all[object] = route{Class: name, Phase: settled}
+				all[object] = Route{Class: name, Phase: Settled}
 			}
 		}
 	}
@@ -239,7 +206,7 @@ func (f *file) direct(name, to, from string) {
 func mirrored(phase string) string { return order[len(order)-1-slices.Index(order, phase)] }
 
 // furthest adds what one migration says. Another may know the same queue, which it has given back, or queues behind the same exchange.
-func furthest(into, from map[string]route) {
+func furthest(into, from map[string]Route) {
 	for name, next := range from {
 		if was, known := into[name]; !known || slices.Index(order, was.Phase) < slices.Index(order, next.Phase) {
 			into[name] = next
@@ -249,11 +216,11 @@ func furthest(into, from map[string]route) {
 
 // follow takes the steps of the migrations over. The class is that of the whole. What has settled goes back only when messages came to the old
 // queue: a migration that was made anew begins at the beginning, and publishers need not.
-func follow(into, from map[string]route) {
+func follow(into, from map[string]Route) {
 	for name, next := range from {
 		was, known := into[name]
-		back := was.Phase == "Flipped" && next.Phase == before
-		if back || (was.Phase == settled && slices.Index(order, next.Phase) < slices.Index(order, "Flipped")) {
+		back := was.Phase == Flipped && next.Phase == Before
+		if back || (was.Phase == Settled && slices.Index(order, next.Phase) < slices.Index(order, Flipped)) {
 			continue
 		}
 		if known {
@@ -265,7 +232,7 @@ func follow(into, from map[string]route) {
 
 // agree on the phases of the classes, which are those of queues that the file does not know, as applications make them for themselves: consumers are on
 // both sides when the first queue of the class is, and publishers go when all have gone. A class without queues goes with the whole.
-func (f *file) agree() {
+func (f *File) agree() {
 	phases := map[string][]int{}
 	for _, r := range f.Queues {
 		if r.Old == "" {
@@ -279,19 +246,19 @@ func (f *file) agree() {
 			all = phases[""]
 		}
 		was := c.Phase
-		c.Phase = before
+		c.Phase = Before
 		switch {
-		case len(phases[name]) == 0 && was == settled: // whatever becomes of others
-			c.Phase = settled
+		case len(phases[name]) == 0 && was == Settled: // whatever becomes of others
+			c.Phase = Settled
 		case len(all) == 0:
-		case slices.Min(all) >= slices.Index(order, "Flipped"):
+		case slices.Min(all) >= slices.Index(order, Flipped):
 			c.Phase = order[slices.Min(all)]
 		case slices.Max(all) > 0:
-			c.Phase = "Watching"
+			c.Phase = Watching
 		}
 		f.Classes[name] = c
 	}
-	for _, all := range []map[string]route{f.Queues, f.Exchanges} { // a file has a limited size
+	for _, all := range []map[string]Route{f.Queues, f.Exchanges} { // a file has a limited size
 		for name, r := range all {
 			if r.Old == "" && r.Phase == f.Classes[r.Class].Phase {
 				r.Phase = ""
@@ -310,9 +277,9 @@ func VariablesOf(class string) string {
 // new cluster, which has all of its queues, and consume from both. The vhosts count in which a class has queues, if there are any.
 func Variables(files []string) (map[string]string, error) {
 	out, begun, moved, busy := map[string]string{}, map[string]bool{}, map[string]bool{}, map[string]bool{}
-	var all []file
+	var all []File
 	for _, text := range files {
-		f, err := parsed(text)
+		f, err := Parse(text)
 		if err != nil {
 			return nil, err
 		}
@@ -321,11 +288,11 @@ func Variables(files []string) (map[string]string, error) {
 	}
 	for _, f := range all {
 		here := f.busy()
-		maps.DeleteFunc(f.Classes, func(name string, _ class) bool { return busy[name] && !here[name] })
+		maps.DeleteFunc(f.Classes, func(name string, _ Class) bool { return busy[name] && !here[name] })
 		for name, c := range f.Classes {
-			begun[name] = begun[name] || c.Phase != before
+			begun[name] = begun[name] || c.Phase != Before
 			if known, there := moved[name]; !there || known {
-				moved[name] = c.Phase == settled
+				moved[name] = c.Phase == Settled
 			}
 		}
 	}
@@ -347,7 +314,7 @@ func Variables(files []string) (map[string]string, error) {
 }
 
 // variables of a cluster under a prefix. Those of another one do not hold for it when only one of the two has TLS.
-func (c cluster) variables(prefix string, withTLS bool, into map[string]string) {
+func (c Cluster) variables(prefix string, withTLS bool, into map[string]string) {
 	into[prefix+"_HOSTS"] = strings.Join(c.Hosts, ",")
 	if withTLS {
 		into[prefix+"_TLS"] = strconv.FormatBool(c.TLS != nil)

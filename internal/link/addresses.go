@@ -1,9 +1,11 @@
-package migration
+package link
 
 import (
 	"net/netip"
 	"net/url"
 	"strings"
+
+	"github.com/warren-mq/warren/internal/routes"
 )
 
 // Trust is by what the target checks a source that takes TLS only.
@@ -16,7 +18,7 @@ type Trust struct {
 
 // Addresses by which another cluster fetches from this one, as a user. With TLS each host has to show a certificate with its own name, of an authority
 // in a file of the cluster that fetches. Whatever a version or its configuration would do without being told is told.
-func (w Where) Addresses(username, password string, trusted Trust) (out []string) {
+func Addresses(w routes.Where, username, password string, trusted Trust) (out []string) {
 	escape := func(text string) string { return strings.ReplaceAll(url.QueryEscape(text), "+", "%20") }
 	for _, host := range w.Hosts {
 		at := url.URL{Scheme: "amqp", User: url.UserPassword(username, password), Host: strings.TrimSpace(host)}

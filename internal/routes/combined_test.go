@@ -1,4 +1,4 @@
-package migration
+package routes_test
 
 import (
 	"fmt"
@@ -12,6 +12,8 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	warren "github.com/warren-mq/warren/client"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/migration"
+	"github.com/warren-mq/warren/internal/routes"
 )
 
 // accepted by the client library.
@@ -32,10 +34,12 @@ func accepted(t *testing.T, text string) {
 
 // Three classes of one cluster, as applications are told from the first plan to the end. What they asked for once never leaves the file.
 func TestCombinedRoutes(t *testing.T) {
-	old := Where{Name: "old", Hosts: []string{"old:5672"}, VHost: "/"}
-	to := func(name string) Where { return Where{Name: name, Hosts: []string{name + ":5672"}, VHost: "/"} }
-	layout := &Layout{
-		Source: old, Targets: map[string]Where{"work": to("work"), "mail": to("mail"), "bulk-load": {Name: "bulk", Hosts: []string{"bulk:5671"}, VHost: "/", TLS: true}},
+	old := routes.Where{Name: "old", Hosts: []string{"old:5672"}, VHost: "/"}
+	to := func(name string) routes.Where {
+		return routes.Where{Name: name, Hosts: []string{name + ":5672"}, VHost: "/"}
+	}
+	layout := &routes.Layout{
+		Source: old, Targets: map[string]routes.Where{"work": to("work"), "mail": to("mail"), "bulk-load": {Name: "bulk", Hosts: []string{"bulk:5671"}, VHost: "/", TLS: true}},
 		Queues: map[string]string{"jobs": "work", "work.b": "work", "letters": "mail"}, Exchanges: map[string]string{"e": "work"}, Stay: map[string]string{"audit": "work"},
 	}
 	part := func(class, ledger string, queues ...string) string {
@@ -44,7 +48,7 @@ func TestCombinedRoutes(t *testing.T) {
 		for _, name := range queues {
 			m.Spec.Queues = append(m.Spec.Queues, v1alpha1.MigratedQueue{Name: name})
 		}
-		text, err := Helpers{}.Routes(m, old, to(class), []broker.Binding{{Source: "e", Destination: "jobs"}})
+		text, err := migration.Helpers{}.Routes(m, old, to(class), []broker.Binding{{Source: "e", Destination: "jobs"}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -56,7 +60,7 @@ func TestCombinedRoutes(t *testing.T) {
 		for _, name := range queues {
 			m.Spec.Queues = append(m.Spec.Queues, v1alpha1.MigratedQueue{Name: name})
 		}
-		text, err := Helpers{}.Routes(m, old, to(class), nil)
+		text, err := migration.Helpers{}.Routes(m, old, to(class), nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -65,7 +69,7 @@ func TestCombinedRoutes(t *testing.T) {
 	was := ""
 	for _, c := range []struct {
 		name   string
-		layout *Layout
+		layout *routes.Layout
 		parts  []string
 		routes string // phases: classes, queues, exchanges
 		hosts  string
@@ -79,7 +83,7 @@ func TestCombinedRoutes(t *testing.T) {
 			"bulk-load Watching, mail Before, work Watching; audit Before, jobs Watching, letters Before, work.b Before; e Watching", ""},
 		{"publishers have gone", nil, []string{part("work", "FF", "jobs", "work.b"), part("mail", "", "letters")},
 			"bulk-load Watching, mail Before, work Flipped; audit Before, jobs Flipped, letters Before, work.b Flipped; e Flipped", ""},
-		{"one is over, and its queues are gone from the plan", &Layout{Source: old, Targets: layout.Targets, Queues: map[string]string{"letters": "mail"}}, []string{part("work", "MM", "jobs", "work.b"), part("mail", "", "letters")},
+		{"one is over, and its queues are gone from the plan", &routes.Layout{Source: old, Targets: layout.Targets, Queues: map[string]string{"letters": "mail"}}, []string{part("work", "MM", "jobs", "work.b"), part("mail", "", "letters")},
 			"bulk-load Watching, mail Before, work Settled; audit Before, jobs Settled, letters Before, work.b Settled; e Settled",
 			"BULK_LOAD_HOSTS=bulk:5671 BULK_LOAD_OLD_HOSTS=old:5672 BULK_LOAD_OLD_TLS=false BULK_LOAD_TLS=true MAIL_HOSTS=old:5672 WORK_HOSTS=work:5672"},
 		{"its migration was deleted and made anew", nil, []string{part("work", "..", "jobs", "work.b")},
@@ -93,7 +97,7 @@ func TestCombinedRoutes(t *testing.T) {
 			"BULK_LOAD_HOSTS=bulk:5671 BULK_LOAD_TLS=true MAIL_HOSTS=mail:5672 WORK_HOSTS=work:5672"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			text, err := Combined(was, c.layout, c.parts)
+			text, err := routes.Combined(was, c.layout, c.parts)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -112,7 +116,7 @@ func TestCombinedRoutes(t *testing.T) {
 // phasesOf the classes, queues and exchanges of a file.
 func phasesOf(t *testing.T, text string) string {
 	t.Helper()
-	f, err := parsed(text)
+	f, err := routes.Parse(text)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -120,7 +124,7 @@ func phasesOf(t *testing.T, text string) string {
 	for _, name := range slices.Sorted(maps.Keys(f.Classes)) {
 		classes = append(classes, name+" "+f.Classes[name].Phase)
 	}
-	phases := func(all map[string]route) string {
+	phases := func(all map[string]routes.Route) string {
 		var out []string
 		for _, name := range slices.Sorted(maps.Keys(all)) {
 			out = append(out, name+" "+all[name].Phase)
@@ -133,7 +137,7 @@ func phasesOf(t *testing.T, text string) string {
 // hostsOf the classes of files, as variables without what all begin with.
 func hostsOf(t *testing.T, files ...string) string {
 	t.Helper()
-	variables, err := Variables(files)
+	variables, err := routes.Variables(files)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -146,25 +150,27 @@ func hostsOf(t *testing.T, files ...string) string {
 
 // undone is the file of a vhost, of a split that has no other.
 func undone(was, part string) (string, error) {
-	files := map[string][]byte{KeyRoutes: []byte(was)}
-	err := Undone(files, KeyRoutes, part)
-	return string(files[KeyRoutes]), err
+	files := map[string][]byte{migration.KeyRoutes: []byte(was)}
+	err := routes.Undone(files, migration.KeyRoutes, part)
+	return string(files[migration.KeyRoutes]), err
 }
 
 // A class goes back after a split, in two migrations, while the others stay where they are, also an exchange that has a namesake on its cluster. Then the cluster is split once more. Nobody is ever sent to where a queue is not.
 func TestRoutesOfASplitThatIsUndone(t *testing.T) {
-	at := func(name string) Where { return Where{Name: name, Hosts: []string{name + ":5672"}, VHost: "/"} }
-	layout := &Layout{
-		Source: at("old"), Targets: map[string]Where{"work": at("work"), "mail": at("mail"), "rest": at("rest")},
+	at := func(name string) routes.Where {
+		return routes.Where{Name: name, Hosts: []string{name + ":5672"}, VHost: "/"}
+	}
+	layout := &routes.Layout{
+		Source: at("old"), Targets: map[string]routes.Where{"work": at("work"), "mail": at("mail"), "rest": at("rest")},
 		Queues: map[string]string{"jobs": "work", "tasks": "work", "letters": "mail"}, Exchanges: map[string]string{"e": "work", "post": "mail"}, Stay: map[string]string{"audit": "work"},
 	}
-	part := func(class string, from, to Where, ledger string, queues ...string) string {
+	part := func(class string, from, to routes.Where, ledger string, queues ...string) string {
 		m := &v1alpha1.QueueMigration{}
 		m.Spec.WorkloadClass, m.Status.Ledger = class, ledger
 		for _, name := range queues {
 			m.Spec.Queues = append(m.Spec.Queues, v1alpha1.MigratedQueue{Name: name})
 		}
-		text, err := Helpers{}.Routes(m, from, to, []broker.Binding{{Source: "e", Destination: "jobs"},
+		text, err := migration.Helpers{}.Routes(m, from, to, []broker.Binding{{Source: "e", Destination: "jobs"},
 			{Source: "post", Destination: "jobs"}})
 		if err != nil {
 			t.Fatal(err)
@@ -183,7 +189,7 @@ func TestRoutesOfASplitThatIsUndone(t *testing.T) {
 		routes, hosts string
 	}{
 		{"all have moved but one", func(was string) (string, error) {
-			return Combined(was, layout, []string{part("work", at("old"), at("work"), "MW", "jobs", "tasks"), part("mail", at("old"), at("mail"), "M", "letters")})
+			return routes.Combined(was, layout, []string{part("work", at("old"), at("work"), "MW", "jobs", "tasks"), part("mail", at("old"), at("mail"), "M", "letters")})
 		}, "mail Settled, rest Watching, work Watching; audit Before, jobs Settled, letters Settled, tasks Watching; e Settled, post Settled", ""},
 		{"the first may go back", back(".", "jobs"), "mail Settled, rest Watching, work Watching; audit Settled, jobs Before, letters Settled, tasks Flipped; e Before, post Settled",
 			"MAIL_HOSTS=mail:5672 REST_HOSTS=rest:5672 REST_OLD_HOSTS=old:5672 WORK_HOSTS=old:5672 WORK_OLD_HOSTS=work:5672"},
@@ -195,7 +201,7 @@ func TestRoutesOfASplitThatIsUndone(t *testing.T) {
 			}
 			return back("M", "tasks")(was)
 		}, "mail Settled, rest Settled, work Settled; audit Settled, jobs Settled, letters Settled, tasks Settled; e Settled, post Settled", "MAIL_HOSTS=mail:5672 REST_HOSTS=rest:5672 WORK_HOSTS=old:5672"},
-		{"another split", func(was string) (string, error) { return Combined(was, layout, nil) },
+		{"another split", func(was string) (string, error) { return routes.Combined(was, layout, nil) },
 			"mail Settled, rest Settled, work Before; audit Before, jobs Before, letters Settled, tasks Before; e Before, post Settled", "MAIL_HOSTS=mail:5672 REST_HOSTS=rest:5672 WORK_HOSTS=old:5672"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -217,20 +223,20 @@ func TestRoutesOfASplitThatIsUndone(t *testing.T) {
 
 // Two classes with an exchange in common went in one migration, one of them has queues in two vhosts, a third has never begun, and a fourth has none.
 func TestWhatGoesBackTogether(t *testing.T) {
-	in := func(name, vhost string) Where {
-		return Where{Name: name, Hosts: []string{name + ":5672"}, VHost: vhost}
+	in := func(name, vhost string) routes.Where {
+		return routes.Where{Name: name, Hosts: []string{name + ":5672"}, VHost: vhost}
 	}
-	layout := func(vhost string, queues map[string]string) *Layout {
-		return &Layout{Source: in("old", vhost), Targets: map[string]Where{"a": in("new", vhost), "b": in("new", vhost), "late": in("new", vhost), "rest": in("new", vhost)}, Queues: queues, Exchanges: map[string]string{"e": "a"}}
+	layout := func(vhost string, queues map[string]string) *routes.Layout {
+		return &routes.Layout{Source: in("old", vhost), Targets: map[string]routes.Where{"a": in("new", vhost), "b": in("new", vhost), "late": in("new", vhost), "rest": in("new", vhost)}, Queues: queues, Exchanges: map[string]string{"e": "a"}}
 	}
-	part := func(class string, from, to Where, ledger string, queues ...string) string {
+	part := func(class string, from, to routes.Where, ledger string, queues ...string) string {
 		m := &v1alpha1.QueueMigration{}
 		m.Spec.WorkloadClass, m.Status.Ledger = class, ledger
 		var bindings []broker.Binding
 		for _, name := range queues {
 			m.Spec.Queues, bindings = append(m.Spec.Queues, v1alpha1.MigratedQueue{Name: name}), append(bindings, broker.Binding{Source: "e", Destination: name})
 		}
-		text, err := Helpers{}.Routes(m, from, to, bindings)
+		text, err := migration.Helpers{}.Routes(m, from, to, bindings)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -238,13 +244,13 @@ func TestWhatGoesBackTogether(t *testing.T) {
 	}
 	files := map[string][]byte{}
 	for key, c := range map[string]struct {
-		layout *Layout
+		layout *routes.Layout
 		part   string
 	}{
 		"one": {layout("one", map[string]string{"a.1": "a", "b.1": "b", "late.1": "late"}), part("a", in("old", "one"), in("new", "one"), "MM", "a.1", "b.1")},
 		"two": {layout("two", map[string]string{"b.2": "b"}), part("b", in("old", "two"), in("new", "two"), "M", "b.2")},
 	} {
-		text, err := Combined("", c.layout, []string{c.part})
+		text, err := routes.Combined("", c.layout, []string{c.part})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -263,7 +269,7 @@ func TestWhatGoesBackTogether(t *testing.T) {
 			one: "a Settled, b Settled, late Settled, rest Settled; a.1 Settled, b.1 Settled, late.1 Settled; e Settled", two: "a Settled, b Settled, late Settled, rest Settled; b.2 Settled; e Settled", hosts: "A_HOSTS=old:5672 B_HOSTS=old:5672 LATE_HOSTS=old:5672 REST_HOSTS=old:5672"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			err := Undone(files, c.key, c.part)
+			err := routes.Undone(files, c.key, c.part)
 			if (err != nil) != (c.refused != "") || err != nil && !strings.Contains(err.Error(), c.refused) {
 				t.Errorf("the error is %v, want %q", err, c.refused)
 			}
