@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -18,9 +19,36 @@ import (
 	"github.com/warren-mq/warren/internal/writelog"
 )
 
-// prepare gives a target what its queues need, and changes nothing that it has. It answers what is still waited for; "" when all is there. Until
+// prepare gives the targets of an approved plan what they need, and notes what that waits for.
+func (r *Reconciler) prepare(ctx context.Context, st *state) error {
+	if !st.proceeds() {
+		return nil
+	}
+	if !st.Plan.Executable {
+		if st.Execution.Left > 0 {
+			st.Execution.Preparing = planBlockers
+		}
+		return nil
+	}
+	var waits []string
+	for _, key := range r.engine(st.engine).Targets(st) {
+		why, err := r.prepareTarget(ctx, st.Object, st.Plan, key)
+		if err != nil {
+			why = err.Error()
+		}
+		if st.ready[key] = why == ""; why != "" {
+			waits = append(waits, why)
+		}
+	}
+	st.Execution.Preparing = strings.Join(waits, "; ")
+	return nil
+}
+
+const planBlockers = "the plan's blockers to be resolved"
+
+// prepareTarget gives a target what its queues need, and changes nothing that it has. It answers what is still waited for; "" when all is there. Until
 // then no queue begins to move there, so that a half of it serves nobody.
-func (r *Reconciler) prepare(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, key string) (waits string, err error) {
+func (r *Reconciler) prepareTarget(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, key string) (waits string, err error) {
 	ctx = writelog.WithReason(ctx, "preparing target "+key)
 	clusters, err := r.Reader.Clusters(ctx, nil)
 	if err != nil {

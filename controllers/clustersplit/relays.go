@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"time"
 
@@ -28,91 +29,87 @@ type approvedRelays struct {
 	hold     string
 }
 
-// beginRelayed keeps the approved plan and prepares its targets. The relays take over from QueueMigrations of an earlier plan.
-func (r *Reconciler) beginRelayed(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, migrations []*v1alpha1.QueueMigration,
-	is *known,
-) error {
-	e := is.execution
-	if !plan.Executable {
-		e.Preparing = "the blockers of the plan to be resolved"
+// relayEngine moves one class at a time, and keeps relays between the clusters.
+type relayEngine struct{ *Reconciler }
+
+// Accept rejects a plan with blockers, and one that would change the home of a queue without a cutover.
+func (relayEngine) Accept(st *state) bool {
+	if !st.Plan.Executable || !st.Execution.Approval.Adopt || st.relays == nil {
+		return st.Plan.Executable
+	}
+	if why := execution.Reassigned(st.Object, st.relays.plan, st.Plan); why != "" {
+		st.Execution.Problem = &status.Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: why}
+		return false
+	}
+	st.Plan.Succeed(st.relays.plan)
+	return true
+}
+
+// Targets are all of them, until every class has been on its own.
+func (relayEngine) Targets(st *state) (keys []string) {
+	if !slices.ContainsFunc(st.Plan.Relays.Classes, func(c split.RelayClass) bool {
+		is := relay.Recorded(st.Object, c.Name)
+		return is == nil || (is.Home == v1alpha1.HomeSource && relay.Wanted(st.Object, c.Name) == v1alpha1.HomeTarget)
+	}) {
 		return nil
 	}
-	if e.Approval.Adopt {
-		if is.relays != nil {
-			if why := execution.Reassigned(s, is.relays.plan, plan); why != "" {
-				e.Problem = &status.Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: why}
-				return nil
+	for _, t := range st.Plan.Targets {
+		keys = append(keys, t.Key)
+	}
+	return keys
+}
+
+// Execute maintains the relays. Until there are any, the progress is that of the QueueMigrations of an earlier plan.
+func (r relayEngine) Execute(ctx context.Context, st *state) (*execution.Progress, error) {
+	progress, err := r.steer(ctx, st, true)
+	if err == nil && st.failure == nil && st.Plan != nil {
+		err = r.takeOver(ctx, st)
+	}
+	var failure error
+	switch {
+	case st.relays != nil:
+		if st.Relayed, failure = r.relay(ctx, st.Object, st.relays); failure != nil {
+			return nil, cmp.Or(err, failure)
+		}
+	case len(st.Object.Status.Classes) > 0:
+		st.Relayed = &Relayed{Decision: relay.Decision{Problems: []string{
+			"the approved plan is missing, so the relays are not maintained: approve the current plan, or restore its ConfigMap"}}}
+	default:
+		return progress, err
+	}
+	return new(st.Relayed.progress(st.Object)), err
+}
+
+// takeOver deletes the QueueMigrations of an earlier plan once the targets are prepared, and sets what classes wait for.
+func (r relayEngine) takeOver(ctx context.Context, st *state) error {
+	e, next := cmp.Or(st.Execution, &Execution{}), &approvedRelays{plan: st.approved}
+	switch {
+	case !e.Approval.Stands:
+		next.hold = "the approval of the plan"
+	case e.Problem != nil:
+		next.hold = "a fix: " + e.Problem.Message
+	case !st.Plan.Executable:
+		next.hold = planBlockers
+	case e.Preparing == "":
+		for _, m := range st.migrations {
+			if err := r.Writer.Delete(writelog.WithReason(ctx, "relays take over"), m); err != nil {
+				return err
 			}
-			plan.Succeed(is.relays.plan)
+			e.Preparing = "QueueMigration " + m.Name + " to be deleted"
 		}
-		is.relays = &approvedRelays{plan: plan}
+		fallthrough
+	default:
+		next.hold, next.prepared = e.Preparing, e.Preparing == ""
 	}
-	if err := r.adopt(ctx, s, plan, e); err != nil {
-		return err
+	if st.relays = nil; st.approved != nil && st.approved.Relays != nil && (next.prepared || st.input.Relayed) {
+		st.relays = next
 	}
-	if e.Preparing = r.prepareAll(ctx, s, plan); e.Preparing != "" {
-		return nil
-	}
-	for _, m := range migrations {
-		e.Preparing = "QueueMigration " + m.Name + " to be deleted"
-		if err := r.Writer.Delete(writelog.WithReason(ctx, "relays take over"), m); err != nil {
-			return err
+	if st.relays != nil || len(st.Object.Status.Classes) > 0 {
+		if e.Left = 0; !st.Plan.Executable { // the classes count all queues, and name the blockers if they wait for them
+			e.Preparing = ""
 		}
-	}
-	if is.relays != nil {
-		is.relays.prepared = e.Preparing == ""
 	}
 	return nil
-}
-
-// prepareAll prepares the targets until every class has been on its own, and returns what that waits for.
-func (r *Reconciler) prepareAll(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan) string {
-	needed := false
-	for _, class := range plan.Relays.Classes {
-		is := relay.Recorded(s, class.Name)
-		needed = needed || is == nil || (is.Home == v1alpha1.HomeSource && relay.Wanted(s, class.Name) == v1alpha1.HomeTarget)
-	}
-	var waits []string
-	for i := 0; needed && i < len(plan.Targets); i++ {
-		why, err := r.prepare(ctx, s, plan, plan.Targets[i].Key)
-		if err != nil {
-			why = err.Error()
-		}
-		if why != "" {
-			waits = append(waits, why)
-		}
-	}
-	return strings.Join(waits, "; ")
-}
-
-// approved returns the stored approved plan, or nil. If it has relays, they are maintained even if no new plan can be made.
-func (r *Reconciler) approved(ctx context.Context, s *v1alpha1.ClusterSplit, is *known) (*split.Plan, error) {
-	if s.Spec.ApprovedPlan == "" && len(s.Status.Classes) == 0 {
-		return nil, nil
-	}
-	kept, err := ApprovedPlan(ctx, r.Reader, s)
-	if kept != nil && kept.Relays != nil {
-		is.relays = &approvedRelays{plan: kept, hold: "the source to be readable"}
-	}
-	return kept, err
-}
-
-// allowRelays sets what classes wait for after a planning. exist reports whether the split has created relays before.
-func (is *known) allowRelays(plan *split.Plan, exist bool) {
-	is.relayed = plan.Relays != nil
-	switch e := is.execution; {
-	case is.relays == nil:
-	case !exist && !is.relays.prepared:
-		is.relays = nil
-	case e == nil || !e.Approval.Stands:
-		is.relays.hold = "the approval of the plan"
-	case e.Problem != nil:
-		is.relays.hold = "a fix: " + e.Problem.Message
-	default:
-		if is.relays.hold = e.Preparing; e.Preparing == "" {
-			e.Left = 0
-		}
-	}
 }
 
 // relay maintains the relays and the Services of an approved plan, and cuts its classes over.

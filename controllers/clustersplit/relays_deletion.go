@@ -15,8 +15,8 @@ import (
 	"github.com/warren-mq/warren/internal/split/execution"
 )
 
-// leaveRelays delays the deletion of a split until no cutover is half done. The relays stay, unless an annotation asks to remove them.
-func (r *Reconciler) leaveRelays(ctx context.Context, s *v1alpha1.ClusterSplit) (done bool, result ctrl.Result, err error) {
+// Finalize delays the deletion of a split until no cutover is half done. The relays stay, unless an annotation asks to remove them.
+func (r relayEngine) Finalize(ctx context.Context, s *v1alpha1.ClusterSplit) (done bool, result ctrl.Result, err error) {
 	const incomplete = "a cutover may be incomplete, with messages waiting in relays; "
 	plan, err := ApprovedPlan(ctx, r.Reader, s)
 	removing := s.Annotations[v1alpha1.AnnotationRemoveRelays] == "true"
@@ -63,8 +63,8 @@ func (r *Reconciler) recordLeaving(ctx context.Context, s *v1alpha1.ClusterSplit
 	if relayed.Left > 0 {
 		relayed.Pending = fmt.Sprintf("%d relays to be empty and unused, so that they can be removed", relayed.Left)
 	}
-	before := s.Status.Classes
-	if _, err := r.Writer.SplitStatus(ctx, s, ForSplit(Split{Object: s, Relayed: relayed}, r.Now())); err != nil || !r.announceClasses(s, before) {
+	before, outcome := s.Status.Classes, Split{Object: s, Relayed: relayed, Execution: &Execution{Progress: relayed.progress(s)}}
+	if _, err := r.Writer.SplitStatus(ctx, s, ForSplit(outcome, r.Now())); err != nil || !r.announceClasses(s, before) {
 		return err
 	}
 	layouts, err := layoutsOf(ctx, r.Reader, execution.AsApproved(s, plan), plan)

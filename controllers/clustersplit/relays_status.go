@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/split/execution"
 	"github.com/warren-mq/warren/internal/split/relay"
 	"github.com/warren-mq/warren/internal/status"
 )
@@ -29,13 +30,8 @@ const (
 	mostExamples = 3
 )
 
-// forRelayed sets the status of a split with relays.
-func forRelayed(in Split, out *v1alpha1.ClusterSplitStatus, set status.Setter) {
-	if in.Relayed == nil {
-		in.Relayed = &Relayed{Decision: relay.Decision{Problems: []string{
-			"the approved plan is missing, so the relays are not maintained: approve the current plan, or restore its ConfigMap"}}}
-	}
-	s, d := in.Object, in.Relayed
+// forRelays sets the classes, the summary of the relays, and their condition.
+func forRelays(d *Relayed, out *v1alpha1.ClusterSplitStatus, set status.Setter) {
 	if d.Classes != nil {
 		if !slices.EqualFunc(out.Classes, d.Classes, func(a, b v1alpha1.SplitClassStatus) bool { return a.Phase == b.Phase }) {
 			out.Relays = nil // the backlog of a cutover would look stranded
@@ -49,28 +45,10 @@ func forRelayed(in Split, out *v1alpha1.ClusterSplitStatus, set status.Setter) {
 		}
 	}
 	set.Set(v1alpha1.ConditionRelaysHealthy, relaysHealthy(d))
-	set.Set(v1alpha1.ConditionMoved, cutOver(in, out))
-	switch {
-	case s.Spec.SourceRetention == nil:
-		set.Drop(v1alpha1.ConditionOldQueuesRemoved)
-	case !d.Retiring:
-		set.Set(v1alpha1.ConditionOldQueuesRemoved, status.No(v1alpha1.ReasonRetained,
-			"the source keeps its relays until all queues have left it and sourceRetention has passed"))
-	case d.Left > 0:
-		set.Set(v1alpha1.ConditionOldQueuesRemoved, status.No(v1alpha1.ReasonRemoving, fmt.Sprintf(
-			"%d relays stay on the source until all of them are empty and unused", d.Left)))
-	default:
-		set.Set(v1alpha1.ConditionOldQueuesRemoved, status.Yes(v1alpha1.ReasonAsExpected, "the source has no relays left"))
-	}
-	types := []string{v1alpha1.ConditionPlanned, v1alpha1.ConditionExecutable, v1alpha1.ConditionMoved, v1alpha1.ConditionRelaysHealthy}
 	if d.Retiring {
 		set.Drop(v1alpha1.ConditionPlanned)
 		set.Drop(v1alpha1.ConditionExecutable)
 	}
-	if len(d.Problems) > 0 {
-		types = slices.Insert(types, 0, v1alpha1.ConditionRelaysHealthy)
-	}
-	set.Summarize(status.Yes(v1alpha1.ReasonReady, "all queues of the plan are on their targets, and all relays run"), types...)
 }
 
 func relaysHealthy(d *Relayed) status.Verdict {
@@ -89,53 +67,33 @@ func relaysHealthy(d *Relayed) status.Verdict {
 	return status.Yes(v1alpha1.ReasonAsExpected, "all relays are bound, and their links run")
 }
 
-// cutOver sets the progress of the classes, and returns the Moved condition.
-func cutOver(in Split, out *v1alpha1.ClusterSplitStatus) status.Verdict {
-	s, d, e := in.Object, in.Relayed, cmp.Or(in.Execution, &Execution{})
-	moved, total, waits, back, busy := 0, 0, "", "", len(out.Classes) == 0
-	for _, n := range d.Queues {
-		total += n
+// progress sums up the classes. What this reconcile could not determine is taken from the status.
+func (d *Relayed) progress(s *v1alpha1.ClusterSplit) execution.Progress {
+	classes, queues := d.Classes, d.Queues
+	if classes == nil {
+		classes = s.Status.Classes
 	}
-	for _, c := range out.Classes {
-		settled, wanted := c.Phase == v1alpha1.CutoverSettled, relay.Wanted(s, c.Name)
-		switch busy = busy || !settled || c.Home != wanted; {
-		case !settled || (waits == "" && c.Home != wanted):
-			waits = c.WaitsFor
-		case c.Home == v1alpha1.HomeSource:
-			back = c.Name
-		}
-		if settled && c.Home == v1alpha1.HomeTarget {
-			moved += d.Queues[c.Name]
+	if queues == nil && s.Status.Plan != nil {
+		queues = map[string]int{}
+		for _, c := range s.Status.Plan.Classes {
+			queues[c.Name] = int(c.Move)
 		}
 	}
-	if out.WaitsFor = ""; busy {
-		out.WaitsFor = status.Cut(cmp.Or(waits, e.Preparing, d.Pending), status.ExampleMost)
+	out := execution.ProgressOfClasses(s, classes, queues)
+	if out.Unsettled {
+		out.WaitsFor = cmp.Or(out.WaitsFor, d.Pending)
 	}
-	if total > 0 {
-		out.Moved = fmt.Sprintf("%d/%d", moved, total)
-	}
-	return progress(s, e, out, busy, back)
-}
-
-func progress(s *v1alpha1.ClusterSplit, e *Execution, out *v1alpha1.ClusterSplitStatus, busy bool, back string) status.Verdict {
-	far := strings.Replace(cmp.Or(out.Moved, "0/0"), "/", " of ", 1) + " queues have moved"
 	switch {
-	case e.Problem != nil:
-		return status.No(e.Problem.Reason, e.Problem.Message+"; "+far)
-	case e.Approval.Stale != "":
-		return status.No(v1alpha1.ReasonPlanStale, e.Approval.Stale+"; "+far)
-	case !busy && back != "":
-		return status.No(v1alpha1.ReasonRolledBack, "class "+back+" is on the source because rollBack is set; "+far)
-	case !busy:
-		return status.Yes(v1alpha1.ReasonAsExpected, far)
-	case s.Spec.Paused:
-		return status.No(v1alpha1.ReasonPaused, "spec.paused is true: each class stays in its phase; "+far)
-	case s.Spec.ApprovedPlan == "":
-		return status.No(v1alpha1.ReasonWaitingForApproval, "no plan is approved, so no further class moves; "+far)
-	case out.WaitsFor == "":
-		return status.No(v1alpha1.ReasonMoving, far)
+	case !d.Retiring:
+		out.Old = &metav1.Condition{Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonRetained,
+			Message: "the source keeps its relays until all queues have left it and sourceRetention has passed"}
+	case d.Left > 0:
+		out.Old = &metav1.Condition{Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonRemoving,
+			Message: fmt.Sprintf("%d relays stay on the source until all of them are empty and unused", d.Left)}
+	default:
+		out.Old = &metav1.Condition{Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonAsExpected, Message: "the source has no relays left"}
 	}
-	return status.No(v1alpha1.ReasonMoving, far+"; waiting for "+out.WaitsFor)
+	return out
 }
 
 func summaryOf(d *Relayed, now time.Time) *v1alpha1.SplitRelayStatus {

@@ -3,6 +3,7 @@ package clustersplit
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -38,11 +39,12 @@ type Execution struct {
 	// Left is how many queues of the plan are in no migration yet, and Preparing says what they wait for.
 	Left      int
 	Preparing string
-	// Waiting says how many queues have not begun, by class.
-	Waiting string
 	// Problem of the execution itself; nil for none.
 	Problem *status.Problem
 }
+
+// held reports whether no further queue may begin.
+func (e *Execution) held() bool { return !e.Approval.Stands || e.Problem != nil }
 
 // figuresAge is how long figures stand that are not what they were: messages come and go all the time.
 const figuresAge = 10 * time.Minute
@@ -54,19 +56,39 @@ func ForSplit(in Split, now time.Time) v1alpha1.ClusterSplitStatus {
 	out.ObservedGeneration = s.Generation
 	set := status.Setter{Conditions: &out.Conditions, Generation: s.Generation, Now: now}
 	forPlan(in, &out, set)
-	e := in.Execution
-	if in.Relayed != nil || len(out.Classes) > 0 {
-		forRelayed(in, &out, set.Treating(v1alpha1.ReasonInTheWay, blockedOutlook(out.Plan, nil)))
-		return out
+	e, ready := in.Execution, "the plan has no blockers"
+	types := []string{v1alpha1.ConditionPlanned, v1alpha1.ConditionExecutable, v1alpha1.ConditionMoved}
+	switch {
+	case in.Relayed != nil:
+		set, ready = set.Treating(v1alpha1.ReasonInTheWay, blockedOutlook(out.Plan, nil)), allMoved+", and all relays run"
+		forRelays(in.Relayed, &out, set)
+		if types = append(types, v1alpha1.ConditionRelaysHealthy); len(in.Relayed.Problems) > 0 {
+			types = slices.Insert(types, 0, v1alpha1.ConditionRelaysHealthy)
+		}
+	case e != nil:
+		set, ready = set.Treating(v1alpha1.ReasonInTheWay, blockedOutlook(out.Plan, e)), allMoved
+		if e.Left == 0 { // a blocker delays no queue that has its migration
+			types = []string{v1alpha1.ConditionPlanned, v1alpha1.ConditionMoved}
+		}
+	default:
+		set = set.Treating(v1alpha1.ReasonInTheWay, blockedOutlook(out.Plan, nil))
 	}
-	set = set.Treating(v1alpha1.ReasonInTheWay, blockedOutlook(out.Plan, e))
+	forProgress(in, &out, set)
+	set.Summarize(status.Yes(v1alpha1.ReasonReady, ready), types...)
+	return out
+}
+
+const allMoved = "all queues of the plan are on their targets"
+
+// forProgress sets how far the approved plan is, whichever engine executes it.
+func forProgress(in Split, out *v1alpha1.ClusterSplitStatus, set status.Setter) {
+	s, e := in.Object, in.Execution
 	if e == nil {
 		if in.Plan != nil { // else it is not known
 			set.Drop(v1alpha1.ConditionMoved)
 			out.Moved, out.WaitsFor = "", ""
 		}
-		set.Summarize(status.Yes(v1alpha1.ReasonReady, "the plan has no blockers"), v1alpha1.ConditionPlanned, v1alpha1.ConditionExecutable, v1alpha1.ConditionMoved)
-		return out
+		return
 	}
 	out.Moved, out.WaitsFor = fmt.Sprintf("%d/%d", e.Moved, e.Total+e.Left), status.Cut(cmp.Or(e.WaitsFor, e.Preparing), status.ExampleMost)
 	set.Set(v1alpha1.ConditionMoved, carriedOut(s, e))
@@ -78,12 +100,6 @@ func ForSplit(in Split, now time.Time) v1alpha1.ClusterSplitStatus {
 	default:
 		set.Set(v1alpha1.ConditionOldQueuesRemoved, status.Verdict{Status: e.Old.Status, Reason: e.Old.Reason, Message: e.Old.Message})
 	}
-	types := []string{v1alpha1.ConditionPlanned, v1alpha1.ConditionMoved}
-	if e.Left > 0 { // what is in the way holds up no queue that has its migration
-		types = []string{v1alpha1.ConditionPlanned, v1alpha1.ConditionExecutable, v1alpha1.ConditionMoved}
-	}
-	set.Summarize(status.Yes(v1alpha1.ReasonReady, "all queues of the plan are on their targets"), types...)
-	return out
 }
 
 // forPlan sets the plan and its conditions.
@@ -123,7 +139,16 @@ func carriedOut(s *v1alpha1.ClusterSplit, e *Execution) status.Verdict {
 		return status.No(v1alpha1.ReasonWaitingForApproval, "no plan is approved, so no more queues start: review the plan and set spec.approvedPlan; "+far)
 	case s.Spec.Paused:
 		return status.No(v1alpha1.ReasonPaused, "on hold: spec.paused is true, so each queue stays at its step; "+far)
-	case e.Left == 0 && e.Moved == e.Total && e.Preparing == "":
+	}
+	return underWay(e, far)
+}
+
+// underWay is the Moved condition of a plan that nothing holds. far counts its queues.
+func underWay(e *Execution, far string) status.Verdict {
+	switch {
+	case !e.Unsettled && e.RolledBack != "":
+		return status.No(v1alpha1.ReasonRolledBack, "class "+e.RolledBack+" is on the source because rollBack is set; "+far)
+	case !e.Unsettled && e.Left == 0 && e.Moved == e.Total && e.Preparing == "":
 		return status.Yes(v1alpha1.ReasonAsExpected, far)
 	case e.Flying == 0 && e.Preparing != "":
 		return status.No(v1alpha1.ReasonPreparing, "waiting for "+e.Preparing+"; "+far)

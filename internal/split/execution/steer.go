@@ -108,7 +108,7 @@ func rates(s *v1alpha1.ClusterSplit, migrations []*v1alpha1.QueueMigration, shar
 	return out
 }
 
-// Progress of all migrations of a split.
+// Progress of an approved plan, whichever engine executes it.
 type Progress struct {
 	// Total of their queues, without those that were given back, and how many of them have moved, are on their way and cannot begin.
 	Total, Moved, Flying, Blocked int
@@ -116,6 +116,11 @@ type Progress struct {
 	Moving []string
 	// WaitsFor is what the first of them waits for, in their order.
 	WaitsFor string
+	// Waiting says how many queues have not begun, by class.
+	Waiting string
+	// Unsettled: a class with relays is not where the spec wants it. RolledBack names one that stays on the source.
+	Unsettled  bool
+	RolledBack string
 	// Trouble of the first that cannot go on, with its name.
 	Trouble string
 	// Stalled: one of the migrations needs a user.
@@ -126,7 +131,7 @@ type Progress struct {
 
 // ProgressOf sums up what migrations say of themselves.
 func ProgressOf(migrations []*v1alpha1.QueueMigration) Progress {
-	var out Progress
+	out := Progress{Waiting: Waiting(migrations)}
 	for _, m := range migrations {
 		before := out.Flying
 		each(m, func(_ v1alpha1.MigratedQueue, step migration.Step) {

@@ -1,0 +1,157 @@
+package clustersplit
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/object"
+	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/split/execution"
+	"github.com/warren-mq/warren/internal/split/relay"
+	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/writelog"
+)
+
+// observe reads the migrations, and when a plan is due, the approved plan and the clusters. If the source cannot be read, the execution
+// continues as it was.
+func (r *Reconciler) observe(ctx context.Context, st *state) (err error) {
+	if !r.Now().Before(st.due) {
+		st.due = r.Now().Add(r.PollInterval)
+		if err := r.observeApproved(ctx, st); err != nil {
+			return err
+		}
+		if st.relays != nil && relay.Retiring(st.Object, st.approved, r.Now()) { // the source is no longer planned
+			st.Execution = nil
+		} else if in, err := observeSplit(ctx, r.Reader, st.Object, r.Now().Add(-planPolls*r.PollInterval)); err != nil {
+			st.Problem = splitProblem(err)
+		} else {
+			st.input = &in
+		}
+	}
+	st.migrations, err = MigrationsOf(ctx, r.Reader, st.Object, st.input != nil)
+	return err
+}
+
+// observeApproved reads the stored approved plan. If it has relays, they are maintained even if no new plan can be made.
+func (r *Reconciler) observeApproved(ctx context.Context, st *state) (err error) {
+	s := st.Object
+	if s.Spec.ApprovedPlan != "" || len(s.Status.Classes) > 0 {
+		st.approved, err = ApprovedPlan(ctx, r.Reader, s)
+	}
+	if st.engine, st.relays = execution.EngineOf(s, st.approved, nil), nil; st.approved != nil && st.approved.Relays != nil {
+		st.relays = &approvedRelays{plan: st.approved, hold: "the source to be readable"}
+	}
+	return err
+}
+
+// plan makes and stores the current plan, and compares it with the approved one.
+func (r *Reconciler) plan(ctx context.Context, st *state) (err error) {
+	s, in := st.Object, st.input
+	if in == nil {
+		return nil
+	}
+	split.Remember(in.Classes, s.Status.Plan)
+	in.Begun, in.Accepted = execution.Begun(st.migrations), execution.Accepted(s, st.approved)
+	execution.WithRelays(s, st.approved, in)
+	if err := r.offerServices(ctx, s, in); err != nil {
+		return err
+	}
+	st.Plan, st.Execution, st.counted = r.makePlan(*in), nil, len(st.migrations)
+	st.engine = execution.EngineOf(s, st.approved, st.Plan)
+	approval := execution.Judge(s, st.approved, st.Plan, st.migrations)
+	if approval.Stands {
+		st.Plan.As(s.Spec.ApprovedPlan)
+	}
+	if s.Spec.ApprovedPlan != "" || len(st.migrations) > 0 {
+		st.Execution = &Execution{Approval: approval, Left: execution.NeedOf(s, st.Plan, st.migrations).Left}
+	}
+	st.Pages, err = r.keep(ctx, s, st.Plan)
+	return err
+}
+
+// approve stores a plan that has just been approved, if its engine accepts it.
+func (r *Reconciler) approve(ctx context.Context, st *state) error {
+	if !st.proceeds() || !r.engine(st.engine).Accept(st) {
+		return nil
+	}
+	s, plan := st.Object, st.Plan
+	if err := r.Writer.AddFinalizer(ctx, s, v1alpha1.FinalizerClusterSplit); err != nil || !st.Execution.Approval.Adopt {
+		return err
+	}
+	live, err := SplitPages(ctx, r.Reader, s, split.Approved)
+	if err != nil {
+		return err
+	}
+	if _, err := r.write(ctx, s, split.Approved, plan, live); err != nil {
+		return err
+	}
+	st.approved = plan
+	r.Events.Eventf(s, nil, corev1.EventTypeNormal, "PlanApproved", "Approve", "%s",
+		reconciler.Note(fmt.Sprintf("plan %s is approved: %d queues will move", plan.Hash, plan.Totals.Move)))
+	return nil
+}
+
+// makePlan computes one plan at a time. No broker is read under the lock, so a slow source delays no other split.
+func (r *Reconciler) makePlan(in split.Input) *split.Plan {
+	r.planning.Lock()
+	defer r.planning.Unlock()
+	return split.Make(in)
+}
+
+// keep the whole plan in ConfigMaps, and answer their names. They are written anew when the revision is another one.
+func (r *Reconciler) keep(ctx context.Context, s *v1alpha1.ClusterSplit, p *split.Plan) ([]string, error) {
+	live, err := SplitPages(ctx, r.Reader, s, split.Current)
+	if err != nil {
+		return nil, err
+	}
+	if split.Settled(s, live, p.Revision) {
+		return s.Status.Plan.ConfigMaps, nil
+	}
+	return r.write(ctx, s, split.Current, p, live)
+}
+
+// write the ConfigMaps of a plan, and answer their names.
+func (r *Reconciler) write(ctx context.Context, s *v1alpha1.ClusterSplit, which string, p *split.Plan, live map[object.Key]object.Object) ([]string, error) {
+	ctx = writelog.WithReason(ctx, "storing plan "+p.Hash)
+	pages, err := split.Pages(s, which, p)
+	if err != nil {
+		return nil, err
+	}
+	if err := r.Reader.Unseen(ctx, s.Namespace, pages, live, nil); err != nil {
+		return nil, err
+	}
+	replace, err := split.Replace(s, pages, live)
+	if err != nil {
+		return nil, err
+	}
+	if len(replace.Taken) > 0 {
+		return nil, errors.New(strings.Join(replace.Taken, "; "))
+	}
+	if _, err := r.Writer.Objects(ctx, replace); err != nil {
+		return nil, err
+	}
+	var names []string
+	for _, page := range pages {
+		names = append(names, page.GetName())
+	}
+	return names, nil
+}
+
+// splitProblem says why there is no plan.
+func splitProblem(err error) *status.Problem {
+	var refusal *status.Problem
+	if errors.As(err, &refusal) {
+		return refusal
+	}
+	problem := reconciler.ProblemOf(fmt.Errorf("source: %w", err))
+	if problem.Reason == v1alpha1.ReasonRefusedByServer { // the source was only read
+		problem.Reason = v1alpha1.ReasonUnreachable
+	}
+	return problem
+}

@@ -1,0 +1,118 @@
+package clustersplit
+
+import (
+	"context"
+	"errors"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/routes"
+	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/split/execution"
+	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/writelog"
+)
+
+// routes tells applications where the queues of the plan are. Between two plans it follows the migrations.
+func (r *Reconciler) routes(ctx context.Context, st *state) error {
+	s, plan := st.Object, st.Plan
+	switch {
+	case plan == nil && st.Execution == nil && st.Problem == nil:
+		return nil
+	case plan == nil:
+		return r.retellRoutes(ctx, s, st.migrations)
+	case st.relays != nil && len(s.Status.Classes) > 0: // an edit that is not approved must not redirect applications
+		s, plan = execution.AsApproved(s, st.relays.plan), st.relays.plan
+	}
+	layouts, err := layoutsOf(ctx, r.Reader, s, plan)
+	if err == nil {
+		err = r.tellRoutes(ctx, st.Object, layouts, st.migrations)
+	}
+	var refusal *status.Problem
+	switch {
+	case !errors.As(err, &refusal):
+		return err
+	case st.Execution == nil:
+		st.Untold = refusal
+	default:
+		st.Execution.Problem = refusal
+	}
+	return nil
+}
+
+func layoutsOf(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, plan *split.Plan) (map[string]*routes.Layout, error) {
+	source, targets, err := Wheres(ctx, r, s)
+	if err != nil {
+		return nil, err
+	}
+	return execution.Layouts(s, plan, source, targets), nil
+}
+
+// tellRoutes keeps the routes of all applications of the split. layouts are nil when nothing new is known of the plan.
+func (r *Reconciler) tellRoutes(ctx context.Context, s *v1alpha1.ClusterSplit, layouts map[string]*routes.Layout, migrations []*v1alpha1.QueueMigration) error {
+	ctx = writelog.WithReason(ctx, "the application routes changed")
+	live, parts, err := SplitRoutes(ctx, r.Reader, s, migrations)
+	if err != nil || live == nil && layouts == nil {
+		return err
+	}
+	wanted, err := execution.Routes(s, live, layouts, parts)
+	if err != nil {
+		return err
+	}
+	plan, err := execution.PlanRoutes(live, wanted)
+	if err != nil {
+		return err
+	}
+	if _, err = r.Writer.Objects(ctx, plan); err != nil {
+		return err
+	}
+	return r.bind(ctx, s, wanted.Data, layouts != nil)
+}
+
+// retellRoutes follows the migrations. What is in the way of that, the looks at the clusters say.
+func (r *Reconciler) retellRoutes(ctx context.Context, s *v1alpha1.ClusterSplit, migrations []*v1alpha1.QueueMigration) error {
+	var refusal *status.Problem
+	if err := r.tellRoutes(ctx, s, nil, migrations); !errors.As(err, &refusal) {
+		return err
+	}
+	return nil
+}
+
+// bind applications that log in by service bindings to the clusters that the variables name. anew reads their logins again.
+func (r *Reconciler) bind(ctx context.Context, s *v1alpha1.ClusterSplit, variables map[string]string, anew bool) error {
+	var failures []error
+	for _, class := range s.Spec.Classes {
+		if class.LoginSecretRef != nil {
+			failures = append(failures, r.bindClass(ctx, s, class, variables, anew))
+		}
+	}
+	return errors.Join(failures...)
+}
+
+func (r *Reconciler) bindClass(ctx context.Context, s *v1alpha1.ClusterSplit, class v1alpha1.SplitClass, variables map[string]string, anew bool) error {
+	live, err := SplitBinding(ctx, r.Reader, s, class)
+	if err != nil || live == nil && !anew {
+		return err
+	}
+	var login map[string][]byte
+	if anew {
+		login, err = SplitLogin(ctx, r.Reader, s, class)
+	}
+	var gone *status.Problem
+	if live != nil && (!anew || errors.As(err, &gone)) { // a login that is gone is still good for those who have it
+		login, err = live.Data, nil
+	}
+	if err != nil {
+		return err
+	}
+	wanted, err := execution.Binding(s, class, live, login, variables)
+	if err != nil {
+		return err
+	}
+	plan, err := execution.PlanBinding(live, wanted)
+	if err != nil {
+		return err
+	}
+	_, err = r.Writer.Objects(ctx, plan)
+	return err
+}
