@@ -321,7 +321,8 @@ linters:
             - {pkg: github.com/warren-mq/warren/controllers, desc: "only cli imports a controller: what Kinds share is in reconciler"}
         adapter:
           list-mode: lax
-          files: ["$all", "!$test", "!${base-path}/internal/cli/**", "!${base-path}/internal/broker/**", "!${base-path}/test/**"]
+          files: ["$all", "!$test", "!${base-path}/internal/cli/**", "!${base-path}/internal/broker/**", "!${base-path}/test/**",
+                  "!${base-path}/internal/advise/advisetest/**"]
           deny:
             - {pkg: github.com/warren-mq/warren/internal/broker/management, desc: "cli chooses the adapter"}
         main:

@@ -2,13 +2,13 @@ package workloadcluster
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/warren-mq/warren/internal/advise"
 	"github.com/warren-mq/warren/internal/advise/sample"
+	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/desired"
 )
 
@@ -48,15 +48,11 @@ func (r *Reconciler) evaluate(ctx context.Context, s *state, h *history) error {
 	if err != nil {
 		return err
 	}
-	api, reads := client.(sample.API)
-	if !reads {
-		return errors.New("the broker adapter does not support sampling")
-	}
 	var before advise.Reading
 	if h.reading != nil {
 		before = *h.reading
 	}
-	o, err := sample.Sampler{API: api, Now: r.Now}.Glance(ctx, before)
+	o, err := sample.Sampler{API: client, Now: r.Now}.Glance(ctx, before)
 	if err != nil {
 		return err
 	}
@@ -87,5 +83,5 @@ func number[T int | int64](value *T) advise.Number {
 	if value == nil {
 		return advise.Number{}
 	}
-	return advise.Known(float64(*value))
+	return broker.Known(float64(*value))
 }

@@ -323,7 +323,7 @@ func channelLeak(c *check) {
 	subjects := c.perConnection(func(ch channel) float64 {
 		before, after := ch.before.Stats, ch.Stats
 		used := ch.publishRate() + ch.rate(before.Delivered, after.Delivered) + ch.rate(before.GotEmpty, after.GotEmpty)
-		if ch.Consumers == Known(0) && used == 0 {
+		if ch.Consumers == broker.Known(0) && used == 0 {
 			return 1
 		}
 		return 0

@@ -1,6 +1,7 @@
 package advise
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -31,11 +32,11 @@ const (
 func (c *check) cpus(n node) (cpus Number, exact bool) {
 	switch {
 	case c.target.CPUs > 0:
-		return Known(c.target.CPUs), true
+		return broker.Known(c.target.CPUs), true
 	case n.Kernel.CPULimit.Known:
 		return n.Kernel.CPULimit, true
 	}
-	return n.Metrics.ProcessorsAvailable.or(n.Processors), false
+	return cmp.Or(n.Metrics.ProcessorsAvailable, n.Processors), false
 }
 
 func schedulers(c *check) {
@@ -108,11 +109,11 @@ func cpuThrottling(c *check) {
 // cpuUsed is the mean number of CPUs that the node used during the sample.
 func (n node) cpuUsed() Number {
 	if before, after := n.before.Kernel, n.Kernel; before.CPUSeconds.Known && after.CPUSeconds.Known {
-		return Known(rate(before.CPUSeconds, after.CPUSeconds, before.At, after.At))
+		return broker.Known(rate(before.CPUSeconds, after.CPUSeconds, before.At, after.At))
 	}
 	before, after := n.before.Metrics, n.Metrics
 	if wall := increase(before.WallTime, after.WallTime); before.CPUTime.Known && after.CPUTime.Known && wall > 0 {
-		return Known(increase(before.CPUTime, after.CPUTime) / wall)
+		return broker.Known(increase(before.CPUTime, after.CPUTime) / wall)
 	}
 	return Number{}
 }
@@ -233,8 +234,10 @@ func connectionLimit(c *check) {
 			add("node", n.Name, n.SocketsUsed.Value, n.SocketsLimit.Value)
 		}
 	}
-	for _, limits := range c.Limits {
-		add("vhost", limits.VHost, inVHost[limits.VHost], limits.Value.MaxConnections.Value)
+	for _, limit := range c.Limits {
+		if limit.Name == broker.MaxConnections {
+			add("vhost", limit.Of, inVHost[limit.Of], float64(limit.Value))
+		}
 	}
 	c.report(Finding{
 		Severity: Warning, Title: "Connections are close to a limit", Subjects: subjects, Remedy: remedy,

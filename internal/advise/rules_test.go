@@ -101,7 +101,7 @@ func given(target advise.Target) edit {
 func members(n int) edit {
 	return func(o *advise.Observation, _ *advise.Target) {
 		for i := len(o.After.Nodes); i < n; i++ {
-			o.After.Nodes = append(o.After.Nodes, advise.Node{Name: fmt.Sprint("added-", i), Running: true})
+			o.After.Nodes = append(o.After.Nodes, advise.Node{NodeStatistics: broker.NodeStatistics{Name: fmt.Sprint("added-", i), Running: true}})
 		}
 	}
 }
@@ -117,7 +117,7 @@ func runs(t *testing.T, version string, deprecated ...string) edit {
 
 // Each case changes one fact of a recording.
 func TestRules(t *testing.T) {
-	known := advise.Known
+	known := broker.Known
 	for _, c := range []struct {
 		rule, name, version, scene string
 		edit                       edit
@@ -168,10 +168,10 @@ func TestRules(t *testing.T) {
 		{"skipped-policy", "the arguments have the keys", v4, "applications",
 			eachQueue("lazy", func(q *advise.Queue) { q.Arguments["x-dead-letter-exchange"] = "dlx" }), "passed"},
 		{"dead-letters-unroutable", "default exchange, queue exists", v4, "healthy", eachQueue("orders", func(q *advise.Queue) {
-			q.Arguments = advise.Table{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "parked"}
+			q.Arguments = broker.Table{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "parked"}
 		}), "passed"},
 		{"dead-letters-unroutable", "default exchange, no such queue", v4, "healthy", eachQueue("orders", func(q *advise.Queue) {
-			q.Arguments = advise.Table{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "gone"}
+			q.Arguments = broker.Table{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "gone"}
 		}), "critical"},
 		{"dead-letters-unroutable", "nothing bound", v3, "healthy", func(o *advise.Observation, _ *advise.Target) { o.Bindings = nil },
 			"critical"},
@@ -182,7 +182,7 @@ func TestRules(t *testing.T) {
 			eachQueue("parked", func(q *advise.Queue) { q.Arguments["x-message-ttl"] = int64(1000) }), "passed"},
 		{"no-dead-letters", "the unused default dead-letter queue", v4, "healthy", func(o *advise.Observation, _ *advise.Target) {
 			o.After.Queues = []advise.Queue{{VHost: "/", Name: "runtime.dead-letters", Type: broker.Quorum, Durable: true,
-				Definition: advise.Table{}}}
+				Definition: broker.Table{}}}
 		}, "passed"},
 		{"no-dead-letters", "streams", v4, "applications", eachQueue("", func(q *advise.Queue) { q.Type = broker.Stream }), "passed"},
 		{"unbounded-backlog", "limited", v4, "applications",
@@ -242,10 +242,10 @@ func histories(first, second []float64) edit {
 	return func(o *advise.Observation, _ *advise.Target) {
 		o.Histories = nil
 		for i, rates := range [][]float64{first, second} {
-			h := advise.History{Queue: fmt.Sprintf("Class %d (x).q", i), Points: []advise.Point{{Count: advise.Known(0)}}}
+			h := advise.History{Queue: fmt.Sprintf("Class %d (x).q", i), Points: []broker.Point{{Count: broker.Known(0)}}}
 			for n, rate := range rates {
 				h.Points = append(h.Points,
-					advise.Point{Milliseconds: int64(n+1) * 1000, Count: advise.Known(h.Points[n].Count.Value + rate)})
+					broker.Point{Milliseconds: int64(n+1) * 1000, Count: broker.Known(h.Points[n].Count.Value + rate)})
 			}
 			o.Histories = append(o.Histories, h)
 		}

@@ -144,8 +144,7 @@ func lead(ctx context.Context, o Options, at Broker, m *mailbox, w *load.Worker)
 		return err
 	}
 	w.Sources = func(vhost string) []load.Source {
-		scraper, _ := connector.(broker.Scraper)
-		sources := []load.Source{load.Management{API: api, VHost: vhost}, load.Prometheus{Scraper: scraper, URLs: p.Prometheus, VHost: vhost}}
+		sources := []load.Source{load.Management{API: api, VHost: vhost}, load.Prometheus{Scraper: connector, URLs: p.Prometheus, VHost: vhost}}
 		return append(sources, told...)
 	}
 	return nil

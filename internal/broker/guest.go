@@ -9,20 +9,6 @@ type VHost struct {
 	Tags        []string
 }
 
-// Connection is an AMQP connection as the broker's statistics have it, up to 5 s late.
-type Connection struct {
-	Name, User, VHost string
-	// State is running, flow, blocking, blocked, or a state of opening and closing.
-	State string
-}
-
-// Totals are the sums that a broker says of itself. A nil pointer means that it did not say: where statistics are
-// switched off, or none were collected yet.
-type Totals struct {
-	Connections, Channels, Consumers, Queues *int64
-	Messages                                 *int64
-}
-
 // Flow is how many objects of a vhost the broker slows down or blocks.
 type Flow struct {
 	ConnectionsInFlow, ConnectionsBlocked, ChannelsInFlow, QueuesInFlow int

@@ -91,12 +91,12 @@ type Node struct {
 
 // Overview is what a broker says of itself.
 type Overview struct {
-	ClusterName     string
-	Node            string
-	RabbitMQVersion string
-	ErlangVersion   string
+	ClusterName     string `json:"cluster_name"`
+	Node            string `json:"node"`
+	RabbitMQVersion string `json:"rabbitmq_version"`
+	ErlangVersion   string `json:"erlang_version"`
 	// StatisticsOff: nobody collects what nodes, queues and connections say of themselves.
-	StatisticsOff bool
+	StatisticsOff bool `json:"disable_stats"`
 }
 
 // Runtime is what one node's Prometheus endpoint says of it; a nil pointer is a series that was absent. A node says so from its

@@ -140,6 +140,7 @@ type Client interface {
 	Upgrader
 	Definer
 	Guest
+	Surveyor
 	Replacer
 	Linker
 	LoginStore
@@ -171,6 +172,7 @@ type Connector interface {
 	// Runtime reads the Erlang figures of one node from its Prometheus endpoint, as http://HOST:15692. An https one is checked against the
 	// PEM certificates of caBundle; "" means those that the connector was made with.
 	Runtime(ctx context.Context, url, caBundle string) (Runtime, error)
+	Scraper
 	// Forget drops the connections under key; harmless if there are none.
 	Forget(key string)
 }

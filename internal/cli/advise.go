@@ -17,7 +17,6 @@ import (
 	"github.com/warren-mq/warren/internal/advise"
 	"github.com/warren-mq/warren/internal/advise/run"
 	"github.com/warren-mq/warren/internal/advise/sample"
-	"github.com/warren-mq/warren/internal/broker"
 )
 
 // adviseFlags are the flags of warren advise that the kubectl plugin does not need.
@@ -123,6 +122,6 @@ func (f *adviseFlags) sampler() (sample.Sampler, error) {
 	if err != nil {
 		return s, err
 	}
-	s.API, s.Scraper, s.Kernel = api.Client.(sample.API), api.connector.(broker.Scraper), kernel
+	s.API, s.Scraper, s.Kernel = api.Client, api.connector, kernel
 	return s, nil
 }

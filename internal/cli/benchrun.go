@@ -248,8 +248,7 @@ func (f benchFlags) attach(ctx context.Context, b *load.Benchmark, machine []loa
 	b.Sources = func(vhost string) []load.Source {
 		sources := []load.Source{load.Management{API: api, VHost: vhost}}
 		if len(f.prometheus) > 0 {
-			scraper, _ := api.connector.(broker.Scraper)
-			sources = append(sources, load.Prometheus{Scraper: scraper, URLs: f.prometheus, VHost: vhost})
+			sources = append(sources, load.Prometheus{Scraper: api.connector, URLs: f.prometheus, VHost: vhost})
 		}
 		return append(sources, machine...)
 	}

@@ -97,20 +97,20 @@ func production(ctx context.Context, api API) (found []Danger, err error) {
 	if other := livingTenant(vhosts, "", time.Now()); other != "" { // its connections come into the statistics up to 5 s late
 		danger("another benchmark is running, or was killed less than %s ago: vhost %s", living, other)
 	}
-	switch {
+	switch open := totals.Objects.Connections; {
 	case len(users) > 0:
 		danger("%d connections are open, from %s", len(connections)-ghosts, strings.Join(first(users, 3), ", "))
-	case totals.Connections == nil:
+	case !open.Known:
 		danger("the broker does not report whether other clients are connected: its statistics are disabled or not available yet")
-	case *totals.Connections > int64(ghosts):
-		danger("%d connections are open", *totals.Connections-int64(ghosts))
+	case int(open.Value) > ghosts:
+		danger("%d connections are open", int(open.Value)-ghosts)
 	}
-	switch {
-	case totals.Queues != nil && *totals.Queues == 0:
-	case totals.Messages == nil:
+	switch messages := totals.Queued.Messages; {
+	case totals.Objects.Queues == broker.Known(0):
+	case !messages.Known:
 		danger("the broker does not report whether its queues have messages: its statistics are disabled or not available yet")
-	case *totals.Messages > 0:
-		danger("%d messages are waiting in queues", *totals.Messages)
+	case messages.Value > 0:
+		danger("%.0f messages are waiting in queues", messages.Value)
 	}
 	return found, nil
 }

@@ -451,8 +451,9 @@ func (a alarmAPI) Alarms(context.Context) ([]broker.Alarm, error)           { re
 func (a alarmAPI) FlowOf(context.Context, string) (broker.Flow, error)      { return broker.Flow{}, nil }
 func (a alarmAPI) Connections(context.Context) ([]broker.Connection, error) { return nil, nil }
 func (a alarmAPI) DescribedVHosts(context.Context) ([]broker.VHost, error)  { return nil, nil }
-func (a alarmAPI) Totals(context.Context) (broker.Totals, error) {
-	return broker.Totals{Connections: new(int64), Queues: new(int64)}, nil
+func (a alarmAPI) Totals(context.Context) (totals broker.Totals, _ error) {
+	totals.Objects.Connections, totals.Objects.Queues = broker.Known(0), broker.Known(0)
+	return totals, nil
 }
 
 // An alarm is what the health check says, before a run and in one. The statistics are late at both ends of an alarm, or silent.

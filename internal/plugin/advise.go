@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
-	"errors"
 	"fmt"
 	"net"
 	"net/url"
@@ -18,7 +17,6 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/advise/run"
 	"github.com/warren-mq/warren/internal/advise/sample"
-	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/observe"
 )
@@ -86,16 +84,9 @@ func (s session) sampler(c *v1alpha1.WorkloadCluster, admin *corev1.Secret, pods
 		t.pods[host], out.Prometheus = pod, append(out.Prometheus, fmt.Sprintf("http://%s:%d", host, port))
 	}
 	connector := s.Connector(t.dial)
-	api, err := connector.Connect(target)
-	if err != nil {
-		return out, err
-	}
-	var reads, scrapes bool
-	out.API, reads = api.(sample.API)
-	if out.Scraper, scrapes = connector.(broker.Scraper); !reads || !scrapes {
-		return out, errors.New("the broker adapter does not support sampling")
-	}
-	return out, nil
+	out.Scraper = connector
+	out.API, err = connector.Connect(target)
+	return out, err
 }
 
 // tunnel connects to pods by their host names.

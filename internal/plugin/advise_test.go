@@ -40,7 +40,7 @@ func TestAdviseReachesThePods(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	handler := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "{}") })
+	handler := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"rabbitmq_version":"4.3.6"}`) })
 	plain, secure := httptest.NewServer(handler), httptest.NewUnstartedServer(handler)
 	secure.TLS = &tls.Config{Certificates: []tls.Certificate{pair}}
 	secure.StartTLS()
@@ -74,7 +74,7 @@ func TestAdviseReachesThePods(t *testing.T) {
 		if err != nil || len(sampler.Prometheus) != 1 {
 			t.Fatalf("%s: %v, %v", name, sampler.Prometheus, err)
 		}
-		_, readErr := sampler.API.Read(t.Context(), "overview", nil, nil)
+		_, readErr := sampler.API.Totals(t.Context())
 		_, scrapeErr := sampler.Scraper.Scrape(t.Context(), sampler.Prometheus[0], "/metrics", "")
 		if (readErr == nil) != c.trusted || (scrapeErr == nil) != c.trusted || !slices.Equal(slices.Compact(forwards), c.forwards) {
 			t.Errorf("%s: forwards %v, errors %v and %v", name, forwards, readErr, scrapeErr)

@@ -6,7 +6,6 @@ import (
 	"context"
 	"flag"
 	"fmt"
-	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -140,17 +139,7 @@ func newStage(t *testing.T, version string) *stage {
 	var err error
 	s.admin, err = management.NewConnector(management.Options{CallTimeout: time.Minute}).Connect(s.broker.Target())
 	s.must(err)
-	connector := management.NewConnector(management.Options{CallTimeout: time.Minute, OnRequest: func(method, _ string) {
-		if method != http.MethodGet {
-			t.Errorf("the sampler sent a %s request", method)
-		}
-	}})
-	api, err := connector.Connect(s.broker.Target())
-	s.must(err)
-	s.sampler = sample.Sampler{
-		API: api.(sample.API), Scraper: connector.(broker.Scraper), Prometheus: []string{s.broker.Prometheus}, Now: time.Now,
-		Wait: sample.Sleep,
-	}
+	s.sampler = sample.Sampler{Prometheus: []string{s.broker.Prometheus}, Now: time.Now, Wait: sample.Sleep}
 	return s
 }
 
@@ -185,7 +174,7 @@ func (s *stage) advise(scene string, ready func(advise.Report) bool) advise.Repo
 			s.must(sample.Sleep(s.Context(), 6*time.Second)) // one statistics interval
 		}
 		recording := &advisetest.Recording{}
-		observation, err := recording.Record(s.sampler).Observe(s.Context(), s.duration)
+		observation, err := recording.Record(s.sampler, s.broker.Target()).Observe(s.Context(), s.duration)
 		s.must(err)
 		result := advise.Evaluate(observation, advise.Target{Secret: "rabbitmq"})
 		missing := slices.DeleteFunc(slices.Concat(provoked[scene], provoked[scene+" "+s.version]), func(rule string) bool {

@@ -35,6 +35,7 @@ func TestContract(t *testing.T) {
 				{"shovels", testShovels},
 				{"telling", testTelling},
 				{"consumers", testConsumers},
+				{"survey", testSurvey},
 				{"table", testTable},
 				{"operator-policies", testOperatorPolicies},
 				{"topology", testTopology},

@@ -63,7 +63,7 @@ func TestLoadIsMeasured(t *testing.T) {
 
 			api, err := connector.Connect(nodes[0].Target())
 			must(t, err)
-			o, err := sample.Sampler{API: api.(sample.API), Now: time.Now}.Glance(t.Context(), advise.Reading{})
+			o, err := sample.Sampler{API: api, Now: time.Now}.Glance(t.Context(), advise.Reading{})
 			must(t, err)
 			found := strings.Join(advisetest.Rules(advise.Evaluate(o, advise.Target{})), " ")
 			if !strings.Contains(found, "even-nodes") || len(o.After.Queues) != 1 || !o.Inputs[advise.Consumers].Read || !o.Inputs[advise.Policies].Read {

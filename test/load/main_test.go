@@ -113,7 +113,7 @@ func benchmark(at *brokers.Broker, scenarios ...bench.Scenario) (load.Benchmark,
 		Sources: func(vhost string) []load.Source {
 			sources := []load.Source{
 				load.Management{API: client, VHost: vhost},
-				load.Prometheus{Scraper: connector.(broker.Scraper), URLs: []string{at.Prometheus}, VHost: vhost},
+				load.Prometheus{Scraper: connector, URLs: []string{at.Prometheus}, VHost: vhost},
 			}
 			if at.PID == 0 { // it is elsewhere
 				return sources

@@ -9,8 +9,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/url"
+	"io"
+	"net/http"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -20,6 +22,7 @@ import (
 	"github.com/warren-mq/warren/internal/advise/sample"
 	"github.com/warren-mq/warren/internal/bench"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/broker/management"
 )
 
 // Versions and Scenes name the recordings that test/advise writes with -record.
@@ -39,7 +42,7 @@ type Answer struct {
 	Error   string          `json:"error,omitempty"`
 }
 
-// Recording is a broker for a sample.Sampler. It passes requests to a real one, or replays Answers.
+// Recording is the network of a sample.Sampler. It passes requests to a real broker, or replays Answers.
 type Recording struct {
 	Answers []Answer
 
@@ -47,11 +50,10 @@ type Recording struct {
 	now  time.Time
 }
 
-// Record returns a Sampler that adds every answer to r.
-func (r *Recording) Record(real sample.Sampler) sample.Sampler {
+// Record returns a Sampler for the broker at target that adds every answer to r.
+func (r *Recording) Record(real sample.Sampler, target broker.Target) sample.Sampler {
 	r.real = &real
-	recorded := real
-	recorded.API, recorded.Scraper = r, r
+	recorded := connect(real, target, r.answer)
 	if real.Kernel != nil {
 		recorded.Kernel = r
 	}
@@ -60,13 +62,39 @@ func (r *Recording) Record(real sample.Sampler) sample.Sampler {
 
 // Replay returns a Sampler that consumes the Answers, with the clock of the recording.
 func (r *Recording) Replay() sample.Sampler {
-	s := sample.Sampler{
-		API: r, Scraper: r, Prometheus: []string{"http://node:15692"},
-		Now: func() time.Time { return r.now }, Wait: func(context.Context, time.Duration) error { return nil },
-	}
+	s := Serve(r.answer)
+	s.Prometheus = []string{"http://node:15692"}
+	s.Now, s.Wait = func() time.Time { return r.now }, func(context.Context, time.Duration) error { return nil }
 	if slices.ContainsFunc(r.Answers, func(a Answer) bool { return a.Request == "kernel" }) {
 		s.Kernel = r
 	}
+	return s
+}
+
+// Handler returns the body of a successful response.
+type Handler func(*http.Request) ([]byte, error)
+
+// RoundTrip implements http.RoundTripper.
+func (h Handler) RoundTrip(request *http.Request) (*http.Response, error) {
+	body, err := h(request)
+	if err != nil {
+		return nil, err
+	}
+	return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(bytes.NewReader(body))}, nil
+}
+
+// Serve returns a Sampler without a clock, whose requests go through the management adapter to handler.
+func Serve(handler Handler) sample.Sampler {
+	return connect(sample.Sampler{}, broker.Target{URL: "http://broker:15672"}, handler)
+}
+
+func connect(s sample.Sampler, target broker.Target, handler Handler) sample.Sampler {
+	connector := management.NewConnector(management.Options{CallTimeout: time.Minute, Transport: handler})
+	api, err := connector.Connect(target)
+	if err != nil {
+		panic(err) // a test gave an invalid URL
+	}
+	s.API, s.Scraper = api, connector
 	return s
 }
 
@@ -95,19 +123,34 @@ func exchange[T any](r *Recording, request string, ask func() (T, error)) (value
 	return value, err
 }
 
-// Read implements sample.API.
-func (r *Recording) Read(ctx context.Context, resource string, names []string, query url.Values) (json.RawMessage, error) {
-	request := strings.Join(append([]string{resource}, names...), "/") + "?" + query.Encode()
-	return exchange(r, request, func() (json.RawMessage, error) { return r.real.API.Read(ctx, resource, names, query) })
-}
-
-// Scrape implements broker.Scraper.
-func (r *Recording) Scrape(ctx context.Context, address, path, query string) ([]byte, error) {
+func (r *Recording) answer(request *http.Request) ([]byte, error) {
+	if request.Method != http.MethodGet {
+		panic("the sampler sent a " + request.Method + " request")
+	}
+	if resource, isAPI := strings.CutPrefix(request.URL.Path, "/api/"); isAPI {
+		return exchange(r, resource+"?"+request.URL.RawQuery, func() (json.RawMessage, error) { return fetch(request) })
+	}
 	text, err := exchange(r, "prometheus", func() (string, error) {
-		page, err := r.real.Scraper.Scrape(ctx, address, path, query)
-		return string(sample.Relevant(page)), err
+		page, err := fetch(request)
+		return string(bytes.Join(usedSeries.FindAll(page, -1), nil)), err
 	})
 	return []byte(text), err
+}
+
+// usedSeries matches the lines of a Prometheus page that the rules need. A recording omits the others.
+var usedSeries = regexp.MustCompile(`(?m)^(rabbitmq_(identity_info|message_size_bytes_)|` +
+	`erlang_vm_(schedulers_online|logical_processors_available|statistics_(runtime|wallclock_time)_)).*\n`)
+
+func fetch(request *http.Request) ([]byte, error) {
+	response, err := http.DefaultTransport.RoundTrip(request)
+	if err != nil {
+		return nil, err
+	}
+	defer response.Body.Close()
+	if response.StatusCode != http.StatusOK {
+		return nil, errors.New(response.Status)
+	}
+	return io.ReadAll(response.Body)
 }
 
 // Sample implements sample.Kernel.

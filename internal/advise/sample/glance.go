@@ -17,16 +17,10 @@ const (
 // GlanceQueues queues, the policies, and the consumers if they are few. That is 8 requests at most. The Observation starts at before.
 func (s Sampler) Glance(ctx context.Context, before advise.Reading) (*advise.Observation, error) {
 	o := &session{Sampler: s, Observation: advise.Observation{Inputs: map[advise.Input]advise.Coverage{}, Before: before}}
-	overview, err := o.overview(ctx, &o.After.Totals)
-	if err != nil {
+	if err := o.totals(ctx, &o.After); err != nil {
 		return nil, err
 	}
-	if o.After.Nodes, err = o.nodes(ctx, overview); err != nil {
-		return nil, err
-	}
-	few := queues
-	few.limit = GlanceQueues
-	if o.After.Queues, err = paged[advise.Queue](ctx, o, few); err != nil {
+	if err := o.nodesAndQueues(ctx, &o.After, GlanceQueues); err != nil {
 		return nil, err
 	}
 	if total := o.After.Totals.Objects.Consumers; total.Known && total.Value <= GlanceConsumers {

@@ -4,7 +4,6 @@ import (
 	"maps"
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/warren-mq/warren/internal/advise"
 	"github.com/warren-mq/warren/internal/advise/advisetest"
@@ -13,7 +12,7 @@ import (
 
 func TestGlanceIsBounded(t *testing.T) {
 	l := &large{T: t, sizes: map[string]int{"queues": 20_000, "connections": 10_000, "channels": 10_000}, requests: map[string]int{}}
-	o, err := sample.Sampler{API: l, Now: func() time.Time { return l.now }}.Glance(t.Context(), advise.Reading{})
+	o, err := l.sampler().Glance(t.Context(), advise.Reading{})
 	if err != nil {
 		t.Fatal(err)
 	}

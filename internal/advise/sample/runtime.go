@@ -12,6 +12,7 @@ import (
 	"github.com/prometheus/common/model"
 
 	"github.com/warren-mq/warren/internal/advise"
+	"github.com/warren-mq/warren/internal/broker"
 )
 
 func nodeNamed(nodes []advise.Node, name string) *advise.Node {
@@ -68,7 +69,7 @@ func (o *session) scrape(ctx context.Context, address string) (node string, m ad
 		for _, name := range names {
 			for _, series := range families[name].GetMetric() {
 				if value := series.GetUntyped().GetValue(); label(series, "le") == bound && value >= 0 && value < 1<<63 {
-					n = advise.Known(n.Value + value)
+					n = broker.Known(n.Value + value)
 				}
 			}
 		}
@@ -109,7 +110,7 @@ func (o *session) kernel(ctx context.Context, nodes []advise.Node) {
 			continue
 		}
 		n.Kernel = advise.Kernel{
-			Stamp: advise.Stamp{At: o.Now()}, CPULimit: number(s.CPULimitCores), CPUSeconds: number(s.CPUSecondsTotal),
+			At: o.Now(), CPULimit: number(s.CPULimitCores), CPUSeconds: number(s.CPUSecondsTotal),
 			Periods: number(s.CPUPeriodsTotal), ThrottledPeriods: number(s.CPUThrottledPeriodsTotal),
 		}
 	}
@@ -119,5 +120,5 @@ func number(value *float64) advise.Number {
 	if value == nil {
 		return advise.Number{}
 	}
-	return advise.Known(*value)
+	return broker.Known(*value)
 }

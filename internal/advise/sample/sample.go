@@ -4,25 +4,15 @@ package sample
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"net/url"
-	"regexp"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/warren-mq/warren/internal/advise"
 	"github.com/warren-mq/warren/internal/bench"
 	"github.com/warren-mq/warren/internal/broker"
 )
-
-// API is a management API.
-type API interface {
-	// Read returns the answer to GET /api/RESOURCE/NAMES….
-	Read(ctx context.Context, resource string, names []string, query url.Values) (json.RawMessage, error)
-}
 
 // Kernel reads the cgroups of nodes that run on this machine.
 type Kernel interface {
@@ -31,7 +21,7 @@ type Kernel interface {
 
 // Sampler reads a cluster twice.
 type Sampler struct {
-	API API
+	API broker.Client
 	// Prometheus has the endpoints of the nodes, which Scraper reads. It and Kernel are optional.
 	Prometheus []string
 	Scraper    broker.Scraper
@@ -55,7 +45,6 @@ func Sleep(ctx context.Context, d time.Duration) error {
 type session struct {
 	Sampler
 	advise.Observation
-	statisticsOff bool
 }
 
 // Observe takes two readings, with a pause of duration between them. It fails if the overview, the nodes or the queues cannot be
@@ -79,9 +68,7 @@ func (s Sampler) Observe(ctx context.Context, duration time.Duration) (*advise.O
 	}
 	o.consumers(ctx)
 	o.policies(ctx)
-	o.bindings(ctx)
-	o.Limits = whole[advise.VHostLimits](ctx, o, advise.Limits, "vhost-limits", "")
-	o.deprecated(ctx)
+	o.settings(ctx)
 	o.histories(ctx)
 	return &o.Observation, ctx.Err()
 }
@@ -96,7 +83,7 @@ func (o *session) cover(input advise.Input, read bool, gap string) {
 const noStatistics = "the broker's management statistics are disabled"
 
 func (o *session) reading(ctx context.Context, r *advise.Reading) error {
-	overview, err := o.overview(ctx, &r.Totals)
+	err := o.totals(ctx, r)
 	switch {
 	case broker.KindOf(err) == broker.Unauthorized:
 		return fmt.Errorf("%w; check the user name and the password, and that the user has the monitoring or administrator tag", err)
@@ -105,88 +92,60 @@ func (o *session) reading(ctx context.Context, r *advise.Reading) error {
 	case err != nil:
 		return err
 	}
-	if r.Nodes, err = o.nodes(ctx, overview); err != nil {
+	if err := o.nodesAndQueues(ctx, r, MaxQueues); err != nil {
 		return err
 	}
-	if r.Queues, err = paged[advise.Queue](ctx, o, queues); err != nil {
-		return err
-	}
-	r.Exchanges, _ = paged[advise.Exchange](ctx, o, exchanges) // paged records failures
-	if o.statisticsOff {
+	r.Exchanges, _ = paged(o, advise.Exchanges, MaxExchanges, o.API.ExchangeStatistics(ctx)) // paged records failures
+	if r.Totals.StatisticsOff {
 		o.cover(advise.Connections, false, noStatistics)
 		o.cover(advise.Channels, false, noStatistics)
 	} else {
-		r.Connections, _ = paged[advise.Connection](ctx, o, connections)
-		r.Channels, _ = paged[advise.Channel](ctx, o, channels)
+		r.Connections, _ = paged(o, advise.Connections, MaxConnections, o.API.ConnectionStatistics(ctx))
+		r.Channels, _ = paged(o, advise.Channels, MaxChannels, o.API.ChannelStatistics(ctx))
 	}
 	return ctx.Err()
 }
 
-func (o *session) nodes(ctx context.Context, overview overview) ([]advise.Node, error) {
-	nodes, err := unpaged[advise.Node](ctx, o, "nodes", nodeColumns)
+func (o *session) nodesAndQueues(ctx context.Context, r *advise.Reading, maxQueues int) error {
+	nodes, err := o.API.NodeStatistics(ctx)
 	switch {
 	case broker.KindOf(err) == broker.Unauthorized:
-		return nil, fmt.Errorf("%w; the user needs the monitoring or administrator tag", err)
+		return fmt.Errorf("%w; the user needs the monitoring or administrator tag", err)
 	case err != nil:
-		return nil, err
+		return err
 	case len(nodes) == 0:
-		return nil, errors.New("read /api/nodes: the answer has no node")
+		return errors.New("read /api/nodes: the answer has no node")
 	}
 	o.cover(advise.Nodes, true, "")
-	for i := range nodes {
-		if n := &nodes[i]; !n.Running {
+	r.Nodes = make([]advise.Node, len(nodes))
+	for i, n := range nodes {
+		if r.Nodes[i].NodeStatistics = n; !n.Running {
 			o.cover(advise.Nodes, true, "node "+n.Name+" is not running")
-		} else if n.Name == overview.Node {
-			n.Metrics.Schedulers = overview.schedulers()
+		} else if n.Name == r.Totals.Node {
+			r.Nodes[i].Metrics.Schedulers = r.Totals.Schedulers
 		}
 	}
-	o.metrics(ctx, nodes)
-	o.kernel(ctx, nodes)
-	return nodes, nil
+	o.metrics(ctx, r.Nodes)
+	o.kernel(ctx, r.Nodes)
+	r.Queues, err = paged(o, advise.Queues, maxQueues, o.API.QueueStatistics(ctx))
+	return err
 }
 
-type overview struct {
-	advise.Totals
-	Cluster       string `json:"cluster_name"`
-	Node          string `json:"node"`
-	Version       string `json:"rabbitmq_version"`
-	Erlang        string `json:"erlang_full_version"`
-	RatesMode     string `json:"rates_mode"`
-	StatisticsOff bool   `json:"disable_stats"`
-}
-
-var smp = regexp.MustCompile(`\[smp:\d+:(\d+)\]`)
-
-// schedulers that are online on the node that answered.
-func (v overview) schedulers() advise.Number {
-	if found := smp.FindStringSubmatch(v.Erlang); found != nil {
-		if online, err := strconv.Atoi(found[1]); err == nil {
-			return advise.Known(float64(online))
-		}
+func (o *session) totals(ctx context.Context, r *advise.Reading) (err error) {
+	if r.Totals, err = o.API.Totals(ctx); err != nil {
+		return err
 	}
-	return advise.Number{}
-}
-
-func (o *session) overview(ctx context.Context, totals *advise.Totals) (v overview, err error) {
-	body, err := o.API.Read(ctx, "overview", nil, nil)
-	if err != nil {
-		return v, err
-	}
-	if decode(body, &v) != nil || v.Version == "" {
-		return v, errors.New("the answer to /api/overview has no RabbitMQ version: check that the URL is that of the management API")
-	}
-	v.At = o.Now()
-	*totals, o.Cluster, o.Version, o.statisticsOff = v.Totals, v.Cluster, v.Version, v.StatisticsOff
+	r.Totals.At, o.Cluster, o.Version = o.Now(), r.Totals.ClusterName, r.Totals.RabbitMQVersion
 	switch {
-	case v.StatisticsOff:
+	case r.Totals.StatisticsOff:
 		o.cover(advise.Rates, false, noStatistics)
-	case v.RatesMode == "none":
+	case r.Totals.RatesMode == "none":
 		o.cover(advise.Rates, false, "the broker does not count messages: management.rates_mode is none")
 	default:
 		o.cover(advise.Rates, true, "")
 	}
-	o.Capabilities, err = capabilitiesOf(v.Version)
-	return v, err
+	o.Capabilities, err = capabilitiesOf(o.Version)
+	return err
 }
 
 // capabilitiesOf treats a release series that is newer than Warren as the newest one that it knows.
@@ -204,80 +163,55 @@ func capabilitiesOf(text string) (broker.Capabilities, error) {
 
 func (o *session) consumers(ctx context.Context) {
 	switch total := o.After.Totals.Objects.Consumers.Value; {
-	case o.statisticsOff:
+	case o.After.Totals.StatisticsOff:
 		o.cover(advise.Consumers, false, noStatistics)
 	case total > MaxConsumers:
 		o.cover(advise.Consumers, false, fmt.Sprintf("the cluster has %.0f consumers, and the limit is %d", total, MaxConsumers))
 	default:
-		o.Consumers = whole[advise.Consumer](ctx, o, advise.Consumers, "consumers", consumerColumns)
+		var err error
+		o.Consumers, err = o.API.Subscriptions(ctx)
+		o.covered(advise.Consumers, err)
 	}
-}
-
-type policyReply struct {
-	VHost      string         `json:"vhost"`
-	Name       string         `json:"name"`
-	Pattern    string         `json:"pattern"`
-	ApplyTo    broker.ApplyTo `json:"apply-to"`
-	Priority   int            `json:"priority"`
-	Definition advise.Table   `json:"definition"`
 }
 
 func (o *session) policies(ctx context.Context) {
-	definitions := map[[2]string]advise.Table{}
-	for _, p := range whole[policyReply](ctx, o, advise.Policies, "policies", "") {
-		definitions[[2]string{p.VHost, p.Name}] = p.Definition
-		o.Policies = append(o.Policies, broker.Policy{
-			VHost: p.VHost, Name: p.Name, Pattern: p.Pattern, ApplyTo: p.ApplyTo, Priority: p.Priority, Definition: p.Definition,
-		})
-	}
-	if !o.statisticsOff || !o.Inputs[advise.Policies].Read {
+	var err error
+	o.Policies, err = o.API.AllPolicies(ctx)
+	if o.covered(advise.Policies, err); err != nil || !o.After.Totals.StatisticsOff {
 		return
 	}
 	// Without statistics, versions before 4.2 report only the name of a queue's policy. That is enough where no operator policy exists.
-	if operator, err := unpaged[policyReply](ctx, o, "operator-policies", ""); err != nil || len(operator) > 0 {
+	if operator, err := o.API.AllOperatorPolicies(ctx); err != nil || len(operator) > 0 {
 		return
+	}
+	definitions := map[[2]string]broker.Table{}
+	for _, p := range o.Policies {
+		definitions[[2]string{p.VHost, p.Name}] = p.Definition
 	}
 	for i := range o.After.Queues {
 		switch q := &o.After.Queues[i]; {
 		case q.Definition != nil || q.State == "down":
 		case q.Policy == "":
-			q.Definition = advise.Table{}
+			q.Definition = broker.Table{}
 		default:
 			q.Definition = definitions[[2]string{q.VHost, q.Policy}]
 		}
 	}
 }
 
-func (o *session) bindings(ctx context.Context) {
-	type reply struct {
-		VHost       string       `json:"vhost"`
-		Source      string       `json:"source"`
-		Destination string       `json:"destination"`
-		Kind        string       `json:"destination_type"`
-		Key         string       `json:"routing_key"`
-		Arguments   advise.Table `json:"arguments"`
-	}
-	for _, b := range whole[reply](ctx, o, advise.Bindings, "bindings", "vhost,source,destination,destination_type,routing_key,arguments") {
-		if b.Source != "" {
-			o.Bindings = append(o.Bindings, broker.Binding{
-				VHost: b.VHost, Source: b.Source, Destination: b.Destination, ToExchange: b.Kind == "exchange", RoutingKey: b.Key,
-				Arguments: b.Arguments,
-			})
-		}
-	}
-}
-
-func (o *session) deprecated(ctx context.Context) {
+// settings reads the bindings, the limits of vhosts and the deprecated features in use.
+func (o *session) settings(ctx context.Context) {
+	var err error
+	o.Bindings, err = o.API.AllBindings(ctx)
+	o.covered(advise.Bindings, err)
+	o.Limits, err = o.API.VHostLimits(ctx)
+	o.covered(advise.Limits, err)
 	if !o.Capabilities.DeprecatedFeatures {
 		o.cover(advise.Deprecated, false, "RabbitMQ reports deprecated features from 3.13: only transient queues were checked")
 		return
 	}
-	type reply struct {
-		Name string `json:"name"`
-	}
-	for _, feature := range whole[reply](ctx, o, advise.Deprecated, "deprecated-features/used", "") {
-		o.Deprecated = append(o.Deprecated, feature.Name)
-	}
+	o.Deprecated, err = o.API.DeprecatedInUse(ctx)
+	o.covered(advise.Deprecated, err)
 }
 
 // histories reads the last ten minutes of the queues that have received the most messages.
@@ -296,19 +230,10 @@ func (o *session) histories(ctx context.Context) {
 			fmt.Sprintf("only the %d busiest of %d queues with traffic were compared", MaxHistories, len(busiest)))
 		busiest = busiest[:MaxHistories]
 	}
-	query := url.Values{"msg_rates_age": {"600"}, "msg_rates_incr": {"5"}, "columns": {"message_stats.publish_details.samples"}}
 	deadline := o.Now().Add(MaxListingTime)
 	for _, q := range busiest {
-		var reply struct {
-			Stats struct {
-				Details struct {
-					Samples []advise.Point `json:"samples"`
-				} `json:"publish_details"`
-			} `json:"message_stats"`
-		}
-		body, err := o.API.Read(ctx, "queues", []string{q.VHost, q.Name}, query)
-		if err == nil && decode(body, &reply) == nil && len(reply.Stats.Details.Samples) > 0 {
-			o.Histories = append(o.Histories, advise.History{Queue: q.Name, Points: reply.Stats.Details.Samples})
+		if points, err := o.API.PublishHistory(ctx, q.VHost, q.Name); err == nil && len(points) > 0 {
+			o.Histories = append(o.Histories, advise.History{Queue: q.Name, Points: points})
 		} else if !broker.IsNotFound(err) {
 			o.cover(advise.Histories, true, "the broker did not report the history of some queues")
 		}

@@ -3,10 +3,9 @@ package sample_test
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"net/url"
+	"net/http"
 	"slices"
 	"strconv"
 	"strings"
@@ -28,7 +27,15 @@ type large struct {
 	requests map[string]int
 }
 
-func (l *large) Read(_ context.Context, resource string, names []string, query url.Values) (json.RawMessage, error) {
+func (l *large) sampler() sample.Sampler {
+	s := advisetest.Serve(l.answer)
+	s.Now, s.Wait = func() time.Time { return l.now }, sample.Sleep
+	return s
+}
+
+func (l *large) answer(request *http.Request) ([]byte, error) {
+	resource, names, _ := strings.Cut(strings.TrimPrefix(request.URL.Path, "/api/"), "/")
+	query := request.URL.Query()
 	l.now = l.now.Add(l.step)
 	total, paged := l.sizes[resource]
 	switch {
@@ -58,7 +65,7 @@ func (l *large) Read(_ context.Context, resource string, names []string, query u
 
 func (l *large) observe() *advise.Observation {
 	l.now, l.requests = time.Unix(1, 0), map[string]int{}
-	o, err := sample.Sampler{API: l, Now: func() time.Time { return l.now }, Wait: sample.Sleep}.Observe(l.Context(), 0)
+	o, err := l.sampler().Observe(l.Context(), 0)
 	if err != nil {
 		l.Fatal(err)
 	}

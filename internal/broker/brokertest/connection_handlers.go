@@ -24,7 +24,7 @@ func (s *Server) listConnections(exchange) (reply, *refusal) {
 	for _, user := range slices.Sorted(maps.Keys(s.clients)) {
 		items = append(items, map[string]any{"name": user + " 1", "user": user, "vhost": s.clients[user].vhost, "state": "running"})
 	}
-	return reply{http.StatusOK, map[string]any{"items": items, "page": 1, "page_count": 1}}, nil
+	return reply{http.StatusOK, map[string]any{"items": items, "page": 1, "page_count": 1, "total_count": len(items)}}, nil
 }
 
 // disconnect is DELETE /api/connections/username/{user}. It is a success for users who have none, and for those who do not exist.

@@ -126,6 +126,16 @@ func (s *Server) paged(r exchange, queues []listed, see view) (reply, *refusal) 
 	if !query.Has("page") {
 		return reply{http.StatusOK, s.rows(queues, see, query.Get("columns"))}, nil
 	}
+	kept, refused := s.filtered(r, queues)
+	if refused != nil {
+		return reply{}, refused
+	}
+	return pageOf(r, len(queues), kept, func(items []listed) any { return s.rows(items, see, query.Get("columns")) })
+}
+
+// pageOf answers with the requested page of kept, which a filter has left of total objects.
+func pageOf[T any](r exchange, total int, kept []T, render func([]T) any) (reply, *refusal) {
+	query := r.URL.Query()
 	page, errPage := strconv.Atoi(query.Get("page"))
 	size := 100
 	var errSize error
@@ -136,20 +146,15 @@ func (s *Server) paged(r exchange, queues []listed, see view) (reply, *refusal) 
 		return reply{}, &refusal{http.StatusBadRequest, "invalid_pagination_parameters",
 			"Invalid pagination parameters: page number " + query.Get("page") + ", page size " + query.Get("page_size")}
 	}
-	total := len(queues)
-	queues, refused := s.filtered(r, queues)
-	if refused != nil {
-		return reply{}, refused
-	}
 	begin := (page - 1) * size
-	if page > 1 && begin >= len(queues) {
+	if page > 1 && begin >= len(kept) {
 		return reply{}, &refusal{http.StatusBadRequest, "page_out_of_range",
-			"Page out of range, page: " + itoa(page) + " page size: " + itoa(size) + ", len: " + itoa(len(queues))}
+			"Page out of range, page: " + itoa(page) + " page size: " + itoa(size) + ", len: " + itoa(len(kept))}
 	}
-	items := queues[begin:min(begin+size, len(queues))]
+	items := kept[begin:min(begin+size, len(kept))]
 	return reply{http.StatusOK, map[string]any{
-		"items": s.rows(items, see, query.Get("columns")), "item_count": len(items), "page": page, "page_size": size,
-		"page_count": (len(queues) + size - 1) / size, "filtered_count": len(queues), "total_count": total,
+		"items": render(items), "item_count": len(items), "page": page, "page_size": size,
+		"page_count": (len(kept) + size - 1) / size, "filtered_count": len(kept), "total_count": total,
 	}}, nil
 }
 

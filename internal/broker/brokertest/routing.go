@@ -1,6 +1,7 @@
 package brokertest
 
 import (
+	"maps"
 	"net/http"
 	"net/url"
 	"slices"
@@ -91,8 +92,28 @@ func (s *Server) actions() []action {
 		{http.MethodGet, "vhosts/*/permissions", s.listPermitted},
 		{http.MethodDelete, "topic-permissions/*/*/*", s.deleteTopicPermission},
 		{http.MethodGet, "consumers/*", s.listConsumers},
+		{http.MethodGet, "consumers", s.ofAllVHosts(s.listConsumers)},
+		{http.MethodGet, "channels", s.ofAllVHosts(s.listChannels)},
+		{http.MethodGet, "exchanges", s.ofAllVHosts(s.listExchanges)},
+		{http.MethodGet, "bindings", s.ofAllVHosts(s.listBindings)},
 		{http.MethodGet, "vhosts/*/channels", s.listChannels},
 		{http.MethodDelete, "connections/username/*", s.disconnect},
+	}
+}
+
+// ofAllVHosts joins the lists of all vhosts that the user has access to, and returns a page of them if the request names one.
+func (s *Server) ofAllVHosts(list handler) handler {
+	return func(r exchange) (reply, *refusal) {
+		rows := []map[string]any{}
+		for _, vhost := range slices.Sorted(maps.Keys(s.vhosts)) {
+			if answer, refused := list(exchange{Request: r.Request, names: []string{vhost}}); refused == nil {
+				rows = append(rows, answer.body.([]map[string]any)...)
+			}
+		}
+		if !r.URL.Query().Has("page") {
+			return reply{http.StatusOK, rows}, nil
+		}
+		return pageOf(r, len(rows), rows, func(page []map[string]any) any { return page })
 	}
 }
 

@@ -66,8 +66,17 @@ func (c *client) PermitAll(ctx context.Context, user, vhost string) error {
 
 // Limits implements broker.Accounts.
 func (c *client) Limits(ctx context.Context) ([]broker.Limit, error) {
+	return c.limits(ctx, false, true)
+}
+
+// VHostLimits implements broker.Surveyor.
+func (c *client) VHostLimits(ctx context.Context) ([]broker.Limit, error) {
+	return c.limits(ctx, false)
+}
+
+func (c *client) limits(ctx context.Context, ofUsers ...bool) ([]broker.Limit, error) {
 	var all []broker.Limit
-	for _, ofUser := range []bool{false, true} {
+	for _, ofUser := range ofUsers {
 		var replies []struct {
 			VHost string          `json:"vhost"`
 			User  string          `json:"user"`

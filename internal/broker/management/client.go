@@ -90,11 +90,17 @@ func (c *client) ask(ctx context.Context, request call) (answer, error) {
 
 // get decodes the answer of a GET into out.
 func (c *client) get(ctx context.Context, op string, p path, query url.Values, out any) error {
-	body, err := c.do(ctx, call{op: op, method: http.MethodGet, path: p, query: query})
+	return c.read(ctx, call{op: op, path: p, query: query}, out)
+}
+
+// read sends a call as a GET, and decodes the answer into out.
+func (c *client) read(ctx context.Context, what call, out any) error {
+	what.method = http.MethodGet
+	body, err := c.do(ctx, what)
 	if err != nil {
 		return err
 	}
-	return decode(op, body, out)
+	return decode(what.op, body, out)
 }
 
 // decode keeps numbers as they were written. An answer of another shape came from something else than the broker,

@@ -13,20 +13,14 @@ import (
 func (c *client) GlobalQoS(ctx context.Context, vhost string) (map[string]broker.Consumer, error) {
 	global := map[string]bool{}
 	op := fmt.Sprintf("list channels of vhost %q", vhost)
-	err := c.eachAtOnce(ctx, op, at("vhosts").named(vhost).and("channels"), "name,global_prefetch_count", func(raw json.RawMessage) error {
-		var channel struct {
-			Name     string          `json:"name"`
-			Prefetch json.RawMessage `json:"global_prefetch_count"`
-		}
-		if string(raw) == "[]" { // a channel without statistics yet
-			return nil
-		}
-		err := json.Unmarshal(raw, &channel)
-		if limit := optionalInt(channel.Prefetch); limit != nil && *limit > 0 {
+	channels, err := unpaged[broker.Channel](ctx, c, call{
+		op: op, path: at("vhosts").named(vhost).and("channels"), query: columns("name,global_prefetch_count"),
+	})
+	for _, channel := range channels {
+		if channel.GlobalPrefetch.Value > 0 {
 			global[channel.Name] = true
 		}
-		return err
-	})
+	}
 	if err != nil || len(global) == 0 {
 		return nil, err
 	}

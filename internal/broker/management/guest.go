@@ -5,9 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"net/url"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/warren-mq/warren/internal/broker"
@@ -59,34 +57,6 @@ func (c *client) PutDescribedVHost(ctx context.Context, vhost broker.VHost) erro
 	return err
 }
 
-// Totals implements broker.Guest.
-func (c *client) Totals(ctx context.Context) (broker.Totals, error) {
-	var reply struct {
-		Objects struct {
-			Connections json.RawMessage `json:"connections"`
-			Channels    json.RawMessage `json:"channels"`
-			Consumers   json.RawMessage `json:"consumers"`
-			Queues      json.RawMessage `json:"queues"`
-		} `json:"object_totals"`
-		// [] in some versions when nothing is known.
-		Queues json.RawMessage `json:"queue_totals"`
-	}
-	if err := c.get(ctx, "read the totals", at("overview"), nil, &reply); err != nil {
-		return broker.Totals{}, err
-	}
-	totals := broker.Totals{
-		Connections: optionalInt(reply.Objects.Connections), Channels: optionalInt(reply.Objects.Channels),
-		Consumers: optionalInt(reply.Objects.Consumers), Queues: optionalInt(reply.Objects.Queues),
-	}
-	var queues struct {
-		Messages json.RawMessage `json:"messages"`
-	}
-	if json.Unmarshal(reply.Queues, &queues) == nil {
-		totals.Messages = optionalInt(queues.Messages)
-	}
-	return totals, nil
-}
-
 // Alarms implements broker.Guest. The broker answers 503 with the alarms when there are any.
 func (c *client) Alarms(ctx context.Context) ([]broker.Alarm, error) {
 	what := call{op: "read the alarms", method: http.MethodGet, path: at("health", "checks", "alarms")}
@@ -112,110 +82,40 @@ func (c *client) Alarms(ctx context.Context) ([]broker.Alarm, error) {
 	return alarms, nil
 }
 
-type connectionReply struct {
-	Name  string `json:"name"`
-	User  string `json:"user"`
-	VHost string `json:"vhost"`
-	State string `json:"state"`
-}
-
 // Connections implements broker.Guest.
 func (c *client) Connections(ctx context.Context) ([]broker.Connection, error) {
-	var all []broker.Connection
-	err := c.eachPage(ctx, "list connections", at("connections"), "name,user,vhost,state", func(raw json.RawMessage) error {
-		var reply connectionReply
-		if err := json.Unmarshal(raw, &reply); err != nil {
-			return err
-		}
-		all = append(all, broker.Connection(reply))
-		return nil
-	})
-	return all, err
+	what := call{op: "list connections", path: at("connections"), query: columns("name,user,vhost")}
+	return collect(paged[broker.Connection](ctx, c, what))
 }
 
-// FlowOf implements broker.Guest.
+// FlowOf implements broker.Guest. The broker does not paginate the connections and channels of a vhost.
 func (c *client) FlowOf(ctx context.Context, vhost string) (broker.Flow, error) {
-	var flow broker.Flow
-	count := func(what string, each listing, p path, tell func(state string)) error {
-		return each(ctx, fmt.Sprintf("list %s of vhost %q", what, vhost), p, "state", func(raw json.RawMessage) error {
-			if string(raw) == "[]" {
-				return nil // how the broker writes an object without members: it has no statistics of it yet
-			}
-			var reply connectionReply
-			if err := json.Unmarshal(raw, &reply); err != nil {
-				return err
-			}
-			tell(reply.State)
-			return nil
-		})
+	states := func(what string, p path) call {
+		return call{op: fmt.Sprintf("list %s of vhost %q", what, vhost), path: p, query: columns("state")}
 	}
-	own := at("vhosts").named(vhost)
-	if err := count("connections", c.eachAtOnce, own.and("connections"), func(state string) {
-		switch state {
-		case "flow":
-			flow.ConnectionsInFlow++
-		case "blocked", "blocking":
-			flow.ConnectionsBlocked++
-		}
-	}); err != nil {
+	connections, err := unpaged[stateReply](ctx, c, states("connections", at("vhosts").named(vhost).and("connections")))
+	if err != nil {
+		return broker.Flow{}, err
+	}
+	flow := broker.Flow{ConnectionsInFlow: inState(connections, "flow"), ConnectionsBlocked: inState(connections, "blocked", "blocking")}
+	channels, err := unpaged[stateReply](ctx, c, states("channels", at("vhosts").named(vhost).and("channels")))
+	if err != nil {
 		return flow, err
 	}
-	if err := count("channels", c.eachAtOnce, own.and("channels"), func(state string) {
-		if state == "flow" {
-			flow.ChannelsInFlow++
-		}
-	}); err != nil {
-		return flow, err
-	}
-	err := count("queues", c.eachPage, at("queues").named(vhost), func(state string) {
-		if state == "flow" {
-			flow.QueuesInFlow++
-		}
-	})
+	queues, err := collect(paged[stateReply](ctx, c, states("queues", at("queues").named(vhost))))
+	flow.ChannelsInFlow, flow.QueuesInFlow = inState(channels, "flow"), inState(queues, "flow")
 	return flow, err
 }
 
-// listing hands over the items of a list one by one, with some of their columns.
-type listing func(ctx context.Context, op string, p path, columns string, each func(json.RawMessage) error) error
-
-// eachAtOnce reads a list that the broker does not divide into pages: it ignores the wish for one and answers with an array.
-func (c *client) eachAtOnce(ctx context.Context, op string, p path, columns string, each func(json.RawMessage) error) error {
-	var items []json.RawMessage
-	if err := c.get(ctx, op, p, url.Values{"columns": {columns}}, &items); err != nil {
-		return err
-	}
-	for _, item := range items {
-		if err := each(item); err != nil {
-			return &broker.Error{Kind: broker.Unavailable, Op: op, Reason: "invalid response: " + err.Error(), Err: err}
-		}
-	}
-	return nil
+type stateReply struct {
+	State string `json:"state"`
 }
 
-// eachPage reads a listing page by page; what comes and goes meanwhile may be missed or be there twice, which sums for
-// people bear.
-func (c *client) eachPage(ctx context.Context, op string, p path, columns string, each func(json.RawMessage) error) error {
-	for number, count := 1, 1; number <= count; number++ {
-		var page struct {
-			Items     *[]json.RawMessage `json:"items"`
-			PageCount int                `json:"page_count"`
-		}
-		query := url.Values{"page": {strconv.Itoa(number)}, "page_size": {strconv.Itoa(c.options.PageSize)}, "columns": {columns}}
-		err := c.get(ctx, op, p, query, &page)
-		switch {
-		case number > 1 && outOfRange(err):
-			return nil
-		case err != nil:
-			return err
-		case page.Items == nil:
-			return &broker.Error{Kind: broker.Unavailable, Op: op, Reason: "the response is not a paginated list"}
-		}
-		count = page.PageCount
-		for _, item := range *page.Items {
-			if err := each(item); err != nil {
-				return &broker.Error{Kind: broker.Unavailable, Op: op, Reason: "invalid response: " + err.Error(), Err: err}
-			}
+func inState(objects []stateReply, states ...string) (n int) {
+	for _, object := range objects {
+		if slices.Contains(states, object.State) {
+			n++
 		}
 	}
-	return nil
+	return n
 }

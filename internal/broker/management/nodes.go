@@ -3,6 +3,7 @@ package management
 import (
 	"context"
 	"encoding/json"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -11,22 +12,29 @@ import (
 
 // Overview implements broker.NodeReader.
 func (c *client) Overview(ctx context.Context) (broker.Overview, error) {
+	totals, err := c.overview(ctx, false)
+	return totals.Overview, err
+}
+
+var smp = regexp.MustCompile(`\[smp:\d+:(\d+)\]`)
+
+func (c *client) overview(ctx context.Context, long bool) (broker.Totals, error) {
 	const op = "read the overview"
 	var reply struct {
-		ClusterName     string `json:"cluster_name"`
-		Node            string `json:"node"`
-		RabbitMQVersion string `json:"rabbitmq_version"`
-		ErlangVersion   string `json:"erlang_version"`
-		StatisticsOff   bool   `json:"disable_stats"`
+		broker.Totals
+		Erlang string `json:"erlang_full_version"`
 	}
-	if err := c.get(ctx, op, at("overview"), nil, &reply); err != nil {
-		return broker.Overview{}, err
+	if err := c.read(ctx, call{op: op, path: at("overview"), long: long}, &lenient{&reply}); err != nil {
+		return broker.Totals{}, err
 	}
 	if reply.RabbitMQVersion == "" {
-		return broker.Overview{}, &broker.Error{Kind: broker.Unavailable, Op: op,
+		return broker.Totals{}, &broker.Error{Kind: broker.Unavailable, Op: op,
 			Reason: "the response has no RabbitMQ version: check that the URL is that of the management API"}
 	}
-	return broker.Overview(reply), nil
+	if found := smp.FindStringSubmatch(reply.Erlang); found != nil {
+		_ = reply.Schedulers.UnmarshalJSON([]byte(found[1])) // it never fails
+	}
+	return reply.Totals, nil
 }
 
 type nodeReply struct {

@@ -23,6 +23,13 @@ type policyReply struct {
 	Definition map[string]any `json:"definition"`
 }
 
+func (r policyReply) policy() broker.Policy {
+	return broker.Policy{
+		VHost: r.VHost, Name: r.Name, Pattern: r.Pattern, ApplyTo: broker.ApplyTo(r.ApplyTo), Priority: wholePriority(r.Priority),
+		Definition: broker.NormalizeDefinition(r.Definition),
+	}
+}
+
 // Policies implements broker.PolicyStore.
 func (c *client) Policies(ctx context.Context, vhost string) ([]broker.Policy, error) {
 	return c.policiesOf(ctx, "policies", vhost)
@@ -40,11 +47,7 @@ func (c *client) policiesOf(ctx context.Context, word, vhost string) ([]broker.P
 		if reply.VHost != vhost {
 			return nil, misdirected(op, reply.VHost)
 		}
-		policies = append(policies, broker.Policy{
-			VHost: reply.VHost, Name: reply.Name, Pattern: reply.Pattern,
-			ApplyTo: broker.ApplyTo(reply.ApplyTo), Priority: wholePriority(reply.Priority),
-			Definition: broker.NormalizeDefinition(reply.Definition),
-		})
+		policies = append(policies, reply.policy())
 	}
 	slices.SortFunc(policies, func(a, b broker.Policy) int { return strings.Compare(a.Name, b.Name) })
 	return policies, nil

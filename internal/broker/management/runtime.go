@@ -64,8 +64,6 @@ func (c *connector) scrapePage(ctx context.Context, through *pool, op, address, 
 	return got, nil
 }
 
-var _ broker.Scraper = (*connector)(nil)
-
 // Scrape implements broker.Scraper.
 func (c *connector) Scrape(ctx context.Context, address, path, query string) ([]byte, error) {
 	got, err := c.scrapePage(ctx, c.runtime, "read the Prometheus endpoint", address, path, query)

@@ -55,11 +55,7 @@ func (c *client) Exchanges(ctx context.Context, vhost string) ([]broker.Exchange
 
 // list is get with the time that an answer about everything in a vhost may take.
 func (c *client) list(ctx context.Context, op string, p path, query url.Values, out any) error {
-	body, err := c.do(ctx, call{op: op, method: http.MethodGet, path: p, query: query, long: true})
-	if err != nil {
-		return err
-	}
-	return decode(op, body, out)
+	return c.read(ctx, call{op: op, path: p, query: query, long: true}, out)
 }
 
 // PutExchange implements broker.Topology.
@@ -92,11 +88,20 @@ type bindingReply struct {
 	PropertiesKey   string          `json:"properties_key"`
 }
 
+const bindingColumns = "vhost,source,destination,destination_type,routing_key,arguments"
+
+func (r bindingReply) binding() broker.Binding {
+	return broker.Binding{
+		VHost: r.VHost, Source: r.Source, Destination: r.Destination, ToExchange: r.DestinationType == "exchange",
+		RoutingKey: r.RoutingKey, Arguments: optionalTable(r.Arguments),
+	}
+}
+
 // Bindings implements broker.Topology. The API has no pages here; the default exchange's own bindings, one for each queue, are
 // left out.
 func (c *client) Bindings(ctx context.Context, vhost string) ([]broker.Binding, error) {
 	op := fmt.Sprintf("list bindings of vhost %q", vhost)
-	query := url.Values{"columns": {"vhost,source,destination,destination_type,routing_key,arguments"}}
+	query := url.Values{"columns": {bindingColumns}}
 	var replies []bindingReply
 	if err := c.list(ctx, op, at("bindings").named(vhost), query, &replies); err != nil {
 		return nil, err
@@ -106,13 +111,9 @@ func (c *client) Bindings(ctx context.Context, vhost string) ([]broker.Binding, 
 		if r.VHost != vhost {
 			return nil, misdirected(op, r.VHost)
 		}
-		if r.Source == "" {
-			continue
+		if r.Source != "" {
+			bindings = append(bindings, r.binding())
 		}
-		bindings = append(bindings, broker.Binding{
-			VHost: vhost, Source: r.Source, Destination: r.Destination, ToExchange: r.DestinationType == "exchange",
-			RoutingKey: r.RoutingKey, Arguments: optionalTable(r.Arguments),
-		})
 	}
 	slices.SortStableFunc(bindings, func(a, b broker.Binding) int {
 		return strings.Compare(a.Source+"\x00"+a.Destination+"\x00"+a.RoutingKey, b.Source+"\x00"+b.Destination+"\x00"+b.RoutingKey)

@@ -35,7 +35,7 @@ func (c *client) DeprecatedInUse(ctx context.Context) ([]string, error) {
 	var replies []struct {
 		Name string `json:"name"`
 	}
-	if err := c.get(ctx, "list the deprecated features in use", at("deprecated-features", "used"), nil, &replies); err != nil {
+	if err := c.list(ctx, "list the deprecated features in use", at("deprecated-features", "used"), nil, &replies); err != nil {
 		return nil, err
 	}
 	out := []string{}
