@@ -159,8 +159,7 @@ linters:
           allow:
             [bytes, cmp, compress/zlib, embed, encoding, errors, fmt, html/template, io$, iter, maps, math, reflect, regexp,
              slices, sort, strconv, strings, time, unicode, github.com/HdrHistogram/hdrhistogram-go,
-             github.com/prometheus/client_model/go, github.com/prometheus/common/expfmt,
-             github.com/prometheus/common/model, sigs.k8s.io/yaml, github.com/warren-mq/warren/internal/broker$,
+             sigs.k8s.io/yaml, github.com/warren-mq/warren/internal/broker$,
              github.com/warren-mq/warren/internal/bench, github.com/warren-mq/warren/internal/numbers, github.com/warren-mq/warren/internal/textfile]
           deny:
             - {pkg: math/rand, desc: "chance is an argument here"}

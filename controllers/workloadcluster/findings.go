@@ -72,16 +72,10 @@ func addKnown(o *advise.Observation, s *state) {
 		for i := range o.After.Nodes {
 			if n := &o.After.Nodes[i]; n.Name == desired.NodeName(s.Object.Namespace, s.Object.Name, pod) {
 				n.Metrics = advise.Metrics{
-					Schedulers: number(runtime.SchedulersOnline), CPUTime: number(runtime.CPUTime), WallTime: number(runtime.WallTime),
+					Schedulers: broker.NumberOf(runtime.SchedulersOnline),
+					CPUTime:    broker.NumberOf(runtime.CPUTime), WallTime: broker.NumberOf(runtime.WallTime),
 				}
 			}
 		}
 	}
-}
-
-func number[T int | int64](value *T) advise.Number {
-	if value == nil {
-		return advise.Number{}
-	}
-	return broker.Known(float64(*value))
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/golden"
 )
 
@@ -22,7 +23,7 @@ func TestParseMetricsOfRealBrokers(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s, err := ParseMetrics(text)
+		s, err := parse(text)
 		if err != nil {
 			t.Fatalf("%s: %v", file, err)
 		}
@@ -31,55 +32,16 @@ func TestParseMetricsOfRealBrokers(t *testing.T) {
 			t.Fatal(err)
 		}
 		golden.Equal(t, strings.TrimSuffix(file, ".txt")+".json", append(out, '\n'))
-		version, erlang := Build(text)
-		if want := strings.TrimSuffix(strings.TrimSuffix(filepath.Base(file), ".txt"), "-detailed"); version != want || erlang == "" {
-			t.Errorf("%s: RabbitMQ %q, Erlang %q", file, version, erlang)
-		}
 	}
 }
 
-// Each name of the table is in what the version says that it has it, or the table lies.
-func TestSeriesTableIsTrue(t *testing.T) {
-	said := map[string]string{}
-	for _, version := range []string{"3.10.8", "4.3.6"} {
-		for _, kind := range []string{"", "-detailed"} {
-			text, err := os.ReadFile("testdata/metrics/" + version + kind + ".txt")
-			if err != nil {
-				t.Fatal(err)
-			}
-			said[version] += strings.ReplaceAll(string(text), "rabbitmq_detailed_", "rabbitmq_")
-		}
-	}
-	seen := map[string]bool{}
-	for _, series := range SeriesTable() {
-		if seen[series.Field] {
-			t.Errorf("%s is twice in the table", series.Field)
-		}
-		seen[series.Field] = true
-		sample := Sample{}
-		v := 1.5
-		*series.into(&sample) = &v
-		if text, _ := json.Marshal(sample); !strings.Contains(string(text), `"`+series.Field+`":1.5`) {
-			t.Errorf("%s fills %s", series.Field, text)
-		}
-		for _, name := range series.Names {
-			for version, text := range said {
-				minor := version[:strings.LastIndex(version, ".")]
-				has := strings.Contains(text, "\n"+name.Name+" ") || strings.Contains(text, "\n"+name.Name+"{")
-				first, last, _ := strings.Cut(name.Versions, "–")
-				if last == "" {
-					last = first
-				}
-				if claimed := minor == first || minor == last; claimed != has && !(has && len(name.Labels) > 0) {
-					t.Errorf("%s: in %s is %v, the table says %s", name.Name, version, has, name.Versions)
-				}
-			}
-		}
-	}
+func parse(text []byte) (Sample, error) {
+	metrics, err := broker.ParseMetrics(text)
+	return SampleOf(metrics), err
 }
 
 func TestParseMetricsFolds(t *testing.T) {
-	s, err := ParseMetrics([]byte(`# TYPE rabbitmq_detailed_queue_consumer_capacity gauge
+	s, err := parse([]byte(`# TYPE rabbitmq_detailed_queue_consumer_capacity gauge
 rabbitmq_detailed_queue_consumer_capacity{vhost="b",queue="a"} 0.9
 rabbitmq_detailed_queue_consumer_capacity{vhost="b",queue="c"} 0.25
 rabbitmq_detailed_queue_consumer_capacity{vhost="b",queue="idle"} 0
@@ -102,7 +64,7 @@ rabbitmq_global_messages_unroutable_returned_total{protocol="amqp10"} 4
 	if !reflect.DeepEqual(s, want) {
 		t.Errorf("got %+v", s)
 	}
-	if _, err := ParseMetrics([]byte("rabbitmq_queues{ 1\n")); err == nil {
+	if _, err := parse([]byte("rabbitmq_queues{ 1\n")); err == nil {
 		t.Error("nonsense was read")
 	}
 }
@@ -119,7 +81,7 @@ func FuzzParseMetrics(f *testing.F) {
 	f.Add([]byte("# TYPE rabbitmq_queues gauge\nrabbitmq_queues 5\n"))
 	f.Add([]byte("rabbitmq_identity_info{rabbitmq_node=\"a\"} 1\nerlang_vm_schedulers_online +Inf\n"))
 	f.Fuzz(func(t *testing.T, text []byte) {
-		s, err := ParseMetrics(text)
+		s, err := parse(text)
 		if err != nil {
 			return
 		}

@@ -44,6 +44,6 @@ type Guest interface {
 
 // Scraper reads Prometheus endpoints of broker nodes.
 type Scraper interface {
-	// Scrape reads the page at url, as http://HOST:15692, with a path such as /metrics and its query, as text.
-	Scrape(ctx context.Context, url, path, query string) ([]byte, error)
+	// Scrape reads the page at url, as http://HOST:15692, with a path such as /metrics and its query.
+	Scrape(ctx context.Context, url, path, query string) (Metrics, error)
 }

@@ -102,7 +102,11 @@ type Overview struct {
 // Runtime is what one node's Prometheus endpoint says of it; a nil pointer is a series that was absent. A node says so from its
 // start, while its figures in the management API are absent until they were first collected (5 s by default).
 type Runtime struct {
+	// Node is the name of the RabbitMQ node.
+	Node string
+
 	Schedulers, SchedulersOnline           *int
+	ProcessorsAvailable                    *int
 	MemoryUsed, MemoryLimit, DiskFreeLimit *int64 // bytes
 	MemoryAlarm, DiskAlarm                 *bool  // of this node
 	// Connections that are open, of all protocols, and the limit of open files.
@@ -113,6 +117,8 @@ type Runtime struct {
 	Published, Delivered *int64
 	// RunQueue is the number of processes that wait for a scheduler, and Backlog that of the ready messages in the queues that it leads.
 	RunQueue, Backlog *int64
+	// SizedMessages counts the received messages whose size was measured, and SmallMessages those of at most 1 MB.
+	SizedMessages, SmallMessages *int64
 	// SentToPeers counts the bytes sent on the current link to each other Erlang node.
 	SentToPeers map[string]int64
 	// Certificate that the node serves now: its SHA-256 in hexadecimal; "" without TLS.

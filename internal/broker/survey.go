@@ -46,6 +46,14 @@ type Number struct {
 // Known makes a Number.
 func Known(value float64) Number { return Number{value, true} }
 
+// NumberOf is unknown for nil.
+func NumberOf[T int | int64 | float64](value *T) Number {
+	if value == nil {
+		return Number{}
+	}
+	return Known(float64(*value))
+}
+
 // UnmarshalJSON leaves the Number unknown for null, and for the strings that RabbitMQ writes in place of a number.
 func (n *Number) UnmarshalJSON(text []byte) error {
 	*n = Number{}

@@ -17,7 +17,7 @@ type Prometheus struct {
 
 // Sample implements Source.
 func (p Prometheus) Sample(ctx context.Context) (samples []bench.Sample, err error) {
-	query := url.Values{"vhost": {p.VHost}, "family": bench.DetailedFamilies}.Encode()
+	query := url.Values{"vhost": {p.VHost}, "family": broker.DetailedFamilies}.Encode()
 	for _, address := range p.URLs {
 		node, failed := p.page(ctx, address, "/metrics", "")
 		if failed != nil {
@@ -39,9 +39,6 @@ func (p Prometheus) Sample(ctx context.Context) (samples []bench.Sample, err err
 }
 
 func (p Prometheus) page(ctx context.Context, address, path, query string) (bench.Sample, error) {
-	text, err := p.Scraper.Scrape(ctx, address, path, query)
-	if err != nil {
-		return bench.Sample{}, err
-	}
-	return bench.ParseMetrics(text)
+	metrics, err := p.Scraper.Scrape(ctx, address, path, query)
+	return bench.SampleOf(metrics), err
 }

@@ -1,17 +1,10 @@
 package management
 
 import (
-	"bytes"
-	"cmp"
 	"context"
 	"crypto/x509"
-	"math"
 	"net/http"
 	"net/url"
-
-	dto "github.com/prometheus/client_model/go"
-	"github.com/prometheus/common/expfmt"
-	"github.com/prometheus/common/model"
 
 	"github.com/warren-mq/warren/internal/broker"
 )
@@ -33,7 +26,8 @@ func (c *connector) Runtime(ctx context.Context, address, caBundle string) (brok
 	if err != nil {
 		return broker.Runtime{}, err
 	}
-	figures, err := parseRuntime(op, got.body)
+	metrics, err := parseMetrics(op, got)
+	figures := metrics.Runtime()
 	figures.Certificate = got.served
 	return figures, err
 }
@@ -65,92 +59,19 @@ func (c *connector) scrapePage(ctx context.Context, through *pool, op, address, 
 }
 
 // Scrape implements broker.Scraper.
-func (c *connector) Scrape(ctx context.Context, address, path, query string) ([]byte, error) {
-	got, err := c.scrapePage(ctx, c.runtime, "read the Prometheus endpoint", address, path, query)
-	return got.body, err
-}
-
-func parseRuntime(op string, body []byte) (broker.Runtime, error) {
-	parser := expfmt.NewTextParser(model.UTF8Validation)
-	families, err := parser.TextToMetricFamilies(bytes.NewReader(body))
+func (c *connector) Scrape(ctx context.Context, address, path, query string) (broker.Metrics, error) {
+	const op = "read the Prometheus endpoint"
+	got, err := c.scrapePage(ctx, c.runtime, op, address, path, query)
 	if err != nil {
-		return broker.Runtime{}, &broker.Error{Kind: broker.Unavailable, Op: op,
-			Reason: "the response is not in the Prometheus text format: " + err.Error(), Err: err}
+		return broker.Metrics{}, err
 	}
-	return broker.Runtime{
-		Schedulers:       whole[int](families["erlang_vm_schedulers"]),
-		SchedulersOnline: whole[int](families["erlang_vm_schedulers_online"]),
-		MemoryUsed:       whole[int64](families["rabbitmq_process_resident_memory_bytes"]),
-		MemoryLimit:      whole[int64](families["rabbitmq_resident_memory_limit_bytes"]),
-		DiskFreeLimit:    whole[int64](families["rabbitmq_disk_space_available_limit_bytes"]),
-		MemoryAlarm:      flag(families["rabbitmq_alarms_memory_used_watermark"]),
-		DiskAlarm:        flag(families["rabbitmq_alarms_free_disk_space_watermark"]),
-		Connections:      whole[int64](families["rabbitmq_connections"]),
-		MaxOpenFiles:     whole[int64](families["rabbitmq_process_max_fds"]),
-		CPUTime:          cmp.Or(whole[int64](families["erlang_vm_statistics_runtime_milliseconds"]), whole[int64](families["erlang_vm_statistics_runtime_seconds_total"])),
-		WallTime:         cmp.Or(whole[int64](families["erlang_vm_statistics_wallclock_time_milliseconds"]), whole[int64](families["erlang_vm_statistics_wallclock_time_seconds_total"])),
-		Published:        total(families["rabbitmq_global_messages_received_total"]),
-		Delivered:        total(families["rabbitmq_global_messages_delivered_total"]),
-		RunQueue:         whole[int64](families["erlang_vm_statistics_run_queues_length"]),
-		Backlog:          total(families["rabbitmq_queue_messages_ready"]),
-		SentToPeers:      byLabel(families["erlang_vm_dist_send_bytes"], "peer"),
-	}, nil
+	return parseMetrics(op, got)
 }
 
-// total is the sum of a family's series; nil when it has none, or one that is no number.
-func total(family *dto.MetricFamily) *int64 {
-	if sum, found := byLabel(family, "")[""]; found {
-		return &sum
+func parseMetrics(op string, got answer) (broker.Metrics, error) {
+	metrics, err := broker.ParseMetrics(got.body)
+	if err != nil {
+		return metrics, &broker.Error{Kind: broker.Unavailable, Op: op, Reason: err.Error(), Err: err}
 	}
-	return nil
-}
-
-// byLabel sums the series of a family by the values of a label; nil when it has none, or one that is no number.
-func byLabel(family *dto.MetricFamily, label string) (sums map[string]int64) {
-	for _, metric := range family.GetMetric() {
-		value, key := whole[int64](&dto.MetricFamily{Metric: []*dto.Metric{metric}}), ""
-		if value == nil {
-			return nil
-		}
-		for _, pair := range metric.GetLabel() {
-			if pair.GetName() == label {
-				key = pair.GetValue()
-			}
-		}
-		if sums == nil {
-			sums = map[string]int64{}
-		}
-		sums[key] += *value
-	}
-	return sums
-}
-
-// flag is whether a family's value is not 0; nil when it is absent.
-func flag(family *dto.MetricFamily) *bool {
-	n := whole[int](family)
-	if n == nil {
-		return nil
-	}
-	raised := *n != 0
-	return &raised
-}
-
-// whole is the value of a family with one series without labels; nil when it is absent or no number.
-func whole[T int | int64](family *dto.MetricFamily) *T {
-	if family == nil || len(family.GetMetric()) != 1 {
-		return nil
-	}
-	metric := family.GetMetric()[0]
-	value := metric.GetUntyped().GetValue()
-	switch {
-	case metric.GetGauge() != nil:
-		value = metric.GetGauge().GetValue()
-	case metric.GetCounter() != nil:
-		value = metric.GetCounter().GetValue()
-	}
-	if math.IsNaN(value) || math.IsInf(value, 0) {
-		return nil
-	}
-	n := T(value)
-	return &n
+	return metrics, nil
 }
