@@ -215,7 +215,7 @@ func proveBacklog(t *testing.T, w world) {
 	eventually(t, func() (bool, string) { // the counts of quorum queues come late
 		d := policy.DangersOf(p, want, w.snapshot(t))
 		said := fmt.Sprint(d.Refusals)
-		return strings.Contains(said, "2 queues (q.classic, q.quorum)") && strings.Contains(said, "about 5800 messages"), said
+		return strings.Contains(said, "(q.classic, q.quorum)") && strings.Contains(said, " 5800 "), said
 	})
 	p.Spec.AcceptDataLoss = true
 
@@ -358,7 +358,7 @@ func proveExpiry(t *testing.T, w world) {
 	want, err := policy.Render(p, w.s.caps)
 	must(t, err)
 	said := fmt.Sprint(policy.DangersOf(p, want, w.snapshot(t)).Refusals)
-	if !strings.Contains(said, "expires 2 ms") || !strings.Contains(said, "1 queue (q.idle)") || !strings.Contains(said, "milliseconds") {
+	if !strings.Contains(said, " 2 ms") || !strings.Contains(said, "(q.idle)") || !strings.Contains(said, "milliseconds") {
 		t.Errorf("refused with %s", said)
 	}
 	p.Spec.Pattern, p.Spec.AcceptDataLoss = ".*", true

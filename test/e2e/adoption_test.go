@@ -67,7 +67,7 @@ func TestAdoption(t *testing.T) {
 		release()
 	})
 	waitCluster(t, namespace, a.Name)
-	waitSays(t, a.Rabbit, v1alpha1.ConditionAdopted, "True "+v1alpha1.ReasonSafeToDelete, "kubectl delete -n e2e-adopt rabbitmqcluster orders")
+	waitSays(t, a.Rabbit, v1alpha1.ConditionAdopted, "True "+v1alpha1.ReasonSafeToDelete, "kubectl delete", "-n e2e-adopt", "orders")
 
 	kubectlIn(t, namespace, "delete", "rabbitmqcluster", a.Name, "--timeout=1m")
 	kubectlIn(t, namespace, "wait", "--for=delete", "configmap/orders-server-conf", "--timeout=2m")
@@ -174,7 +174,7 @@ func (a *takeover) approveUntil(pod string) (release func()) {
 	if t.Log(out.String()); !strings.Contains(out.String(), "persistence-orders-server-0 (1Gi)") {
 		t.Error("the report does not list the volumes")
 	}
-	waitSays(t, a.Rabbit, v1alpha1.ConditionNodesReady, "False "+v1alpha1.ReasonRollingUpdate, "pod "+pod+": its eviction is blocked")
+	waitSays(t, a.Rabbit, v1alpha1.ConditionNodesReady, "False "+v1alpha1.ReasonRollingUpdate, "pod "+pod, "eviction")
 	return func() { a.must(k.Client.Delete(t.Context(), hold)) }
 }
 

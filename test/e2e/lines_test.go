@@ -115,18 +115,28 @@ func waitCluster(t *testing.T, namespace, name string) {
 }
 
 // waitSays waits until a condition of a cluster begins with one text and has another.
-func waitSays(t *testing.T, r *cluster.Rabbit, name, begins, has string) {
+func waitSays(t *testing.T, r *cluster.Rabbit, name, begins string, has ...string) {
 	t.Helper()
 	said := ""
 	eventually(t, 3*time.Minute, name+" of "+r.Name, func(ctx context.Context) (string, error) {
 		object, err := r.Object(ctx)
 		said = condition(object, object.Status.Conditions, name)
-		if !strings.HasPrefix(said, begins) || !strings.Contains(said, has) {
+		if !strings.HasPrefix(said, begins) || !mentions(said, has...) {
 			return fmt.Sprintf("%q, wanted %q and %q", said, begins, has), err
 		}
 		return "", err
 	})
 	t.Logf("%s: %s %s", r.Name, name, said)
+}
+
+// mentions reports whether a message has all parts, such as the names of objects.
+func mentions(message string, parts ...string) bool {
+	for _, part := range parts {
+		if !strings.Contains(message, part) {
+			return false
+		}
+	}
+	return true
 }
 
 func waitPolicy(t *testing.T, namespace, name string) {

@@ -8,6 +8,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -76,9 +77,10 @@ func TestSplitIsPlannedFromARunningCluster(t *testing.T) {
 		}
 		return "", nil
 	})
-	in := condition(s, s.Status.Conditions, v1alpha1.ConditionExecutable)
-	if reason := "ShovelPluginMissing (1 cluster: " + runtime.cluster; !strings.Contains(in, reason) {
-		t.Errorf("%q is not in the way: %s", reason, in)
+	if !slices.ContainsFunc(s.Status.Plan.Findings, func(f v1alpha1.SplitFinding) bool {
+		return f.Reason == "ShovelPluginMissing" && f.InTheWay && f.Count == 1 && strings.HasPrefix(f.Examples[0], runtime.cluster)
+	}) || !strings.HasPrefix(condition(s, s.Status.Conditions, v1alpha1.ConditionExecutable), "False "+v1alpha1.ReasonInTheWay) {
+		t.Errorf("the missing plugin of %s does not block the plan: %+v", runtime.cluster, s.Status)
 	}
 	plan := wholePlan(t, s)
 	queues, err := legacy.rabbit().Queues(t.Context())

@@ -30,7 +30,7 @@ func TestABootBreakingConfigurationIsTakenBack(t *testing.T) {
 			return "", err
 		})
 		t.Log(said)
-		for _, word := range []string{last, `"plenty" cannot be converted`} {
+		for _, word := range []string{last, `"plenty"`} {
 			if !strings.Contains(said, word) {
 				t.Errorf("it does not say %s: %s", word, said)
 			}

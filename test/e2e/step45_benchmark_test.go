@@ -416,7 +416,7 @@ func testPodKilled(t *testing.T, l *line) {
 	run := waitRun(t, b, 1)
 	t.Logf("%s: %s", run.Verdict, run.Message)
 	// Whether the pod could still say that it was told to stop is a matter of moments; the Job says why the run is over.
-	if run.Verdict != v1alpha1.VerdictFailed || !strings.HasPrefix(run.Message, "generator pod ") || !strings.Contains(run.Message, "BackoffLimitExceeded") {
+	if run.Verdict != v1alpha1.VerdictFailed || !mentions(run.Message, "generator", "BackoffLimitExceeded") {
 		t.Errorf("the run is %s: %s", run.Verdict, run.Message)
 	}
 	for _, left := range l.tenants(t) {

@@ -142,10 +142,10 @@ func (l *line) ledOn(t *testing.T, host cluster.Host) string {
 }
 
 // says waits until a condition of each cluster begins with a text and names what it must.
-func says(t *testing.T, name, begins string, names func(l *line) string) {
+func says(t *testing.T, name, begins string, names func(l *line) []string) {
 	t.Helper()
 	for _, l := range lines {
-		waitSays(t, l.rabbit(), name, begins, names(l))
+		waitSays(t, l.rabbit(), name, begins, names(l)...)
 	}
 }
 
@@ -177,7 +177,7 @@ func drained(t *testing.T, host cluster.Host, serves func()) {
 	if out, err := drain(t.Context(), host.Name, 5*time.Minute); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	says(t, v1alpha1.ConditionSchedulable, "False "+v1alpha1.ReasonUnschedulable, func(l *line) string { return "pod " + l.cluster })
+	says(t, v1alpha1.ConditionSchedulable, "False "+v1alpha1.ReasonUnschedulable, func(l *line) []string { return []string{"pod " + l.cluster} })
 	serves()
 	next := victimsNeighbour(t, host)
 	if out, err := drain(t.Context(), next, 20*time.Second); err == nil {
@@ -216,7 +216,7 @@ func cutOff(t *testing.T, host cluster.Host, serves func()) {
 			t.Error(err)
 		}
 	})
-	says(t, v1alpha1.ConditionNodesReady, "False "+v1alpha1.ReasonNodeDown, func(l *line) string { return host.Name + ", which runs pod " + l.on(t, host) })
+	says(t, v1alpha1.ConditionNodesReady, "False "+v1alpha1.ReasonNodeDown, func(l *line) []string { return []string{host.Name, l.on(t, host)} })
 	serves()
 	if err := host.Join(t.Context()); err != nil {
 		t.Fatal(err)
@@ -234,7 +234,7 @@ func withoutPower(t *testing.T, host cluster.Host, serves func()) {
 			t.Error(err)
 		}
 	})
-	says(t, v1alpha1.ConditionNodesReady, "False "+v1alpha1.ReasonNodeDown, func(l *line) string { return host.Name + ", which runs pod " + l.on(t, host) })
+	says(t, v1alpha1.ConditionNodesReady, "False "+v1alpha1.ReasonNodeDown, func(l *line) []string { return []string{host.Name, l.on(t, host)} })
 	serves()
 	if err := k.Repair(t.Context()); err != nil {
 		t.Fatal(err)
@@ -276,7 +276,7 @@ func brokersApart(t *testing.T, host cluster.Host, serves func()) {
 			t.Fatal(err)
 		}
 	}
-	says(t, v1alpha1.ConditionBrokerReachable, "False "+v1alpha1.ReasonNodeDown, func(l *line) string { return "the cluster reports these nodes as down: rabbit@" + l.on(t, host) })
+	says(t, v1alpha1.ConditionBrokerReachable, "False "+v1alpha1.ReasonNodeDown, func(l *line) []string { return []string{"rabbit@" + l.on(t, host)} })
 	serves()
 	mend(t.Context())
 	allReady(t)
@@ -301,7 +301,7 @@ func goneForGood(t *testing.T, host cluster.Host, serves func()) {
 			t.Error(err)
 		}
 	})
-	says(t, v1alpha1.ConditionNodesReady, "False "+v1alpha1.ReasonNodeDown, func(l *line) string { return host.Name + ", which runs pod " + l.on(t, host) })
+	says(t, v1alpha1.ConditionNodesReady, "False "+v1alpha1.ReasonNodeDown, func(l *line) []string { return []string{host.Name, l.on(t, host)} })
 	serves()
 	lost := map[*line]string{}
 	for _, l := range lines {

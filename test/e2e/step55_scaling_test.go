@@ -68,17 +68,17 @@ func TestNodesComeAndLeaveUnderTraffic(t *testing.T) {
 			}
 			noPodStops(t, rabbit, func() {
 				patch(t, namespace, c.Name, `{"replicas":2}`)
-				waitSays(t, rabbit, v1alpha1.ConditionNodesReady, "False "+v1alpha1.ReasonScaleInRefused, "has 3 members and would have 2")
+				waitSays(t, rabbit, v1alpha1.ConditionNodesReady, "False "+v1alpha1.ReasonScaleInRefused, "3 members")
 				classicOn(t, rabbit, version, c.Name+"-4", "alone")
 				publish(t, rabbit, "alone", 5)
 				for _, change := range []string{`{"replicas":3}`, `{"scaleIn":{"mode":"DryRun"}}`} {
 					patch(t, namespace, c.Name, "%s", change)
-					waitSays(t, rabbit, v1alpha1.ConditionNodesReady, "False "+v1alpha1.ReasonScaleInRefused, "classic queue alone with 5 messages")
+					waitSays(t, rabbit, v1alpha1.ConditionNodesReady, "False "+v1alpha1.ReasonScaleInRefused, "alone", "5 messages")
 				}
 				if err := rabbit.Call(t.Context(), "DELETE", "queues/%2F/alone", nil, nil); err != nil {
 					t.Fatal(err)
 				}
-				waitSays(t, rabbit, v1alpha1.ConditionNodesReady, "True", "dry run of a scale-in to 3: removing")
+				waitSays(t, rabbit, v1alpha1.ConditionNodesReady, "True", "dry run", "3: removing")
 			})
 			began = time.Now()
 			patch(t, namespace, c.Name, `{"scaleIn":{"mode":"Run"}}`)

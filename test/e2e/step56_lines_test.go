@@ -54,12 +54,13 @@ func TestUpgradesFromLineToLine(t *testing.T) {
 	}
 	for i, next := range linesToGo[1:] {
 		if next != newest {
-			u.refused(newest, fmt.Sprintf("the upgrade from %s to %s must go through", linesToGo[i], newest))
+			u.refused(newest, linesToGo[i], next, newest)
 		}
 		if next == "4.0" { // which has no mirrored queues any more
-			u.refused(next, "policies ha-two; queues mirrored.")
+			const blockers = "policies %s; queues %s."
+			u.refused(next, fmt.Sprintf(blockers, "ha-two", "mirrored"))
 			u.replaceMirrors(u.flows[0])
-			u.refused(next, "policies ha-two; queues none.")
+			u.refused(next, fmt.Sprintf(blockers, "ha-two", "none"))
 			if err := u.rabbit.DeletePolicy(t.Context(), "ha-two"); err != nil {
 				t.Fatal(err)
 			}
@@ -101,14 +102,14 @@ func (u *upgrades) declare(kind string, queues ...string) {
 }
 
 // refused asks for a version that cannot be, and sees that nothing happens but an explanation.
-func (u *upgrades) refused(version, says string) {
+func (u *upgrades) refused(version string, says ...string) {
 	u.Helper()
 	before := uids(u.T, u.rabbit)
 	patch(u.T, u.rabbit.Namespace, u.rabbit.Name, `{"version":%q}`, version)
 	eventually(u.T, patience, "the upgrade to "+version+" is refused", func(ctx context.Context) (string, error) {
 		object, err := u.rabbit.Object(ctx)
 		said := condition(object, object.Status.Conditions, v1alpha1.ConditionReconciled)
-		if !strings.HasPrefix(said, "False "+v1alpha1.ReasonUpgradeRefused) || !strings.Contains(said, says) {
+		if !strings.HasPrefix(said, "False "+v1alpha1.ReasonUpgradeRefused) || !mentions(said, says...) {
 			return said, err
 		}
 		return "", err

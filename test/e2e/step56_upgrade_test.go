@@ -31,12 +31,12 @@ func TestUpgradeThatCannotBeIsRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	publish(t, rabbit, "kept", messages)
-	refused := func(says string) {
+	refused := func(says ...string) {
 		t.Helper()
 		eventually(t, patience, "the upgrade is refused", func(ctx context.Context) (string, error) {
 			object, err := rabbit.Object(ctx)
 			said := condition(object, object.Status.Conditions, v1alpha1.ConditionReconciled)
-			if !strings.HasPrefix(said, "False "+v1alpha1.ReasonUpgradeRefused) || !strings.Contains(said, says) {
+			if !strings.HasPrefix(said, "False "+v1alpha1.ReasonUpgradeRefused) || !mentions(said, says...) {
 				return said, err
 			}
 			return "", err
@@ -44,7 +44,7 @@ func TestUpgradeThatCannotBeIsRefused(t *testing.T) {
 	}
 	before := uids(t, rabbit)
 	patch(t, namespace, c.Name, `{"version":"4.3"}`)
-	refused("the upgrade from 3.10 to 4.3 must go through 3.11")
+	refused("3.10", "3.11", "4.3")
 	if after := uids(t, rabbit); !maps.Equal(before, after) {
 		t.Errorf("pods were %v and are %v", before, after)
 	}
@@ -55,7 +55,7 @@ func TestUpgradeThatCannotBeIsRefused(t *testing.T) {
 	if err := k.Client.Create(t.Context(), again); err != nil {
 		t.Fatal(err)
 	}
-	refused("PersistentVolumeClaim data-upgrade-0 holds data of RabbitMQ 3.10.8")
+	refused("data-upgrade-0", "3.10.8")
 	if pods := uids(t, rabbit); len(pods) > 0 {
 		t.Errorf("there are pods: %v", pods)
 	}

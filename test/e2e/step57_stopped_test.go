@@ -75,7 +75,7 @@ func TestStoppedClusterKeepsItsMessages(t *testing.T) {
 			eventually(t, time.Minute, "the status says so", func(ctx context.Context) (string, error) {
 				object, err := rabbit.Object(ctx)
 				said := condition(object, object.Status.Conditions, v1alpha1.ConditionReady)
-				if !strings.HasPrefix(said, "False "+v1alpha1.ReasonStopped) || !strings.Contains(said, "set replicas to 3") {
+				if !strings.HasPrefix(said, "False "+v1alpha1.ReasonStopped) || !strings.Contains(said, fmt.Sprintf("set replicas to %d", 3)) {
 					return said, err
 				}
 				return "", err

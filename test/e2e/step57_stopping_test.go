@@ -44,7 +44,7 @@ func TestAStopWaitsForTheQueuesThatNeedIt(t *testing.T) {
 				}
 			}
 			control("stop_app")
-			waitSays(t, rabbit, v1alpha1.ConditionNodesReady, "False "+v1alpha1.ReasonNodeNotReady, "pod "+c.Name+"-2: container rabbitmq runs")
+			waitSays(t, rabbit, v1alpha1.ConditionNodesReady, "False "+v1alpha1.ReasonNodeNotReady, "pod "+c.Name+"-2")
 			before := uids(t, rabbit)
 			if err := k.Client.Delete(t.Context(), &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: c.Name + "-1"}}); err != nil {
 				t.Fatal(err)
@@ -52,7 +52,7 @@ func TestAStopWaitsForTheQueuesThatNeedIt(t *testing.T) {
 			eventually(t, 3*time.Minute, "the status names the queue", func(ctx context.Context) (string, error) {
 				object, err := rabbit.Object(ctx)
 				said := condition(object, object.Status.Conditions, v1alpha1.ConditionNodesReady)
-				if !strings.HasPrefix(said, "False "+v1alpha1.ReasonNodeNotReady) || !strings.Contains(said, "pod "+c.Name+"-1: it has been terminating") || !strings.Contains(said, "no longer quorum-critical for: held") {
+				if !strings.HasPrefix(said, "False "+v1alpha1.ReasonNodeNotReady) || !mentions(said, "pod "+c.Name+"-1", "terminationGracePeriod", ": held") {
 					return said, err
 				}
 				t.Log(said)

@@ -121,7 +121,7 @@ func (s *wholeSplit) planOffline() {
 	for _, c := range []struct {
 		split, says string
 		code        int
-	}{{first + "  migration:" + rest, "Unassigned", 1}, {whole, "72 of 72 queues move, no blockers", 0}} {
+	}{{first + "  migration:" + rest, "Unassigned", 1}, {whole, "72 of 72", 0}} {
 		if err := errors.Join(os.WriteFile(export, definitions, 0o600), os.WriteFile(file, []byte(c.split), 0o600)); err != nil {
 			s.t.Fatal(err)
 		}

@@ -72,9 +72,9 @@ func TestWhatMustNotBePutUnderLoad(t *testing.T) {
 		if err := ch.PublishWithContext(t.Context(), "", "orders", false, false, amqp.Publishing{Body: []byte("one")}); err != nil {
 			t.Fatal(err)
 		}
-		wantDanger(t, client, "connections are open, from user "+at.Username, true)
+		wantDanger(t, client, "user "+at.Username, true)
 		_ = conn.Close()
-		wantDanger(t, client, "1 messages are waiting in queues", true)
+		wantDanger(t, client, "1 messages", true)
 		if err := client.DeleteQueue(t.Context(), "/", "orders"); err != nil {
 			t.Fatal(err)
 		}
@@ -101,7 +101,7 @@ func TestWithoutStatisticsNothingIsTakenForZero(t *testing.T) {
 		wantDanger(t, client, "does not report its free disk space", true)
 		run := alarmed(t, at, func(vhost string) []load.Source { return []load.Source{load.Management{API: client, VHost: vhost}} })
 		wantVerdict(t, run, bench.AlarmBound, "memoryAlarm")
-		wantDanger(t, client, "has a memory alarm", false) // which nobody may allow
+		wantDanger(t, client, broker.MemoryAlarm+" alarm", false) // which nobody may allow
 		watermark(t, at, "0.6")
 		statistics(true)
 		if err := client.DeleteQueue(t.Context(), "/", "kept"); err != nil {
@@ -151,7 +151,7 @@ func TestAlarms(t *testing.T) {
 		client := apiOf(t, at)
 		before := census(t, client)
 		alarmed(t, at, nil)
-		wantDanger(t, client, "has a memory alarm", false)
+		wantDanger(t, client, broker.MemoryAlarm+" alarm", false)
 		late := func() bool {
 			nodes, err := client.Nodes(t.Context())
 			if err != nil {

@@ -180,7 +180,7 @@ func globalQoS(t *testing.T) {
 	})
 	m := newMove(v, v, "q")
 	m.apply()
-	m.blockedBy("connection " + connection + " of user " + v.vhost)
+	m.blockedBy(connection, v.vhost)
 	done()
 	m.finishes()
 }
@@ -191,7 +191,7 @@ func strictTarget(t *testing.T) {
 	from.orders(toDLX)
 	m := newMove(from, to, "q")
 	m.apply()
-	m.blockedBy("dead-lettered messages of q go to queue dead")
+	m.blockedBy(fmt.Sprintf("dead-lettered messages of %s", "q"), fmt.Sprintf("queue %s", "dead"))
 	m.remove()
 	m.object.Spec.ClientsDeclareQuorum, m.object.Spec.Queues[0].Name = false, "dead"
 	m.apply()

@@ -303,13 +303,18 @@ func (m *move) finishes() {
 	}
 }
 
-func (m *move) blockedBy(text string) {
+func (m *move) blockedBy(names ...string) {
 	m.t.Helper()
-	m.await("it is blocked by "+text, func(s *v1alpha1.QueueMigrationStatus) bool {
+	m.await("it is blocked by "+strings.Join(names, ", "), func(s *v1alpha1.QueueMigrationStatus) bool {
 		if strings.Trim(s.Ledger, ".") != "" {
 			m.t.Fatalf("it has begun: %s", s.Ledger)
 		}
-		return len(s.Blocked) > 0 && strings.Contains(s.Blocked[0].Why, text)
+		for _, name := range names {
+			if len(s.Blocked) == 0 || !strings.Contains(s.Blocked[0].Why, name) {
+				return false
+			}
+		}
+		return true
 	})
 }
 

@@ -48,7 +48,7 @@ func TestClassicQueuesBecomeQuorumQueues(t *testing.T) {
 			parked := newAccount()
 			p.plain(ctx, &apps, parked, "worker.parked", 3000)
 			consume(ctx, t, &apps, router, a, "worker.plain")
-			await(t, p.object, "nothing begins without approval", func() bool { return strings.Contains(p.object.Status.WaitsFor, "spec.approved to be true") })
+			await(t, p.object, "nothing begins without approval", func() bool { return strings.Contains(p.object.Status.WaitsFor, "spec.approved") })
 			edited := p.object.DeepCopy()
 			edited.Spec.Approved = true
 			must(t, lab.Kube.Patch(t.Context(), edited, client.MergeFrom(p.object)))

@@ -105,7 +105,7 @@ func TestQueuesMoveUnderTheirApplications(t *testing.T) {
 			s.edit(func(m *v1alpha1.QueueMigration) { m.Spec.Paused = false })
 			s.killed(ctx, &apps)
 			s.await("consumers of the plain application are missing on the target", func(m *v1alpha1.QueueMigration) bool {
-				return strings.Contains(m.Status.WaitsFor, "consumers of plain") || strings.Count(m.Status.Ledger, "W") == 1 && strings.HasSuffix(m.Status.Ledger, "W")
+				return strings.Contains(m.Status.WaitsFor, fmt.Sprintf("consumers of %s", "plain")) || strings.Count(m.Status.Ledger, "W") == 1 && strings.HasSuffix(m.Status.Ledger, "W")
 			})
 			plain.restart()
 			s.await("all queues have moved", func(m *v1alpha1.QueueMigration) bool {
