@@ -94,7 +94,7 @@ clean: ## Remove the build output of this checkout; caches outside it are kept
 ##@ Check
 
 .PHONY: verify
-verify: verify-generate verify-tidy verify-text verify-docs vet lint verify-rules verify-scripts verify-chart verify-manifests verify-image verify-modules ## Run all checks that need no cluster: generated files, format, lint, chart, samples, installation
+verify: verify-generate verify-tidy verify-text verify-docs verify-slow-tests vet lint verify-rules verify-scripts verify-chart verify-manifests verify-image verify-modules ## Run all checks that need no cluster: generated files, format, lint, chart, samples, installation
 	@echo "verify: all is well"
 
 .PHONY: lint
@@ -126,6 +126,10 @@ verify-text: ## Check for local paths, private addresses, unfinished notes and n
 .PHONY: verify-docs
 verify-docs: ## Check links, anchors and the alerts' runbooks
 	go test -count 1 ./hack/verify/links
+
+.PHONY: verify-slow-tests
+verify-slow-tests: ## Check that the product writes the phrases that tests expect, and that each long test has a scheduled task
+	go test -count 1 ./hack/verify/slowtests
 
 .PHONY: verify-rules
 verify-rules: ## Plant a violation of each project rule and check that the linter finds it
