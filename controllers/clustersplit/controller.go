@@ -22,7 +22,6 @@ import (
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/execution"
-	"github.com/warren-mq/warren/internal/split/relay"
 	"github.com/warren-mq/warren/internal/writelog"
 )
 
@@ -40,7 +39,7 @@ type Reconciler struct {
 	// known by UID. Nothing is wrong when it is lost: the next pass looks at the clusters.
 	known map[types.UID]known
 	// relays is what the relays of each split have seen.
-	relays map[types.UID]relay.Memory
+	relays map[types.UID]remembered
 }
 
 // +kubebuilder:rbac:groups=rabbitmq.warren.dev,resources=clustersplits,verbs=list;watch;patch

@@ -123,17 +123,7 @@ func (r *Reconciler) write(ctx context.Context, s *v1alpha1.ClusterSplit, which 
 	if err != nil {
 		return nil, err
 	}
-	if err := r.Reader.Unseen(ctx, s.Namespace, pages, live, nil); err != nil {
-		return nil, err
-	}
-	replace, err := split.Replace(s, pages, live)
-	if err != nil {
-		return nil, err
-	}
-	if len(replace.Taken) > 0 {
-		return nil, errors.New(strings.Join(replace.Taken, "; "))
-	}
-	if _, err := r.Writer.Objects(ctx, replace); err != nil {
+	if err := r.store(ctx, s, pages, live); err != nil {
 		return nil, err
 	}
 	var names []string
@@ -141,6 +131,22 @@ func (r *Reconciler) write(ctx context.Context, s *v1alpha1.ClusterSplit, which 
 		names = append(names, page.GetName())
 	}
 	return names, nil
+}
+
+// store replaces the live ConfigMaps by these.
+func (r *Reconciler) store(ctx context.Context, s *v1alpha1.ClusterSplit, pages []object.Object, live map[object.Key]object.Object) error {
+	if err := r.Reader.Unseen(ctx, s.Namespace, pages, live, nil); err != nil {
+		return err
+	}
+	replace, err := split.Replace(s, pages, live)
+	if err != nil {
+		return err
+	}
+	if len(replace.Taken) > 0 {
+		return errors.New(strings.Join(replace.Taken, "; "))
+	}
+	_, err = r.Writer.Objects(ctx, replace)
+	return err
 }
 
 // splitProblem says why there is no plan.

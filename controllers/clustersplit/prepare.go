@@ -75,8 +75,11 @@ func (r *Reconciler) prepareTarget(ctx context.Context, s *v1alpha1.ClusterSplit
 	if i.Want, err = Wanted(ctx, r.Reader, s, c, i.API, needs); err != nil {
 		return "", err
 	}
-	if len(s.Status.Classes) > 0 { // the relays keep them in step, and the source may no longer be their home
-		i.Want.Queues, i.Want.Bindings = nil, nil
+	if plan.Relays != nil { // the relays record their copies, and would take these for an application's
+		i.Want.Bindings = nil
+	}
+	if len(s.Status.Classes) > 0 {
+		i.Want.Queues, i.Want.Bindings, i.Want.Exchanges = nil, nil, nil
 	}
 	if waits, err = r.give(ctx, s, &i); err != nil || waits != "" || c.Labels[v1alpha1.LabelSplit] != object.LabelValue(s.Name) {
 		return waits, err

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/reconciler"
@@ -126,7 +125,11 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 	if err != nil {
 		return nil, err
 	}
-	in := relay.Input{Split: s, Plan: approved.plan, Prepared: approved.prepared, Hold: approved.hold, Memory: r.relayMemory(s.UID, nil)}
+	is, err := r.recallRelays(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	in := relay.Input{Split: s, Plan: approved.plan, Prepared: approved.prepared, Hold: approved.hold, Memory: is.memory, Record: is.record}
 	for _, m := range all {
 		in.Clusters = append(in.Clusters, m.seen)
 	}
@@ -137,7 +140,7 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 	in.Services, failure = r.switchServices(ctx, s, approved.plan, all[0].Where.Hosts)
 	in.Now = r.Now()
 	out.Decision = relay.Next(in)
-	r.relayMemory(s.UID, &out.Memory)
+	failure = cmp.Or(failure, r.rememberRelays(ctx, s, is, out.Decision))
 	if failure = cmp.Or(r.applyRelays(ctx, all, out.Decision), failure); failure != nil {
 		out.Failure = failure.Error()
 	}
@@ -162,26 +165,6 @@ func (r *Reconciler) departed(ctx context.Context, s *v1alpha1.ClusterSplit, pla
 	return out, err
 }
 
-// relayMemory returns the memory of a split's relays, after replacing it if next is not nil.
-func (r *Reconciler) relayMemory(uid types.UID, next *relay.Memory) relay.Memory {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if next != nil {
-		if r.relays == nil {
-			r.relays = map[types.UID]relay.Memory{}
-		}
-		r.relays[uid] = *next
-	}
-	return r.relays[uid]
-}
-
-func (r *Reconciler) forgetRelays(s *v1alpha1.ClusterSplit) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	delete(r.relays, s.UID)
-	r.Metrics.forget(s)
-}
-
 // longestPoll is the longest time between two checks of the relays. A queue counts as idle only while it is observed.
 const longestPoll = 30 * time.Second
 
@@ -190,7 +173,7 @@ func (d *Relayed) soon(poll time.Duration) time.Duration {
 	switch {
 	case d.Writes() && d.Failure == "":
 		return min(poll, time.Second)
-	case !d.Settled():
+	case !d.Settled() || d.Confirms():
 		return min(poll, reconciler.UnreadyInterval+time.Duration(len(d.Links))*5*time.Millisecond)
 	}
 	return min(poll, longestPoll)

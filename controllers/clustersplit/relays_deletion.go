@@ -1,8 +1,10 @@
 package clustersplit
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"maps"
 
 	corev1 "k8s.io/api/core/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -42,12 +44,14 @@ func (r *Reconciler) settleRelays(ctx context.Context, s *v1alpha1.ClusterSplit,
 	return err == nil, ctrl.Result{}, err
 }
 
-// leaveRunning warns that relays stay, and keeps their plan for a split that is applied again.
+// leaveRunning warns that relays stay, and keeps their plan and record for a split that is applied again.
 func (r *Reconciler) leaveRunning(ctx context.Context, s *v1alpha1.ClusterSplit, caveat string) error {
 	pages, err := SplitPages(ctx, r.Reader, s, split.Approved)
-	if err != nil {
+	record, failure := SplitPages(ctx, r.Reader, s, split.Copies)
+	if err = cmp.Or(err, failure); err != nil {
 		return err
 	}
+	maps.Copy(pages, record)
 	var edits []object.Edit
 	for _, page := range pages {
 		free := page.(*corev1.ConfigMap).DeepCopy()

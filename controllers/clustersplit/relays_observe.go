@@ -108,6 +108,13 @@ func (r *Reconciler) read(ctx context.Context, s *v1alpha1.ClusterSplit, plan *s
 			m.seen.VHosts[name], err = r.readVHost(ctx, s, m, name, shovels)
 		}
 	}
+	if err == nil && m.seen.Key == relay.Source && s.Spec.SourceRetention != nil {
+		m.seen.Connections, err = b.Connections(ctx)
+	}
+	if err == nil { // a node that stopped while the vhosts were read explains what they lack
+		m.seen.Nodes, err = b.Nodes(ctx)
+		m.seen.NodesReadAt = r.Now()
+	}
 	return err
 }
 

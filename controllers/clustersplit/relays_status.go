@@ -87,6 +87,9 @@ func (d *Relayed) progress(s *v1alpha1.ClusterSplit) execution.Progress {
 	case !d.Retiring:
 		out.Old = &metav1.Condition{Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonRetained,
 			Message: "the source keeps its relays until all queues have left it and sourceRetention has passed"}
+	case d.Connected != "":
+		out.Old = &metav1.Condition{Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonRemoving,
+			Message: "the source keeps its relays because an application is connected to it: move or close " + d.Connected}
 	case d.Left > 0:
 		out.Old = &metav1.Condition{Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonRemoving,
 			Message: fmt.Sprintf("%d relays stay on the source until all of them are empty and unused", d.Left)}

@@ -21,6 +21,8 @@ const (
 	DeleteQueue    ActionVerb = "DeleteQueue"
 	DeleteExchange ActionVerb = "DeleteExchange"
 	Unbind         ActionVerb = "Unbind"
+	// DropExchange deletes an exchange with its bindings.
+	DropExchange ActionVerb = "DropExchange"
 	// GrowQueue adds a member on a node to a quorum queue.
 	GrowQueue ActionVerb = "GrowQueue"
 	// SyncQueue copies what a mirrored queue holds to the mirrors that lack it.
@@ -76,6 +78,8 @@ func Send(ctx context.Context, api Client, a Action) error {
 		return UnlessGone(api.DeleteEmptyQueue(ctx, a.Queue.VHost, a.Queue.Name))
 	case DeleteExchange:
 		return UnlessGone(api.DeleteUnusedExchange(ctx, a.Exchange.VHost, a.Exchange.Name))
+	case DropExchange:
+		return UnlessGone(api.DropExchange(ctx, a.Exchange.VHost, a.Exchange.Name))
 	}
 	return fmt.Errorf("unknown action %q", a.Verb)
 }
@@ -104,7 +108,7 @@ func Subject(a Action) string {
 	switch a.Verb {
 	case PutOperatorPolicy, DeleteOperatorPolicy:
 		what = "operator policy"
-	case DeclareExchange, DeleteExchange:
+	case DeclareExchange, DeleteExchange, DropExchange:
 		what, name, vhost = "exchange", a.Exchange.Name, a.Exchange.VHost
 	case DeclareQueue, DeleteQueue:
 		what, name, vhost = "queue", a.Queue.Name, a.Queue.VHost

@@ -14,6 +14,9 @@ func OfRelay(name string) bool { return relayName.MatchString(name) }
 // IsRelay reports whether the queue forwards its messages to another cluster, judging by the policy that protects it.
 func (q *Queue) IsRelay() bool { return q.Policy != nil && OfRelay(*q.Policy) }
 
+// Internal reports whether a connection belongs to a link of a relay, or to a plugin within the broker, which has no login.
+func (c Connection) Internal() bool { return OfRelay(c.User) || c.User == "none" || c.User == "rmq-internal" }
+
 // Upstream is a federation upstream.
 type Upstream struct {
 	VHost, Name string
@@ -27,6 +30,8 @@ type Linker interface {
 	PermitPublishing(ctx context.Context, user, vhost, exchange string) error
 	// CloseConnection closes a connection by name. One that is gone is an error of kind NotFound.
 	CloseConnection(ctx context.Context, name string) error
+	// DropExchange deletes an exchange even if it has bindings. One that is gone is an error of kind NotFound.
+	DropExchange(ctx context.Context, vhost, name string) error
 	// Upstreams lists the federation upstreams of a vhost by name. The value is false if one of an upstream's links is not running.
 	// It needs the plugins rabbitmq_federation and rabbitmq_federation_management.
 	Upstreams(ctx context.Context, vhost string) (map[string]bool, error)

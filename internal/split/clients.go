@@ -72,7 +72,7 @@ func Unfederable(v policy.Vhost) map[string]string {
 		if rest, given := router.Alternate(e); given {
 			out[e.Name], out[rest] = "it has an alternate exchange", "it is an alternate exchange"
 		}
-		if e.Internal || !slices.Contains(standardTypes, e.Type) {
+		if e.Internal || !slices.Contains(StandardTypes, e.Type) {
 			out[e.Name] = "it is internal, or its type comes with a plugin"
 		}
 	}

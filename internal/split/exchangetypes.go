@@ -6,8 +6,8 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 )
 
-// standardTypes of exchanges exist in every RabbitMQ.
-var standardTypes = []string{"direct", "fanout", "headers", "topic"}
+// StandardTypes of exchanges exist in every RabbitMQ.
+var StandardTypes = []string{"direct", "fanout", "headers", "topic"}
 
 const delayedType = "x-delayed-message"
 
@@ -30,7 +30,7 @@ func (v *vhost) exchangeType(i int, e broker.Exchange) {
 	if e.Type == delayedType {
 		v.find(DelayedMessages, v.named(e.Name)+" (for "+sent.Name+")")
 	}
-	if slices.Contains(standardTypes, e.Type) || (e.Type == "x-local-random" && !target.Capabilities.MirroredQueues) { // built in from 4.0
+	if slices.Contains(StandardTypes, e.Type) || (e.Type == "x-local-random" && !target.Capabilities.MirroredQueues) { // built in from 4.0
 		return
 	}
 	plugin := pluginOf[e.Type]

@@ -31,11 +31,17 @@ const (
 	Approved = "approved"
 )
 
+// Copies labels the ConfigMap in which the relays of a split record their copies, under KeyCopies.
+const (
+	Copies    = "copies"
+	KeyCopies = "copies.json.gz"
+)
+
 // PageName is the ConfigMap with the page number i of a plan, from 0.
 func PageName(split, which string, i int) string {
 	name := split + "-plan"
-	if which == Approved {
-		name = split + "-approved"
+	if which != Current {
+		name = split + "-" + which
 	}
 	if i == 0 {
 		return name
@@ -58,19 +64,26 @@ func Pages(s *v1alpha1.ClusterSplit, which string, p *Plan) ([]object.Object, er
 	}
 	var out []object.Object
 	for i, part := range parts {
-		out = append(out, &corev1.ConfigMap{
-			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
-			ObjectMeta: metav1.ObjectMeta{
-				Namespace: s.Namespace, Name: PageName(s.Name, which, i), Annotations: map[string]string{v1alpha1.AnnotationPlanRevision: p.Revision},
-				Labels: map[string]string{
-					"app.kubernetes.io/name": "warren-split", "app.kubernetes.io/instance": object.LabelValue(s.Name), object.LabelManagedBy: object.ManagedBy, v1alpha1.LabelSplit: object.LabelValue(s.Name), v1alpha1.LabelPlan: which,
-				},
-				OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(s, v1alpha1.GroupVersion.WithKind("ClusterSplit"))},
-			},
-			BinaryData: map[string][]byte{KeyPlan: part},
-		})
+		page := Page(s, which, i, KeyPlan, part)
+		page.Annotations = map[string]string{v1alpha1.AnnotationPlanRevision: p.Revision}
+		out = append(out, page)
 	}
 	return out, nil
+}
+
+// Page is a ConfigMap of a split that holds one file.
+func Page(s *v1alpha1.ClusterSplit, which string, i int, key string, data []byte) *corev1.ConfigMap {
+	name := object.LabelValue(s.Name)
+	return &corev1.ConfigMap{
+		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: s.Namespace, Name: PageName(s.Name, which, i),
+			Labels: map[string]string{"app.kubernetes.io/name": "warren-split", "app.kubernetes.io/instance": name,
+				object.LabelManagedBy: object.ManagedBy, v1alpha1.LabelSplit: name, v1alpha1.LabelPlan: which},
+			OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(s, v1alpha1.GroupVersion.WithKind("ClusterSplit"))},
+		},
+		BinaryData: map[string][]byte{key: data},
+	}
 }
 
 // Unpack a plan from its pages, in their order.

@@ -28,6 +28,12 @@ func (c *client) CloseConnection(ctx context.Context, name string) error {
 	return result(api.CloseConnection(name))
 }
 
+// DropExchange implements broker.Linker.
+func (c *client) DropExchange(ctx context.Context, vhost, name string) error {
+	api, result := c.write(ctx, call{op: fmt.Sprintf("delete exchange %q of vhost %q with its bindings", name, vhost)})
+	return result(api.DeleteExchange(vhost, name))
+}
+
 // Upstreams implements broker.Linker.
 func (c *client) Upstreams(ctx context.Context, vhost string) (map[string]bool, error) {
 	var declared []struct {

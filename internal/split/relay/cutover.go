@@ -100,7 +100,7 @@ func (p *pass) unfit(c *class) string {
 			return "the end of the " + to.Alarms[0]
 		case len(p.out.Actions[to.Key]) > 0:
 			return "the queues, bindings and policies of " + to.Cluster.Name
-		case q.home.readable() && q.home.queues[q.queue.name] == nil: // it was deleted
+		case q.queue.deleted():
 		case there == nil || there.State != "running" || there.Consumers == nil:
 			return "queue " + q.named(q.queue.name) + " to run on " + to.Cluster.Name + " and report its consumers"
 		}
@@ -168,7 +168,7 @@ func (p *pass) undrained(c *class) string {
 		case q.abandoned(old):
 		case !old.readable():
 			return old.Cluster.Name + " to respond"
-		case !q.relayed(old) || q.home.queues[name] == nil && q.home.readable() || p.leaving && old.queues[name] == nil:
+		case !q.relayed(old) || q.queue.deleted() || p.leaving && old.queues[name] == nil:
 		case c.unlinked[old.Key]:
 			return "the links from " + old.Cluster.Name + " to run"
 		case len(consumers) > 0:

@@ -106,7 +106,7 @@ func (v *vhost) upstreams(s *site, name string) {
 	}
 	retired := slices.ContainsFunc(v.sites, func(from *site) bool {
 		_, declared := s.Upstreams[v.linkName("", from.Key, s.Key)]
-		return declared && v.retired(from.Cluster)
+		return declared && from.retired
 	})
 	if len(v.out.Link) > links || retired {
 		v.out.Sets = append(v.out.Sets, set)

@@ -121,7 +121,11 @@ func (v *vhost) link(q *queue, s *site) {
 		return
 	}
 	l := Link{Name: v.linkName(q.name, s.Key, q.home.Key), VHost: v.name, Queue: q.name, From: s.Key, To: q.home.Key}
-	if retired := v.leaving || q.deleted || v.retired(s.Cluster); retired && v.retire(q, s, l) {
+	if v.leaving || s.retired {
+		if v.retire(q, s, l) {
+			return
+		}
+	} else if q.deleted() || v.droppable(q, s) {
 		return
 	}
 	v.wanted[l.Name] = true
@@ -205,18 +209,19 @@ func (v *vhost) retire(q *queue, s *site, l Link) (done bool) {
 			v.out.Left++
 		}
 		return done
-	case there == nil, q.deleted && !v.protected(there): // an application has declared that one
+	case there == nil:
 		return true
 	}
 	v.out.Left++
 	unused := v.unused(q, s)
-	if q.deleted { // it is unbound, and has no home to forward to
+	if q.deleted() { // it is unbound, and has no home to forward to
 		done = true
 	} else if done = unused && v.idleClusters[s.Key]; !done {
 		return false
 	}
 	if unused && !linked && count(there.Consumers) == 0 {
 		v.act(s, broker.Action{Verb: broker.DeleteQueue, Queue: *there, Why: "the relay is empty and unused"})
+		v.deleted(s, q.Entry)
 	}
 	return done
 }

@@ -78,10 +78,9 @@ func (v *vhost) protect(s *site, federation []broker.Policy) {
 	v.liftDeliveryLimit(s)
 }
 
-// needsPolicy reports whether a relay exists or is about to. A copy that an application declares of a deleted queue is no relay.
+// needsPolicy reports whether a relay exists or is about to.
 func (v *vhost) needsPolicy(q *queue, s *site) bool {
-	has := s.queues[q.name]
-	return v.keeps(q, s) || (has != nil && (!q.deleted || v.protected(has)))
+	return s.queues[q.name] != nil || (q.has(s) && !v.leaving && !q.deleted() && !s.retired)
 }
 
 // replace deletes the previous policies only when the wanted ones exist.

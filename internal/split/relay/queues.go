@@ -5,17 +5,12 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
-	"github.com/warren-mq/warren/internal/link"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/split"
 )
-
-// deletedAfter is how long a queue may be missing at home until it counts as deleted. Applications declare queues again after a restart.
-const deletedAfter = 10 * time.Minute
 
 // queue is a queue of the split, with all its copies.
 type queue struct {
@@ -25,11 +20,13 @@ type queue struct {
 	class   *class
 	reach   split.Reach
 	home    *site
-	// deleted: it has been missing at home for deletedAfter.
-	deleted bool
+	*Entry
 	// linked are the clusters that have one of its relays or links.
 	linked []string
 }
+
+// deleted reports whether an application has deleted the queue.
+func (q *queue) deleted() bool { return q.Want == "" }
 
 // has reports whether a cluster is to have a copy.
 func (q *queue) has(s *site) bool {
@@ -99,7 +96,8 @@ func (v *vhost) queue(name string, planned *split.Queue, linked []string, reacha
 	q.linked = linked
 	grown := slices.ContainsFunc(linked, func(key string) bool { return !q.has(v.at(key)) && !v.at(key).Former })
 	v.reachOf(q, shared, reachable(name, rules) || grown)
-	if why := v.unadoptable(q); planned == nil && len(linked) == 0 && why != "" {
+	known := planned != nil || len(linked) > 0 || v.in.Record.VHosts[v.name][queueID(name)] != nil
+	if why := v.unadoptable(q); !known && why != "" {
 		v.unrelayed(q, why)
 		return nil
 	}
@@ -131,12 +129,10 @@ func (v *vhost) reachOf(q *queue, shared, reachable bool) {
 
 // unadoptable returns why a queue that was declared after the approval cannot get relays; "" if it can.
 func (v *vhost) unadoptable(q *queue) string {
-	has := q.home.queues[q.name]
+	has := v.original(q)
 	switch {
-	case has == nil && q.class == nil:
+	case has == nil || (q.class == nil && q.home.queues[q.name] == nil):
 		return "no class matches it. Add it to a class, and approve the new plan"
-	case has == nil:
-		return "it belongs to class " + q.class.Name + ", but does not exist on " + q.home.Cluster.Name + ". Declare it there"
 	case has.Type == broker.Stream:
 		return "it is a stream that is not in the approved plan"
 	case split.Unrelayable(has) != "":
@@ -156,10 +152,12 @@ func (v *vhost) protected(q *broker.Queue) bool {
 	return q != nil && ours(q.Policy) && ours(q.OperatorPolicy)
 }
 
-// original is the queue at home, or else any copy; nil for none.
-func (v *vhost) original(q *queue) *broker.Queue {
-	has := q.home.queues[q.name]
-	for _, s := range v.sites {
+// original is a copy in the shape that is wanted, or else any copy; nil for none. The one at home goes first.
+func (v *vhost) original(q *queue) (has *broker.Queue) {
+	for _, s := range append([]*site{q.home}, v.sites...) {
+		if q.Entry != nil && q.has(s) && q.fits(q.Copies[s.Key].Shape) && s.queues[q.name] != nil {
+			return s.queues[q.name]
+		}
 		has = cmp.Or(has, s.queues[q.name])
 	}
 	return has
@@ -167,56 +165,34 @@ func (v *vhost) original(q *queue) *broker.Queue {
 
 // copyOn returns the queue as a cluster has it, or is to get it; nil if no cluster has it.
 func (v *vhost) copyOn(q *queue, s *site) *broker.Queue {
-	has := v.original(q)
-	if there := s.queues[q.name]; there != nil || has == nil {
+	if there := s.queues[q.name]; there != nil {
 		return there
 	}
-	want := split.RelayOf(*has)
+	if has := v.original(q); has != nil {
+		return new(v.copyOf(q, *has, s))
+	}
+	return nil
+}
+
+// copyOf returns the declaration of a queue on a cluster. A class that converts its queues has them as classic queues on the source.
+func (v *vhost) copyOf(q *queue, has broker.Queue, s *site) broker.Queue {
+	want := split.RelayOf(has)
 	switch {
-	case s.Key == Source && q.planned != nil && q.planned.Type == broker.Classic:
-		want.Type = broker.Classic
-	case s.Key == Source || q.class == nil:
-	case q.planned != nil:
-		want.Type, want.Arguments = q.planned.TargetType, q.planned.Arguments
-	case q.home.Key == Source:
-		if becomes := definitions.Retype(*has, q.class.QueueType); len(becomes.Hindrances) == 0 {
+	case q.class == nil || q.class.QueueType != broker.Quorum:
+	case s.Key == Source:
+		if q.planned != nil && q.planned.Type == broker.Classic && !slices.ContainsFunc(slices.Collect(maps.Keys(want.Arguments)),
+			func(name string) bool { return !broker.Classic.TakesArgument(name) }) {
+			want.Type = broker.Classic
+		}
+	case q.planned != nil || q.home.Key == Source:
+		if becomes := definitions.Retype(want, broker.Quorum); len(becomes.Hindrances) == 0 &&
+			(q.planned == nil || q.planned.TargetType == broker.Quorum) {
 			want = becomes.Queue
 		}
 	}
 	want = broker.Queue{VHost: v.name, Name: q.name, Type: want.Type, Durable: want.Durable, Arguments: want.Arguments}
 	if mapped, _ := definitions.Map(definitions.Document{Queues: []broker.Queue{want}}, s.Capabilities); len(mapped.Queues) == 1 {
-		return &mapped.Queues[0]
+		return mapped.Queues[0]
 	}
-	return &want
-}
-
-// keeps reports whether Warren maintains the copy of a queue on a cluster.
-func (v *vhost) keeps(q *queue, s *site) bool {
-	return s.readable() && q.has(s) && !v.leaving && !q.deleted && !v.retired(s.Cluster)
-}
-
-// declare creates the missing copies of a queue. A queue that is missing at home is not recreated: an application may have deleted it.
-func (v *vhost) declare(q *queue) {
-	for _, s := range v.sites {
-		if v.keeps(q, s) && s.queues[q.name] == nil && q.home.queues[q.name] != nil {
-			v.act(s, broker.Action{Verb: broker.DeclareQueue, Queue: *v.copyOn(q, s), Why: "every cluster routes as the source does"})
-		}
-	}
-}
-
-// watchHome notes since when a queue is missing at home.
-func (v *vhost) watchHome(q *queue) {
-	if !q.home.readable() || q.home.queues[q.name] != nil || q.reach == split.LocalCopies {
-		return
-	}
-	at := split.Object{VHost: v.name, Name: q.name}
-	since := cmp.Or(v.in.Memory.homeless[at], v.in.Now)
-	consumed := slices.ContainsFunc(v.sites, func(s *site) bool { return q.relayed(s) && len(s.applications(q.name)) > 0 })
-	v.out.Memory.homeless[at], q.deleted = since, v.in.Now.Sub(since) >= deletedAfter && !consumed
-	for _, s := range v.sites {
-		if has := s.queues[q.name]; q.relayed(s) && has != nil && (!link.Empty(has) || consumed || !v.protected(has)) {
-			v.problem("queue %s is missing on %s, and its copy on %s is in use: declare the queue at home again, or delete the copy",
-				v.named(q.name), q.home.Cluster.Name, s.Cluster.Name)
-		}
-	}
+	return want
 }

@@ -35,6 +35,7 @@ type Input struct {
 	Services map[string]v1alpha1.SplitHome
 	// Departed are the classes that the routes of applications have on their target.
 	Departed map[string]bool
+	Record   Record
 	Memory   Memory
 	Now      time.Time
 }
@@ -52,6 +53,11 @@ type Cluster struct {
 	// Untrusted is why its nodes cannot verify the certificate of another cluster, by that cluster's key.
 	Untrusted map[string]string
 	VHosts    map[string]*VHost
+	// Nodes were read at NodesReadAt, after the vhosts.
+	Nodes       []broker.Node
+	NodesReadAt time.Time
+	// Connections are read only on the source, and only if sourceRetention is set.
+	Connections []broker.Connection
 }
 
 // VHost is what was read of one vhost.
@@ -72,10 +78,10 @@ type Shovel = link.Shovel
 // Memory is what earlier decisions saw. Without it, Warren waits again and removes nothing.
 type Memory struct {
 	traffic map[place]traffic
-	// agreed are the bindings that every cluster had, with the time since which a client has removed them, or zero.
-	agreed map[bindingKey]time.Time
-	// homeless is since when a queue is missing at home.
-	homeless map[split.Object]time.Time
+	// missing is since when an entry of the Record is missing on a cluster.
+	missing map[split.Object]time.Time
+	// notices are warnings about past events, with their time.
+	notices map[string]time.Time
 	// health of each link, by name.
 	health map[string]link.Health
 	// closing is the state of closing the connections of each class.
@@ -84,6 +90,8 @@ type Memory struct {
 
 // Decision is what to do, in this order, and what to report.
 type Decision struct {
+	// Record has to be stored before anything is written.
+	Record Record
 	// Actions by cluster key.
 	Actions map[string][]broker.Action
 	// Unlink must succeed before Link: two links in opposite directions would pass messages back and forth.
@@ -104,13 +112,18 @@ type Decision struct {
 	// SourceIdle: all queues have moved, and nothing uses the source. Left counts the relays that are yet to be removed.
 	SourceIdle bool
 	Left       int
-	Memory     Memory
+	// Connected names an application that keeps the relays on the source after sourceRetention.
+	Connected string
+	Memory    Memory
 }
 
 // Writes reports whether the decision changes a broker.
 func (d Decision) Writes() bool {
 	return len(d.Actions)+len(d.Unlink)+len(d.Link)+len(d.Sets)+len(d.Close) > 0
 }
+
+// Confirms reports whether a removal waits for another reading.
+func (d Decision) Confirms() bool { return len(d.Memory.missing) > 0 }
 
 // Settled reports whether no cutover and no repair is in progress.
 func (d Decision) Settled() bool {
@@ -138,20 +151,23 @@ func Next(in Input) Decision {
 	p := &pass{in: in, owner: Owner(in.Split), classify: in.Plan.Relays.Classifier(), retiring: Retiring(in.Split, in.Plan, in.Now)}
 	p.leaving = !in.Split.DeletionTimestamp.IsZero() && in.Split.Annotations[v1alpha1.AnnotationRemoveRelays] == "true"
 	p.out = Decision{Actions: map[string][]broker.Action{}, Close: map[string][]string{}, Queues: map[string]int{}, Memory: Memory{
-		traffic: map[place]traffic{}, agreed: map[bindingKey]time.Time{}, homeless: map[split.Object]time.Time{},
+		traffic: map[place]traffic{}, missing: map[split.Object]time.Time{}, notices: map[string]time.Time{},
 		health: map[string]link.Health{}, closing: map[string]closing{},
 	}}
-	p.index()
-	if !p.resume() {
+	p.out.Record = Record{Version: recordVersion, Booted: map[string]map[string]time.Time{}, VHosts: map[string]map[string]*Entry{}}
+	if p.index(); !p.resume() {
+		p.out.Record = in.Record
 		return p.out
 	}
 	for _, c := range in.Clusters {
-		if c.Unreadable != "" && !p.retired(c) {
+		if c.Unreadable != "" && !p.retires(c) {
 			p.fail("cannot read %s: %s%s", c.Name, c.Unreadable, p.retireAdvice(c))
 		}
 	}
 	for _, v := range p.vhosts {
 		v.find()
+		v.readChanges()
+		v.judgeRemovals()
 		v.watch()
 	}
 	p.idleClusters = map[string]bool{}
@@ -163,6 +179,7 @@ func Next(in Input) Decision {
 		v.tend()
 	}
 	p.advance()
+	p.remind()
 	slices.Sort(p.out.Warnings)
 	p.out.Warnings = slices.Compact(p.out.Warnings)
 	return p.out
@@ -203,8 +220,8 @@ func (p *pass) retireAdvice(c *Cluster) string {
 	return ""
 }
 
-// retired reports whether a cluster no longer takes part in routing, so that its relays are to be removed.
-func (p *pass) retired(c *Cluster) bool { return c.Former || (c.Key == Source && p.retiring) }
+// retires reports whether a cluster is to leave the split.
+func (p *pass) retires(c *Cluster) bool { return c.Former || (c.Key == Source && p.retiring) }
 
 // act adds a write to a cluster.
 func (p *pass) act(at *site, a broker.Action) {

@@ -77,7 +77,7 @@ func TestARestoreNeverReverses(t *testing.T) {
 		w.move(0, 1)
 		for range 60 {
 			if chance.IntN(8) == 0 {
-				w.Split.Status.Classes, w.Memory = nil, Memory{}
+				w.Split.Status.Classes, w.Memory, w.Record = nil, Memory{}, Record{}
 			}
 			w.step()
 			now := len(w.on("a").Shovels) > 0 && slices.ContainsFunc(w.last.Link, func(l Link) bool { return l.Queue == "a.q" && l.To == Source })
@@ -109,7 +109,7 @@ func TestBindingsFollowTheApplications(t *testing.T) {
 	w, later := newWorld(t, false), bound("a.q", "later")
 	has := func() (n int) {
 		for _, c := range w.Clusters {
-			if slices.ContainsFunc(c.VHosts["/"].Bindings, func(b broker.Binding) bool { return keyOf(b) == keyOf(later) }) {
+			if slices.ContainsFunc(c.VHosts["/"].Bindings, func(b broker.Binding) bool { return bindingID(b) == bindingID(later) }) {
 				n++
 			}
 		}
@@ -119,12 +119,14 @@ func TestBindingsFollowTheApplications(t *testing.T) {
 	if w.settle(); has() != 3 {
 		t.Errorf("%d clusters have a binding that was added to a relay", has())
 	}
+	w.queue(Source, "a.q").Messages = new(int64(1))
 	w.drop("b", "a.q")
 	if w.settle(); has() != 3 {
-		t.Errorf("%d clusters have it after a relay was deleted", has())
+		t.Errorf("%d clusters have it after the relay of a queue with messages was deleted", has())
 	}
+	w.reports("queue a.q was deleted on one cluster, and is restored there because it is in use on old")
 	w.unbind(w.on(Source), later)
-	if w.pass(30 * time.Second); has() != 2 {
+	if w.step(); has() != 2 {
 		t.Errorf("%d clusters have it just after it was removed at home", has())
 	}
 	if w.settle(); has() != 0 {
@@ -142,6 +144,7 @@ func TestLaterQueues(t *testing.T) {
 	declare("a", "a.new")
 	declare("a", "b.stray")
 	declare("a", "other")
+	w.on("a").Consumers["b.stray"] = app
 	w.settle()
 	w.expect(moved, "a.new:b>a a.new:old>a "+linksMoved)
 	w.reports("queue b.stray has no relays")
@@ -154,7 +157,7 @@ func TestLaterQueues(t *testing.T) {
 	if w.expect(moved, linksMoved); w.queue(Source, "a.new") != nil || w.queue("a", "a.new") != nil || w.queue("b", "a.new") == nil {
 		t.Errorf("the source has %+v", w.on(Source).Queues)
 	}
-	w.reports("queue a.new is missing on a, and its copy on b is in use")
+	w.reports("queue a.new was deleted, but its copy on b holds messages")
 }
 
 func TestTheSourceIsRetiredWhenAllOfItIsUnused(t *testing.T) {
@@ -223,10 +226,8 @@ func TestACopyThatAnApplicationDeclaresOfADeletedQueueStaysBound(t *testing.T) {
 	w.pass(20 * time.Minute)
 	w.on("b").Queues, w.on("b").Bindings = append(w.on("b").Queues, durable("a.q")), append(w.on("b").Bindings, bound("a.q", "k"))
 	w.settle()
-	w.reports("queue a.q is missing on old, and its copy on b is in use")
-	if !slices.ContainsFunc(w.on("b").Bindings, func(b broker.Binding) bool { return b.Destination == "a.q" }) || w.queue("a", "a.q") != nil {
-		t.Errorf("b has %+v, and a has %+v", w.on("b").Bindings, w.on("a").Queues)
-	}
+	w.expect(before, linksBefore)
+	w.binds("a.q", 3)
 }
 
 func TestAFormerTargetLosesItsRelaysWhenTheyAreEmpty(t *testing.T) {

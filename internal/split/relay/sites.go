@@ -1,6 +1,7 @@
 package relay
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -20,6 +21,12 @@ type vhost struct {
 	// links exist in some part, by name. wanted are the names of those that are to stay.
 	links  map[string]Link
 	wanted map[string]bool
+
+	exchanges map[string]*exchange
+	bindings  []*binding
+	// entries are this vhost's part of the next Record. attached are the bindings of each queue and exchange.
+	entries  map[string]*Entry
+	attached map[*Entry][]*binding
 }
 
 // site is one vhost on one cluster. VHost is nil if it could not be read.
@@ -28,11 +35,17 @@ type site struct {
 	*VHost
 	queues    map[string]*broker.Queue
 	exchanges map[string]*broker.Exchange
-	bindings  map[bindingKey]bool
+	// bindings by ID.
+	bindings map[string]broker.Binding
 	// inlets that are bound, with their queues.
 	inlets map[string]string
 	// rankings of the policies and operator policies that are not those of relays.
 	rankings [2]*policy.Ranking
+	// retired: it no longer takes part in routing, so its relays are to be removed.
+	retired bool
+	losses
+	// written are the objects that this decision creates (true) or deletes.
+	written map[*Entry]bool
 }
 
 func (s *site) readable() bool { return s.VHost != nil }
@@ -44,24 +57,40 @@ func (p *pass) index() {
 			p.out.Queues[q.Class]++
 		}
 	}
+	lost := map[*Cluster]losses{}
+	for _, c := range p.in.Clusters {
+		lost[c] = p.noteBoots(c)
+	}
 	for _, name := range VHosts(p.in.Plan) {
 		v := &vhost{pass: p, name: name, links: map[string]Link{}, wanted: map[string]bool{}}
 		for _, c := range p.in.Clusters {
-			v.sites = append(v.sites, p.site(c, c.VHosts[name]))
-			if c.Unreadable == "" && c.VHosts[name] == nil && !p.retired(c) {
+			s := p.site(c, c.VHosts[name])
+			v.sites, s.losses, s.retired = append(v.sites, s), lost[c], p.retires(c) && !v.connected(c)
+			if c.Unreadable == "" && c.VHosts[name] == nil && !s.retired {
 				p.fail("%s has no vhost %q: create it", c.Name, name)
 			}
 		}
 		for _, s := range v.readable() {
 			v.findLinks(s)
+			v.checkMarkers(s)
 		}
 		p.vhosts = append(p.vhosts, v)
 	}
 }
 
+// connected reports whether an application is connected to this vhost of a cluster. It may publish at any time, however long it has
+// been silent.
+func (v *vhost) connected(c *Cluster) bool {
+	at := slices.IndexFunc(c.Connections, func(one broker.Connection) bool { return one.VHost == v.name && !one.Internal() })
+	if at >= 0 {
+		v.out.Connected = fmt.Sprintf("connection %s of user %s to vhost %s", c.Connections[at].Name, c.Connections[at].User, v.name)
+	}
+	return at >= 0
+}
+
 func (p *pass) site(c *Cluster, has *VHost) *site {
 	s := &site{Cluster: c, VHost: has, queues: map[string]*broker.Queue{}, exchanges: map[string]*broker.Exchange{},
-		bindings: map[bindingKey]bool{}, inlets: map[string]string{}}
+		bindings: map[string]broker.Binding{}, inlets: map[string]string{}, written: map[*Entry]bool{}}
 	if has == nil {
 		return s
 	}
@@ -72,8 +101,10 @@ func (p *pass) site(c *Cluster, has *VHost) *site {
 		s.exchanges[has.Exchanges[i].Name] = &has.Exchanges[i]
 	}
 	for _, b := range has.Bindings {
-		if s.bindings[keyOf(b)] = true; strings.HasPrefix(b.Source, p.owner) {
+		if strings.HasPrefix(b.Source, p.owner) {
 			s.inlets[b.Source] = b.Destination
+		} else if s.hasEnds(b) { // otherwise one was declared or deleted between two listings
+			s.bindings[bindingID(b)] = b
 		}
 	}
 	for i, all := range s.policies() {
@@ -81,6 +112,10 @@ func (p *pass) site(c *Cluster, has *VHost) *site {
 		s.rankings[i] = policy.Rank(users, has.Capabilities)
 	}
 	return s
+}
+
+func (s *site) hasEnds(b broker.Binding) bool {
+	return s.exchanges[b.Source] != nil && ((b.ToExchange && s.exchanges[b.Destination] != nil) || (!b.ToExchange && s.queues[b.Destination] != nil))
 }
 
 // policies are those of users and those of operators.
@@ -94,7 +129,7 @@ func (v *vhost) readable() []*site {
 
 // members are the sites that take part in routing.
 func (v *vhost) members() []*site {
-	return slices.DeleteFunc(slices.Clone(v.sites), func(s *site) bool { return v.retired(s.Cluster) })
+	return slices.DeleteFunc(slices.Clone(v.sites), func(s *site) bool { return s.retired })
 }
 
 // complete reports whether all members were read.
@@ -141,11 +176,8 @@ func (v *vhost) tend() {
 	federated := v.federate()
 	for _, s := range v.readable() {
 		v.protect(s, federated)
+		v.copyTo(s)
 	}
-	for _, q := range v.queues {
-		v.declare(q)
-	}
-	v.bind()
 	for _, q := range v.queues {
 		for _, s := range v.sites {
 			v.link(q, s)

@@ -91,7 +91,7 @@ func (w *world) drop(key, queue string) {
 }
 
 func (w *world) unbind(v *VHost, gone broker.Binding) {
-	v.Bindings = slices.DeleteFunc(v.Bindings, func(b broker.Binding) bool { return keyOf(b) == keyOf(gone) })
+	v.Bindings = slices.DeleteFunc(v.Bindings, func(b broker.Binding) bool { return bindingID(b) == bindingID(gone) })
 	v.Exchanges = slices.DeleteFunc(v.Exchanges, func(e broker.Exchange) bool { return e.AutoDelete && e.Name == gone.Source })
 }
 
@@ -111,7 +111,7 @@ func (w *world) send(key string, a broker.Action) {
 		v.OperatorPolicies = without(v.OperatorPolicies)
 	case broker.DeclareQueue:
 		q := durable(a.Queue.Name)
-		q.Type = a.Queue.Type
+		q.Type, q.Arguments = a.Queue.Type, a.Queue.Arguments
 		v.Queues = append(v.Queues, q)
 	case broker.DeleteQueue:
 		if *w.queue(key, a.Queue.Name).Messages > 0 {
@@ -120,6 +120,8 @@ func (w *world) send(key string, a broker.Action) {
 		w.drop(key, a.Queue.Name)
 	case broker.DeclareExchange:
 		v.Exchanges = append(v.Exchanges, a.Exchange)
+	case broker.DeleteExchange, broker.DropExchange:
+		v.Exchanges = slices.DeleteFunc(v.Exchanges, func(e broker.Exchange) bool { return e.Name == a.Exchange.Name })
 	case broker.Bind:
 		v.Bindings = append(v.Bindings, a.Binding)
 	case broker.Unbind:
@@ -143,7 +145,7 @@ func (w *world) step() {
 		w.Services[c.Name] = Announced(c)
 	}
 	w.last = Next(in)
-	if w.Memory = w.last.Memory; w.last.Classes != nil {
+	if w.Memory, w.Record = w.last.Memory, w.last.Record; w.last.Classes != nil {
 		w.Split.Status.Classes = w.last.Classes
 	}
 	for key, actions := range w.last.Actions {

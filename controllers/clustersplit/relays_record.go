@@ -1,0 +1,91 @@
+package clustersplit
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	ctrl "sigs.k8s.io/controller-runtime"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/object"
+	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/split/relay"
+	"github.com/warren-mq/warren/internal/writelog"
+)
+
+// remembered is what the relays of a split keep from one reconcile to the next.
+type remembered struct {
+	memory relay.Memory
+	record relay.Record
+	// stored is what the ConfigMap of the record holds.
+	stored []byte
+}
+
+// recallRelays reads the record from its ConfigMap after a restart of the operator.
+func (r *Reconciler) recallRelays(ctx context.Context, s *v1alpha1.ClusterSplit) (remembered, error) {
+	r.mu.Lock()
+	is, known := r.relays[s.UID]
+	r.mu.Unlock()
+	if known {
+		return is, nil
+	}
+	var page corev1.ConfigMap
+	found, err := r.Reader.Get(ctx, s.Namespace, split.PageName(s.Name, split.Copies, 0), &page)
+	if err != nil || !found {
+		return is, err
+	}
+	if is.record, err = relay.DecodeRecord(page.BinaryData[split.KeyCopies]); err != nil {
+		ctrl.LoggerFrom(ctx).Error(err, "cannot read the record of copies; every cluster gets what any of them has", "configMap", page.Name)
+	} else if metav1.IsControlledBy(&page, s) {
+		is.stored = page.BinaryData[split.KeyCopies]
+	}
+	return is, nil
+}
+
+// rememberRelays keeps what a decision has learned. If the record cannot be stored, the relays continue with the one in memory.
+func (r *Reconciler) rememberRelays(ctx context.Context, s *v1alpha1.ClusterSplit, is remembered, d relay.Decision) (err error) {
+	is.memory, is.record = d.Memory, d.Record
+	if d.Record.Len() > 0 || is.stored != nil {
+		is.stored, err = r.storeRecord(ctx, s, is)
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.relays == nil {
+		r.relays = map[types.UID]remembered{}
+	}
+	r.relays[s.UID] = is
+	return err
+}
+
+// storeRecord returns what the ConfigMap holds afterwards. A record that is too large leaves it empty, since an old one would mislead.
+func (r *Reconciler) storeRecord(ctx context.Context, s *v1alpha1.ClusterSplit, is remembered) ([]byte, error) {
+	live, err := SplitPages(ctx, r.Reader, s, split.Copies)
+	if err != nil {
+		return is.stored, err
+	}
+	var tooLarge error
+	if n := is.record.Len(); n > relay.MostRecorded {
+		is.record.VHosts, tooLarge = nil, fmt.Errorf("the split has %d exchanges, queues and bindings, and its record holds %d: "+
+			"one that is removed while the operator restarts comes back", n, relay.MostRecorded)
+	}
+	packed, err := is.record.Encode()
+	if err == nil && (len(live) == 0 || !bytes.Equal(packed, is.stored)) {
+		page := split.Page(s, split.Copies, 0, split.KeyCopies, packed)
+		err = r.store(writelog.WithReason(ctx, "recording the copies of exchanges, queues and bindings"), s, []object.Object{page}, live)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return packed, tooLarge
+}
+
+func (r *Reconciler) forgetRelays(s *v1alpha1.ClusterSplit) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	delete(r.relays, s.UID)
+	r.Metrics.forget(s)
+}
