@@ -1,0 +1,142 @@
+package simulation
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/split/relay"
+)
+
+// cluster is the model of a RabbitMQ cluster with two nodes. No queue is replicated, and none holds messages.
+type cluster struct {
+	Broker
+	key      string
+	can      broker.Capabilities
+	policies [2][]broker.Policy
+	// shovels are the links that it runs, by name.
+	shovels map[string]relay.Link
+	booted  [2]time.Time
+	down    [2]bool
+
+	unreadable, connected bool
+}
+
+func nodeOf(queue string) int { return len(queue) % 2 }
+
+// mnesia reports whether the cluster keeps transient exchanges in memory, and hides the bindings of a queue whose node is down.
+func (c *cluster) mnesia() bool { return c.can.MirroredQueues }
+
+// stop deletes the transient queues of a node.
+func (c *cluster) stop(node int) {
+	c.down[node] = true
+	for _, q := range slices.Clone(c.Queues) {
+		if !q.Durable && nodeOf(q.Name) == node {
+			c.remove(q.Name)
+		}
+	}
+}
+
+func (c *cluster) restart(now time.Time) {
+	c.stop(0)
+	c.stop(1)
+	if c.mnesia() { // these are not deleted, but never recovered, so no auto-delete exchange goes with them
+		c.Exchanges = slices.DeleteFunc(c.Exchanges, func(e broker.Exchange) bool { return !e.Durable })
+		c.Bindings = slices.DeleteFunc(c.Bindings, func(b broker.Binding) bool {
+			return c.exchange(b.Source) == nil || (b.ToExchange && c.exchange(b.Destination) == nil)
+		})
+	}
+	c.start(now)
+}
+
+func (c *cluster) start(now time.Time) {
+	for node, down := range c.down {
+		if down {
+			c.down[node], c.booted[node] = false, now
+		}
+	}
+}
+
+// read returns what the management API reports.
+func (c *cluster) read(now time.Time) *relay.Cluster {
+	out := &relay.Cluster{Key: c.key, Name: cmp.Or(c.key, Source), NodesReadAt: now}
+	if c.unreadable {
+		out.Unreadable = "no answer"
+		return out
+	}
+	for node, name := range []string{"rabbit@0", "rabbit@1"} {
+		out.Nodes = append(out.Nodes, broker.Node{Name: name, Running: !c.down[node], Uptime: new(now.Sub(c.booted[node]).Milliseconds())})
+	}
+	if c.connected || c.queue("subscriber."+out.Name) != nil {
+		out.Connections = []broker.Connection{{Name: "publisher", User: "app"}}
+	}
+	has := c.clone()
+	has.Bindings = slices.DeleteFunc(has.Bindings, func(b broker.Binding) bool {
+		return c.mnesia() && !b.ToExchange && c.down[nodeOf(b.Destination)]
+	})
+	rankings := [2]*policy.Ranking{policy.Rank(c.policies[0], c.can), policy.Rank(c.policies[1], c.can)}
+	for i := range has.Queues {
+		c.describe(&has.Queues[i], rankings)
+	}
+	v := &relay.VHost{Shovels: map[string]relay.Shovel{}, Vhost: &policy.Vhost{Capabilities: c.can, AlarmsKnown: true,
+		Queues: has.Queues, Exchanges: has.Exchanges, Bindings: has.Bindings,
+		Policies: slices.Clone(c.policies[0]), OperatorPolicies: slices.Clone(c.policies[1])}}
+	for name, l := range maps.All(c.shovels) {
+		v.Shovels[name] = relay.Shovel{Declared: true, Queue: l.Queue, State: broker.ShovelRunning}
+	}
+	out.VHosts = map[string]*relay.VHost{"": v}
+	return out
+}
+
+func (c *cluster) describe(q *broker.Queue, rankings [2]*policy.Ranking) {
+	applied := func(kind int) *string {
+		found, _ := rankings[kind].OnQueue(q)
+		return &cmp.Or(found, &broker.Policy{}).Name
+	}
+	q.Policy, q.OperatorPolicy = applied(0), applied(1)
+	if q.State = "down"; !c.down[nodeOf(q.Name)] {
+		none := new(int64)
+		q.State, q.Messages, q.Ready, q.Unacknowledged, q.Consumers = "running", none, none, none, none
+	}
+}
+
+// send executes a write of the operator. One that RabbitMQ would reject changes nothing.
+func (c *cluster) send(a broker.Action) {
+	kind := 0
+	if a.Verb == broker.PutOperatorPolicy || a.Verb == broker.DeleteOperatorPolicy {
+		kind = 1
+	}
+	switch a.Verb {
+	case broker.PutPolicy, broker.PutOperatorPolicy, broker.DeletePolicy, broker.DeleteOperatorPolicy:
+		c.policies[kind] = slices.DeleteFunc(c.policies[kind], func(p broker.Policy) bool { return p.Name == a.Policy.Name })
+		if a.Verb == broker.PutPolicy || a.Verb == broker.PutOperatorPolicy {
+			c.policies[kind] = append(c.policies[kind], a.Policy)
+		}
+	case broker.DeclareExchange:
+		if c.exchange(a.Exchange.Name) == nil {
+			c.Exchanges = append(c.Exchanges, a.Exchange)
+		}
+	case broker.DeleteExchange, broker.DropExchange:
+		c.remove(a.Exchange.Name)
+	default:
+		if !c.down[nodeOf(cmp.Or(a.Queue.Name, a.Binding.Destination))] || a.Binding.ToExchange {
+			c.sendToQueue(a)
+		}
+	}
+}
+
+func (c *cluster) sendToQueue(a broker.Action) {
+	switch {
+	case a.Verb == broker.DeclareQueue && c.queue(a.Queue.Name) == nil:
+		c.Queues = append(c.Queues, a.Queue)
+	case a.Verb == broker.DeleteQueue:
+		c.remove(a.Queue.Name)
+	case a.Verb == broker.Bind:
+		c.bind(a.Binding)
+	case a.Verb == broker.Unbind:
+		c.unbind(same(a.Binding))
+	}
+}
