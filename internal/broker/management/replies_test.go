@@ -69,7 +69,7 @@ func TestFractionalPriorityOfOthersDoesNotSpoilTheList(t *testing.T) {
 }
 
 func TestMetricsThatAreNoMetricsAreUnavailable(t *testing.T) {
-	if got, err := parseRuntime("op", []byte("<html>")); broker.KindOf(err) != broker.Unavailable {
+	if got, err := parseMetrics("op", answer{body: []byte("<html>")}); broker.KindOf(err) != broker.Unavailable {
 		t.Errorf("got %v, %v", got, err)
 	}
 }
