@@ -50,7 +50,9 @@ func classRates(histories []History) (rates map[string]map[int64]float64, ends [
 	rates = map[string]map[int64]float64{}
 	covered, firstTraffic, last := map[int64]bool{}, int64(math.MaxInt64), int64(math.MaxInt64)
 	for _, h := range histories {
-		points := slices.SortedFunc(slices.Values(h.Points), func(a, b broker.Point) int { return cmp.Compare(a.Milliseconds, b.Milliseconds) })
+		points := slices.SortedFunc(slices.Values(h.Points), func(a, b broker.Point) int {
+			return cmp.Compare(a.Milliseconds, b.Milliseconds)
+		})
 		if len(points) < 2 {
 			continue
 		}

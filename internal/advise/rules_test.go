@@ -101,7 +101,8 @@ func given(target advise.Target) edit {
 func members(n int) edit {
 	return func(o *advise.Observation, _ *advise.Target) {
 		for i := len(o.After.Nodes); i < n; i++ {
-			o.After.Nodes = append(o.After.Nodes, advise.Node{NodeStatistics: broker.NodeStatistics{Name: fmt.Sprint("added-", i), Running: true}})
+			added := broker.NodeStatistics{Name: fmt.Sprint("added-", i), Running: true}
+			o.After.Nodes = append(o.After.Nodes, advise.Node{NodeStatistics: added})
 		}
 	}
 }

@@ -94,7 +94,8 @@ func TestRuntimeHasEveryFieldOfARealNode(t *testing.T) {
 }
 
 func TestWhatIsNoNumberIsUnknown(t *testing.T) {
-	const first = "rabbitmq_identity_info{rabbitmq_node=\"a \\\"b\\\", {c}\\\\\"} 1\nrabbitmq_queue_messages_ready{queue=\"a\",} 2 1700000000\n"
+	const first = "rabbitmq_identity_info{rabbitmq_node=\"a \\\"b\\\", {c}\\\\\"} 1\n" +
+		"rabbitmq_queue_messages_ready{queue=\"a\",} 2 1700000000\n"
 	for line, want := range map[string]*int64{
 		"":                                        new(int64(2)),
 		"rabbitmq_queue_messages_ready 3e1\n":     new(int64(32)),

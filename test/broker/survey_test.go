@@ -31,7 +31,8 @@ func testSurvey(t *testing.T, s *subject) {
 	ours := func(vhost string) bool { return slices.Contains(vhosts, vhost) }
 	limit := map[string]any{"max-length": int64(9)}
 	for _, vhost := range vhosts {
-		must(t, client.PutPolicy(ctx, broker.Policy{VHost: vhost, Name: "p", Pattern: "^q", ApplyTo: broker.ApplyToQueues, Definition: limit}))
+		must(t, client.PutPolicy(ctx, broker.Policy{VHost: vhost, Name: "p", Pattern: "^q", ApplyTo: broker.ApplyToQueues,
+			Definition: limit}))
 		must(t, client.PutOperatorPolicy(ctx, broker.Policy{VHost: vhost, Name: "o", Pattern: "^none$", ApplyTo: broker.ApplyToQueues,
 			Definition: limit}))
 		must(t, client.PutLimit(ctx, broker.Limit{Of: vhost, Name: broker.MaxConnections, Value: 7}))
@@ -66,7 +67,9 @@ func testSurvey(t *testing.T, s *subject) {
 		if got := only(limits, func(l broker.Limit) bool { return ours(l.Of) }); len(got) != 2 || got[0].Value != 7 {
 			t.Errorf("got the limits %+v", got)
 		}
-		exchanges := where(t, client.ExchangeStatistics(ctx), func(e broker.ExchangeStatistics) bool { return ours(e.VHost) && e.Name == "x" })
+		exchanges := where(t, client.ExchangeStatistics(ctx), func(e broker.ExchangeStatistics) bool {
+			return ours(e.VHost) && e.Name == "x"
+		})
 		if len(exchanges) != 2 || exchanges[0].Type != "topic" || exchanges[0].Stats.In.Known {
 			t.Errorf("got the exchanges %+v", exchanges)
 		}
@@ -78,7 +81,8 @@ func testSurvey(t *testing.T, s *subject) {
 			must(t, err)
 			consumers := only(all, func(c broker.Subscription) bool { return ours(c.Queue.VHost) })
 			held := slices.ContainsFunc(queues, func(q broker.QueueStatistics) bool {
-				return q.Name == "q1" && q.Type == broker.Classic && q.Durable && q.Policy == "p" && broker.EqualDefinitions(q.Definition, limit) &&
+				return q.Name == "q1" && q.Type == broker.Classic && q.Durable && q.Policy == "p" &&
+					broker.EqualDefinitions(q.Definition, limit) &&
 					q.Messages == broker.Known(3) && q.Ready == broker.Known(1) && q.Consumers == broker.Known(1)
 			})
 			return len(queues) == 4 && held && len(consumers) == 1 && consumers[0].Queue.Name == "q1" && consumers[0].Channel.User != "",
@@ -92,7 +96,8 @@ func testSurvey(t *testing.T, s *subject) {
 		must(t, err)
 		nodes, err := client.NodeStatistics(ctx)
 		must(t, err)
-		if len(nodes) != 1 || nodes[0].Name != totals.Node || !nodes[0].Running || nodes[0].MemoryLimit.Value <= 0 || totals.Schedulers.Value < 1 {
+		if len(nodes) != 1 || nodes[0].Name != totals.Node || !nodes[0].Running || nodes[0].MemoryLimit.Value <= 0 ||
+			totals.Schedulers.Value < 1 {
 			t.Errorf("got %+v and %+v", nodes, totals)
 		}
 	})

@@ -147,7 +147,8 @@ func TestSelected(t *testing.T) { if !*long { t.Skip("takes minutes: make slow")
 func TestMissed(t *testing.T) { size() }
 func TestMisdirected(t *testing.T) { t.Skip("needs IPv6: make slow") }
 func TestShort(t *testing.T) { if !*long { t.Parallel() } }`})
-	tasks := tasksOf("quick:\n\tgo test ./test/planted/...\nslow: ## help\n\tgo test ./test/planted -long -run 'TestSel|TestRenamed' $(ARGS)\n")
+	tasks := tasksOf("quick:\n\tgo test ./test/planted/...\n" +
+		"slow: ## help\n\tgo test ./test/planted -long -run 'TestSel|TestRenamed' $(ARGS)\n")
 	want := []string{
 		"TestMisdirected of test/planted refers to make slow, which does not select it",
 		"TestMissed of test/planted reads -long, and no task runs it with that flag",
@@ -160,7 +161,8 @@ func TestShort(t *testing.T) { if !*long { t.Parallel() } }`})
 
 func TestTheScheduleHasEveryLongTask(t *testing.T) {
 	var scheduled []string
-	for _, found := range regexp.MustCompile(`(?m)^ +- ([a-z0-9-]+)$`).FindAllStringSubmatch(read(t, ".github/workflows/scheduled.yaml"), -1) {
+	workflow := read(t, ".github/workflows/scheduled.yaml")
+	for _, found := range regexp.MustCompile(`(?m)^ +- ([a-z0-9-]+)$`).FindAllStringSubmatch(workflow, -1) {
 		scheduled = append(scheduled, found[1])
 	}
 	makefile, want := read(t, "Makefile"), []string{"test-all", "e2e-ipv6"}
