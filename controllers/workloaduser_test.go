@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -113,6 +114,20 @@ func TestWorkloadUserSchema(t *testing.T) {
 		{"rotation of a Secret", func(u user) {
 			u.Spec.Password = v1alpha1.UserPassword{Rotation: "1", SecretRef: &v1alpha1.PasswordReference{Name: "a"}}
 		}, "change that Secret"},
+		{"custom tags", func(u user) { u.Spec.Tags = []v1alpha1.UserTag{"team:shop", "A/b_c.d"} }, ""},
+		{"a tag that the broker would trim", func(u user) { u.Spec.Tags = []v1alpha1.UserTag{" administrator"} }, "spec.tags"},
+		{"the marker of another object", func(u user) { u.Spec.Tags = []v1alpha1.UserTag{"warren-user:a/b"} }, "reserved"},
+		{"a hash", func(u user) { u.Spec.Password.HashSecretRef = &v1alpha1.PasswordHashReference{Name: "a"} }, ""},
+		{"rotation of a hash", func(u user) {
+			u.Spec.Password = v1alpha1.UserPassword{Rotation: "1", HashSecretRef: &v1alpha1.PasswordHashReference{Name: "a"}}
+		}, "hashSecretRef cannot be combined"},
+		{"rotation of no password", func(u user) { u.Spec.Password = v1alpha1.UserPassword{Rotation: "1", None: true} }, "none cannot be"},
+		{"topology without a password", func(u user) {
+			u.Spec.TopologyOperatorSecret, u.Spec.Tags, u.Spec.Password.None = true, []v1alpha1.UserTag{v1alpha1.TagManagement}, true
+		}, "needs the password itself"},
+		{"topology with a custom tag", func(u user) {
+			u.Spec.TopologyOperatorSecret, u.Spec.Tags = true, []v1alpha1.UserTag{"team"}
+		}, "add the tag management"},
 		{"topology without a tag", func(u user) { u.Spec.TopologyOperatorSecret = true }, "add the tag management"},
 	} {
 		t.Run(one.name, func(t *testing.T) {
@@ -275,4 +290,38 @@ func TestAWorkloadUserFromAnotherNamespace(t *testing.T) {
 	if login := loginOn(t, server, "shop"); login.Hash != "" {
 		t.Errorf("the user outlives the grant: %+v", login)
 	}
+}
+
+// An operator that was killed after it had revoked access left only the record in the status.
+func TestARecordedRevocationClosesConnections(t *testing.T) {
+	t.Parallel()
+	c := oneNodeCluster(newNamespace(t), "a")
+	server := startCluster(t, c, brokertest.V4)
+	var closed atomic.Int32
+	server.Clients("app", "orders", func() { closed.Add(1) })
+	u := newWorkloadUser(c.Namespace, "app", c)
+	must(t, kube.Create(t.Context(), u))
+	userIs(t, u, v1alpha1.ReasonReady)
+	if n := closed.Load(); n > 0 {
+		t.Fatalf("a new user was disconnected %d times", n)
+	}
+	editStatus(t, u, func() {
+		u.Status.Revocations = []v1alpha1.UserRevocation{{Cluster: c.Namespace + "/a", VHosts: []string{"orders"}}}
+	})
+	eventually(t, "the connections are closed", func() error {
+		if must(t, get(t, u.Namespace, u.Name, u)); closed.Load() == 0 || len(u.Status.Revocations) > 0 {
+			return fmt.Errorf("closed %d times, and the status is %+v", closed.Load(), u.Status)
+		}
+		return hasEvent(t, u.Namespace, u.Name, "ConnectionsClosed")
+	})
+
+	closed.Store(0)
+	must(t, admin(t, server).PermitAll(t.Context(), "app", "orders"))
+	eventually(t, "access that was granted by hand is revoked", func() error {
+		if closed.Load() == 0 {
+			return errors.New("the connections are open")
+		}
+		return hasEvent(t, u.Namespace, u.Name, "DriftCorrected")
+	})
+	deleteUser(t, u)
 }

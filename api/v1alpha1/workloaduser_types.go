@@ -6,7 +6,8 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 //
 // +kubebuilder:validation:XValidation:rule="has(self.clusterRef) != has(self.clusterSelector)",message="set exactly one of clusterRef and clusterSelector"
 // +kubebuilder:validation:XValidation:rule="has(self.username) == has(oldSelf.username) && (!has(self.username) || self.username == oldSelf.username)",message="username is immutable: create another WorkloadUser and delete this one"
-// +kubebuilder:validation:XValidation:rule="!has(self.topologyOperatorSecret) || !self.topologyOperatorSecret || has(self.tags) && self.tags.exists(t, t != 'impersonator')",message="topologyOperatorSecret needs access to the management API: add the tag management"
+// +kubebuilder:validation:XValidation:rule="!has(self.topologyOperatorSecret) || !self.topologyOperatorSecret || has(self.tags) && self.tags.exists(t, t in ['management', 'policymaker', 'monitoring', 'administrator'])",message="topologyOperatorSecret needs access to the management API: add the tag management"
+// +kubebuilder:validation:XValidation:rule="!self.?topologyOperatorSecret.orValue(false) || !(self.?password.?hashSecretRef.hasValue() || self.?password.?none.orValue(false))",message="topologyOperatorSecret needs the password itself: remove password.hashSecretRef or password.none"
 type WorkloadUserSpec struct {
 	// ClusterRef names one WorkloadCluster. A cluster in another namespace must list this namespace in access.userNamespaces.
 	// +optional
@@ -29,19 +30,24 @@ type WorkloadUserSpec struct {
 	// +optional
 	Password UserPassword `json:"password,omitzero"`
 
-	// Tags of the user. On a cluster in another namespace, administrator and impersonator are rejected, and policymaker also needs
-	// access.policyNamespaces.
-	// +kubebuilder:validation:MaxItems=5
+	// Tags of the user: management, policymaker, monitoring, administrator, impersonator, or custom ones. On a cluster in another
+	// namespace, administrator and impersonator are rejected, and policymaker also needs access.policyNamespaces.
+	// +kubebuilder:validation:MaxItems=16
 	// +listType=set
 	// +optional
 	Tags []UserTag `json:"tags,omitempty"`
 
-	// VHosts that the user can access. Permissions in other vhosts are removed.
+	// VHosts that the user can access. Permissions in other vhosts are removed, unless allVHosts is set. Removing or
+	// narrowing access closes the connections that had it.
 	// +kubebuilder:validation:MaxItems=128
 	// +listType=map
 	// +listMapKey=name
 	// +optional
 	VHosts []UserVHost `json:"vhosts,omitempty"`
+
+	// AllVHosts gives access to every vhost that vhosts does not list. A new vhost is covered within one poll interval.
+	// +optional
+	AllVHosts *UserAllVHosts `json:"allVHosts,omitempty"`
 
 	// Limits of the user on each cluster. A limit in the WorkloadCluster's limits.users takes precedence.
 	// +optional
@@ -70,11 +76,22 @@ type WorkloadUserSpec struct {
 // UserPassword is the source of a password.
 //
 // +kubebuilder:validation:XValidation:rule="!(has(self.secretRef) && has(self.rotation))",message="rotation applies to a generated password: with secretRef, change that Secret instead"
+// +kubebuilder:validation:XValidation:rule="!has(self.hashSecretRef) || !(has(self.secretRef) || has(self.rotation))",message="hashSecretRef cannot be combined with secretRef or rotation: remove one of them"
+// +kubebuilder:validation:XValidation:rule="!self.?none.orValue(false) || !(has(self.secretRef) || has(self.hashSecretRef) || has(self.rotation))",message="none cannot be combined with secretRef, hashSecretRef or rotation: remove one of them"
 type UserPassword struct {
 	// SecretRef names a Secret in this namespace that holds the password, of at most 1024 bytes. A change is applied within one poll
 	// interval. If you remove the field, the current password is kept.
 	// +optional
 	SecretRef *PasswordReference `json:"secretRef,omitempty"`
+
+	// HashSecretRef names a Secret in this namespace that holds RabbitMQ's salted hash of the password, in base64 as in a definitions
+	// export: SHA-256, SHA-512 or MD5. The published Secrets then have no password.
+	// +optional
+	HashSecretRef *PasswordHashReference `json:"hashSecretRef,omitempty"`
+
+	// None creates a user without a password, for clients that log in with a certificate.
+	// +optional
+	None bool `json:"none,omitempty"`
 
 	// Rotation generates a new password whenever it is set to a new value, such as a date. Open connections are not affected.
 	// +kubebuilder:validation:MinLength=1
@@ -98,11 +115,28 @@ type PasswordReference struct {
 	Key string `json:"key,omitempty"`
 }
 
-// UserTag is a RabbitMQ user tag.
-// +kubebuilder:validation:Enum=management;policymaker;monitoring;administrator;impersonator
+// PasswordHashReference names a key of a Secret.
+type PasswordHashReference struct {
+	// Name of the Secret.
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=253
+	Name string `json:"name"`
+
+	// Key that holds the hash.
+	// +kubebuilder:default=passwordHash
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=253
+	// +optional
+	Key string `json:"key,omitempty"`
+}
+
+// UserTag is a RabbitMQ user tag: printable ASCII without spaces, commas, quotes and backslashes.
+// +kubebuilder:validation:MaxLength=128
+// +kubebuilder:validation:Pattern=`^[\x21\x23-\x2b\x2d-\x5b\x5d-\x7e]+$`
+// +kubebuilder:validation:XValidation:rule="!self.startsWith('warren-')",message="tags that begin with warren- are reserved for the operator"
 type UserTag string
 
-// The user tags.
+// The tags that RabbitMQ itself interprets.
 const (
 	TagManagement    UserTag = "management"
 	TagPolicymaker   UserTag = "policymaker"
@@ -133,6 +167,13 @@ type UserVHost struct {
 	// +listMapKey=exchange
 	// +optional
 	TopicPermissions []UserTopicPermission `json:"topicPermissions,omitempty"`
+}
+
+// UserAllVHosts is a user's access to all vhosts, present and future.
+type UserAllVHosts struct {
+	// Permissions in each vhost. Empty ones let a user with the tag monitoring list the vhost's objects, without access to messages.
+	// +optional
+	Permissions UserPermissions `json:"permissions,omitzero"`
 }
 
 // UserPermissions are a user's permissions in a vhost.
@@ -219,6 +260,23 @@ type WorkloadUserStatus struct {
 	// +listMapKey=cluster
 	// +optional
 	Clusters []ClusterUserStatus `json:"clusters,omitempty"`
+
+	// Revocations lists the connections that still have to be closed. They are recorded before the access is revoked.
+	// +listType=map
+	// +listMapKey=cluster
+	// +optional
+	Revocations []UserRevocation `json:"revocations,omitempty"`
+}
+
+// UserRevocation selects the user's connections on one cluster.
+type UserRevocation struct {
+	// Cluster is the namespace/name of the WorkloadCluster.
+	Cluster string `json:"cluster"`
+
+	// VHosts of the connections; "*" stands for all.
+	// +kubebuilder:validation:MaxItems=32
+	// +listType=atomic
+	VHosts []string `json:"vhosts"`
 }
 
 // ClusterUserStatus is the state of the user on one cluster.

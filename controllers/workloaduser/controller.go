@@ -39,6 +39,10 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		return ctrl.Result{}, err
 	}
 	p := &pass{Reconciler: r, outcome: outcome{object: u, binding: u.Status.Binding}, rivals: rivals, next: r.PollInterval}
+	p.revocations = map[string][]string{}
+	for _, recorded := range u.Status.Revocations {
+		p.revocations[recorded.Cluster] = recorded.VHosts
+	}
 	if !u.DeletionTimestamp.IsZero() {
 		return p.finalize(ctx, clusters)
 	}
@@ -57,8 +61,8 @@ type pass struct {
 	*Reconciler
 	outcome
 	rivals []*v1alpha1.WorkloadUser
-	// password that all clusters get. secretsChanged: it may be new, so a broker that differs has not drifted.
-	password       string
+	// password that all clusters get, or its hash. secretsChanged: it may be new, so a broker that differs has not drifted.
+	password, hash string
 	secretsChanged bool
 	// stored: the password is in its Secret, so the brokers get it even if another Secret cannot be written.
 	stored bool

@@ -30,13 +30,8 @@ func (p *pass) publish(ctx context.Context, visits []*visit) (*status.Problem, e
 	if err != nil {
 		return nil, err
 	}
-	var problem *status.Problem
-	if ref := u.Spec.Password.SecretRef; ref == nil {
-		p.password = users.Generated(u, live[users.BindingName(u)], rand.Text())
-	} else if source, err := p.readSecret(ctx, ref.Name); err != nil {
-		return nil, err
-	} else if p.password, problem = users.PasswordFrom(*ref, source); problem != nil {
-		return problem, nil
+	if problem, err := p.choosePassword(ctx, live[users.BindingName(u)]); problem != nil || err != nil {
+		return problem, err
 	}
 	plan, problem := users.PlanSecrets(u, p.password, endpoints, live)
 	if problem != nil || u.Spec.Paused {
@@ -44,6 +39,24 @@ func (p *pass) publish(ctx context.Context, visits []*visit) (*status.Problem, e
 	}
 	p.secretsChanged = len(plan.Writes) > 0
 	return nil, p.writeSecrets(ctx, plan)
+}
+
+func (p *pass) choosePassword(ctx context.Context, binding *corev1.Secret) (problem *status.Problem, err error) {
+	var source *corev1.Secret
+	switch spec := p.object.Spec.Password; {
+	case spec.None:
+	case spec.HashSecretRef != nil:
+		if source, err = p.readSecret(ctx, spec.HashSecretRef.Name); err == nil {
+			p.hash, problem = users.HashFrom(*spec.HashSecretRef, source)
+		}
+	case spec.SecretRef != nil:
+		if source, err = p.readSecret(ctx, spec.SecretRef.Name); err == nil {
+			p.password, problem = users.PasswordFrom(*spec.SecretRef, source)
+		}
+	default:
+		p.password = users.Generated(p.object, binding, rand.Text())
+	}
+	return problem, err
 }
 
 // writeSecrets stops at a failure only if the password is not stored.

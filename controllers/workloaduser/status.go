@@ -20,6 +20,8 @@ type outcome struct {
 	// problem concerns all clusters.
 	problem *status.Problem
 	binding *v1alpha1.LocalSecretReference
+	// revocations are the vhosts, by cluster, in which connections still have to be closed.
+	revocations map[string][]string
 }
 
 // maxMessage is the length limit of a cluster's message, in bytes.
@@ -71,6 +73,7 @@ func (o outcome) status(now time.Time) v1alpha1.WorkloadUserStatus {
 	if len(o.clusters) == 1 {
 		out.Where = strings.TrimPrefix(o.clusters[0].Cluster, u.Namespace+"/")
 	}
+	out.Revocations = o.pendingRevocations()
 	accepted := status.Yes(v1alpha1.ReasonAsExpected, "the clusters accept the spec")
 	conflict := status.No(v1alpha1.ReasonNoConflict, "no other user has this name")
 	inSync := status.Yes(v1alpha1.ReasonAsExpected, "the brokers have the user as specified")
@@ -97,6 +100,16 @@ func (o outcome) status(now time.Time) v1alpha1.WorkloadUserStatus {
 			inSync.Message, v1alpha1.AnnotationOrphan, policy.OrphanAfter)))
 	}
 	s.Summarize(status.Yes(v1alpha1.ReasonReady, inSync.Message), v1alpha1.ConditionAccepted, v1alpha1.ConditionInSync)
+	return out
+}
+
+// pendingRevocations leaves out the clusters on which the object no longer owns the user.
+func (o outcome) pendingRevocations() (out []v1alpha1.UserRevocation) {
+	for _, c := range o.clusters {
+		if vhosts := o.revocations[c.Cluster]; c.OwnedIn != "" && len(vhosts) > 0 {
+			out = append(out, v1alpha1.UserRevocation{Cluster: c.Cluster, VHosts: vhosts})
+		}
+	}
 	return out
 }
 

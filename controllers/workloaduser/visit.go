@@ -94,7 +94,7 @@ func (v *visit) connected(ctx context.Context, work func(observe.Broker) error) 
 // observe reads the broker's user, and returns when that was read.
 func (v *visit) observe(ctx context.Context, api observe.Broker, maxAge time.Duration) (time.Time, error) {
 	logins, readAt, err := api.SharedLogins(ctx, v.object.Username(), maxAge)
-	v.in.Password, v.in.Have, v.in.VHosts = v.password, nil, logins.VHosts
+	v.in.Password, v.in.Hash, v.in.Have, v.in.VHosts = v.password, v.hash, nil, logins.VHosts
 	if have, exists := logins.Users[v.object.Username()]; exists {
 		v.in.Have = &have
 	}
@@ -126,11 +126,25 @@ func (v *visit) sync(ctx context.Context, api observe.Broker) (*status.Problem, 
 	case v.ownedIn == "":
 		v.ownedIn = api.UID
 		if len(plan.Actions) > 0 {
+			v.recordRevocations(plan)
 			v.again(reconciler.CacheDelay)
 			return &status.Problem{Reason: v1alpha1.ReasonPending, Message: "the ownership is recorded before the first write"}, nil
 		}
 	}
-	if plan, err = v.act(ctx, api, plan); err != nil {
+	return v.apply(ctx, api, plan)
+}
+
+// apply executes a plan once its revocations are recorded, and closes connections even if a later write of the plan fails.
+func (v *visit) apply(ctx context.Context, api observe.Broker, planned users.Plan) (*status.Problem, error) {
+	if v.recordRevocations(planned) {
+		v.again(reconciler.CacheDelay)
+		if v.drifted() { // the next reconcile recognises drift by this reason
+			return &status.Problem{Reason: v1alpha1.ReasonReady}, nil
+		}
+		return &status.Problem{Reason: v1alpha1.ReasonPending, Message: "the revocation is recorded before it is applied"}, nil
+	}
+	plan, err := v.act(ctx, api, planned)
+	if err = cmp.Or(err, v.closeRevoked(ctx, api, planned, plan)); err != nil {
 		return nil, err
 	}
 	if len(plan.MissingVHosts) > 0 {
@@ -170,13 +184,19 @@ func (v *visit) act(ctx context.Context, api observe.Broker, plan users.Plan) (u
 	return plan, nil
 }
 
+// drifted reports whether a difference arose in the broker, and not from the spec or a Secret.
+func (v *visit) drifted() bool {
+	last := v.object.Status
+	return last.On(v.target.Key).Reason == v1alpha1.ReasonReady && last.ObservedGeneration == v.object.Generation && !v.secretsChanged
+}
+
 // announce reports writes in an event at once, because the status write may fail.
 func (v *visit) announce(plan users.Plan) {
 	if len(plan.Actions) == 0 {
 		return
 	}
-	kind, reason, last := corev1.EventTypeNormal, "UserWritten", v.object.Status
-	if last.On(v.target.Key).Reason == v1alpha1.ReasonReady && last.ObservedGeneration == v.object.Generation && !v.secretsChanged {
+	kind, reason := corev1.EventTypeNormal, "UserWritten"
+	if v.drifted() && !v.in.OnlyNewVHosts(plan.Actions) {
 		kind, reason = corev1.EventTypeWarning, "DriftCorrected"
 	}
 	v.Events.Eventf(v.object, nil, kind, reason, string(plan.Actions[0].Verb), "%s",

@@ -6,7 +6,9 @@ import "context"
 type User struct {
 	Name     string
 	Password string
-	Tags     []string
+	// Hash is written instead of Password by PutUserHash.
+	Hash string
+	Tags []string
 }
 
 // Administrator is the tag of users who may do all.

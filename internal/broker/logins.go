@@ -2,6 +2,7 @@ package broker
 
 import (
 	"context"
+	"encoding/base64"
 	"fmt"
 )
 
@@ -18,7 +19,9 @@ type TopicPermission struct {
 // Login is a user with everything that the broker stores for it.
 type Login struct {
 	// Hash of the password in base64, with its salt; "" if the user has no password.
-	Hash             string
+	Hash string
+	// Hashing is the module with which the broker checks a password against Hash; "" if it was not reported.
+	Hashing          string
 	Tags             []string
 	Permissions      []Permission
 	TopicPermissions []TopicPermission
@@ -30,6 +33,10 @@ type Login struct {
 type LoginStore interface {
 	// Logins returns all users by name, in three requests.
 	Logins(ctx context.Context) (map[string]Login, error)
+	// PutUserHash is PutUser with the hash of a password. An empty hash leaves the user without a password.
+	PutUserHash(ctx context.Context, user User) error
+	// UserConnections lists the connections of a user, without their state. It needs no statistics, and does not lag behind as they do.
+	UserConnections(ctx context.Context, user string) ([]Connection, error)
 	// PutPermission and PutTopicPermission return an error of kind Invalid for a missing user or vhost, and for an invalid expression.
 	PutPermission(ctx context.Context, user string, permission Permission) error
 	// A missing exchange is an error of kind NotFound on RabbitMQ 4.3, and none on 3.10.
@@ -47,6 +54,7 @@ type LoginVerb string
 const (
 	CreateVHost           LoginVerb = "CreateVHost"
 	PutUser               LoginVerb = "PutUser"
+	PutUserHash           LoginVerb = "PutUserHash"
 	PutPermission         LoginVerb = "PutPermission"
 	DeletePermission      LoginVerb = "DeletePermission"
 	PutTopicPermission    LoginVerb = "PutTopicPermission"
@@ -64,8 +72,25 @@ type LoginAction struct {
 	// CreateExchange declares the exchange of PutTopicPermission if the broker requires it.
 	CreateExchange bool
 	Limit          Limit
+	// Revokes is the vhost in which the write takes access away, EveryVHost, or "" for none.
+	Revokes string
 	// Why describes the difference that the write removes.
 	Why string
+}
+
+// EveryVHost stands for all vhosts in a revocation.
+const EveryVHost = "*"
+
+// HashingOf returns the broker's module for a salted hash in base64, which follows from its length; "" if it is no such hash.
+func HashingOf(hash string) string {
+	const salt = 4
+	decoded, err := base64.StdEncoding.Strict().DecodeString(hash)
+	if err != nil {
+		return ""
+	}
+	return map[int]string{
+		salt + 16: "rabbit_password_hashing_md5", salt + 32: "rabbit_password_hashing_sha256", salt + 64: "rabbit_password_hashing_sha512",
+	}[len(decoded)]
 }
 
 // SendLogin executes one action on a user.
@@ -75,6 +100,8 @@ func SendLogin(ctx context.Context, api Client, user User, a LoginAction) error 
 		return api.PutVHost(ctx, a.Permission.VHost)
 	case PutUser:
 		return api.PutUser(ctx, user)
+	case PutUserHash:
+		return api.PutUserHash(ctx, user)
 	case PutPermission:
 		return api.PutPermission(ctx, user.Name, a.Permission)
 	case DeletePermission:

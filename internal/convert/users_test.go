@@ -47,7 +47,7 @@ func TestUsers(t *testing.T) {
 		{name: "topic permission alone", input: imported + topic + vhost, want: []string{"has no effect", "none creates it"}, never: "topicPermissions"},
 		{name: "two permissions", input: imported + permission("p", byReference) + permission("q", byReference), blocked: true, want: []string{"remove one"}},
 		{name: "locked out", input: user("shop", "limits: {connections: 0}", ""), blocked: true, want: []string{"spec.limits.users"}},
-		{name: "unknown tag", input: user("shop", "tags: [root]", ""), blocked: true, want: []string{"the API server would reject it"}},
+		{name: "invalid tag", input: user("shop", "tags: [a b]", ""), blocked: true, want: []string{"the API server would reject it"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			result, output := converted(t, documentsOf(t, cluster("")+c.input), Options{})

@@ -7,7 +7,6 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/definitions"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/status"
@@ -112,9 +111,11 @@ func foreign(in Input) *status.Problem {
 		return &status.Problem{Reason: v1alpha1.ReasonForeignUser, Message: fmt.Sprintf(
 			"the broker has a user %q that this object did not create, and %s", in.Object.Username(), detail)}
 	}
-	switch knows := definitions.IsHashOf(in.Password, in.Have.Hash); {
+	switch knows := in.samePassword(); {
 	case in.local() && in.Object.Spec.Adopt:
 		return nil
+	case !in.local() && !KnowsPassword(in.Object): // a hash, or the lack of one, does not prove that the user is this namespace's
+		return conflict("only its password can adopt it from another namespace: choose another username, or use password.secretRef")
 	case in.local() && !knows:
 		return conflict("its password differs: choose another username, supply its password with password.secretRef, or set adopt: true to overwrite it")
 	case !knows:

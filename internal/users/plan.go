@@ -21,8 +21,8 @@ type Input struct {
 	Administrators []string
 	// Rivals are the other WorkloadUsers with the same username, on any cluster.
 	Rivals []*v1alpha1.WorkloadUser
-	// Password that the user is to have.
-	Password string
+	// Password that the user is to have, or else its Hash. Both are empty with password.none.
+	Password, Hash string
 	// Have is the broker's user, or nil, and VHosts are the broker's vhosts.
 	Have   *broker.Login
 	VHosts []string
@@ -47,7 +47,7 @@ type Plan struct {
 func PlanOf(in Input) Plan {
 	u := in.Object
 	tags, rejected := in.tags()
-	plan := Plan{User: broker.User{Name: u.Username(), Password: in.Password, Tags: append(tags, Marker(u))}, RejectedTag: rejected}
+	plan := Plan{User: broker.User{Name: u.Username(), Password: in.Password, Hash: in.Hash, Tags: append(tags, Marker(u))}, RejectedTag: rejected}
 	var have broker.Login
 	if in.Have != nil {
 		have = *in.Have
@@ -68,15 +68,40 @@ func PlanOf(in Input) Plan {
 			want.TopicPermissions = append(want.TopicPermissions, broker.TopicPermission{VHost: v.Name, Exchange: t.Exchange, Write: t.Write, Read: t.Read})
 		}
 	}
+	want.Permissions = append(want.Permissions, in.otherVHosts()...)
 	connections, limited := have.Limits[broker.MaxConnections]
 	plan.LockedOut = limited && connections == 0
 	grant, revoke := permissions(want.Permissions, have.Permissions)
 	restrict, release := topicPermissions(want.TopicPermissions, have.TopicPermissions)
 	for i, a := range restrict {
 		restrict[i].CreateExchange = createsExchange(u, a.Topic)
+		restrict[i].Revokes = topicRevokes(a.Topic, have)
 	}
-	plan.Actions = slices.Concat(revoke, account(plan.User, in.Have), limits(in, have.Limits, plan.LockedOut), create, restrict, grant, release)
+	plan.Actions = slices.Concat(revoke, in.account(plan.User), limits(in, have.Limits, plan.LockedOut), create, restrict, grant, release)
 	return plan
+}
+
+// otherVHosts are the permissions of allVHosts.
+func (in Input) otherVHosts() (out []broker.Permission) {
+	spec := in.Object.Spec
+	if spec.AllVHosts == nil {
+		return nil
+	}
+	p := spec.AllVHosts.Permissions
+	for _, name := range in.VHosts {
+		if !slices.ContainsFunc(spec.VHosts, func(v v1alpha1.UserVHost) bool { return v.Name == name }) {
+			out = append(out, broker.Permission{VHost: name, Configure: p.Configure, Write: p.Write, Read: p.Read})
+		}
+	}
+	return out
+}
+
+// OnlyNewVHosts reports whether the actions do nothing but extend allVHosts to vhosts in which the user has no permissions yet.
+func (in Input) OnlyNewVHosts(actions []broker.LoginAction) bool {
+	return in.Object.Spec.AllVHosts != nil && in.Have != nil && !slices.ContainsFunc(actions, func(a broker.LoginAction) bool {
+		return a.Verb != broker.PutPermission ||
+			slices.ContainsFunc(in.Have.Permissions, func(p broker.Permission) bool { return p.VHost == a.Permission.VHost })
+	})
 }
 
 func createsExchange(u *v1alpha1.WorkloadUser, p broker.TopicPermission) bool {
@@ -109,30 +134,59 @@ func (p Plan) Differences() string {
 	return strings.Join(words, "; ")
 }
 
-func account(want broker.User, have *broker.Login) []broker.LoginAction {
-	var why string
+// KnowsPassword reports whether the operator has the user's password, as opposed to its hash or none.
+func KnowsPassword(u *v1alpha1.WorkloadUser) bool {
+	return u.Spec.Password.HashSecretRef == nil && !u.Spec.Password.None
+}
+
+// samePassword compares the spec with the broker's user, which must exist.
+func (in Input) samePassword() bool {
+	if KnowsPassword(in.Object) {
+		return definitions.IsHashOf(in.Password, in.Have.Hash)
+	}
+	return in.Hash == in.Have.Hash && (in.Hash == "" || in.Have.Hashing == "" || in.Have.Hashing == broker.HashingOf(in.Hash))
+}
+
+func (in Input) account(want broker.User) []broker.LoginAction {
+	put := broker.LoginAction{Verb: broker.PutUser}
+	if !KnowsPassword(in.Object) {
+		put.Verb = broker.PutUserHash
+	}
 	switch {
-	case have == nil:
-		why = "the user is missing"
-	case !definitions.IsHashOf(want.Password, have.Hash):
-		why = "the password differs"
-	case !slices.Equal(slices.Sorted(slices.Values(want.Tags)), slices.Sorted(slices.Values(have.Tags))):
-		why = "the tags differ"
+	case in.Have == nil:
+		put.Why = "the user is missing"
+	case !in.samePassword():
+		put.Why = "the password differs"
+	case !slices.Equal(slices.Sorted(slices.Values(want.Tags)), slices.Sorted(slices.Values(in.Have.Tags))):
+		put.Why = "the tags differ"
 	default:
 		return nil
 	}
-	return []broker.LoginAction{{Verb: broker.PutUser, Why: why}}
+	if in.Have != nil && losesTag(want.Tags, in.Have.Tags) {
+		put.Revokes = broker.EveryVHost
+	}
+	return []broker.LoginAction{put}
 }
 
 func permissions(want, have []broker.Permission) (put, remove []broker.LoginAction) {
+	unwanted := map[string]broker.Permission{}
+	for _, p := range have {
+		unwanted[p.VHost] = p
+	}
 	for _, p := range want {
-		if !slices.Contains(have, p) {
-			put = append(put, broker.LoginAction{Verb: broker.PutPermission, Permission: p, Why: fmt.Sprintf("the permissions in vhost %q differ", p.VHost)})
+		was, exists := unwanted[p.VHost]
+		if delete(unwanted, p.VHost); exists && was == p {
+			continue
 		}
+		a := broker.LoginAction{Verb: broker.PutPermission, Permission: p, Why: fmt.Sprintf("the permissions in vhost %q differ", p.VHost)}
+		if !covers(p.Configure, was.Configure) || !covers(p.Write, was.Write) || !covers(p.Read, was.Read) {
+			a.Revokes = p.VHost
+		}
+		put = append(put, a)
 	}
 	for _, p := range have {
-		if !slices.ContainsFunc(want, func(w broker.Permission) bool { return w.VHost == p.VHost }) {
-			remove = append(remove, broker.LoginAction{Verb: broker.DeletePermission, Permission: p,
+		if _, found := unwanted[p.VHost]; found {
+			remove = append(remove, broker.LoginAction{Verb: broker.DeletePermission, Permission: p, Revokes: p.VHost,
 				Why: fmt.Sprintf("the permissions in vhost %q are not in the spec", p.VHost)})
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/status"
@@ -61,6 +62,24 @@ func PasswordFrom(ref v1alpha1.PasswordReference, source *corev1.Secret) (string
 		return fault("has a line break, a control character or invalid UTF-8 in the password: write it as plain text (echo -n)")
 	default:
 		return string(password), nil
+	}
+}
+
+// HashFrom reads the hash from the Secret of password.hashSecretRef, which is nil if it does not exist.
+func HashFrom(ref v1alpha1.PasswordHashReference, source *corev1.Secret) (string, *status.Problem) {
+	fault := func(text string) (string, *status.Problem) {
+		return "", &status.Problem{Reason: v1alpha1.ReasonSecretMissing, Message: "Secret " + ref.Name + " of password.hashSecretRef " + text}
+	}
+	if source == nil {
+		return fault("does not exist: create it in this namespace")
+	}
+	switch hash := strings.Join(strings.Fields(string(source.Data[ref.Key])), ""); { // base64 tools wrap lines
+	case hash == "":
+		return fault("has no value for the key " + ref.Key + ": add it, or set password.hashSecretRef.key or password.none")
+	case broker.HashingOf(hash) == "":
+		return fault("has no salted SHA-256, SHA-512 or MD5 hash in base64: use password_hash of a definitions export")
+	default:
+		return hash, nil
 	}
 }
 
@@ -170,6 +189,11 @@ func updated(u *v1alpha1.WorkloadUser, have, want *corev1.Secret) *corev1.Secret
 
 func secrets(u *v1alpha1.WorkloadUser, password string, endpoints []Endpoint) []*corev1.Secret {
 	login := map[string]string{desired.KeyAdminUser: u.Username(), desired.KeyAdminPassword: password}
+	userinfo := url.UserPassword(u.Username(), password)
+	if !KnowsPassword(u) {
+		delete(login, desired.KeyAdminPassword)
+		userinfo = nil
+	}
 	binding := map[string]string{"type": "rabbitmq", "provider": "rabbitmq"}
 	if len(u.Spec.VHosts) > 0 {
 		binding["virtual-host"] = u.Spec.VHosts[0].Name
@@ -179,7 +203,7 @@ func secrets(u *v1alpha1.WorkloadUser, password string, endpoints []Endpoint) []
 		if len(e.Admin.Data["host"]) == 0 {
 			continue
 		}
-		addressed := secret(u, stem(u, e.Cluster)+bindingSuffix, login, binding, e.address(url.UserPassword(u.Username(), password), binding["virtual-host"]))
+		addressed := secret(u, stem(u, e.Cluster)+bindingSuffix, login, binding, e.address(userinfo, binding["virtual-host"]))
 		if addressed.Name == out[0].Name {
 			out[0] = addressed
 		} else {

@@ -2,6 +2,7 @@ package broker_test
 
 import (
 	"context"
+	"encoding/base64"
 	"maps"
 	"slices"
 	"testing"
@@ -57,6 +58,18 @@ func testPermissions(t *testing.T, s *subject) {
 		!slices.Equal(got.Permissions, []broker.Permission{permission}) || !slices.Equal(got.TopicPermissions, []broker.TopicPermission{kept}) ||
 		!maps.Equal(got.Limits, map[string]int{broker.MaxChannels: 7}) {
 		t.Errorf("after a new password the user is %+v", got)
+	}
+
+	const hashSize = 4 + 64
+	for _, hash := range []string{base64.StdEncoding.EncodeToString(make([]byte, hashSize)), ""} {
+		must(t, api.PutUserHash(ctx, broker.User{Name: user.Name, Hash: hash, Tags: []string{"team:a"}}))
+		if got := login(); got.Hash != hash || (hash != "" && got.Hashing != "rabbit_password_hashing_sha512") ||
+			!slices.Equal(got.Tags, []string{"team:a"}) || len(got.Permissions) != 1 || len(got.Limits) != 1 {
+			t.Errorf("with the hash %q the user is %+v", hash, got)
+		}
+	}
+	if open, err := api.UserConnections(ctx, user.Name); err != nil || len(open) > 0 {
+		t.Errorf("the user has the connections %v: %v", open, err)
 	}
 
 	must(t, api.DeletePermission(ctx, user.Name, vhost))

@@ -33,6 +33,9 @@ const (
 func TestAWorkloadUserOnRealBrokers(t *testing.T) {
 	ctx := t.Context()
 	both, program := userClusters(t)
+	t.Run("revocation", func(t *testing.T) { testRevocation(t, both) })
+	t.Run("without a known password", func(t *testing.T) { testHashAndNoPassword(t, both) })
+	t.Run("all vhosts", func(t *testing.T) { testAllVHosts(t, both) })
 	u := &v1alpha1.WorkloadUser{ObjectMeta: metav1.ObjectMeta{Namespace: userNamespace, Name: "shop"}, Spec: v1alpha1.WorkloadUserSpec{
 		ClusterSelector: &v1alpha1.ClusterSelector{WorkloadClass: "runtime"}, TopologyOperatorSecret: true,
 		Tags:   []v1alpha1.UserTag{v1alpha1.TagManagement},
@@ -194,11 +197,15 @@ func unless(holds bool, failure string) error {
 }
 
 func (c *cluster) login(password, vhost string) (*amqp.Connection, error) {
+	return c.loginAs("shop", password, vhost)
+}
+
+func (c *cluster) loginAs(user, password, vhost string) (*amqp.Connection, error) {
 	at, err := url.Parse(c.amqp(0, vhost))
 	if err != nil {
 		return nil, err
 	}
-	at.User = url.UserPassword("shop", password)
+	at.User = url.UserPassword(user, password)
 	return amqp.Dial(at.String())
 }
 

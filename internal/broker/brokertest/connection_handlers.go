@@ -27,6 +27,15 @@ func (s *Server) listConnections(exchange) (reply, *refusal) {
 	return reply{http.StatusOK, map[string]any{"items": items, "page": 1, "page_count": 1, "total_count": len(items)}}, nil
 }
 
+// listUserConnections is GET /api/connections/username/{user}.
+func (s *Server) listUserConnections(r exchange) (reply, *refusal) {
+	items := []map[string]string{}
+	if of, has := s.clients[r.names[1]]; has {
+		items = append(items, map[string]string{"name": r.names[1] + " 1", "user": r.names[1], "vhost": of.vhost})
+	}
+	return reply{http.StatusOK, items}, nil
+}
+
 // disconnect is DELETE /api/connections/username/{user}. It is a success for users who have none, and for those who do not exist.
 func (s *Server) disconnect(r exchange) (reply, *refusal) {
 	if of, has := s.clients[r.names[1]]; has {

@@ -98,6 +98,7 @@ func (s *Server) actions() []action {
 		{http.MethodGet, "bindings", s.ofAllVHosts(s.listBindings)},
 		{http.MethodGet, "vhosts/*/channels", s.listChannels},
 		{http.MethodDelete, "connections/username/*", s.disconnect},
+		{http.MethodGet, "connections/username/*", s.listUserConnections},
 	}
 }
 

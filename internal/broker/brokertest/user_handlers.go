@@ -104,7 +104,11 @@ func (s *Server) getUser(r exchange) (reply, *refusal) {
 }
 
 func (s *Server) putUser(r exchange) (reply, *refusal) {
-	var body struct{ Tags, Password *string }
+	var body struct {
+		Tags, Password *string
+		Hash           string `json:"password_hash"`
+		Hashing        string `json:"hashing_algorithm"`
+	}
 	if err := json.NewDecoder(r.Body).Decode(&body); err != nil || body.Tags == nil {
 		return reply{}, badRequest("key_missing")
 	}
@@ -117,6 +121,8 @@ func (s *Server) putUser(r exchange) (reply, *refusal) {
 	delete(s.imported.hashes, r.names[0])
 	if body.Password != nil {
 		s.imported.hashes[r.names[0]] = map[string]any{"password_hash": hashOf("salt", *body.Password)}
+	} else if body.Hash != "" {
+		s.imported.hashes[r.names[0]] = map[string]any{"password_hash": body.Hash, "hashing_algorithm": body.Hashing}
 	}
 	return reply{status: status}, nil
 }

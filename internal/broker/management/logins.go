@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net/http"
 	"strings"
 
 	rabbithole "github.com/michaelklishin/rabbit-hole/v2"
@@ -46,8 +47,9 @@ func (c *client) bareLogins(ctx context.Context) (map[string]broker.Login, error
 	const op = "list users"
 	var replies []struct {
 		userReply
-		Hash   string          `json:"password_hash"`
-		Limits json.RawMessage `json:"limits"`
+		Hash    string          `json:"password_hash"`
+		Hashing json.RawMessage `json:"hashing_algorithm"`
+		Limits  json.RawMessage `json:"limits"`
 	}
 	if err := c.get(ctx, op, at("users"), nil, &replies); err != nil {
 		return nil, err
@@ -55,6 +57,9 @@ func (c *client) bareLogins(ctx context.Context) (map[string]broker.Login, error
 	logins := make(map[string]broker.Login, len(replies))
 	for _, reply := range replies {
 		login := broker.Login{Hash: reply.Hash, Tags: tags(reply.Tags)}
+		if hashing := optionalName(reply.Hashing); hashing != nil {
+			login.Hashing = *hashing
+		}
 		if len(reply.Limits) > len("[]") { // the broker writes an empty table as [] or {}
 			if err := decode(op, reply.Limits, &login.Limits); err != nil {
 				return nil, err
@@ -63,6 +68,36 @@ func (c *client) bareLogins(ctx context.Context) (map[string]broker.Login, error
 		logins[reply.Name] = login
 	}
 	return logins, nil
+}
+
+// PutUserHash implements broker.LoginStore. rabbit-hole would omit an empty hash, which is another request.
+func (c *client) PutUserHash(ctx context.Context, user broker.User) error {
+	op := fmt.Sprintf("put user %q", user.Name)
+	body := map[string]string{"password_hash": user.Hash, "tags": strings.Join(user.Tags, ",")}
+	if hashing := broker.HashingOf(user.Hash); hashing != "" {
+		body["hashing_algorithm"] = hashing
+	} else if user.Hash != "" {
+		return refused(op, "the password hash is not one of RabbitMQ")
+	}
+	_, err := c.do(ctx, call{op: op, method: http.MethodPut, path: at("users").named(user.Name), body: body})
+	return err
+}
+
+// UserConnections implements broker.LoginStore.
+func (c *client) UserConnections(ctx context.Context, user string) ([]broker.Connection, error) {
+	var replies []struct {
+		Name  string `json:"name"`
+		VHost string `json:"vhost"`
+	}
+	op := fmt.Sprintf("list the connections of user %q", user)
+	if err := c.get(ctx, op, at("connections", "username").named(user), nil, &replies); err != nil {
+		return nil, err
+	}
+	out := make([]broker.Connection, len(replies))
+	for i, reply := range replies {
+		out[i] = broker.Connection{Name: reply.Name, User: user, VHost: reply.VHost}
+	}
+	return out, nil
 }
 
 // PutPermission implements broker.LoginStore.

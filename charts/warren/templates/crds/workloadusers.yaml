@@ -71,6 +71,32 @@ spec:
                   Adopt takes over an existing user of this name that differs from the spec, and overwrites it. On a cluster in another namespace
                   the password must match, and the user must not be an administrator. A user that equals the spec is always adopted.
                 type: boolean
+              allVHosts:
+                description: AllVHosts gives access to every vhost that vhosts does
+                  not list. A new vhost is covered within one poll interval.
+                properties:
+                  permissions:
+                    description: Permissions in each vhost. Empty ones let a user
+                      with the tag monitoring list the vhost's objects, without access
+                      to messages.
+                    properties:
+                      configure:
+                        description: Configure matches what the user can declare and
+                          delete.
+                        maxLength: 1024
+                        type: string
+                      read:
+                        description: Read matches the queues that the user can consume
+                          from and purge, and the sources of its bindings.
+                        maxLength: 1024
+                        type: string
+                      write:
+                        description: Write matches the exchanges that the user can
+                          publish to, and the destinations of its bindings.
+                        maxLength: 1024
+                        type: string
+                    type: object
+                type: object
               clusterRef:
                 description: ClusterRef names one WorkloadCluster. A cluster in another
                   namespace must list this namespace in access.userNamespaces.
@@ -149,6 +175,29 @@ spec:
                 description: Password selects the source of the password. By default
                   the operator generates one.
                 properties:
+                  hashSecretRef:
+                    description: |-
+                      HashSecretRef names a Secret in this namespace that holds RabbitMQ's salted hash of the password, in base64 as in a definitions
+                      export: SHA-256, SHA-512 or MD5. The published Secrets then have no password.
+                    properties:
+                      key:
+                        default: passwordHash
+                        description: Key that holds the hash.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                      name:
+                        description: Name of the Secret.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                    required:
+                    - name
+                    type: object
+                  none:
+                    description: None creates a user without a password, for clients
+                      that log in with a certificate.
+                    type: boolean
                   rotation:
                     description: Rotation generates a new password whenever it is
                       set to a new value, such as a date. Open connections are not
@@ -180,24 +229,31 @@ spec:
                 - message: 'rotation applies to a generated password: with secretRef,
                     change that Secret instead'
                   rule: '!(has(self.secretRef) && has(self.rotation))'
+                - message: 'hashSecretRef cannot be combined with secretRef or rotation:
+                    remove one of them'
+                  rule: '!has(self.hashSecretRef) || !(has(self.secretRef) || has(self.rotation))'
+                - message: 'none cannot be combined with secretRef, hashSecretRef
+                    or rotation: remove one of them'
+                  rule: '!self.?none.orValue(false) || !(has(self.secretRef) || has(self.hashSecretRef)
+                    || has(self.rotation))'
               paused:
                 description: Paused stops writes to the brokers and the Secrets. It
                   does not block a deletion.
                 type: boolean
               tags:
                 description: |-
-                  Tags of the user. On a cluster in another namespace, administrator and impersonator are rejected, and policymaker also needs
-                  access.policyNamespaces.
+                  Tags of the user: management, policymaker, monitoring, administrator, impersonator, or custom ones. On a cluster in another
+                  namespace, administrator and impersonator are rejected, and policymaker also needs access.policyNamespaces.
                 items:
-                  description: UserTag is a RabbitMQ user tag.
-                  enum:
-                  - management
-                  - policymaker
-                  - monitoring
-                  - administrator
-                  - impersonator
+                  description: 'UserTag is a RabbitMQ user tag: printable ASCII without
+                    spaces, commas, quotes and backslashes.'
+                  maxLength: 128
+                  pattern: ^[\x21\x23-\x2b\x2d-\x5b\x5d-\x7e]+$
                   type: string
-                maxItems: 5
+                  x-kubernetes-validations:
+                  - message: tags that begin with warren- are reserved for the operator
+                    rule: '!self.startsWith(''warren-'')'
+                maxItems: 16
                 type: array
                 x-kubernetes-list-type: set
               topologyOperatorSecret:
@@ -216,8 +272,9 @@ spec:
                 - message: the management API cannot address this name
                   rule: self != '.' && self != '..'
               vhosts:
-                description: VHosts that the user can access. Permissions in other
-                  vhosts are removed.
+                description: |-
+                  VHosts that the user can access. Permissions in other vhosts are removed, unless allVHosts is set. Removing or
+                  narrowing access closes the connections that had it.
                 items:
                   description: UserVHost is a user's access to one vhost.
                   properties:
@@ -315,7 +372,12 @@ spec:
             - message: 'topologyOperatorSecret needs access to the management API:
                 add the tag management'
               rule: '!has(self.topologyOperatorSecret) || !self.topologyOperatorSecret
-                || has(self.tags) && self.tags.exists(t, t != ''impersonator'')'
+                || has(self.tags) && self.tags.exists(t, t in [''management'', ''policymaker'',
+                ''monitoring'', ''administrator''])'
+            - message: 'topologyOperatorSecret needs the password itself: remove password.hashSecretRef
+                or password.none'
+              rule: '!self.?topologyOperatorSecret.orValue(false) || !(self.?password.?hashSecretRef.hasValue()
+                || self.?password.?none.orValue(false))'
           status:
             default:
               observedGeneration: 0
@@ -427,6 +489,31 @@ spec:
                   this status describes.
                 format: int64
                 type: integer
+              revocations:
+                description: Revocations lists the connections that still have to
+                  be closed. They are recorded before the access is revoked.
+                items:
+                  description: UserRevocation selects the user's connections on one
+                    cluster.
+                  properties:
+                    cluster:
+                      description: Cluster is the namespace/name of the WorkloadCluster.
+                      type: string
+                    vhosts:
+                      description: VHosts of the connections; "*" stands for all.
+                      items:
+                        type: string
+                      maxItems: 32
+                      type: array
+                      x-kubernetes-list-type: atomic
+                  required:
+                  - cluster
+                  - vhosts
+                  type: object
+                type: array
+                x-kubernetes-list-map-keys:
+                - cluster
+                x-kubernetes-list-type: map
               username:
                 description: Username in RabbitMQ.
                 type: string
