@@ -92,6 +92,13 @@ func TestWorkloadClusterSchema(t *testing.T) {
 		{"rotation of another Secret's password", func(c *v1alpha1.WorkloadCluster) {
 			c.Spec.Admin = &v1alpha1.AdminSpec{SecretRef: &v1alpha1.LocalSecretReference{Name: "vault"}, Rotation: "1"}
 		}, "rotation cannot be set with secretRef"},
+		{"ownership", func(c *v1alpha1.WorkloadCluster) { c.Spec.Storage.Ownership = v1alpha1.OwnershipInitContainer }, ""},
+		{"ownership for the platform's user", func(c *v1alpha1.WorkloadCluster) {
+			c.Spec.Storage.Ownership, c.Spec.Pod.RunAs = v1alpha1.OwnershipInitContainer, v1alpha1.RunAsPlatform
+		}, "gives the volume to user 999"},
+		{"ownership without a volume", func(c *v1alpha1.WorkloadCluster) {
+			c.Spec.Storage.Ownership, c.Spec.Storage.Ephemeral = v1alpha1.OwnershipInitContainer, true
+		}, "is not needed with storage.ephemeral"},
 		{"limits", func(c *v1alpha1.WorkloadCluster) {
 			c.Spec.Limits = &v1alpha1.LimitsSpec{Users: []v1alpha1.UserLimits{{Name: "app", MaxChannels: ptr(int32(0))}}}
 		}, ""},

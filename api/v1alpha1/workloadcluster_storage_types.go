@@ -2,6 +2,16 @@ package v1alpha1
 
 import "k8s.io/apimachinery/pkg/api/resource"
 
+// VolumeOwnership selects how a volume becomes writable for RabbitMQ.
+// +kubebuilder:validation:Enum=FSGroup;InitContainer
+type VolumeOwnership string
+
+// The ways to make a volume writable.
+const (
+	OwnershipFSGroup       VolumeOwnership = "FSGroup"
+	OwnershipInitContainer VolumeOwnership = "InitContainer"
+)
+
 // StorageStatus is the observed state of the data volumes.
 type StorageStatus struct {
 	// ClassName is the StorageClass of the volumes. It cannot change.

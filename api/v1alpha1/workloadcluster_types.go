@@ -16,6 +16,7 @@ import (
 // +kubebuilder:validation:XValidation:rule="!has(self.erlang) || !has(self.erlang.schedulers) || !has(self.erlang.schedulers.mode) || self.erlang.schedulers.mode != 'Auto' || !has(self.resources) || !has(self.resources.unlimited) || !('CPU' in self.resources.unlimited)",message="erlang.schedulers.mode Auto requires a CPU limit: remove CPU from resources.unlimited, or set mode Fixed"
 // +kubebuilder:validation:XValidation:rule="has(self.adopt) == has(oldSelf.adopt)",message="adopt cannot be added or removed: the names of pods and volumes depend on it; to abandon an adoption, delete the WorkloadCluster"
 // +kubebuilder:validation:XValidation:rule="!has(self.adopt) || !has(self.storage) || !has(self.storage.ephemeral) || !self.storage.ephemeral",message="adopt needs volumes: remove storage.ephemeral"
+// +kubebuilder:validation:XValidation:rule="self.?storage.?ownership.orValue('FSGroup') != 'InitContainer' || self.?pod.?runAs.orValue('Default') != 'Platform'",message="storage.ownership InitContainer gives the volume to user 999, which pod.runAs Platform does not use: remove one of them"
 type WorkloadClusterSpec struct {
 	// WorkloadClass names the workload class that this cluster serves, such as "runtime" or "worker". It is set as a label on all of the
 	// cluster's objects. Immutable.
@@ -324,6 +325,7 @@ type ResourceRequests struct {
 // +kubebuilder:validation:XValidation:rule="(has(self.ephemeral) && self.ephemeral) == (has(oldSelf.ephemeral) && oldSelf.ephemeral)",message="storage.ephemeral is immutable, because nodes keep the kind of storage that they were created with; create a second WorkloadCluster and move the queues"
 // +kubebuilder:validation:XValidation:rule="!has(self.ephemeral) || !self.ephemeral || !has(oldSelf.size) || has(self.size) && quantity(self.size).compareTo(quantity(oldSelf.size)) == 0",message="storage.size is immutable with storage.ephemeral, because every node would lose its data; create a second WorkloadCluster and move the queues"
 // +kubebuilder:validation:XValidation:rule="!has(self.ephemeral) || !self.ephemeral || !has(self.className)",message="storage.className cannot be set with storage.ephemeral, which uses no PersistentVolumeClaims: remove one of them"
+// +kubebuilder:validation:XValidation:rule="self.?ownership.orValue('FSGroup') != 'InitContainer' || !self.?ephemeral.orValue(false)",message="storage.ownership InitContainer is not needed with storage.ephemeral: remove it"
 type StorageSpec struct {
 	// Ephemeral stores the data of each RabbitMQ node in its pod, on the disk of the Kubernetes node. The data is lost whenever the pod is
 	// replaced, and the node recovers only what other nodes have. Use it only for clusters that can lose everything. More than one node
@@ -348,6 +350,12 @@ type StorageSpec struct {
 	// +kubebuilder:default=Retain
 	// +optional
 	DeletionPolicy DeletionPolicy `json:"deletionPolicy,omitempty"`
+
+	// Ownership selects how a volume becomes writable for RabbitMQ. With FSGroup, the default, Kubernetes does it. InitContainer is for
+	// storage that ignores fsGroup, such as NFS and hostPath: an init container runs as root and changes the owner of the files, so the
+	// namespace must admit the baseline Pod Security Standard. A change restarts the pods.
+	// +optional
+	Ownership VolumeOwnership `json:"ownership,omitempty"`
 }
 
 // DeletionPolicy specifies what happens to data when its owner is deleted.

@@ -201,7 +201,8 @@ func (r *Reconciler) mendLogin(ctx context.Context, s *state) (doing string, out
 	for i := range s.Jobs {
 		job := &s.Jobs[i]
 		if ended, failed := desired.JobEnd(job); job.Name == desired.ActionName(c.Name, action) && !ended.IsZero() && !failed {
-			return "Job " + job.Name + " reset them in the broker, without effect: check whether the broker uses another authentication backend (auth_backends)", false, nil
+			s.Admin.ResetInVain = true
+			return "Job " + job.Name + " reset them in the broker, without effect: check loopback_users and auth_backends", false, nil
 		}
 	}
 	waits, err := r.act(ctx, s, action)

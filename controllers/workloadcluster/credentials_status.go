@@ -12,6 +12,8 @@ type Admin struct {
 	Waits   string
 	// Mending says what is done about a broker that refuses those of the Secret; "" for nothing.
 	Mending string
+	// ResetInVain: a node has reset the password, and the broker still rejects the login.
+	ResetInVain bool
 }
 
 func credentialsInForce(in state) status.Verdict {

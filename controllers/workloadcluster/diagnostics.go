@@ -23,6 +23,7 @@ func (r *Reconciler) diagnostics(ctx context.Context, s *state) error {
 	s.Checks = tuning.Verify(s.Tuning.Searched(s.Search.Search), int(c.Spec.Nodes()), Tuning(c, s.Pods, s.Broker, s.Runtime))
 	s.HaveNodes, s.OfAnotherBuild = HaveNodes(s), desired.OfAnotherBuild(s.StatefulSet, r.Build)
 	s.BootFailure = observeBootFailure(ctx, r.Reader, s, s.Configuration, r.Now())
+	s.BootError = observeBootError(ctx, r.Reader, s, r.Now())
 	s.Ahead, s.Critical = r.lookAhead(ctx, s), r.QuorumCritical(ctx, s)
 	return nil
 }

@@ -45,7 +45,7 @@ func nodesReady(in state) status.Verdict {
 	ready := readyPods(in.Pods)
 	why, leaving := nextPod(next), in.Scale.Verb != "" && in.Scale.Verb != gate.ScaleRest
 	count := fmt.Sprintf("%d of %d nodes ready", ready, wanted)
-	switch faulty, silent := cmp.Or(waitingContainers(in.Pods), lapsedContainers(in.Pods)), silentHosts(in.Pods); {
+	switch faulty, silent := faultyContainers(in), silentHosts(in.Pods); {
 	case silent != "":
 		return status.No(v1alpha1.ReasonNodeDown, count+"; "+silent+why)
 	case ready < wanted && faulty != "":
@@ -113,6 +113,15 @@ func silentHosts(pods []corev1.Pod) string {
 		}
 	}
 	return strings.Join(out, "; ")
+}
+
+// faultyContainers describes the containers that do not become ready, and the boot error of a node among them.
+func faultyContainers(in state) string {
+	faulty := cmp.Or(waitingContainers(in.Pods), lapsedContainers(in.Pods))
+	if faulty == "" || in.BootError == "" {
+		return faulty + in.BootError
+	}
+	return faulty + "; " + in.BootError
 }
 
 // waitingContainers says why the first pod with a container that cannot run does not run.

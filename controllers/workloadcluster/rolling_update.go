@@ -10,6 +10,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/adoption"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/gate"
@@ -27,7 +29,7 @@ import (
 
 // rollingUpdate decides what may happen next to the pods, and does it.
 func (r *Reconciler) rollingUpdate(ctx context.Context, s *state) error {
-	view := ThroughUnready(ctx, r.Reader, *s)
+	view := throughUpdated(ctx, r.Reader, *ThroughUnready(ctx, r.Reader, *s))
 	facts := Rollout(view, len(s.changed) > 0, r.Now())
 	facts.Held, facts.HeldBy, facts.RolledBack = s.holds.Pods, s.holds.Cause, s.Configuration.TakenBack
 	if len(facts.Pods) < facts.Wanted && facts.Settled { // before that nobody tried to make them
@@ -69,14 +71,29 @@ func (r *Reconciler) carryOut(ctx context.Context, s *state, next gate.Decision)
 			return next, err
 		}
 	}
+	if next.SkipHook {
+		if edits, skipped := adoption.SkipHook(pod, r.Now()); !skipped {
+			next.Verb, next.Why = gate.Wait, "turning off the preStop hook of the previous operator, which would wait for a quorum that cannot exist"
+			return next, r.Writer.Edits(writelog.WithReason(ctx, next.Why), edits)
+		}
+	}
+	return r.restartPod(ctx, s, pod, next)
+}
+
+func (r *Reconciler) restartPod(ctx context.Context, s *state, pod *corev1.Pod, next gate.Decision) (gate.Decision, error) {
+	c := s.Object
+	var grace *int64
+	if adoption.PreviousPod(c, *pod) {
+		grace = adoption.GracePeriod(pod, s.StatefulSet.Spec.Template.Spec)
+	}
 	if next.Verb == gate.Replace {
-		if err := r.Writer.Replace(ctx, pod); err != nil {
+		if err := r.Writer.Replace(ctx, pod, grace); err != nil {
 			return next, err
 		}
 		r.Events.Eventf(c, pod, corev1.EventTypeNormal, "PodReplaced", "Replace", "%s", reconciler.Note("replaced pod "+pod.Name+": "+next.Why))
 		return next, nil
 	}
-	refused, err := r.Writer.Evict(ctx, pod)
+	refused, err := r.Writer.Evict(ctx, pod, grace)
 	switch {
 	case err != nil:
 		return next, err
@@ -94,6 +111,7 @@ func (r *Reconciler) carryOut(ctx context.Context, s *state, next gate.Decision)
 func Rollout(s *state, outdated bool, now time.Time) gate.Facts {
 	c := s.Object
 	out := gate.Facts{Wanted: int(c.Spec.Nodes()), Nodes: s.Broker.Nodes, BrokerSilent: silent(s.Broker)}
+	out.Namespace, out.LockedOut = c.Namespace, s.Admin.ResetInVain
 	for _, node := range c.Status.Nodes {
 		if node.Apart != "" {
 			out.Apart = append(out.Apart, desired.NodeName(c.Namespace, c.Name, node.Name))
@@ -103,15 +121,47 @@ func Rollout(s *state, outdated bool, now time.Time) gate.Facts {
 	if set == nil {
 		return out
 	}
+	out.Mirrors = mayHaveMirrors(set)
 	out.Wanted = min(out.Wanted, HaveNodes(s))
 	out.Settled = !outdated && set.Status.ObservedGeneration >= set.Generation && set.Status.UpdateRevision != ""
 	for i := range s.Pods {
 		node := desired.NodeName(c.Namespace, c.Name, s.Pods[i].Name)
 		pod := gate.PodOf(&s.Pods[i], node, set.Status.UpdateRevision, now)
-		pod.Latest = desired.UpToDate(set, &s.Pods[i])
+		pod.Latest, pod.Previous = desired.UpToDate(set, &s.Pods[i]), adoption.PreviousPod(c, s.Pods[i])
 		out.Pods = append(out.Pods, pod)
 	}
 	return out
+}
+
+// mayHaveMirrors needs no answer of the broker: a StatefulSet gets a release series without mirrored queues only when there are none.
+func mayHaveMirrors(set *appsv1.StatefulSet) bool {
+	version, err := broker.ParseVersion(set.Annotations[v1alpha1.AnnotationLine])
+	if err != nil {
+		return true
+	}
+	capabilities, err := broker.CapabilitiesOf(version)
+	return err != nil || capabilities.MirroredQueues
+}
+
+// throughUpdated asks an updated node directly when the client Service gives an error during a rolling update, because the update may be
+// what restores access. It returns a copy of the state, with that node's answer if there is one.
+func throughUpdated(ctx context.Context, r observe.Reader, s state) *state {
+	if s.Broker.Err == nil || s.StatefulSet == nil {
+		return &s
+	}
+	updated := slices.IndexFunc(s.Pods, func(p corev1.Pod) bool { return desired.UpToDate(s.StatefulSet, &p) && gate.Ready(&p) })
+	if updated < 0 || !slices.ContainsFunc(s.Pods, func(p corev1.Pod) bool { return !desired.UpToDate(s.StatefulSet, &p) }) {
+		return &s
+	}
+	target, err := nodeTarget(&s, s.Pods[updated].Name)
+	if err != nil {
+		return &s
+	}
+	defer r.Connector.Forget(target.Key)
+	if answer := brokerAt(ctx, r, target); answer.Err == nil {
+		s.through, s.Broker = s.Pods[updated].Name, answer
+	}
+	return &s
 }
 
 // ThroughUnready asks a node directly when no pod is ready, so that the client Service leads nowhere, and a pod has an outdated template.

@@ -66,6 +66,8 @@ type state struct {
 	Configuration desired.Configuration
 	BootFailure   BootFailure
 	Plugins       Plugins
+	// BootError is why a crashing node does not start, whatever its configuration; "" if unknown.
+	BootError string
 	// Rollout is what was decided on the pods, Scale on fewer nodes than there are, Spreading on the queues' use of them.
 	Rollout   gate.Decision
 	Scale     gate.ScaleDecision

@@ -316,7 +316,7 @@ reasons:
     - "See [failure modes](../operations/failure-modes.md)."
   NodeNotReady:
     - "A pod cannot run, or is no longer ready."
-    - "Check the pod's events and log."
+    - "Read the boot error in the message, and the pod's events and log. For a volume that is not writable, see [`storage.ownership`](../clusters/storage.md#storage-that-ignores-fsgroup)."
   NodeStopping:
     - "A node is [waiting to stop](../concepts/node-watchdog.md#the-prestop-hook)."
     - "Restore the other replicas of the named queues."

@@ -78,7 +78,7 @@ func (f Facts) giveBack() (edits []object.Edit) {
 // unlabel leaves the claims without an owner. A StatefulSet with the retention policy Delete takes them again.
 func (f Facts) unlabel() (edits []object.Edit) {
 	for i := range f.Pods {
-		edits = edit[object.Object](edits, &f.Pods[i], unmark)
+		edits = edit(edits, &f.Pods[i], func(after *corev1.Pod) { unmark(after); restoreHook(after) })
 	}
 	for i := range f.Claims {
 		edits = edit(edits, &f.Claims[i], func(after *corev1.PersistentVolumeClaim) {

@@ -18,11 +18,12 @@ import (
 const evictTime = 3 * time.Second
 
 // Evict asks for the eviction of exactly this pod, so that disruption budgets count. refused says why it may not go now.
-func (w Writer) Evict(ctx context.Context, pod *corev1.Pod) (refused string, err error) {
+// grace replaces the pod's grace period, unless it is nil.
+func (w Writer) Evict(ctx context.Context, pod *corev1.Pod, grace *int64) (refused string, err error) {
 	uid := pod.UID
 	eviction := &policyv1.Eviction{
 		ObjectMeta:    metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Name},
-		DeleteOptions: &metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &uid}},
+		DeleteOptions: &metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &uid}, GracePeriodSeconds: grace},
 	}
 	// The client itself tries again for as long as budgets that nobody has looked at yet are in the way.
 	limited, cancel := context.WithTimeout(ctx, evictTime)
@@ -52,10 +53,10 @@ func (w Writer) Make(ctx context.Context, obj object.Object) error {
 	return err
 }
 
-// Replace deletes exactly this pod, unless it has changed since it was seen.
-func (w Writer) Replace(ctx context.Context, pod *corev1.Pod) error {
+// Replace deletes exactly this pod, unless it has changed since it was seen. grace is as in Evict.
+func (w Writer) Replace(ctx context.Context, pod *corev1.Pod, grace *int64) error {
 	uid, version := pod.UID, pod.ResourceVersion
-	err := w.Client.Delete(ctx, pod, client.Preconditions{UID: &uid, ResourceVersion: &version})
+	err := w.Client.Delete(ctx, pod, client.Preconditions{UID: &uid, ResourceVersion: &version}, &client.DeleteOptions{GracePeriodSeconds: grace})
 	err = w.logged(ctx, "delete", pod, err)
 	if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
 		return fmt.Errorf("delete pod %s: %w", pod.Name, err)

@@ -78,7 +78,7 @@ func extraContainers(extra []v1alpha1.ExtraContainer) []corev1.Container {
 // podFaults says which additions to the pods collide with what Warren has there. A StatefulSet would be refused for most
 // of them, but only after the objects before it were applied.
 func podFaults(c *v1alpha1.WorkloadCluster) []string {
-	var faults []string
+	faults := ownershipFaults(c)
 	own := []string{DataVolume(c)}
 	if c.Spec.TLS != nil {
 		own = append(own, volumeCertificate)

@@ -87,6 +87,9 @@ func PinImage(in Input, wanted []object.Object, f ImageFacts) {
 		for _, containers := range [][]corev1.Container{set.Spec.Template.Spec.InitContainers, set.Spec.Template.Spec.Containers} {
 			containers[0].Image = pin.reference() // those of spec.pod follow, and keep their images
 		}
+		if setsOwnership(in.Cluster) { // that container precedes Warren's other init container
+			set.Spec.Template.Spec.InitContainers[1].Image = pin.reference()
+		}
 	}
 }
 

@@ -71,6 +71,10 @@ Kernel pid terminated (application_controller)
 	if got, want := Said("\nBOOT FAILED\n===========\nError during startup: {error,eaddrinuse}\n\nCrash dump\n"), "Error during startup: {error,eaddrinuse}"; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
+	const term = "BOOT FAILED\nError during startup: {error,\n    {cannot_create_mnesia_dir,\n    eacces}}\nCrash dump\n"
+	if got, want := Said(term), "Error during startup: {error,{cannot_create_mnesia_dir,eacces}}"; got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
 	if got := Said("2026-12-01 05:14:30.386843+00:00 [info] <0.1.0> all is well\n"); got != "" {
 		t.Errorf("%q", got)
 	}

@@ -45,10 +45,18 @@ type Decision struct {
 	Serves bool
 	// Unplugged: the others wait for a node that does not run all its plugins.
 	Unplugged bool
+	// SkipHook: the pod has the preStop hook of the previous operator, which would not end.
+	SkipHook bool
 }
 
 // Facts are all that a decision depends on.
 type Facts struct {
+	// Namespace of the pods, for commands.
+	Namespace string
+	// Mirrors: the nodes' version has mirrored queues, or is unknown.
+	Mirrors bool
+	// LockedOut: the broker rejects the operator's login, although the password was reset.
+	LockedOut bool
 	// Wanted number of nodes.
 	Wanted int
 	// Settled: the StatefulSet's controller has seen the template that is wanted.
@@ -84,6 +92,7 @@ func Next(f Facts) Decision {
 	case f.RolledBack && d.Verb == Evict:
 		d.Verb, d.Why = Wait, "it is not restarted until the rolled-back configuration is fixed"
 	}
+	d.SkipHook = f.skipsHook(d)
 	return d
 }
 
@@ -110,6 +119,9 @@ func (f Facts) nextPod() Decision {
 	if pod, why := f.notBack(); why != "" {
 		return d.wait(pod, why)
 	}
+	if f.BrokerSilent != "" {
+		return f.withoutHealth(d)
+	}
 	if why := f.brokerNotWell(); why != "" {
 		return d.wait("", why)
 	}
@@ -120,10 +132,16 @@ func (f Facts) nextPod() Decision {
 	next := f.candidate()
 	d.Pod = next.Name
 	if len(f.Pods) == 1 {
-		d.Verb, d.Serves, d.Why = next.removal(), true, "it is the only node, so clients must wait while it restarts"
-		return d
+		return d.restart(next, onlyNode)
 	}
 	return f.askQueues(d, next)
+}
+
+const onlyNode = "it is the only node, so clients must wait while it restarts"
+
+func (d Decision) restart(p Pod, why string) Decision {
+	d.Verb, d.Pod, d.Serves, d.Why = p.removal(), p.Name, true, why
+	return d
 }
 
 func (f Facts) replaceable(p Pod) bool {
@@ -151,16 +169,15 @@ func (p Pod) removal() Verb {
 func (f Facts) askQueues(d Decision, next Pod) Decision {
 	switch {
 	case f.QueuesSilent != "":
-		return d.wait(next.Name, "cannot check whether its node is quorum-critical: "+f.QueuesSilent)
+		return d.wait(next.Name, "cannot check whether its node is quorum-critical: "+f.QueuesSilent+f.byHand(next))
 	case !f.QueuesRead:
 		d.Verb, d.Why = AskQueues, "its node may be quorum-critical"
 		return d
 	}
 	if d.Holds = Needing(next.Node, f.Queues); len(d.Holds) > 0 {
-		return d.wait(next.Name, "its node is quorum-critical for: "+List(d.Holds))
+		return d.wait(next.Name, "its node is quorum-critical for: "+List(d.Holds)+f.repairReplicas())
 	}
-	d.Verb, d.Serves, d.Why = next.removal(), true, "all nodes are healthy and its node is not quorum-critical"
-	return d
+	return d.restart(next, "all nodes are healthy and its node is not quorum-critical")
 }
 
 // patience is how many seconds a pod may take to stop before its queues are looked at.
@@ -186,7 +203,7 @@ func (f Facts) stopping(d Decision) Decision {
 			"quorum-critical for: %s",
 			pod.StoppingSeconds/10*10, List(d.Holds)))
 	}
-	return d.wait(pod.Name, fmt.Sprintf("it has been terminating for %d s", pod.StoppingSeconds/10*10))
+	return d.wait(pod.Name, fmt.Sprintf("it has been terminating for %d s", pod.StoppingSeconds/10*10)+f.stuckHook(pod))
 }
 
 func (f Facts) missing() string {
@@ -234,15 +251,15 @@ func (f Facts) brokerNotWell() string {
 		node, known := byName[pod.Node]
 		switch {
 		case !known:
-			return fmt.Sprintf("node %s is not in the cluster", pod.Node)
+			return fmt.Sprintf("node %s is not in the cluster", pod.Node) + f.repair(pod)
 		case !node.Running:
-			return fmt.Sprintf("the cluster reports node %s as down", pod.Node)
+			return fmt.Sprintf("the cluster reports node %s as down", pod.Node) + f.repair(pod)
 		case node.MemoryAlarm == nil || node.DiskAlarm == nil:
-			return fmt.Sprintf("the broker does not report the alarm state of node %s", pod.Node)
+			return fmt.Sprintf("the broker does not report the alarm state of node %s", pod.Node) + f.byHand(f.candidate())
 		case pod.Latest && alarmed(node):
 			return fmt.Sprintf("node %s, which has the latest pod template, has an alarm", pod.Node)
 		case node.BeingDrained != nil && *node.BeingDrained:
-			return fmt.Sprintf("node %s is in maintenance mode", pod.Node)
+			return fmt.Sprintf("node %s is in maintenance mode; end it with: %s", pod.Node, f.exec(pod, "rabbitmq-upgrade revive"))
 		}
 	}
 	return ""

@@ -24,6 +24,8 @@ type Pod struct {
 	Broken string
 	// Runs: the container of RabbitMQ runs. Started: it has also passed its startup probe, whatever the readiness of the pod.
 	Runs, Started bool
+	// Previous: the operator from which the cluster is adopted created it.
+	Previous bool
 }
 
 // PodOf reads a pod. node is the name of its broker's node, revision that of the wanted template.

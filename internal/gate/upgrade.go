@@ -64,6 +64,9 @@ type UpgradeDecision struct {
 	Why  string
 }
 
+// repairFirst is for an upgrade that waits for the broker: no other change of the spec is applied meanwhile.
+const repairFirst = ". If another change of the spec repairs that, apply it with the current version first"
+
 const instead = "or create a second WorkloadCluster and move the queues"
 
 // NextUpgrade decides whether the nodes may get the version that the spec says. Nothing is asked of the broker while the line stays.
@@ -86,9 +89,9 @@ func NextUpgrade(f Upgrade) UpgradeDecision {
 			"cluster: create the cluster with version %s, and upgrade it when it is ready",
 			found[0].Claim, found[0].Version, f.Target.Version.Line(), found[0].Version.Line())}
 	case f.BrokerSilent != "":
-		return UpgradeDecision{UpgradeWait, "cannot check for upgrade blockers: " + f.BrokerSilent}
+		return UpgradeDecision{UpgradeWait, "cannot check for upgrade blockers: " + f.BrokerSilent + repairFirst}
 	case f.FoundSilent != "":
-		return UpgradeDecision{UpgradeWait, "cannot check for upgrade blockers: " + f.FoundSilent}
+		return UpgradeDecision{UpgradeWait, "cannot check for upgrade blockers: " + f.FoundSilent + repairFirst}
 	case f.Found == nil:
 		return UpgradeDecision{UpgradeAsk, "checking the broker for upgrade blockers"}
 	}
@@ -115,7 +118,8 @@ func (f Upgrade) versions() []DataVersion {
 func (f Upgrade) judge(found []DataVersion) UpgradeDecision {
 	line, to := found[0].Version.Line(), f.Target.Version.Line()
 	if n := slices.IndexFunc(f.Nodes, func(n broker.Node) bool { return !n.Running }); n >= 0 {
-		return UpgradeDecision{UpgradeWait, fmt.Sprintf("node %s is not running: all nodes must be running before the upgrade starts", f.Nodes[n].Name)}
+		return UpgradeDecision{UpgradeWait, fmt.Sprintf("node %s is not running: all nodes must be running before the upgrade starts", f.Nodes[n].Name) +
+			repairFirst}
 	}
 	if reasons := f.refusals(line); len(reasons) > 0 {
 		return UpgradeDecision{UpgradeRefuse, strings.Join(reasons, "; ") + "; " + instead}

@@ -51,6 +51,12 @@ func DataCheck(directory, node, prefix, report string) string {
 	return "\n" + render("data_check.sh", values{"DIRECTORY": directory, "NODE": node, "PREFIX": prefix, "REPORT": report})
 }
 
+// OwnVolume gives the files in directory to the user and group id. It skips the data of nodes other than node, which may belong to an
+// installation that needs them back, and the directories of the storage itself.
+func OwnVolume(directory, node string, id int64) string {
+	return render("own_volume.sh", values{"DIRECTORY": directory, "NODE": node, "ID": fmt.Sprint(id)})
+}
+
 // PublicTLS installs an Erlang application without code in a directory of plugins. Its schema adds the keys PREFIX.APPLICATION.SETTING
 // to rabbitmq.conf, which has none for Erlang's sni_hosts; advanced.config could only replace all TLS options of a listener at once.
 func PublicTLS(directory, prefix, certificate, key string) string {

@@ -9,8 +9,8 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// logLines are as many of the last lines as a node writes about why it does not start.
-const logLines = 120
+// logLines are as many of the last lines as a node writes about why it does not start: the cause precedes 300 lines of crash reports.
+const logLines = 600
 
 // LogsFrom reads logs from the API server.
 func LogsFrom(config *rest.Config) (func(ctx context.Context, namespace, pod, container string) (string, error), error) {
@@ -18,7 +18,7 @@ func LogsFrom(config *rest.Config) (func(ctx context.Context, namespace, pod, co
 	if err != nil {
 		return nil, err
 	}
-	lines, most := int64(logLines), int64(64<<10)
+	lines, most := int64(logLines), int64(256<<10)
 	return func(ctx context.Context, namespace, pod, container string) (string, error) {
 		stream, err := client.CoreV1().Pods(namespace).GetLogs(pod, &corev1.PodLogOptions{
 			Container: container, Previous: true, TailLines: &lines, LimitBytes: &most,

@@ -34,9 +34,9 @@ type Rabbit struct {
 	Namespace, Name string
 	// Secure uses the ports with TLS, and checks every certificate against what Warren gives to clients.
 	Secure bool
-	// Selector of the pods and LoginSecret replace Warren's own, for a cluster of another operator.
-	Selector    map[string]string
-	LoginSecret string
+	// Selector of the pods, LoginSecret and CASecret replace Warren's own, for a cluster of another operator.
+	Selector              map[string]string
+	LoginSecret, CASecret string
 
 	once sync.Once
 	http *http.Client
@@ -108,7 +108,7 @@ func (r *Rabbit) dial(ctx context.Context, port int) (net.Conn, error) {
 // DialTLS connects to a port of a node as clients do: its certificate must name the node, and hold against ca.crt of the administrator's Secret.
 func (r *Rabbit) DialTLS(ctx context.Context, pod string, port int) (*tls.Conn, error) {
 	var secret corev1.Secret
-	if err := r.Cluster.Client.Get(ctx, client.ObjectKey{Namespace: r.Namespace, Name: r.Name + "-admin"}, &secret); err != nil {
+	if err := r.Cluster.Client.Get(ctx, client.ObjectKey{Namespace: r.Namespace, Name: cmp.Or(r.CASecret, r.Name+"-admin")}, &secret); err != nil {
 		return nil, err
 	}
 	roots := x509.NewCertPool()

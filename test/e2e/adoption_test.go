@@ -30,11 +30,15 @@ import (
 
 const previousImage = "localhost/warren/rabbitmq:4.3-management"
 
-// takeover is a RabbitmqCluster of three nodes. Its clients use the default user and the previous labels throughout.
+// takeover is a RabbitmqCluster. Its clients use the default user and the previous labels throughout.
 type takeover struct {
 	*cluster.Rabbit
-	t      *testing.T
-	source *unstructured.Unstructured
+	t        *testing.T
+	source   *unstructured.Unstructured
+	image    string
+	replicas int32
+	// tls is spec.tls of the WorkloadCluster.
+	tls *v1alpha1.TLSSpec
 }
 
 // TestAdoption takes over a RabbitmqCluster under confirmed traffic, after abandoning that twice. If the Kubernetes has the RabbitMQ Cluster
@@ -93,16 +97,23 @@ func (a *takeover) must(err error) {
 }
 
 func startPrevious(t *testing.T, namespace, name string) *takeover {
-	a := &takeover{t: t, Rabbit: k.Rabbit(namespace, name), source: &unstructured.Unstructured{}}
+	a := &takeover{t: t, Rabbit: k.Rabbit(namespace, name), image: previousImage, replicas: 3}
+	return a.start(`"terminationGracePeriodSeconds": 120`)
+}
+
+// start creates the RabbitmqCluster with additional fields of its spec.
+func (a *takeover) start(fields string) *takeover {
+	t, namespace, name := a.t, a.Namespace, a.Name
+	a.source = &unstructured.Unstructured{}
 	a.Selector, a.LoginSecret = map[string]string{"app.kubernetes.io/name": name}, name+"-default-user"
 	definition := &unstructured.Unstructured{}
 	a.must(definition.UnmarshalJSON([]byte(adoptiontest.Definition)))
 	a.must(client.IgnoreAlreadyExists(k.Client.Create(t.Context(), definition)))
 	a.must(k.Client.Get(t.Context(), client.ObjectKeyFromObject(definition), definition))
 	a.must(a.source.UnmarshalJSON(fmt.Appendf(nil, `{"apiVersion": "rabbitmq.com/v1beta1", "kind": "RabbitmqCluster",
-		"metadata": {"namespace": %q, "name": %q}, "spec": {"replicas": 3, "image": %q, "persistence": {"storage": "1Gi"}, "delayStartSeconds": 0,
-		"terminationGracePeriodSeconds": 120, "resources": {"requests": {"cpu": "100m", "memory": "256Mi"}, "limits": {"cpu": "1", "memory": "1Gi"}}}}`,
-		namespace, name, previousImage)))
+		"metadata": {"namespace": %q, "name": %q}, "spec": {"replicas": %d, "image": %q, "persistence": {"storage": "1Gi"}, "delayStartSeconds": 0,
+		%s, "resources": {"requests": {"cpu": "100m", "memory": "256Mi"}, "limits": {"cpu": "1", "memory": "1Gi"}}}}`,
+		namespace, name, a.replicas, a.image, fields)))
 	eventually(t, time.Minute, "the RabbitmqCluster is created", func(ctx context.Context) (string, error) {
 		if err := k.Client.Create(ctx, a.source); err != nil {
 			return err.Error(), nil
@@ -110,7 +121,7 @@ func startPrevious(t *testing.T, namespace, name string) *takeover {
 		return "", nil
 	})
 	if definition.GetLabels()["stand-in"] != "" {
-		for _, o := range adoptiontest.Of(a.source, previousImage).Objects() {
+		for _, o := range adoptiontest.Of(a.source, a.image).Objects() {
 			createAll(t, o)
 		}
 	}
@@ -118,16 +129,16 @@ func startPrevious(t *testing.T, namespace, name string) *takeover {
 	return a
 }
 
-// waitPrevious waits until the RabbitmqCluster's own StatefulSet has three ready pods of its template, and their nodes are one cluster.
+// waitPrevious waits until the RabbitmqCluster's own StatefulSet has ready pods of its template, and their nodes are one cluster.
 func (a *takeover) waitPrevious() {
 	a.t.Helper()
 	eventually(a.t, patience, "the RabbitmqCluster runs", func(ctx context.Context) (string, error) {
 		var set appsv1.StatefulSet
 		err := k.Client.Get(ctx, client.ObjectKey{Namespace: a.Namespace, Name: a.Name + "-server"}, &set)
-		if s := set.Status; !metav1.IsControlledBy(&set, a.source) || s.ReadyReplicas != 3 || s.UpdatedReplicas != 3 {
+		if s := set.Status; !metav1.IsControlledBy(&set, a.source) || s.ReadyReplicas != a.replicas || s.UpdatedReplicas != a.replicas {
 			return fmt.Sprintf("%+v", s), client.IgnoreNotFound(err)
 		}
-		if nodes, err := a.nodes(ctx); strings.Count(nodes, "true") != 3 {
+		if nodes, err := a.nodes(ctx); strings.Count(nodes, "true") != int(a.replicas) {
 			return fmt.Sprint(nodes, err), nil
 		}
 		return "", nil
@@ -147,15 +158,19 @@ func (a *takeover) nodes(ctx context.Context) (string, error) {
 func (a *takeover) identity() string {
 	nodes, err := a.nodes(a.t.Context())
 	a.must(err)
-	return nodes + "\n" + kubectlIn(a.t, a.Namespace, "get", "service/orders", "secret/orders-erlang-cookie", "secret/orders-default-user",
-		"pvc/persistence-orders-server-0", "pvc/persistence-orders-server-1", "pvc/persistence-orders-server-2", "-o",
-		`jsonpath={range .items[*]}{.metadata.name} {.metadata.uid} {.metadata.deletionTimestamp} {.spec.clusterIP} {.data}{"\n"}{end}`)
+	args := []string{"get", "service/" + a.Name, "secret/" + a.Name + "-erlang-cookie", "secret/" + a.LoginSecret}
+	for i := range a.replicas {
+		args = append(args, fmt.Sprintf("pvc/persistence-%s-server-%d", a.Name, i))
+	}
+	return nodes + "\n" + kubectlIn(a.t, a.Namespace, append(args, "-o",
+		`jsonpath={range .items[*]}{.metadata.name} {.metadata.uid} {.metadata.deletionTimestamp} {.spec.clusterIP} {.data}{"\n"}{end}`)...)
 }
 
 // successor has the deletion policy Delete, which must not apply until the adoption is complete.
 func (a *takeover) successor() *v1alpha1.WorkloadCluster {
 	c := single(a.Namespace, a.Name, "")
-	c.Spec.Adopt, c.Spec.Image, c.Spec.Replicas = &v1alpha1.AdoptSpec{From: v1alpha1.AdoptRabbitmqCluster}, previousImage, new(int32(3))
+	c.Spec.Adopt, c.Spec.Image, c.Spec.Replicas = &v1alpha1.AdoptSpec{From: v1alpha1.AdoptRabbitmqCluster}, a.image, &a.replicas
+	c.Spec.TLS = a.tls
 	c.Spec.Admin = &v1alpha1.AdminSpec{SecretRef: &v1alpha1.LocalSecretReference{Name: a.LoginSecret}}
 	return c
 }

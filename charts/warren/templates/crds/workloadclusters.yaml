@@ -4807,6 +4807,15 @@ spec:
                       replaced, and the node recovers only what other nodes have. Use it only for clusters that can lose everything. More than one node
                       requires RabbitMQ 4.3. Immutable.
                     type: boolean
+                  ownership:
+                    description: |-
+                      Ownership selects how a volume becomes writable for RabbitMQ. With FSGroup, the default, Kubernetes does it. InitContainer is for
+                      storage that ignores fsGroup, such as NFS and hostPath: an init container runs as root and changes the owner of the files, so the
+                      namespace must admit the baseline Pod Security Standard. A change restarts the pods.
+                    enum:
+                    - FSGroup
+                    - InitContainer
+                    type: string
                   size:
                     anyOf:
                     - type: integer
@@ -4841,6 +4850,9 @@ spec:
                 - message: 'storage.className cannot be set with storage.ephemeral,
                     which uses no PersistentVolumeClaims: remove one of them'
                   rule: '!has(self.ephemeral) || !self.ephemeral || !has(self.className)'
+                - message: 'storage.ownership InitContainer is not needed with storage.ephemeral:
+                    remove it'
+                  rule: self.?ownership.orValue('FSGroup') != 'InitContainer' || !self.?ephemeral.orValue(false)
               tls:
                 description: TLS configures TLS listeners. Adding it causes one rolling
                   update, during which plaintext clients can still connect.
@@ -5028,6 +5040,10 @@ spec:
             - message: 'adopt needs volumes: remove storage.ephemeral'
               rule: '!has(self.adopt) || !has(self.storage) || !has(self.storage.ephemeral)
                 || !self.storage.ephemeral'
+            - message: 'storage.ownership InitContainer gives the volume to user 999,
+                which pod.runAs Platform does not use: remove one of them'
+              rule: self.?storage.?ownership.orValue('FSGroup') != 'InitContainer'
+                || self.?pod.?runAs.orValue('Default') != 'Platform'
           status:
             default:
               observedGeneration: 0
