@@ -66,9 +66,13 @@ func (r *Reconciler) lookAhead(ctx context.Context, s *state) *Ahead {
 	}
 	out := &Ahead{Deprecated: found.Deprecated}
 	if further {
+		sources, err := Sources(ctx, r.Reader, c)
+		if err != nil {
+			return unknown
+		}
 		facts := Upgrade(s, desired.Resolved{Capabilities: target})
 		facts.Found = found
-		out.Line, out.InTheWay = next.Line(), facts.InTheWay(version)
+		out.Line, out.InTheWay = next.Line(), append(facts.InTheWay(version), desired.ConfigBlockers(c, sources, target)...)
 	}
 	return out
 }

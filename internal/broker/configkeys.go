@@ -10,7 +10,7 @@ import (
 
 // Both tables have one line for each name, with the versions that have it: "all", or the lines, each from its first patch on
 // if that is not 0 ("3.12.13,3.13"). In keys, $word stands for any one segment. They were read from the schemas of every
-// release; test/broker holds them against real brokers.
+// release; make config-keys updates the keys from real brokers, and test/broker compares both tables with them.
 var (
 	//go:embed configkeys.txt
 	configKeysText string
@@ -170,18 +170,12 @@ func (c Capabilities) ConfigFault(key string, enabledPlugins []string, unchecked
 
 // SecretConfigFault is ConfigFault of a line that stands in a Secret, where passwords may be.
 func (c Capabilities) SecretConfigFault(key string, enabledPlugins []string, unchecked bool) string {
-	parts := segments(key)
 	if why := refused(key); why != "" {
 		return fmt.Sprintf("%s %s", key, why)
 	}
-	if unchecked {
+	known := keysLike(key)
+	if unchecked && !c.dropped(known) { // no plugin brings back a key that RabbitMQ has removed
 		return ""
-	}
-	var known []configKey
-	for _, k := range configKeys() {
-		if k.matches(parts) {
-			known = append(known, k)
-		}
 	}
 	return c.keyFault(key, known, enabledPlugins)
 }
@@ -193,12 +187,13 @@ func (c Capabilities) keyFault(key string, known []configKey, enabledPlugins []s
 	}
 	here := slices.DeleteFunc(slices.Clone(known), func(k configKey) bool { return !k.in.has(c.Version) })
 	if len(here) == 0 {
-		return fmt.Sprintf("RabbitMQ %s does not support the key %s and would not start with it: it exists in %s", c.Version, key, known[0].in.instead())
+		return fmt.Sprintf("RabbitMQ %s does not support the key %s and would not start with it: it exists in %s%s",
+			c.Version, key, known[0].in.instead(), c.replacement(key))
 	}
 	if !slices.ContainsFunc(here, func(k configKey) bool { return enabled(k.owner, enabledPlugins) }) {
 		return fmt.Sprintf("%s belongs to the plugin %s, which is not enabled: add it to plugins", key, here[0].owner)
 	}
-	if !c.MirroredQueues && strings.HasPrefix(key, "default_policies.") && strings.Contains(key, ".ha_") {
+	if c.mirrorsKey(key) {
 		return fmt.Sprintf("RabbitMQ %s has no mirrored queues: remove %s", c.Version, key)
 	}
 	return ""

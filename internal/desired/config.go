@@ -204,6 +204,9 @@ func configFaults(cluster *v1alpha1.WorkloadCluster, c broker.Capabilities) []st
 		if _, fault := c.ConfigText(line.Key, line.Value); fault != "" {
 			faults = append(faults, "config: "+fault)
 		}
+		if fault := c.ValueFault(broker.ConfigLine{Key: line.Key, Value: line.Value}); fault != "" {
+			faults = append(faults, "config: "+fault)
+		}
 	}
 	faults = append(faults, connectionFaults(spec, c)...)
 	if spec.AdvancedConfig != "" {

@@ -1,6 +1,7 @@
 package desired
 
 import (
+	"cmp"
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/hex"
@@ -184,7 +185,7 @@ func SourceLines(spec v1alpha1.WorkloadClusterSpec, c broker.Capabilities, sourc
 			if fault := faultOf(line.Key, plugins(spec), spec.ConfigFrom[i].Unchecked); fault != "" {
 				wrong = append(wrong, fault)
 			}
-			if fault := tlsLineFault(spec.TLS, line.Key); fault != "" {
+			if fault := cmp.Or(tlsLineFault(spec.TLS, line.Key), c.ValueFault(line)); fault != "" {
 				wrong = append(wrong, fault)
 			}
 			if other := owners[line.Key]; other != "" {

@@ -33,6 +33,7 @@ func proofs(at *brokers.Broker) []part {
 	}
 	return []part{
 		{"config-keys", proveConfigKeys(at)},
+		{"config-changes", proveConfigChanges(at)},
 		{"config-values", proveConfigValues(at)},
 		{"advanced-config", proveAdvancedConfig(at)},
 		{"inet-config", proveInetConfig(at)},

@@ -18,52 +18,22 @@ import (
 	"github.com/warren-mq/warren/test/brokers"
 )
 
-// schemas has a node read the schemas of all plugins that it comes with, by which it judges rabbitmq.conf, and say each key with
-// the plugin that it belongs to. Schemas build on that of the broker, so that one is read with each.
-const schemas = `
-{ok, Path} = application:get_env(rabbit, plugins_dir),
-Files = lists:append([filelib:wildcard(Dir ++ "/*/priv/schema/*.schema") || Dir <- string:tokens(Path, ":")]),
-Owner = fun(File) -> filename:basename(File, ".schema") end,
-{Own, Others} = lists:partition(fun(File) -> Owner(File) =:= "rabbit" end, Files),
-Names = fun(Mapping) -> [cuttlefish_mapping:variable(Mapping) |
-  case erlang:function_exported(cuttlefish_mapping, aliases, 1) of true -> cuttlefish_mapping:aliases(Mapping); false -> [] end] end,
-Keys = fun(Some) -> {_, Mappings, _} = cuttlefish_schema:files(Some),
-  [lists:flatten(lists:join(".", Name)) || Mapping <- Mappings, Name <- Names(Mapping)] end,
-Show = fun(Who, Found) -> [io:format("key ~s ~s~n", [Key, Who]) || Key <- Found] end,
-Base = Keys(Own),
-Show("rabbit", Base),
-[Show(Owner(File), Keys(Own ++ [File]) -- Base) || File <- Others],
-ok.`
-
-// backported are keys that a distribution's build of an older version has with a fix of a later one.
-var backported = []string{"management.http.max_body_size"}
-
 // proveConfigKeys: the keys that Warren knows are those that the node knows. A key too many is a crash loop; one that is missing
 // cannot be used.
 func proveConfigKeys(at *brokers.Broker) func(*testing.T, *subject) {
 	return func(t *testing.T, s *subject) {
-		answer, err := at.Run("rabbitmqctl", "-q", "eval", schemas)
+		keys, err := at.ConfigKeys()
 		must(t, err)
-		var patterns []string
-		for line := range strings.Lines(string(answer)) {
-			words := strings.Fields(line)
-			if len(words) != 3 || words[0] != "key" {
-				continue
+		for _, key := range keys {
+			if fault := s.caps.ConfigFault(key.Pattern, []string{key.Owner}, false); fault != "" && !refusedAnyway(s.caps, key.Pattern) {
+				t.Errorf("the node knows %s of %s: %s", key.Pattern, key.Owner, fault)
 			}
-			patterns = append(patterns, words[1])
-			fault := s.caps.ConfigFault(words[1], []string{words[2]}, false)
-			if fault != "" && !refusedAnyway(s.caps, words[1]) && !slices.Contains(backported, words[1]) {
-				t.Errorf("the node knows %s of %s: %s", words[1], words[2], fault)
-			}
-		}
-		if len(patterns) < 500 {
-			t.Fatalf("the node names %d keys only: %.300s", len(patterns), answer)
 		}
 		table, err := os.ReadFile("../../internal/broker/configkeys.txt")
 		must(t, err)
 		for line := range strings.Lines(string(table)) {
 			words := strings.Fields(line)
-			knows := slices.ContainsFunc(patterns, func(pattern string) bool { return covers(pattern, words[0]) })
+			knows := slices.ContainsFunc(keys, func(key brokers.ConfigKey) bool { return key.Covers(words[0]) })
 			if !knows && s.caps.ConfigFault(words[0], []string{words[1]}, false) == "" {
 				t.Errorf("the node does not know %s of %s", words[0], words[1])
 			}
@@ -71,14 +41,47 @@ func proveConfigKeys(at *brokers.Broker) func(*testing.T, *subject) {
 	}
 }
 
-// covers tells whether a key, or pattern of keys, is one of a pattern.
-func covers(pattern, key string) bool {
-	return slices.EqualFunc(strings.Split(pattern, "."), strings.Split(key, "."), func(p, k string) bool { return p == k || strings.HasPrefix(p, "$") })
-}
-
 // refusedAnyway tells whether a key is refused for what it is, and not because the version does not know it.
 func refusedAnyway(c broker.Capabilities, key string) bool {
-	return c.ConfigFault(key, nil, true) != "" || !c.MirroredQueues && strings.Contains(key, ".ha_")
+	fault := c.ConfigFault(key, nil, true)
+	return (fault != "" && !strings.Contains(fault, "does not support the key")) || !c.MirroredQueues && strings.Contains(key, ".ha_")
+}
+
+// proveConfigChanges: of the lines that differ between versions, the node accepts those that Warren accepts, and their translations.
+func proveConfigChanges(at *brokers.Broker) func(*testing.T, *subject) {
+	return func(t *testing.T, s *subject) {
+		lines := []broker.ConfigLine{
+			{Key: "mqtt.subscription_ttl", Value: "90500"}, {Key: "mqtt.subscription_ttl", Value: "undefined"},
+			{Key: "mqtt.default_user", Value: "a"}, {Key: "management.enable_uaa", Value: "true"}, {Key: "max_connections", Value: "9"},
+			{Key: "classic_queue.default_version", Value: "1"}, {Key: "classic_queue.default_version", Value: "2"},
+		}
+		for _, line := range lines {
+			if renamed, ok := s.caps.Renamed(line); ok {
+				lines = append(lines, renamed)
+			}
+		}
+		var texts []string
+		for _, line := range lines {
+			texts = append(texts, fmt.Sprintf(`<<"%s = %s\n">>`, line.Key, line.Value))
+		}
+		answer, err := at.Run("rabbitmqctl", "-q", "eval", fmt.Sprintf(`
+{ok, Path} = application:get_env(rabbit, plugins_dir),
+Schema = cuttlefish_schema:files(lists:append([filelib:wildcard(Dir ++ "/*/priv/schema/*.schema") || Dir <- string:tokens(Path, ":")])),
+Accepted = [is_list(cuttlefish_generator:map(Schema, conf_parse:parse(Text))) || Text <- [%s]],
+io:format("accepted:~s~n", [[[" ", atom_to_list(A)] || A <- Accepted]]), ok.`, strings.Join(texts, ",")))
+		must(t, err)
+		_, verdicts, _ := strings.Cut(string(answer), "accepted:")
+		accepted := strings.Fields(verdicts)
+		if len(accepted) < len(lines) {
+			t.Fatalf("the node answers %s", answer)
+		}
+		for i, line := range lines {
+			fault := s.caps.ConfigFault(line.Key, []string{"rabbitmq_management", "rabbitmq_mqtt"}, false) + s.caps.ValueFault(line)
+			if accepted[i] != fmt.Sprint(fault == "") {
+				t.Errorf("%s = %s: the node accepts it: %s; Warren reports %q", line.Key, line.Value, accepted[i], fault)
+			}
+		}
+	}
 }
 
 // proveConfigValues: what Warren writes is what the node reads; what it refuses the node cuts off, or does not start with.
