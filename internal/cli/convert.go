@@ -33,6 +33,7 @@ func convertCommand() *cobra.Command {
 A FILE, or - for standard input, holds one of:
   - a RabbitmqCluster, and the Policy, User, Permission and Vhost objects of the topology operator
   - values of the Bitnami or CloudPirates chart; later files override earlier ones
+  - a Flux HelmRelease or an Argo CD Application of one of these charts, with the values files, ConfigMaps and Secrets that it refers to
   - a rabbitmq.conf, by itself or in addition to one of the above
 
 The manifests go to standard output: a WorkloadCluster that runs next to the old cluster, its QueuePolicies and WorkloadUsers, and a
@@ -53,6 +54,8 @@ Exit codes: 0 converted; 1 the report has blockers; 2 wrong arguments or unreada
 	flags.StringVar(&f.context, "context", "", "context of the kubeconfig, for --from-cluster")
 	flags.StringVar((*string)(&f.Chart), "chart", "", "bitnami or cloudpirates (default: detected from the values)")
 	flags.StringVar(&f.Release, "release", "", "name of the Helm release that the values belong to")
+	flags.StringVar(&f.ValuesKey, "values-key", "",
+		"key of the chart's values in those of a parent chart, or . for the top level (default: detected from the values)")
 	flags.StringVar(&f.Name, "name", "", "name of the WorkloadCluster (default: the old name with -warren)")
 	flags.StringVar(&f.Class, "class", "", "its workload class (default: the old name)")
 	flags.StringVar(&f.TargetNamespace, "target-namespace", "", "its namespace (default: that of the old cluster)")
@@ -143,6 +146,8 @@ func readDocuments(path string, stdin io.Reader, chart bool) ([]convert.Document
 	switch {
 	case err != nil && quotesNothing.MatchString(err.Error()):
 		return nil, fmt.Errorf("%s: %w", name, err)
+	case err != nil && bytes.HasPrefix(bytes.TrimSpace(text), []byte("```")):
+		return nil, fmt.Errorf("%s: invalid YAML: remove the lines of the Markdown code fence", name)
 	case err != nil && bytes.Contains(text, []byte("{{")):
 		return nil, fmt.Errorf("%s: invalid YAML: if it is a template, render it first, as with helm template", name)
 	case err != nil:

@@ -28,6 +28,10 @@ func TestConvertCommand(t *testing.T) {
 		{"unknown flag", "", "--colour", 2, "", "--colour"},
 		{"syntax", "a: b\n  c: hunter2\n", "-", 2, "", "line 2"},
 		{"password read as an alias", "password: *hunter2\n", "-", 2, "", "quote the values"},
+		{"code fence", "```yaml\na: b\n```\n", "-", 2, "", "code fence"},
+		{"Flux", "", "../convert/testdata/kinds/flux.yaml", 0, "size: 25Gi", ""},
+		{"values key", "{replicaCount: 3, rabbitmq: {replicaCount: 5}}", "- --chart bitnami --values-key .", 0, "replicas: 3", ""},
+		{"absent values key", "replicaCount: 3", "- --values-key broker", 2, "", "no map of values"},
 		{"template", "password: {{ hunter2 }}\n", "-", 2, "", "render it first"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -141,6 +141,9 @@ func readRelease(ctx context.Context, api client.Reader, f *convertFlags) ([]con
 			f.fromCluster, newest.Chart.Metadata.Name)
 	}
 	f.Release, f.AppVersion = f.fromCluster, newest.Chart.Metadata.AppVersion
+	if convert.DetectChart(newest.Chart.Values) != "" { // and not a parent chart of the same name
+		f.ValuesKey = cmp.Or(f.ValuesKey, convert.TopLevel)
+	}
 	f.Chart = cmp.Or(f.Chart, convert.DetectChart(newest.Chart.Values))
 	values, err := json.Marshal(newest.Config)
 	return []convert.Document{{File: "release " + f.fromCluster, JSON: values}}, err

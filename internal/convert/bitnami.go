@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/desired"
 )
 
 // bitnamiLine is the RabbitMQ series of the chart's last public release.
@@ -47,7 +48,7 @@ func (c *conversion) bitnami(v, global *node) {
 	c.spec.Pod.InitContainers = c.containers(v.get("initContainers").list(), "spec.pod.initContainers")
 	c.spec.Pod.Containers = c.containers(v.get("sidecars").list(), "spec.pod.containers")
 	c.downloadPlugins(v.get("communityPlugins"))
-	c.ports = v.get("service.extraPorts").list()
+	c.bitnamiPorts(v)
 	c.bitnamiIngress(v.get("ingress"))
 	c.envFrom(v.get("extraEnvVarsSecret"), v.get("extraEnvVarsCM"))
 	for _, key := range []string{"plugins", "extraPlugins", "metrics.plugins"} {
@@ -55,10 +56,25 @@ func (c *conversion) bitnami(v, global *node) {
 	}
 	auth := v.get("auth")
 	c.chartLogin(auth, "user", auth.get("existingPasswordSecret"), auth.get("existingSecretPasswordKey"), "rabbitmq-password")
-	c.oldPort(&c.old.amqpPort, v.get("service.ports.amqp"))
-	c.oldPort(&c.old.managementPort, v.get("service.ports.manager"))
 	c.bitnamiConfig(v)
 	c.bitnamiDefinitions(v)
+}
+
+func (c *conversion) bitnamiPorts(v *node) {
+	const metricsPort = "9419"
+	c.ports, c.containerPorts = v.get("service.extraPorts").list(), v.get("extraContainerPorts").list()
+	c.oldPort(&c.old.amqpPort, c.winner(v.get("service.ports.amqp"), v.get("service.port")))
+	c.oldPort(&c.old.managementPort, c.winner(v.get("service.ports.manager"), v.get("service.managerPort")))
+	c.movePort(metricsPort, desired.PortPrometheus)
+	c.standardPorts(v, desired.PortAMQP, "containerPorts.amqp")
+	c.standardPorts(v, desired.PortAMQPS, "containerPorts.amqpTls", "service.ports.amqpTls")
+	c.standardPorts(v, desired.PortManagement, "containerPorts.manager")
+	c.standardPorts(v, desired.PortPrometheus, "containerPorts.metrics", "service.ports.metrics")
+	if annotations := v.get("metrics.podAnnotations"); v.get("metrics.enabled").on(false) {
+		c.podMetadata(nil, annotations)
+	} else {
+		c.note(Redundant, annotations, "metrics are not enabled")
+	}
 }
 
 func (c *conversion) bitnamiResources(v *node) {
@@ -144,6 +160,13 @@ func (c *conversion) bitnamiNetworkPolicy(policy *node) {
 // bitnamiConfig collects the lines that the chart's template renders, in its order.
 func (c *conversion) bitnamiConfig(v *node) {
 	c.old.partitions = "autoheal"
+	switch on := v.get("clustering.enabled"); {
+	case on.on(true):
+	case c.spec.Nodes() == 1:
+		c.note(Redundant, on, "it has no effect on one node")
+	default:
+		c.note(Action, on, "the old pods are separate brokers, and the new ones form one cluster: a ClusterSplit moves the queues of one")
+	}
 	c.setting("cluster_name", v.get("clustering.name"))
 	c.setting("cluster_partition_handling", v.get("clustering.partitionHandling"))
 	if locator := c.winner(v.get("queue_master_locator"), v.get("queue_leader_locator")); locator.text() == "client-local" {
@@ -256,4 +279,7 @@ func (c *conversion) bitnamiDefinitions(v *node) {
 	}
 	c.definitionsFrom(from, !v.get("extraSecrets").set())
 	c.carry("spec.definitionsFrom", block.get("enabled"), block.get("file"), secret)
+	if copied := v.get("extraSecrets").field(from.name).field(from.key); copied != nil {
+		c.note(Carried, copied, "spec.definitionsFrom")
+	}
 }

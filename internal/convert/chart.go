@@ -39,15 +39,15 @@ func detectChart(values *node) Chart {
 	return ""
 }
 
-// fromChart reads the values of a chart, or those below the key rabbitmq of a parent chart.
+// fromChart reads the values of a chart, or those of a dependency in a parent chart.
 func fromChart(root *node, options Options, known passwords) (*conversion, error) {
-	values := root
-	if nested := root.get("rabbitmq"); nested != nil && nested.fields != nil {
-		values = nested
+	values, doubtful, err := chartLevel(root, options.ValuesKey)
+	if err != nil {
+		return nil, err
 	}
-	chart := cmp.Or(options.Chart, detectChart(values))
+	chart := cmp.Or(options.Chart, detectChart(values), detectChart(doubtful))
 	if chart == "" {
-		return nil, fmt.Errorf("%s has no kind, and no value that identifies the chart: if it has chart values, pass --chart %s or --chart %s",
+		return nil, fmt.Errorf("%s has no value that identifies the chart: if it has chart values, pass --chart %s or --chart %s",
 			root.source, Bitnami, CloudPirates)
 	}
 	name, release := cmp.Or(values.get("nameOverride").text(), "rabbitmq"), cmp.Or(options.Release, "rabbitmq")
@@ -60,19 +60,12 @@ func fromChart(root *node, options Options, known passwords) (*conversion, error
 	c := newConversion(root.source, service, values.get("namespaceOverride").text(), options, known)
 	c.helm, c.roots = true, []*node{root}
 	c.old.selector = map[string]string{labelName: name, labelInstance: release}
-	c.old.labels = c.old.selector
+	c.old.labels, c.old.objects = c.old.selector, chartObjects(values, service, release)
 	c.carry("the address of the old cluster", values.get("nameOverride"), values.get("fullnameOverride"), values.get("namespaceOverride"))
 	if options.Release == "" && !values.get("fullnameOverride").set() {
 		c.remark(Action, "release", "the old Service and Secret are assumed to be named %s: if not, pass --release", service)
 	}
-	if values != root {
-		for _, other := range root.entries() {
-			if other != values && other.key != "global" {
-				c.note(NotCarried, other, "it is not a value of the RabbitMQ chart")
-			}
-		}
-		c.note(Redundant, values.get("enabled"), "it is a switch of the parent chart")
-	}
+	c.otherLevel(root, values, doubtful)
 	c.commonValues(values, root.get("global"))
 	if chart == Bitnami {
 		c.bitnami(values, root.get("global"))
@@ -140,7 +133,7 @@ func (c *conversion) chartWatermark(block *node) {
 // chartLogin finds the default user: its name is in the values, and its password in a Secret.
 func (c *conversion) chartLogin(auth *node, defaultUser string, secret, key *node, defaultKey string) {
 	user := auth.get("username")
-	c.old.user = origin{literal: defaultUser}
+	c.old.user = origin{literal: defaultUser, known: defaultUser}
 	if user.set() {
 		c.old.user = c.username(user.text(), user)
 	}
@@ -159,6 +152,7 @@ func (c *conversion) oldPort(into *string, n *node) {
 	switch port := c.integer(n, "the address of the old cluster"); {
 	case port == nil:
 	case fmt.Sprint(*port) != *into:
+		c.movePort(n.text(), portNumber(&node{value: *into}))
 		*into = fmt.Sprint(*port)
 		c.note(Changed, n, ownPorts)
 	}

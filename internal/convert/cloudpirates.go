@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/desired"
 )
 
 func (c *conversion) cloudPirates(v, global *node) {
@@ -25,10 +26,11 @@ func (c *conversion) cloudPirates(v, global *node) {
 		c.carry("spec.admin.secretRef", auth.get("enabled"))
 		c.chartLogin(auth, "admin", auth.get("existingSecret"), auth.get("existingPasswordKey"), "password")
 	} else {
-		c.old.user = origin{literal: "guest"}
+		c.old.user = c.username(guest, nil)
 	}
 	c.oldPort(&c.old.amqpPort, v.get("service.amqpPort"))
 	c.oldPort(&c.old.managementPort, v.get("service.managementPort"))
+	c.standardPorts(v, desired.PortPrometheus, "metrics.port")
 	c.cloudPiratesDefinitions(v.get("definitions"))
 
 	config := v.get("config")

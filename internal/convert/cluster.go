@@ -22,6 +22,9 @@ type oldCluster struct {
 	selector, labels map[string]string
 	// Ports of the Service, and management.path_prefix.
 	amqpPort, managementPort, pathPrefix string
+	// moved has the new number of each port that changes, and objects are the Secrets and ConfigMaps that are deleted with it.
+	moved   map[int32]int32
+	objects []string
 	// tlsOnly: the plain ports are closed, and ca is the CA certificate.
 	tlsOnly bool
 	ca      origin
@@ -44,6 +47,8 @@ type conversion struct {
 	// source names the cluster in notes; helm is set if its fields may have templates.
 	source string
 	helm   bool
+	// deployed is set if a deployment tool may fill in placeholders.
+	deployed bool
 	// roots are its documents, and topology the objects of the topology operator that refer to it.
 	roots, topology []*node
 	old             oldCluster
@@ -58,8 +63,9 @@ type conversion struct {
 	// lines of rabbitmq.conf and variables in the order in which they override each other.
 	lines     []line
 	variables []envVar
-	// ports are the additional ones of the old Service.
-	ports []*node
+	// ports are the additional ones of the old Service, and containerPorts those of RabbitMQ's container.
+	ports, containerPorts []*node
+	scrapes               []scrape
 	// sourced is the configuration that goes to Secrets, and secrets are all that the user creates.
 	sourced desired.Sourced
 	secrets []secretPlan
@@ -73,6 +79,7 @@ func newConversion(source, service, namespace string, options Options, known pas
 	const suffix = "-warren"
 	c := &conversion{options: options, passwords: known, source: source}
 	c.old = oldCluster{service: service, namespace: cmp.Or(namespace, options.Namespace), amqpPort: "5672", managementPort: "15672"}
+	c.old.moved = map[int32]int32{}
 	base := shortLabel(service, maxName-len(suffix))
 	c.cluster = &v1alpha1.WorkloadCluster{
 		TypeMeta:   typeMeta("WorkloadCluster"),
@@ -140,8 +147,11 @@ func (c *conversion) finish() []Manifest {
 	objects = append([]Manifest{c.cluster}, objects...)
 	c.validate(objects)
 	for _, root := range append(c.roots, c.topology...) {
+		c.noteSame(root)
 		c.leftovers(root)
 	}
+	c.listTraces()
+	c.qualifyPartlyCarried()
 	c.rewordForAdoption()
 	return objects
 }

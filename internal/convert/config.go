@@ -1,7 +1,6 @@
 package convert
 
 import (
-	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -26,6 +25,8 @@ func (c *conversion) applyLines() {
 		}
 		c.lines = c.lines[:maxLines]
 	}
+	c.renameKeys()
+	c.anonymousMQTT()
 	c.applyLogin()
 	c.applyTLS()
 	c.applyDefinitions()
@@ -38,6 +39,7 @@ func (c *conversion) applyLines() {
 		}
 		c.applyLine(l)
 	}
+	c.checkPairs()
 }
 
 var (
@@ -56,8 +58,10 @@ func (c *conversion) applyLine(l line) {
 		c.note(Changed, l.from, "the cluster is named %s, after the WorkloadCluster", c.cluster.Name)
 	case formationKey.MatchString(l.key):
 		c.note(NotCarried, l.from, "Warren forms the cluster and names its nodes")
-	case portKey.MatchString(l.key):
-		c.note(Changed, l.from, ownPorts+", on all interfaces")
+	case c.missingVariable(l):
+		c.note(NotCarried, l.from, "it refers to a variable that the new pods do not have, and a node would not start with it: "+
+			"add the variable to spec.env, and the line to spec.config")
+	case c.applyListener(l):
 	case fileKey.MatchString(l.key) && strings.HasPrefix(l.plain(), "/") && c.mountOf(l.plain()) == nil:
 		c.note(NotCarried, l.from, "the new pods do not have this path: mount it with spec.pod.volumes and spec.pod.volumeMounts, "+
 			"and add the line to spec.config")
@@ -69,10 +73,14 @@ func (c *conversion) applyLine(l line) {
 // keepLine carries a line that Warren's own validation accepts.
 func (c *conversion) keepLine(l line) {
 	c.enableOwner(l)
-	unchecked := len(c.spec.UncheckedPlugins) > 0 && c.lineFault(l, false) != ""
+	unchecked := len(c.spec.UncheckedPlugins) > 0 && !broker.IsConfigKey(l.key)
 	if fault := c.lineFault(l, unchecked); fault != "" {
 		c.note(NotCarried, l.from, "%s", fault)
 		return
+	}
+	if unchecked {
+		c.note(Action, l.from, "RabbitMQ does not have this key, so it is marked as unchecked: a node starts with it only if one of "+
+			"spec.uncheckedPlugins defines it")
 	}
 	if !c.passwords.secretLine(l.key, l.plain()) && c.can.ConfigFault(l.key, nil, true) == "" {
 		c.spec.Config = append(c.spec.Config, v1alpha1.ConfigLine{Key: l.key, Value: l.value, Unchecked: unchecked})
@@ -124,49 +132,6 @@ func (c *conversion) enableOwner(l line) {
 		c.enable(plugin)
 		c.remark(Changed, "plugin "+plugin, "added to spec.plugins, because %s needs it", l.key)
 	}
-}
-
-// applyLogin makes the old default user the administrator: a ClusterSplit does not copy the user that it logs in as.
-func (c *conversion) applyLogin() {
-	user, password := c.takeLine("default_user"), c.takeLine("default_pass")
-	if !c.old.fixedLogin {
-		if user.from != nil {
-			c.old.user = c.username(user.plain(), user.from)
-		}
-		if password.from != nil {
-			c.old.password = valueOf(password.from)
-		}
-	}
-	if c.spec.Admin == nil && (c.old.service != "" || user.from != nil || password.from != nil) {
-		c.store("login", "username", c.old.user)
-		c.spec.Admin = &v1alpha1.AdminSpec{SecretRef: &v1alpha1.LocalSecretReference{Name: c.store("login", "password", c.old.password)}}
-	}
-	c.carry("spec.admin.secretRef", user.from, password.from)
-	if c.spec.Admin != nil {
-		c.admitRemotely(cmp.Or(c.old.user.literal, user.plain()))
-	}
-}
-
-// admitRemotely lifts a restriction of the administrator to localhost, which guest has by default.
-func (c *conversion) admitRemotely(admin string) {
-	key := "loopback_users." + strings.ReplaceAll(admin, ".", `\.`)
-	i := slices.IndexFunc(c.lines, func(l line) bool { return l.key == key || l.key == "loopback_users" })
-	switch {
-	case i >= 0 && c.lines[i].plain() == "true":
-		c.lines[i].value = "false"
-		c.note(Changed, c.lines[i].from, "set to false: Warren logs in as this user from another pod")
-	case i < 0 && admin == "guest":
-		c.addLine(key, "false", c.implied(key))
-		c.remark(Changed, key, "set to false: Warren logs in as this user from another pod")
-	}
-}
-
-// username is printed unless it is a password too.
-func (c *conversion) username(name string, from *node) origin {
-	if c.passwords.in(name) || strings.Contains(name, "$(") || c.templated(from) {
-		return valueOf(from)
-	}
-	return origin{literal: name}
 }
 
 func (c *conversion) applyPartitions() {

@@ -48,6 +48,8 @@ type Options struct {
 	// Chart of the values, the name of its Release, and the AppVersion of RabbitMQ that it runs by default.
 	Chart               Chart
 	Release, AppVersion string
+	// ValuesKey is the path of the chart's values in those of a parent chart, or TopLevel.
+	ValuesKey string
 	// Admit decodes a manifest of a resource (as "workloadclusters") with the defaults of its schema, or returns why it is invalid.
 	Admit func(resource string, manifest []byte, into any) error
 }
@@ -74,6 +76,8 @@ type inputs struct {
 	clusters, topology, others, confs []*node
 	// values of all files, merged as Helm does.
 	values *node
+	// releases of Flux and Argo CD.
+	releases []*release
 }
 
 // Convert converts every cluster of the documents. An error means that the documents or options are unusable.
@@ -82,6 +86,9 @@ func Convert(documents []Document, options Options) (Result, error) {
 		return Result{}, err
 	}
 	in, err := classify(documents)
+	if err == nil {
+		err = in.readReleases()
+	}
 	if err != nil {
 		return Result{}, err
 	}
@@ -98,7 +105,7 @@ func Convert(documents []Document, options Options) (Result, error) {
 			rest.note(NotCarried, root, "its rabbitmqClusterReference names no cluster of the input")
 		}
 	}
-	for _, root := range in.others {
+	for _, root := range slices.DeleteFunc(slices.Clone(in.others), func(n *node) bool { return n.noted }) {
 		rest.note(NotCarried, root, "this Kind is not converted: keep the object if the new cluster or your applications need it")
 	}
 	for _, c := range conversions {
@@ -168,20 +175,17 @@ func classify(documents []Document) (in inputs, err error) {
 
 // start reads the clusters. A rabbitmq.conf belongs to the only cluster, or describes one by itself.
 func (in inputs) start(options Options) ([]*conversion, error) {
-	if len(in.clusters) > MaxClusters {
-		return nil, fmt.Errorf("the input has %d clusters, and the limit is %d", len(in.clusters), MaxClusters)
+	if count := len(in.clusters) + len(in.releases); count > MaxClusters {
+		return nil, fmt.Errorf("the input has %d clusters, and the limit is %d", count, MaxClusters)
 	}
-	known := knownPasswords(slices.Concat(in.clusters, in.others, in.confs, []*node{in.values}))
-	var out []*conversion
-	for _, root := range in.clusters {
-		out = append(out, fromOperator(root, options, known))
+	roots := slices.Concat(in.clusters, in.others, in.confs, []*node{in.values})
+	for _, r := range in.releases {
+		roots = append(roots, r.values)
 	}
-	if in.values != nil {
-		c, err := fromChart(in.values, options, known)
-		if err != nil {
-			return nil, err
-		}
-		out = append(out, c)
+	known := knownPasswords(roots)
+	out, err := in.described(options, known)
+	if err != nil {
+		return nil, err
 	}
 	switch {
 	case len(out) == 0 && len(in.confs) == 0:
@@ -189,7 +193,8 @@ func (in inputs) start(options Options) ([]*conversion, error) {
 		if other := first(slices.Concat(in.others, in.topology)...); other != nil {
 			found = printable.Line(other.source)
 		}
-		return nil, fmt.Errorf("the input has no RabbitmqCluster, chart values or rabbitmq.conf: found %s", found)
+		return nil, fmt.Errorf("the input has no RabbitmqCluster, chart values, rabbitmq.conf, or HelmRelease or Application of a RabbitMQ "+
+			"chart: found %s. For a chart that is deployed in another way, pass its values, or its release with --from-cluster", found)
 	case len(out) == 0:
 		out = append(out, fromConf(in.confs[0].source, options, known))
 	case len(out) > 1 && (len(in.confs) > 0 || options.Name != ""):
@@ -200,6 +205,25 @@ func (in inputs) start(options Options) ([]*conversion, error) {
 		out[0].readConf(conf)
 	}
 	return out, nil
+}
+
+// described reads the RabbitmqClusters, releases and values.
+func (in inputs) described(options Options, known passwords) (out []*conversion, err error) {
+	for _, root := range in.clusters {
+		out = append(out, fromOperator(root, options, known))
+	}
+	for _, r := range in.releases {
+		c, err := r.convert(options, known)
+		if err != nil {
+			return nil, err
+		}
+		out = append(out, c)
+	}
+	if in.values == nil {
+		return out, nil
+	}
+	c, err := fromChart(in.values, options, known)
+	return append(out, c), err
 }
 
 // distinct rejects two objects of one name: applying the second would overwrite the first.

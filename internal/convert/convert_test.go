@@ -18,6 +18,7 @@ import (
 
 var (
 	fixtures   = []string{"operator.yaml", "bitnami.yaml", "cloudpirates.yaml", "plain.conf"}
+	structured = append(fixtures[:3:3], "kinds/flux.yaml", "kinds/argocd.yaml", "kinds/old-ports.yaml")
 	validators = map[string]*validation.Validator{}
 )
 
@@ -113,7 +114,7 @@ func TestFixtures(t *testing.T) {
 // A field that no conversion knows is added to every map of the fixtures in turn. It has to arrive in the manifests, or be covered by
 // a note that is shown.
 func TestNoFieldIsDroppedSilently(t *testing.T) {
-	for _, name := range fixtures[:3] {
+	for _, name := range structured {
 		documents := fixture(t, name)
 		for i, document := range documents {
 			root, _ := parse(document.File, document.JSON)
@@ -147,7 +148,7 @@ func covers(n Note, root *node, path string) bool {
 // Whatever has the wrong type is reported: it is no reason to panic.
 func TestFieldsOfTheWrongType(t *testing.T) {
 	accept := func(string, []byte, any) error { return fmt.Errorf("not checked") }
-	for _, name := range fixtures[:3] {
+	for _, name := range structured {
 		documents := fixture(t, name)
 		for i, document := range documents {
 			root, _ := parse(document.File, document.JSON)

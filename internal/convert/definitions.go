@@ -21,8 +21,12 @@ func (c *conversion) applyDefinitions() {
 		c.carry("spec.definitionsFrom", l.from)
 	}
 	c.lines = slices.DeleteFunc(c.lines, func(l line) bool {
+		outcome := NotCarried
+		if c.spec.DefinitionsFrom != nil {
+			outcome = Redundant
+		}
 		if strings.HasPrefix(l.key, "definitions.") {
-			c.note(NotCarried, l.from, "Warren imports definitions itself, from spec.definitionsFrom")
+			c.note(outcome, l.from, "Warren imports definitions itself, from spec.definitionsFrom")
 		}
 		return strings.HasPrefix(l.key, "definitions.")
 	})

@@ -110,6 +110,10 @@ func (c *conversion) applyVariable(v envVar) {
 		c.carryVariable("spec.admin.secretRef", v.from)
 	case v.name == "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS":
 		c.erlangFlags(v)
+	case slices.Contains([]string{"RABBITMQ_LOGS=-", "RABBITMQ_USE_LONGNAME=true", "RABBITMQ_NODE_PORT=5672"}, v.name+"="+v.value):
+		c.note(Redundant, v.from, repeatsWarren)
+	case strings.HasPrefix(v.name, "RABBITMQ_SSL_") || strings.HasPrefix(v.name, "RABBITMQ_MANAGEMENT_SSL_"):
+		c.note(NotCarried, v.from, "the official image does not start with such a variable: use spec.tls and spec.config")
 	case fault != "":
 		c.note(NotCarried, v.from, "%s", fault)
 	case v.reference.kind != "" || c.passwords.secretVariable(v.name, v.value) || broker.EnvironmentFault(v.name) != "":

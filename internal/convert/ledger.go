@@ -34,14 +34,26 @@ type Note struct {
 	Command string
 }
 
-// ledger collects the notes. It alone marks nodes as noted.
-type ledger struct{ notes []Note }
+// ledger collects the notes. A node that is noted needs no further note.
+type ledger struct {
+	notes   []Note
+	carried []carriedField
+}
+
+// carriedField is a field of the input, and the field of the manifests that has it.
+type carriedField struct {
+	from *node
+	to   string
+}
 
 // note accounts for a field and everything below it. An absent field needs no note, nor does a default that keeps its effect.
 func (l *ledger) note(outcome Outcome, n *node, format string, args ...any) {
 	if n != nil && (!n.implied || outcome < Redundant) {
 		n.noted = true
 		l.notes = append(l.notes, Note{Outcome: outcome, Source: n.source, Path: n.path, Text: fmt.Sprintf(format, args...)})
+		if outcome == Carried {
+			l.carried = append(l.carried, carriedField{n, l.notes[len(l.notes)-1].Text})
+		}
 	}
 }
 

@@ -17,6 +17,7 @@ func fromOperator(root *node, options Options, known passwords) *conversion {
 	c.roots = []*node{root}
 	c.old.selector = map[string]string{labelName: name}
 	c.old.labels = map[string]string{labelName: name, labelComponent: "rabbitmq", "app.kubernetes.io/part-of": "rabbitmq"}
+	c.old.objects = []string{name + "-default-user", name + "-erlang-cookie", name + "-server-conf", name + "-plugins-conf"}
 	c.old.partitions, c.old.diskLimit, c.old.headroom = "pause_minority", "2G", true
 	c.startAdoption(root)
 	c.identity(root, "the WorkloadCluster "+c.cluster.Name)
@@ -37,7 +38,7 @@ func fromOperator(root *node, options Options, known passwords) *conversion {
 	c.serviceMetadata(spec.get("service"))
 	c.serviceMetadata(spec.get("override.service.metadata"))
 	c.service(spec.get("service"), spec.get("override.service.spec"))
-	c.ports = spec.get("override.service.spec.ports").list()
+	c.ports, c.containerPorts = spec.get("override.service.spec.ports").list(), rabbit.get("ports").list()
 
 	c.podMetadata(set.get("template.metadata.labels"), set.get("template.metadata.annotations"))
 	c.placement(pod)
@@ -129,6 +130,7 @@ func (c *conversion) operatorLogin(backend *node) {
 	}
 	if !backend.get("vault.defaultUserPath").set() {
 		c.old.user, c.old.password = fromSecret(secret, "username"), fromSecret(secret, "password")
+		c.old.user.generated = !external.set()
 	}
 }
 

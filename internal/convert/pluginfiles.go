@@ -50,7 +50,7 @@ func (c *conversion) downloadPlugins(list *node) {
 	})
 	c.spec.PluginsFrom = append(c.spec.PluginsFrom, v1alpha1.PluginSource{Volume: name})
 	c.remark(Action, "community plugins", "an init container with the image %s downloads them at every start of a pod: "+
-		"check that spec.uncheckedPlugins names each", downloadImage)
+		"check that spec.uncheckedPlugins names each, and that each is built for RabbitMQ %s", downloadImage, c.can.Version.Line())
 }
 
 // pluginDirectories turns the mounted directories of RABBITMQ_PLUGINS_DIR into spec.pluginsFrom.

@@ -1,6 +1,7 @@
 package convert
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -9,11 +10,16 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 )
 
-// ownLabel rejects the labels by which Warren finds its objects.
+var releaseKey = regexp.MustCompile(`(^|\.)(helm\.sh|argoproj\.io|fluxcd\.io)/|^checksum/|^app\.kubernetes\.io/version$`)
+
+// ownLabel rejects the labels by which Warren finds its objects, and those of the old release.
 func ownLabel(key string) string {
 	if strings.HasPrefix(key, "rabbitmq.warren.dev/") ||
 		slices.Contains([]string{labelName, labelInstance, labelComponent, "app.kubernetes.io/managed-by"}, key) {
 		return "Warren sets this label"
+	}
+	if releaseKey.MatchString(key) {
+		return "it describes the old release, or belongs to a deployment tool"
 	}
 	return ""
 }
@@ -21,10 +27,6 @@ func ownLabel(key string) string {
 func (c *conversion) podMetadata(labels, annotations *node) {
 	c.stringMap(&c.spec.Pod.Labels, labels, "spec.pod.labels", ownLabel)
 	c.stringMap(&c.spec.Pod.Annotations, annotations, "spec.pod.annotations", ownLabel)
-	if port := annotations.field("prometheus.io/port"); port.set() && c.spec.Pod.Annotations[port.key] != "" && port.text() != "15692" {
-		c.spec.Pod.Annotations[port.key] = "15692"
-		c.note(Changed, port, "it is 15692, the port of the new pods")
-	}
 }
 
 // pullSecrets carries a list of names, or of objects with a name.

@@ -85,9 +85,11 @@ func (c *conversion) stringMap(into *map[string]string, n *node, to string, reje
 	for _, entry := range n.entries() {
 		why := rejected(entry.key)
 		if why == "" {
-			why = c.hazard(entry)
+			why = c.hazard(&node{key: entry.key, value: entry.value}) // even if it has a note for another place
 		}
 		switch {
+		case entry.key == scrapeAnnotation:
+			entry.noted, c.scrapes = true, append(c.scrapes, scrape{carriedField{entry, to}, into})
 		case why != "":
 			c.note(NotCarried, entry, "%s", why)
 		case len(entry.children()) > 0:

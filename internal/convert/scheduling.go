@@ -3,6 +3,7 @@ package convert
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -109,7 +110,13 @@ func (c *conversion) retarget(from *node, required []corev1.PodAffinityTerm, pre
 	for _, term := range terms {
 		selector := term.LabelSelector
 		if !c.selectsOld(selector) {
+			if c.helm && c.options.Release == "" && strings.Contains(metav1.FormatLabelSelector(selector), labelInstance) {
+				c.remark(Action, from.path, "a selector names a release: if it is the old one, pass --release, and convert again")
+			}
 			continue
+		}
+		if i := slices.Index(term.Namespaces, c.old.namespace); i >= 0 {
+			term.Namespaces[i] = c.cluster.Namespace
 		}
 		identifies := func(key string) bool { return c.old.selector[key] != "" }
 		rest := selector.DeepCopy()

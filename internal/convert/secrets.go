@@ -12,12 +12,15 @@ import (
 
 // origin is where the user finds a value that belongs into a Secret. At most one of the three ways is set.
 type origin struct {
-	// kind ("secret" or "configmap"), name and key of an object in the old namespace.
-	kind, name, key string
+	// kind ("secret" or "configmap"), name and key of an object, in the old namespace unless it has another.
+	kind, namespace, name, key string
 	// literal is a value that may be printed.
 	literal string
 	// manual describes a value that the user has to put into a file.
 	manual string
+	// known is the value of a username if the input has it, and generated is set if the old operator chose it. Neither is printed.
+	known     string
+	generated bool
 }
 
 func fromSecret(name, key string) origin { return origin{kind: "secret", name: name, key: key} }
@@ -82,8 +85,8 @@ func (c *conversion) noteSecrets() {
 }
 
 func (c *conversion) readCommand(from origin) string {
-	command := fmt.Sprintf("kubectl%s get %s %s -o %s", namespaceFlag(c.old.namespace), from.kind, quote(from.name),
-		quote("jsonpath={.data."+strings.ReplaceAll(from.key, ".", `\.`)+"}"))
+	command := fmt.Sprintf("kubectl%s get %s %s -o %s", namespaceFlag(cmp.Or(from.namespace, c.old.namespace)), from.kind,
+		quote(from.name), quote("jsonpath={.data."+strings.ReplaceAll(from.key, ".", `\.`)+"}"))
 	if from.kind == "secret" {
 		command += " | base64 -d"
 	}

@@ -40,6 +40,7 @@ spec:
       default_pass = hunter2-default
       auth_backends.1 = internal
       auth_backends.2 = ldap
+      auth_ldap.dn_lookup_bind.user_dn = cn=reader
       auth_ldap.dn_lookup_bind.password = hunter2-ldap
       load_definitions = /etc/definitions/definitions.json
     advancedConfig: |
