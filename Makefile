@@ -195,6 +195,15 @@ test-broker: ## Run the tests against real RabbitMQ 3.10 and 4.3
 	(go test -tags broker -timeout 70m -count 1 $(ARGS) ./test/broker/... ./test/client/... ./test/load/... ./test/policy/... ./test/migration/... ./test/advise/... || failed=1; \
 	(cd client && go test -tags broker -timeout 30m -count 1 $(ARGS) ./clienttest/...) || failed=1; [ -z "$$failed" ]) 2>&1 | tee $(OUT)/test-broker.log
 
+.PHONY: config-keys
+config-keys: ## Update the table of rabbitmq.conf keys from the schemas of real brokers; needs micromamba or conda
+	@go run ./hack/configkeys $(or $(ARGS),3.10 3.12 3.13 4.0 4.1 4.2 4.3)
+
+.PHONY: convert-long
+convert-long: ## Boot a node for each input of warren convert, and log in with the old credentials (ARGS="-inputs DIR -parallel 4")
+	@mkdir -p $(OUT)
+	@go test -v -tags broker -timeout 60m -count 1 -parallel 2 ./test/convert $(ARGS) 2>&1 | tee $(OUT)/convert-long.log
+
 .PHONY: test-contract
 test-contract: ## Run the broker contract on real RabbitMQ 3.10 and 4.3, and compare a few moves with an untouched broker
 	@mkdir -p $(OUT)

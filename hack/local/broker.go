@@ -23,14 +23,15 @@ func brokerCommand() command {
 		args:  "start|stop|kill|restart|pause|resume|list|exec ...",
 		short: "Run single RabbitMQ nodes on loopback, without a cluster",
 		long: `start --version 3.10.8|4.3.6 [--name NAME] [--plugins a,b] [--user U] [--password P] [--join NAME]
-      [--tls FOLDER] [--disk-writes N] [--cpus N] [--link-rate RATE] [--erl-args ARGS]
+      [--tls FOLDER] [--disk-writes N] [--cpus N] [--link-rate RATE] [--erl-args ARGS] [--pod FILE]
         start a broker, wait until its management API answers, print one JSON line;
         --join makes it a member of the cluster of a running broker, whose users it has;
         --tls adds listeners with the ca.pem, cert.pem and key.pem of a folder;
         --disk-writes has its data on a disk that makes so many writes a second;
         --cpus lets it use so many of this machine's CPUs, as 0.5;
         --link-rate gives it a network of its own with a link of so much, as 20mbit;
-        --erl-args adds to RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS, as "+S 1:1"
+        --erl-args adds to RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS, as "+S 1:1";
+        --pod runs the hostname, env, mounts and command of a JSON file instead, and does not wait
 stop    --name NAME | --all-mine
         end it and remove its files; --all-mine ends all that this checkout started
 kill    --name NAME
@@ -78,6 +79,7 @@ func brokerStart(flags *flag.FlagSet, args []string) error {
 	cpus := flags.Float64("cpus", 0, "CPUs that it may use (default: all)")
 	rate := flags.String("link-rate", "", "bits a second that its network takes each way, as 20mbit (default: loopback)")
 	erlArgs := flags.String("erl-args", "", "additional arguments of the Erlang VM, as +S 1:1")
+	podFile := flags.String("pod", "", "JSON file with the hostname, env, mounts and command of a container to run instead")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
@@ -96,10 +98,25 @@ func brokerStart(flags *flag.FlagSet, args []string) error {
 	if *name == "" {
 		*name = state.DefaultName(checkout) + "-" + strings.ReplaceAll(line.Name, ".", "-")
 	}
+	if *podFile != "" {
+		return startPod(built, *name, checkout, *podFile)
+	}
 	started, err := broker.Start(built, broker.Options{
 		Name: *name, Owner: checkout, Plugins: strings.Split(*plugins, ","), Username: *user, Password: *password, Join: *join,
 		TLS: *tls, DiskWrites: *writes, CPUs: *cpus, LinkRate: *rate, ErlArgs: *erlArgs,
 	})
+	if err != nil {
+		return err
+	}
+	return json.NewEncoder(os.Stdout).Encode(started)
+}
+
+func startPod(built rabbit.Built, name, checkout, file string) error {
+	var pod broker.Pod
+	if err := state.Read(file, &pod); err != nil {
+		return err
+	}
+	started, err := broker.StartPod(built, name, checkout, pod)
 	if err != nil {
 		return err
 	}

@@ -82,6 +82,7 @@ type record struct {
 	Writes   int           `json:"writes,omitempty"` // that its disk makes a second; its data have one of their own then
 	CPUs     float64       `json:"cpus,omitempty"`   // that it may use
 	ErlArgs  string        `json:"erlArgs,omitempty"`
+	Pod      *Pod          `json:"pod,omitempty"`
 }
 
 // ports are all the ports of one node.
@@ -197,7 +198,7 @@ func amqpURL(scheme string, opts Options, address string, port int) string {
 
 // launch starts the broker's process and waits for it; a failure ends the process and shows its log.
 func launch(rec *record, built rabbit.Built) error {
-	spec := initSpec{RootFS: built.RootFS, Dir: rec.Dir, Env: environment(*rec, built), Cable: rec.LinkRate != ""}
+	spec := initSpec{RootFS: built.RootFS, Dir: rec.Dir, Env: environment(*rec, built), Cable: rec.LinkRate != "", Pod: rec.Pod}
 	for _, group := range groups(*rec) {
 		if err := group.limit(false); err != nil { // not for starting, which would take minutes
 			return err

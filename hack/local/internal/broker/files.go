@@ -102,15 +102,20 @@ func certificates(prefix string) (lines string) {
 // node is the name that Erlang knows the broker by.
 func (rec record) node() string { return rec.Name + "@localhost" }
 
+// The tests' machine is shared: no busy waiting of idle schedulers, in commands neither.
+const noBusyWaiting = "ERL_AFLAGS=+sbwt none +sbwtdcpu none +sbwtdio none"
+
 // environment is that of the image, with names and ports of this broker.
 func environment(rec record, built rabbit.Built) []string {
+	if rec.Pod != nil {
+		return slices.Concat(built.Env(), []string{noBusyWaiting}, rec.Pod.Env)
+	}
 	return append(built.Env(),
 		"RABBITMQ_NODENAME="+rec.node(),
 		fmt.Sprintf("RABBITMQ_DIST_PORT=%d", rec.Ports.Dist),
 		fmt.Sprintf("ERL_EPMD_PORT=%d", rec.Ports.EPMD),
 		"ERL_EPMD_ADDRESS=127.0.0.1",
-		// The tests' machine is shared: no busy waiting of idle schedulers, in commands neither.
-		"ERL_AFLAGS=+sbwt none +sbwtdcpu none +sbwtdio none",
+		noBusyWaiting,
 		strings.TrimSpace("RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS=-kernel inet_dist_use_interface {127,0,0,1} "+rec.ErlArgs),
 	)
 }

@@ -23,6 +23,7 @@ type initSpec struct {
 	Cable  bool     `json:"cable,omitempty"` // wait for it: the network is its own
 	// Cgroups are the folders of the control groups that it shall be in.
 	Cgroups []string `json:"cgroups,omitempty"`
+	Pod     *Pod     `json:"pod,omitempty"`
 }
 
 // The first thread becomes the broker. While another one replaces the program the kernel shows the process as ending, and on
@@ -53,7 +54,11 @@ func Init(specFile string) error {
 	if err := mounts(spec, root); err != nil {
 		return err
 	}
-	if err := syscall.Sethostname([]byte("localhost")); err != nil {
+	hostname, command := "localhost", []string{"/usr/local/bin/docker-entrypoint.sh", "rabbitmq-server"}
+	if spec.Pod != nil {
+		hostname, command = spec.Pod.Hostname, spec.Pod.Command
+	}
+	if err := syscall.Sethostname([]byte(hostname)); err != nil {
 		return fmt.Errorf("setting the host name: %w", err)
 	}
 	raiseFileLimit()
@@ -64,8 +69,7 @@ func Init(specFile string) error {
 	if err != nil {
 		return fmt.Errorf("becoming user %d: %w", rabbit.User, err)
 	}
-	const entrypoint = "/usr/local/bin/docker-entrypoint.sh"
-	return syscall.Exec(entrypoint, []string{entrypoint, "rabbitmq-server"}, spec.Env)
+	return syscall.Exec(command[0], command, spec.Env)
 }
 
 // mounts puts the shared root file system, read-only, under the broker's own folders.
@@ -73,6 +77,9 @@ func mounts(spec initSpec, root string) error {
 	// Nothing mounted here may show outside.
 	if err := syscall.Mount("", "/", "", syscall.MS_REC|syscall.MS_PRIVATE, ""); err != nil {
 		return fmt.Errorf("making mounts private: %w", err)
+	}
+	if spec.Pod != nil {
+		return spec.Pod.mount(spec, root)
 	}
 	if err := bind(spec.RootFS, root, 0); err != nil {
 		return err

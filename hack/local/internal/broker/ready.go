@@ -12,6 +12,9 @@ import (
 // awaitReady waits until the management API answers the user and the metrics are served, as far as the
 // plugins for them are on.
 func awaitReady(rec record) error {
+	if rec.Pod != nil {
+		return nil
+	}
 	last := fmt.Errorf("never asked")
 	for end := time.Now().Add(startLimit); time.Now().Before(end); time.Sleep(200 * time.Millisecond) {
 		if !rec.Identity.Alive() {
