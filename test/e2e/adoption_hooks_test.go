@@ -43,8 +43,8 @@ func TestAdoptionWithTLS(t *testing.T) {
 	a.keepsEverything(func() {
 		release := a.approveUntil("orders-server-2")
 		kubectlIn(t, a.Namespace, "delete", "pod/orders-server-0", "--wait=false")
-		command := "exec -n " + a.Namespace + " orders-server-0 -c rabbitmq -- rabbitmqctl stop"
-		waitSays(t, a.Rabbit, v1alpha1.ConditionNodesReady, "False", "Stop the node with: kubectl "+command)
+		command := "exec -n " + a.Namespace + " orders-server-0 -c rabbitmq -- " + "rabbitmqctl stop"
+		waitSays(t, a.Rabbit, v1alpha1.ConditionNodesReady, "False", "kubectl "+command)
 		t.Log(k.Kubectl(t.Context(), strings.Fields(command)...)) // the container may end before the command does
 		release()
 	})

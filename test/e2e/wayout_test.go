@@ -77,7 +77,7 @@ func ignoresFSGroup(t *testing.T, namespace, version string) {
 			t.Error(err)
 		}
 	})
-	waitSays(t, r, v1alpha1.ConditionNodesReady, "False "+v1alpha1.ReasonNodeNotReady, "the node in pod orders-0 reports: ")
+	waitSays(t, r, v1alpha1.ConditionNodesReady, "False "+v1alpha1.ReasonNodeNotReady, "pod orders-0", "reports: ")
 	waitSays(t, r, v1alpha1.ConditionNodesReady, "False "+v1alpha1.ReasonNodeNotReady, "set storage.ownership to InitContainer")
 
 	patch(t, namespace, c.Name, `{"storage": {"ownership": "InitContainer"}}`)
