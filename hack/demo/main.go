@@ -21,8 +21,11 @@ status  check and show the state of a running demo
 down    remove the demo
 
 Variables: CLUSTER is local (default), kind, or current, the current context of your kubeconfig; NODES is the number of
-nodes of a new cluster. With CLUSTER=current, WARREN_IMAGE and RABBITMQ_IMAGE (containing {version}) specify the images.
+nodes of a new cluster. With CLUSTER=current, WARREN_IMAGE, RABBITMQ_IMAGE (containing {version}) and APPLICATION_IMAGE
+specify the images.
 `
+
+const imageVariable = "APPLICATION_IMAGE"
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
@@ -53,6 +56,10 @@ func run(ctx context.Context, args []string) error {
 }
 
 func up(ctx context.Context, options cluster.Options) error {
+	if options.Kind == "current" && os.Getenv(imageVariable) == "" {
+		return fmt.Errorf("CLUSTER=current cannot load the image of the demo's applications: push it and set %s, as "+
+			"docs/getting-started/demo.md describes", imageVariable)
+	}
 	if options.Kind == "local" {
 		progress.Say("The first run builds the RabbitMQ images, and without micromamba also Kubernetes; the README has the times.")
 		progress.Say("They stay in a cache outside this checkout, so later runs are faster.")
@@ -64,11 +71,11 @@ func up(ctx context.Context, options cluster.Options) error {
 	if err := prepare(ctx, c); err != nil {
 		return err
 	}
-	moved, err := split(ctx, c)
+	reports, err := split(ctx, c)
 	if err != nil {
 		return err
 	}
-	return show(ctx, c, moved)
+	return show(ctx, c, reports)
 }
 
 func status(ctx context.Context, options cluster.Options) error {

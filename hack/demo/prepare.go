@@ -103,6 +103,10 @@ func unready(list client.ObjectList) (missing []string) {
 		for i := range list.Items {
 			judge(&list.Items[i], list.Items[i].Status.Conditions)
 		}
+	case *v1alpha1.WorkloadUserList:
+		for i := range list.Items {
+			judge(&list.Items[i], list.Items[i].Status.Conditions)
+		}
 	case *v1alpha1.QueuePolicyList:
 		for i := range list.Items {
 			judge(&list.Items[i], list.Items[i].Status.Conditions)

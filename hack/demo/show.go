@@ -8,6 +8,7 @@ import (
 	"os"
 	"slices"
 	"strconv"
+	"strings"
 	"text/tabwriter"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -17,6 +18,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/hack/progress"
 	"github.com/warren-mq/warren/test/cluster"
+	"github.com/warren-mq/warren/test/topic"
 )
 
 // effect is what a broker itself says of one policy.
@@ -25,6 +27,7 @@ type effect struct {
 	sent                bool // the broker has a policy of this name
 	declared            int  // queues of the demo that it is meant for
 	matched, inForce    int
+	relays              int    // queues that have moved, and keep its replication under the policy of a relay
 	status              string // what the QueuePolicy says
 }
 
@@ -33,8 +36,8 @@ func (e effect) fault() string {
 	switch {
 	case !e.sent:
 		return fmt.Sprintf("%s: broker %s does not have the policy", e.name, e.cluster)
-	case e.matched < e.declared:
-		return fmt.Sprintf("%s: broker %s has %d of %d queues", e.name, e.cluster, e.matched, e.declared)
+	case e.matched+e.relays < e.declared:
+		return fmt.Sprintf("%s: broker %s has %d of %d queues", e.name, e.cluster, e.matched+e.relays, e.declared)
 	case e.inForce < e.matched:
 		return fmt.Sprintf("%s: applied to %d of %d queues of %s", e.name, e.inForce, e.matched, e.cluster)
 	case e.status != fmt.Sprintf("%d/%d", e.inForce, e.matched):
@@ -87,6 +90,10 @@ func effectOf(ctx context.Context, c *cluster.Cluster, object *v1alpha1.QueuePol
 		if !slices.Contains(names, queue.Name) && queue.Policy != object.BrokerPolicyName() {
 			continue
 		}
+		if strings.HasSuffix(queue.Policy, "-relay") && replicated(queue, object.Spec.Replication) {
+			e.relays++
+			continue
+		}
 		e.matched++
 		if queue.Policy == object.BrokerPolicyName() && replicated(queue, object.Spec.Replication) {
 			e.inForce++
@@ -122,7 +129,7 @@ func replicated(q cluster.Queue, r v1alpha1.ReplicationSpec) bool {
 }
 
 // show prints what is true, and fails if anything is not as it should be.
-func show(ctx context.Context, c *cluster.Cluster, moved []movedQueue) error {
+func show(ctx context.Context, c *cluster.Cluster, reports []topic.Report) error {
 	var facts facts
 	err := progress.Step("query the running nodes", func() (err error) {
 		facts, err = gather(ctx, c)
@@ -137,7 +144,7 @@ func show(ctx context.Context, c *cluster.Cluster, moved []movedQueue) error {
 		return err
 	}
 	fmt.Printf("\n$ kubectl get wlc,qpol,csplit -n %s\n%s", namespace, kinds)
-	printMoved(os.Stdout, moved)
+	printSplit(os.Stdout, reports)
 	if err := facts.check(); err != nil {
 		return err
 	}
@@ -186,9 +193,9 @@ func (f facts) print(to io.Writer) {
 				strconv.FormatFloat(n.CPULimit, 'f', -1, 64), n.Schedulers, n.Online, n.BindType, n.MemoryLimit, n.DiskFreeLimit)
 		}
 	}
-	fmt.Fprintln(out, "\nPOLICY\tCLUSTER\tMODE\tQUEUES MATCHED\tAPPLIED")
+	fmt.Fprintln(out, "\nPOLICY\tCLUSTER\tMODE\tQUEUES MATCHED\tAPPLIED\tREPLICATED RELAYS")
 	for _, e := range f.effects {
-		fmt.Fprintf(out, "%s\t%s\t%s\t%d\t%d\n", e.name, e.cluster, e.mode, e.matched, e.inForce)
+		fmt.Fprintf(out, "%s\t%s\t%s\t%d\t%d\t%d\n", e.name, e.cluster, e.mode, e.matched, e.inForce, e.relays)
 	}
 	_ = out.Flush()
 }
@@ -220,7 +227,8 @@ func next(c *cluster.Cluster) {
 All checks passed. What to try next:
 
   export KUBECONFIG=%s
-  kubectl get wlc,qpol,csplit,qmig -n demo
+  kubectl describe csplit legacy-to-two -n demo                       # the home of each class, and the relays
+  kubectl logs checkout -n demo --tail 10                             # the applications keep running
   kubectl describe wlc runtime -n demo                                # conditions, tuning with reasons, events
   kubectl patch wlc runtime -n demo --type merge -p '{"spec":{"resources":{"limits":{"cpu":"2"}}}}'   # a rolling update
   kubectl exec -n demo legacy-0 -- rabbitmqctl clear_policy payments-ha      # Warren restores it within seconds

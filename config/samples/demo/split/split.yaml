@@ -1,4 +1,6 @@
 # Splits the 3.10 cluster `legacy` into two new clusters of 4.3; its mirrored queues become quorum queues.
+# Both classes use one topic exchange, so the plan adds relays. The applications connect to the Services legacy-to-two-checkout and
+# legacy-to-two-settlement, and follow their class without a restart.
 # Nothing moves until spec.approvedPlan is set to status.plan.hash.
 apiVersion: rabbitmq.warren.dev/v1alpha1
 kind: ClusterSplit
@@ -10,6 +12,7 @@ spec:
   classes:
     - name: checkout
       queues: ['^payments\.(captures|refunds)$']
+      service: true
       target: &target
         template:
           spec:
@@ -21,6 +24,7 @@ spec:
             storage: {size: 1Gi, deletionPolicy: Delete}
     - name: settlement
       queues: ['^payments\.']
+      service: true
       target: *target
   migration:
     quiet: 15s
