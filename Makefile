@@ -27,7 +27,7 @@ RACE ?=
 DETECTOR := $(if $(shell command -v cc),-race)
 RACED := $(if $(RACE),,$(if $(DETECTOR),./internal/broker/...))
 # RELEASED is the commit that test-upgrade starts from.
-RELEASED := a881408
+RELEASED := c15f4b1
 # ARGS are further arguments of go test.
 ARGS ?=
 
@@ -217,7 +217,7 @@ test-smoke: ## Install the chart on a real Kubernetes, form three nodes, apply a
 	@go test -v -tags e2e -timeout 30m -count 1 -run '^TestInstallRollAndMove$$' $(ARGS) ./test/e2e 2>&1 | tee $(OUT)/test-smoke.log
 
 .PHONY: test-upgrade
-test-upgrade: ## Install the released Warren (RELEASED), and upgrade it to the checkout while a queue moves
+test-upgrade: ## Install the released Warren (RELEASED), and upgrade it to the checkout under migrations, splits and traffic
 	@mkdir -p $(OUT)
 	@RELEASED=$(RELEASED) PURPOSE=released go test -v -tags e2e -timeout 40m -count 1 -run '^TestUpgradeOfWarren$$' $(ARGS) ./test/e2e 2>&1 | tee $(OUT)/test-upgrade.log
 
@@ -318,7 +318,7 @@ bench-migration: ## Measure how fast Warren moves queues between two real Rabbit
 ##@ Demo
 
 .PHONY: demo
-demo: ## Start a Kubernetes, install Warren with its chart, apply samples, split a cluster under traffic (NODES=3, CLUSTER=kind|current)
+demo: ## Start a Kubernetes, install Warren with its chart, apply samples, split a cluster under running applications (NODES=3, CLUSTER=kind|current)
 	@go run ./hack/demo up
 
 .PHONY: demo-down

@@ -9,7 +9,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/warren-mq/warren/hack/progress"
@@ -26,8 +25,8 @@ func (c *Cluster) Image(ctx context.Context, name, folder string) (image string,
 	return c.imageOf(ctx, c.Root, name, folder)
 }
 
-// imageOf is Image for the source tree at root, with additional environment variables for the compiler.
-func (c *Cluster) imageOf(ctx context.Context, root, name, folder string, env ...string) (image string, err error) {
+// imageOf is Image for the source tree at root.
+func (c *Cluster) imageOf(ctx context.Context, root, name, folder string) (image string, err error) {
 	if c.Kind == "current" {
 		return "", fmt.Errorf("CLUSTER=current: an image of %s cannot be put there", folder)
 	}
@@ -37,7 +36,7 @@ func (c *Cluster) imageOf(ctx context.Context, root, name, folder string, env ..
 	}
 	err = progress.Step("build "+name, func() error {
 		command := exec.CommandContext(ctx, "go", "build", "-trimpath", "-buildvcs=false", "-ldflags", "-s -w", "-o", program, folder)
-		command.Dir, command.Env, command.Stderr = root, slices.Concat(os.Environ(), env, []string{"CGO_ENABLED=0", "GOOS=linux"}), os.Stderr
+		command.Dir, command.Env, command.Stderr = root, append(os.Environ(), "CGO_ENABLED=0", "GOOS=linux"), os.Stderr
 		return command.Run()
 	})
 	if err != nil {
@@ -100,7 +99,7 @@ func (c *Cluster) installReleased(ctx context.Context) error {
 	if _, err := c.run(ctx, "tar", "-xf", archive, "-C", root); err != nil {
 		return err
 	}
-	if images.warren, err = c.imageOf(ctx, root, "warren-released", ".", "GOFLAGS="); err != nil {
+	if images.warren, err = c.imageOf(ctx, root, "warren-released", "."); err != nil {
 		return err
 	}
 	return c.install(ctx, filepath.Join(root, "charts", "warren"), images)

@@ -6,6 +6,8 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -16,16 +18,61 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/hack/progress"
 	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/test/cluster"
 )
 
-// TestUpgradeOfWarren upgrades chart and image from the released commit to the checkout, under clusters, policies, a finished and a
-// running migration and an approved split.
+// TestUpgradeOfWarren upgrades chart and image from the released commit to the checkout. Its scenarios run at the same time, each in its
+// own namespace. A scenario calls upgrade when the released operator has done its part, and continues when Warren has been upgraded.
 func TestUpgradeOfWarren(t *testing.T) {
 	if k.Released == "" {
 		t.Skip("needs a Kubernetes with the released operator: make test-upgrade")
 	}
+	scenarios := map[string]func(t *testing.T, upgrade func()){"Migrations": upgradeUnderMigrations}
+	if !strings.HasPrefix(k.Released, "a881408") { // that release has no relays, WorkloadUsers or adoption
+		scenarios["SettledSplit"], scenarios["CutoverOfAnAdoptedCluster"] = upgradeUnderSettledSplit, upgradeUnderCutover
+	}
+	var preparing, running sync.WaitGroup
+	install := sync.OnceValue(func() error {
+		preparing.Wait()
+		return replaceWarren(t.Context())
+	})
+	preparing.Add(len(scenarios))
+	for name, scenario := range scenarios {
+		running.Go(func() {
+			prepared := sync.OnceFunc(preparing.Done)
+			defer prepared() // a scenario that fails or is not selected does not block the others
+			t.Run(name, func(t *testing.T) {
+				scenario(t, func() {
+					progress.Say("%s is ready for the upgrade", name)
+					prepared()
+					if err := install(); err != nil {
+						t.Fatal(err)
+					}
+				})
+			})
+		})
+	}
+	running.Wait()
+}
+
+// replaceWarren installs the checkout, and waits until no pod of the released operator is left.
+func replaceWarren(ctx context.Context) error {
+	released, err := warrenPods(ctx)
+	if err == nil {
+		err = k.Install(ctx)
+	}
+	for _, pod := range released {
+		if err == nil {
+			_, err = k.Kubectl(ctx, "wait", "--for=delete", "pod/"+pod.Name, "--namespace", pod.Namespace, "--timeout=3m")
+		}
+	}
+	return err
+}
+
+// upgradeUnderMigrations has clusters, policies, a finished and a running migration, and an approved split without relays.
+func upgradeUnderMigrations(t *testing.T, upgrade func()) {
 	const backlog = 500
 	source, target := sourceAndTarget(t, "e2e-released", 1)
 	declareClassic(t, source, backlog, "jobs.kept", "jobs.finished", "planned.one")
@@ -40,11 +87,9 @@ func TestUpgradeOfWarren(t *testing.T) {
 	split := approvedSplit(t, source, target)
 	hash, pods := split.Spec.ApprovedPlan, brokerPods(t, source, target)
 	wantStep(t, running, migration.Flipped)
-	stored := storedObjects(t, source.Namespace)
+	stored := storedObjects(t, source.Namespace, "wlc,qpol,qmig,csplit", 7) // two clusters, two policies, two migrations and a split
 
-	if err := k.Install(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	upgrade()
 	for _, object := range stored {
 		wantDecodes(t, object)
 	}
@@ -53,13 +98,9 @@ func TestUpgradeOfWarren(t *testing.T) {
 	kubectlIn(t, split.Namespace, "patch", "csplit", split.Name, "--type", "merge", "-p", `{"spec":{"paused":false}}`)
 	waitMoved(t, running, &running.Status.Conditions)
 	waitMoved(t, split, &split.Status.Conditions)
-	if got := split.Status.Plan.Hash; got != hash {
-		t.Errorf("the approved plan %s has the hash %s after the upgrade", hash, got)
-	}
+	wantHash(t, split, hash)
 	wantStep(t, finished, migration.Moved)
-	if after := brokerPods(t, source, target); !maps.Equal(pods, after) {
-		t.Errorf("broker pods restarted without approval: %v, then %v", pods, after)
-	}
+	wantSamePods(t, pods, source, target)
 
 	for _, r := range []*cluster.Rabbit{source, target} {
 		approvePendingUpdate(t, r)
@@ -83,6 +124,13 @@ func approvedSplit(t *testing.T, source, target *cluster.Rabbit) *v1alpha1.Clust
 	}
 	split.Spec.Migration.Strategy, split.Spec.Migration.Quiet = "Shovel", shortestQuiet
 	createAll(t, split)
+	approvePlan(t, split)
+	return split
+}
+
+// approvePlan waits until the plan of a split is executable, and approves it.
+func approvePlan(t *testing.T, split *v1alpha1.ClusterSplit) {
+	t.Helper()
 	eventually(t, patience, "the plan is executable", func(ctx context.Context) (string, error) {
 		err := k.Client.Get(ctx, client.ObjectKeyFromObject(split), split)
 		if !meta.IsStatusConditionTrue(split.Status.Conditions, v1alpha1.ConditionExecutable) {
@@ -95,7 +143,21 @@ func approvedSplit(t *testing.T, source, target *cluster.Rabbit) *v1alpha1.Clust
 	if err := k.Client.Patch(t.Context(), split, client.MergeFrom(before)); err != nil {
 		t.Fatal(err)
 	}
-	return split
+}
+
+func wantHash(t *testing.T, split *v1alpha1.ClusterSplit, approved string) {
+	t.Helper()
+	if got := split.Status.Plan.Hash; got != approved {
+		t.Errorf("the approved plan %s has the hash %s after the upgrade", approved, got)
+	}
+}
+
+// wantSamePods fails if a broker has restarted since brokerPods returned before.
+func wantSamePods(t *testing.T, before map[string]string, clusters ...*cluster.Rabbit) {
+	t.Helper()
+	if after := brokerPods(t, clusters...); len(before) < len(clusters) || !maps.Equal(before, after) {
+		t.Errorf("broker pods restarted without approval: %v, then %v", before, after)
+	}
 }
 
 // brokerPods maps each pod to its UID and the restart count of its broker container.
@@ -130,14 +192,14 @@ func wantStep(t *testing.T, m *v1alpha1.QueueMigration, step migration.Step) {
 }
 
 // storedObjects are Warren's objects in a namespace, as the API server returns them.
-func storedObjects(t *testing.T, namespace string) []unstructured.Unstructured {
+func storedObjects(t *testing.T, namespace, kinds string, atLeast int) []unstructured.Unstructured {
 	t.Helper()
 	var list unstructured.UnstructuredList
-	if err := list.UnmarshalJSON([]byte(kubectlIn(t, namespace, "get", "wlc,qpol,qmig,csplit", "-o", "json"))); err != nil {
+	if err := list.UnmarshalJSON([]byte(kubectlIn(t, namespace, "get", kinds, "-o", "json"))); err != nil {
 		t.Fatal(err)
 	}
-	if len(list.Items) < 7 {
-		t.Fatalf("%d objects, want at least two clusters, two policies, two migrations and a split", len(list.Items))
+	if len(list.Items) < atLeast {
+		t.Fatalf("%d objects, want at least %d", len(list.Items), atLeast)
 	}
 	return list.Items
 }

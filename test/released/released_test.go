@@ -59,6 +59,7 @@ func TestPacks(t *testing.T) {
 
 func TestRoutes(t *testing.T) {
 	const source, target = "source [source.e2e-released.svc:5672]", "target [target.e2e-released.svc:5672]"
+	const orders = "orders [orders.e2e-released-split.svc:5672]"
 	for _, c := range []struct {
 		file, queue, phase, publish string
 		consume                     []string
@@ -66,6 +67,7 @@ func TestRoutes(t *testing.T) {
 		{"routes-split-planned.json", "planned.one", "Before", source, []string{source}},
 		{"routes-migration-running.json", "jobs.running", "Flipped", target, []string{source, target}},
 		{"routes-migration-finished.json", "jobs.finished", "Settled", target, []string{target}},
+		{"../c15f4b1/routes-relays-settled.json", "orders.all", "Settled", orders, []string{orders}},
 	} {
 		t.Run(c.file, func(t *testing.T) {
 			file, err := filepath.Abs(filepath.Join(fixtures, c.file))

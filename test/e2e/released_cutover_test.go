@@ -1,0 +1,86 @@
+//go:build e2e
+
+package e2e_test
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/test/cluster"
+)
+
+// upgradeUnderCutover has an adopted cluster, whose only class is halfway through its cutover: the publisher has switched to the target,
+// and a relay carries its messages back to the consumer on the source.
+func upgradeUnderCutover(t *testing.T, upgrade func()) {
+	const namespace, backlog = "e2e-released-cutover", 500
+	ownNamespace(t, namespace)
+	explainFailure(t, namespace)
+	source, target := adoptOneNode(t, namespace, "orders"), k.Rabbit(namespace, "jobs")
+	declareClassic(t, source, 0, "jobs.live")
+	declareClassic(t, source, backlog, "jobs.waiting")
+	flow := startTraffic(t, source, "jobs.live")
+	split := &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "moving"}, Spec: v1alpha1.ClusterSplitSpec{
+		Source: endAt(source), Migration: v1alpha1.SplitMigration{Quiet: shortestQuiet},
+		Classes: []v1alpha1.SplitClass{{Name: target.Name, Queues: []string{`^jobs\.`}, Target: smallTarget("jobs"), RelayEverywhere: true}},
+	}}
+	createAll(t, split)
+	approvePlan(t, split)
+	waitPhase(t, split, v1alpha1.HomeSource, v1alpha1.CutoverSwitching)
+	flow.Route(t.Context(), target, source)
+	flow.flows(t)
+	hash, pods, links := split.Spec.ApprovedPlan, brokerPods(t, source, target), linkConnections(t, split, source, target)
+	stored := storedObjects(t, namespace, "wlc,csplit", 3)
+
+	upgrade()
+	for _, object := range stored {
+		wantDecodes(t, object)
+	}
+	reconcileSplit(t, split, v1alpha1.ConditionRelaysHealthy)
+	waitPhase(t, split, v1alpha1.HomeSource, v1alpha1.CutoverSwitching)
+	flow.flows(t)
+	wantSameLinks(t, links, split, source, target)
+
+	flow.Route(t.Context(), target, source, target)
+	waitPhase(t, split, v1alpha1.HomeTarget, v1alpha1.CutoverDraining)
+	flow.Route(t.Context(), source, target) // the link now leads the other way
+	waitSplit(t, split, v1alpha1.ConditionMoved, v1alpha1.ConditionRelaysHealthy, v1alpha1.ConditionReady)
+	wantHash(t, split, hash)
+	flow.finishMoved(t)
+	wantBacklog(t, target, backlog, "jobs.waiting")
+	waitSays(t, source, v1alpha1.ConditionAdopted, "True "+v1alpha1.ReasonAsExpected, "")
+	waitCluster(t, namespace, source.Name)
+	waitCluster(t, namespace, target.Name)
+	wantSamePods(t, pods, source, target)
+}
+
+// adoptOneNode starts a RabbitmqCluster of one node, has Warren adopt it, and deletes the RabbitmqCluster.
+func adoptOneNode(t *testing.T, namespace, name string) *cluster.Rabbit {
+	t.Helper()
+	a := &takeover{t: t, Rabbit: k.Rabbit(namespace, name), image: previousImage, replicas: 1}
+	a.start(`"terminationGracePeriodSeconds": 120`)
+	createAll(t, a.successor())
+	waitSays(t, a.Rabbit, v1alpha1.ConditionAdopted, "False "+v1alpha1.ReasonWaitingForApproval, "")
+	a.must(kubectlWarren(t.Context(), io.Discard, "approve", name, "-n", namespace))
+	waitCluster(t, namespace, name)
+	waitSays(t, a.Rabbit, v1alpha1.ConditionAdopted, "True "+v1alpha1.ReasonSafeToDelete, "")
+	kubectlIn(t, namespace, "delete", "rabbitmqcluster", name, "--timeout=1m")
+	return a.Rabbit
+}
+
+// waitPhase waits until the only class of a split is at a home and in a phase.
+func waitPhase(t *testing.T, split *v1alpha1.ClusterSplit, home v1alpha1.SplitHome, phase v1alpha1.CutoverPhase) {
+	t.Helper()
+	eventually(t, patience, fmt.Sprintf("the class is at %s and %s", home, phase), func(ctx context.Context) (string, error) {
+		err := k.Client.Get(ctx, client.ObjectKeyFromObject(split), split)
+		if is := split.Status.Classes; len(is) != 1 || is[0].Home != home || is[0].Phase != phase {
+			return fmt.Sprintf("%+v; %s", is, readiness(split, split.Status.Conditions)), err
+		}
+		return "", err
+	})
+}
