@@ -14,7 +14,8 @@ func TestABootErrorIsQuotedOnlyForAKnownConfiguration(t *testing.T) {
 	const (
 		at  = "2027-01-01 12:00:00.000000+00:00 "
 		log = at + `[warning] <0.1.0> Failed to write PID file "/var/lib/rabbitmq/mnesia/a@b.pid": permission denied` + "\n" +
-			at + "[error] <0.2.0> Failed to create Ra data directory\n" + at + "[error] <0.2.0>   crasher:\n" + at + "[error] <0.2.0>  pid: <0.2.0>\n"
+			at + "[error] <0.2.0> Failed to create Ra data directory\n" + at + "[error] <0.2.0>   crasher:\n" +
+			at + "[error] <0.2.0>  pid: <0.2.0>\n"
 		advice = "set storage.ownership to InitContainer"
 	)
 	s := &state{Object: &v1alpha1.WorkloadCluster{}}

@@ -73,7 +73,8 @@ func (r *Reconciler) carryOut(ctx context.Context, s *state, next gate.Decision)
 	}
 	if next.SkipHook {
 		if edits, skipped := adoption.SkipHook(pod, r.Now()); !skipped {
-			next.Verb, next.Why = gate.Wait, "turning off the preStop hook of the previous operator, which would wait for a quorum that cannot exist"
+			next.Verb = gate.Wait
+			next.Why = "turning off the preStop hook of the previous operator, which would wait for a quorum that cannot exist"
 			return next, r.Writer.Edits(writelog.WithReason(ctx, next.Why), edits)
 		}
 	}

@@ -31,7 +31,8 @@ func (v *visit) closeRevoked(ctx context.Context, api observe.Broker, planned, d
 	case len(vhosts) == 0:
 		return nil
 	case v.object.Spec.Paused:
-		return &status.Problem{Reason: v1alpha1.ReasonPaused, Message: "on hold: spec.paused is true; connections with revoked access are open"}
+		return &status.Problem{Reason: v1alpha1.ReasonPaused,
+			Message: "on hold: spec.paused is true; connections with revoked access are open"}
 	}
 	closed, err := closeConnections(writelog.WithReason(ctx, "the user's access was revoked"), api, v.object.Username(), vhosts)
 	if err != nil {

@@ -56,7 +56,8 @@ func (w Writer) Make(ctx context.Context, obj object.Object) error {
 // Replace deletes exactly this pod, unless it has changed since it was seen. grace is as in Evict.
 func (w Writer) Replace(ctx context.Context, pod *corev1.Pod, grace *int64) error {
 	uid, version := pod.UID, pod.ResourceVersion
-	err := w.Client.Delete(ctx, pod, client.Preconditions{UID: &uid, ResourceVersion: &version}, &client.DeleteOptions{GracePeriodSeconds: grace})
+	err := w.Client.Delete(ctx, pod, client.Preconditions{UID: &uid, ResourceVersion: &version},
+		&client.DeleteOptions{GracePeriodSeconds: grace})
 	err = w.logged(ctx, "delete", pod, err)
 	if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
 		return fmt.Errorf("delete pod %s: %w", pod.Name, err)

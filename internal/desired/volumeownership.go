@@ -26,10 +26,11 @@ func ownershipContainers(in Input) []corev1.Container {
 	security := containerSecurity()
 	security.RunAsUser, security.RunAsNonRoot = new(int64(0)), new(false)
 	security.Capabilities.Add = []corev1.Capability{"CHOWN", "DAC_OVERRIDE"}
+	script := nodeops.OwnVolume(dataFolder, NodeName(c.Namespace, c.Name, "$(hostname)"), rabbitUser)
 	return []corev1.Container{{
 		Name:                     OwnershipContainerName,
 		Image:                    in.Image,
-		Command:                  []string{"/bin/sh", "-ec", nodeops.OwnVolume(dataFolder, NodeName(c.Namespace, c.Name, "$(hostname)"), rabbitUser)},
+		Command:                  []string{"/bin/sh", "-ec", script},
 		Resources:                resources(in),
 		SecurityContext:          security,
 		TerminationMessagePolicy: corev1.TerminationMessageFallbackToLogsOnError,
@@ -40,7 +41,7 @@ func ownershipContainers(in Input) []corev1.Container {
 func ownershipFaults(c *v1alpha1.WorkloadCluster) []string {
 	taken := func(e v1alpha1.ExtraContainer) bool { return e.Name == OwnershipContainerName }
 	if setsOwnership(c) && slices.ContainsFunc(slices.Concat(c.Spec.Pod.InitContainers, c.Spec.Pod.Containers), taken) {
-		return []string{"storage.ownership: the container name " + OwnershipContainerName + " is reserved for its init container: rename yours"}
+		return []string{"storage.ownership: the container name " + OwnershipContainerName + " is reserved: rename yours"}
 	}
 	return nil
 }

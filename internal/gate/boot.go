@@ -34,7 +34,8 @@ func BootFailure(pod *corev1.Pod, container string, now time.Time) string {
 
 // Crashed reports whether RabbitMQ keeps terminating in a pod, so that its previous container has a log.
 func Crashed(pod *corev1.Pod, now time.Time) bool {
-	return BootFailure(pod, rabbitContainer, now) != "" && slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool {
+	failing := BootFailure(pod, rabbitContainer, now) != ""
+	return failing && slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool {
 		return c.Name == rabbitContainer && c.LastTerminationState.Terminated != nil
 	})
 }
@@ -42,7 +43,8 @@ func Crashed(pod *corev1.Pod, now time.Time) bool {
 // InitError is the termination message of an init container whose last run has failed; "" if there is none.
 func InitError(pod *corev1.Pod, container string) string {
 	for _, c := range pod.Status.InitContainerStatuses {
-		if ended := cmp.Or(c.State.Terminated, c.LastTerminationState.Terminated); c.Name == container && ended != nil && ended.ExitCode != 0 {
+		ended := cmp.Or(c.State.Terminated, c.LastTerminationState.Terminated)
+		if c.Name == container && ended != nil && ended.ExitCode != 0 {
 			return quotable(strings.Join(strings.Fields(ended.Message), " "), nil)
 		}
 	}

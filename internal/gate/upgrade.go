@@ -118,8 +118,8 @@ func (f Upgrade) versions() []DataVersion {
 func (f Upgrade) judge(found []DataVersion) UpgradeDecision {
 	line, to := found[0].Version.Line(), f.Target.Version.Line()
 	if n := slices.IndexFunc(f.Nodes, func(n broker.Node) bool { return !n.Running }); n >= 0 {
-		return UpgradeDecision{UpgradeWait, fmt.Sprintf("node %s is not running: all nodes must be running before the upgrade starts", f.Nodes[n].Name) +
-			repairFirst}
+		return UpgradeDecision{UpgradeWait, fmt.Sprintf("node %s is not running: all nodes must be running before the upgrade starts",
+			f.Nodes[n].Name) + repairFirst}
 	}
 	if reasons := f.refusals(line); len(reasons) > 0 {
 		return UpgradeDecision{UpgradeRefuse, strings.Join(reasons, "; ") + "; " + instead}

@@ -87,7 +87,8 @@ func TestTheHookOfAPreviousPodIsSkippedOnlyIfItCannotEnd(t *testing.T) {
 
 func TestInitErrorIsThatOfTheLastRun(t *testing.T) {
 	failed := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 1, Message: "chown: a:\nnot permitted\n"}}
-	pod := &corev1.Pod{Status: corev1.PodStatus{InitContainerStatuses: []corev1.ContainerStatus{{Name: "own", LastTerminationState: failed}}}}
+	pod := &corev1.Pod{}
+	pod.Status.InitContainerStatuses = []corev1.ContainerStatus{{Name: "own", LastTerminationState: failed}}
 	if got, other := InitError(pod, "own"), InitError(pod, "other"); got != "chown: a: not permitted" || other != "" {
 		t.Errorf("got %q and %q", got, other)
 	}

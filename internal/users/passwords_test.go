@@ -45,7 +45,8 @@ func TestUsersWithoutAKnownPassword(t *testing.T) {
 
 func TestHashFromRejectsWhatIsNoHash(t *testing.T) {
 	ref, valid := v1alpha1.PasswordHashReference{Name: "hash", Key: "k"}, salted(make([]byte, 64))
-	for value, want := range map[string]string{valid[:76] + "\n" + valid[76:] + "\n": valid, "": "", "hunter2": "", salted(make([]byte, 20)): ""} {
+	wrapped := valid[:76] + "\n" + valid[76:] + "\n"
+	for value, want := range map[string]string{wrapped: valid, "": "", "hunter2": "", salted(make([]byte, 20)): ""} {
 		got, problem := HashFrom(ref, &corev1.Secret{Data: map[string][]byte{"k": []byte(value)}})
 		if got != want || (problem == nil) != (want != "") || (problem != nil && value != "" && strings.Contains(problem.Message, value)) {
 			t.Errorf("%q gives %q and %v", value, got, problem)

@@ -47,7 +47,8 @@ type Plan struct {
 func PlanOf(in Input) Plan {
 	u := in.Object
 	tags, rejected := in.tags()
-	plan := Plan{User: broker.User{Name: u.Username(), Password: in.Password, Hash: in.Hash, Tags: append(tags, Marker(u))}, RejectedTag: rejected}
+	user := broker.User{Name: u.Username(), Password: in.Password, Hash: in.Hash, Tags: append(tags, Marker(u))}
+	plan := Plan{User: user, RejectedTag: rejected}
 	var have broker.Login
 	if in.Have != nil {
 		have = *in.Have

@@ -33,7 +33,9 @@ func Revoked(recorded []string, actions []broker.LoginAction) []string {
 // Due returns the vhosts whose connections are to be closed now that some of the planned actions are done, and those that stay recorded.
 // A revocation that is still outstanding closes nothing: its clients would be disconnected at every attempt, and regain their access.
 func Due(recorded []string, planned, done []broker.LoginAction) (now, later []string) {
-	outstanding := slices.DeleteFunc(slices.Clone(planned), func(a broker.LoginAction) bool { return a.Revokes == "" || slices.Contains(done, a) })
+	outstanding := slices.DeleteFunc(slices.Clone(planned), func(a broker.LoginAction) bool {
+		return a.Revokes == "" || slices.Contains(done, a)
+	})
 	if later = Revoked(nil, outstanding); len(later) == 0 {
 		return recorded, nil
 	}

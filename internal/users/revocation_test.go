@@ -75,8 +75,8 @@ func TestCoversNeverMissesALoss(t *testing.T) {
 		}
 	}
 	expressions := []string{
-		"", "^$", ".*", "a", "a|", "a|b", "^a$", "^(a|b)$", "^(a|b)+$", "^a+$", "^(a|b){2}$", "^a{2}$", `a\|b`, "[a|b]", "[a-b]", "b]", "^(?i:a|b)$",
-		"^b$", "(a)|b", "^(a|b)$|c", "^a(|b)$", "^a(|b)?$", "^a?$", "^(a|b)(c|d)$", "^a(b|c)*$",
+		"", "^$", ".*", "a", "a|", "a|b", "^a$", "^(a|b)$", "^(a|b)+$", "^a+$", "^(a|b){2}$", "^a{2}$", `a\|b`, "[a|b]", "[a-b]", "b]",
+		"^(?i:a|b)$", "^b$", "(a)|b", "^(a|b)$|c", "^a(|b)$", "^a(|b)?$", "^a?$", "^(a|b)(c|d)$", "^a(b|c)*$",
 	}
 	names := []string{"a", "b", "c", "aa", "ab", "ac", "A", "a|b", "|", "b]", "abb"}
 	matches := func(expression, name string) bool {

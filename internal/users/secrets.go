@@ -68,7 +68,8 @@ func PasswordFrom(ref v1alpha1.PasswordReference, source *corev1.Secret) (string
 // HashFrom reads the hash from the Secret of password.hashSecretRef, which is nil if it does not exist.
 func HashFrom(ref v1alpha1.PasswordHashReference, source *corev1.Secret) (string, *status.Problem) {
 	fault := func(text string) (string, *status.Problem) {
-		return "", &status.Problem{Reason: v1alpha1.ReasonSecretMissing, Message: "Secret " + ref.Name + " of password.hashSecretRef " + text}
+		return "", &status.Problem{Reason: v1alpha1.ReasonSecretMissing,
+			Message: "Secret " + ref.Name + " of password.hashSecretRef " + text}
 	}
 	if source == nil {
 		return fault("does not exist: create it in this namespace")

@@ -108,7 +108,8 @@ func (r *Rabbit) dial(ctx context.Context, port int) (net.Conn, error) {
 // DialTLS connects to a port of a node as clients do: its certificate must name the node, and hold against ca.crt of the administrator's Secret.
 func (r *Rabbit) DialTLS(ctx context.Context, pod string, port int) (*tls.Conn, error) {
 	var secret corev1.Secret
-	if err := r.Cluster.Client.Get(ctx, client.ObjectKey{Namespace: r.Namespace, Name: cmp.Or(r.CASecret, r.Name+"-admin")}, &secret); err != nil {
+	key := client.ObjectKey{Namespace: r.Namespace, Name: cmp.Or(r.CASecret, r.Name+"-admin")}
+	if err := r.Cluster.Client.Get(ctx, key, &secret); err != nil {
 		return nil, err
 	}
 	roots := x509.NewCertPool()

@@ -36,7 +36,9 @@ func TestAdoptionWithTLS(t *testing.T) {
 		pod := fmt.Sprint("orders-server-", i)
 		a.must(a.Call(t.Context(), "PUT", "queues/%2F/only-on-"+pod, map[string]any{
 			"durable": true, "node": "rabbit@" + pod + ".orders-nodes." + a.Namespace,
-			"arguments": map[string]any{"x-queue-type": "quorum", "x-quorum-initial-group-size": 1, "x-queue-leader-locator": "client-local"},
+			"arguments": map[string]any{
+				"x-queue-type": "quorum", "x-quorum-initial-group-size": 1, "x-queue-leader-locator": "client-local",
+			},
 		}, nil))
 		publish(t, a.Rabbit, "only-on-"+pod, 10)
 	}

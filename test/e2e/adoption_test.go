@@ -111,7 +111,8 @@ func (a *takeover) start(fields string) *takeover {
 	a.must(client.IgnoreAlreadyExists(k.Client.Create(t.Context(), definition)))
 	a.must(k.Client.Get(t.Context(), client.ObjectKeyFromObject(definition), definition))
 	a.must(a.source.UnmarshalJSON(fmt.Appendf(nil, `{"apiVersion": "rabbitmq.com/v1beta1", "kind": "RabbitmqCluster",
-		"metadata": {"namespace": %q, "name": %q}, "spec": {"replicas": %d, "image": %q, "persistence": {"storage": "1Gi"}, "delayStartSeconds": 0,
+		"metadata": {"namespace": %q, "name": %q},
+		"spec": {"replicas": %d, "image": %q, "persistence": {"storage": "1Gi"}, "delayStartSeconds": 0,
 		%s, "resources": {"requests": {"cpu": "100m", "memory": "256Mi"}, "limits": {"cpu": "1", "memory": "1Gi"}}}}`,
 		namespace, name, a.replicas, a.image, fields)))
 	eventually(t, time.Minute, "the RabbitmqCluster is created", func(ctx context.Context) (string, error) {

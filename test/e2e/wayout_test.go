@@ -37,7 +37,8 @@ func TestTheCureOfALockoutRollsOut(t *testing.T) {
 			patch(t, namespace, c.Name, `{"config": [{"key": "loopback_users.ops", "value": "false"}]}`)
 			if version == "3.10" {
 				waitSays(t, r, v1alpha1.ConditionNodesReady, "False "+v1alpha1.ReasonRollingUpdate, "restart one pod yourself")
-				message := kubectlIn(t, namespace, "get", "wlc", c.Name, "-o", `jsonpath={.status.conditions[?(@.type=="NodesReady")].message}`)
+				message := kubectlIn(t, namespace, "get", "wlc", c.Name, "-o",
+					`jsonpath={.status.conditions[?(@.type=="NodesReady")].message}`)
 				for _, command := range strings.Split(message, "kubectl ")[1:] {
 					if out, err := k.Kubectl(t.Context(), strings.Fields(strings.TrimSuffix(command, "&& "))...); err != nil {
 						t.Fatalf("kubectl %s: %v: %s", command, err, out)

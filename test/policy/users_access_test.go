@@ -81,7 +81,9 @@ func testRevocation(t *testing.T, both map[string]*cluster) {
 		changeUser(t, u, step.change)
 		for at, connection := range open {
 			if slices.Contains(step.closes, at[1]) {
-				eventually(t, userPatience, func() error { return unless(connection.IsClosed(), fmt.Sprint(step.name, " leaves open ", at)) })
+				eventually(t, userPatience, func() error {
+					return unless(connection.IsClosed(), fmt.Sprint(step.name, " leaves open ", at))
+				})
 			} else if _, err := connection.Channel(); err != nil {
 				t.Errorf("%s has closed %v: %v", step.name, at, err)
 			}

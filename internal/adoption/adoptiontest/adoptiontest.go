@@ -101,7 +101,8 @@ func (c Cluster) serveTLS(tls tls) {
 // formation lists the nodes, which needs no access to the Kubernetes API on any version.
 func formation(source metav1.Object) string {
 	replicas := specOf(source).Replicas
-	out := fmt.Sprintf("cluster_formation.peer_discovery_backend = classic_config\ncluster_formation.target_cluster_size_hint = %d\n", replicas)
+	out := fmt.Sprintf("cluster_formation.peer_discovery_backend = classic_config\n"+
+		"cluster_formation.target_cluster_size_hint = %d\n", replicas)
 	for i := range replicas {
 		out += fmt.Sprintf("cluster_formation.classic_config.nodes.%d = rabbit@%s-server-%[1]d.%[2]s-nodes.%s\n", i, source.GetName(),
 			source.GetNamespace())
@@ -197,9 +198,11 @@ func pod(source metav1.Object, image string) corev1.PodSpec {
 		},
 		TerminationGracePeriodSeconds: &grace, InitContainers: []corev1.Container{setup}, Containers: []corev1.Container{rabbit},
 		Volumes: []corev1.Volume{
-			{Name: "pod-info", VolumeSource: corev1.VolumeSource{DownwardAPI: &corev1.DownwardAPIVolumeSource{Items: []corev1.DownwardAPIVolumeFile{
-				{Path: "skipPreStopChecks", FieldRef: &corev1.ObjectFieldSelector{FieldPath: "metadata.labels['skipPreStopChecks']"}},
-			}}}},
+			{Name: "pod-info", VolumeSource: corev1.VolumeSource{DownwardAPI: &corev1.DownwardAPIVolumeSource{
+				Items: []corev1.DownwardAPIVolumeFile{
+					{Path: "skipPreStopChecks", FieldRef: &corev1.ObjectFieldSelector{FieldPath: "metadata.labels['skipPreStopChecks']"}},
+				},
+			}}},
 			{Name: "rabbitmq-erlang-cookie", VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}},
 			{Name: "rabbitmq-confd", VolumeSource: corev1.VolumeSource{Projected: &corev1.ProjectedVolumeSource{Sources: []corev1.VolumeProjection{
 				{ConfigMap: &corev1.ConfigMapProjection{LocalObjectReference: corev1.LocalObjectReference{Name: name + "-server-conf"}}},
