@@ -33,6 +33,7 @@ func TestContract(t *testing.T) {
 				{"parameters", testParameters},
 				{"queue-arguments", testQueueArguments},
 				{"shovels", testShovels},
+				{"linker", testLinker},
 				{"telling", testTelling},
 				{"consumers", testConsumers},
 				{"survey", testSurvey},

@@ -20,7 +20,7 @@ import (
 //	 "exec":["docker","exec","name"]}
 //
 // exec is put before rabbitmqctl commands; without it the case of switched-off statistics fails. The federation,
-// sharding and shovel plugins must be on. A broker that cannot be had is a failure, never a skip.
+// federation management, sharding and shovel plugins must be on. A broker that cannot be had is a failure, never a skip.
 func init() {
 	type line struct{ version, variable string }
 	lines := []line{{"3.10.8", "WARREN_BROKER_3_10"}, {"4.3.6", "WARREN_BROKER_4_3"}}
@@ -41,7 +41,8 @@ func between() []string { return strings.Fields(os.Getenv("WARREN_BETWEEN")) }
 // noPlugin is one that no image has.
 const noPlugin = "warren_no_plugin"
 
-const plugins = noPlugin + ",rabbitmq_peer_discovery_k8s,rabbitmq_management,rabbitmq_prometheus,rabbitmq_federation,rabbitmq_sharding,rabbitmq_shovel,rabbitmq_shovel_management"
+const plugins = noPlugin + ",rabbitmq_peer_discovery_k8s,rabbitmq_management,rabbitmq_prometheus,rabbitmq_federation," +
+	"rabbitmq_federation_management,rabbitmq_sharding,rabbitmq_shovel,rabbitmq_shovel_management"
 
 func real(t *testing.T, version, variable string) *subject {
 	t.Helper()

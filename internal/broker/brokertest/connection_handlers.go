@@ -1,6 +1,7 @@
 package brokertest
 
 import (
+	"fmt"
 	"maps"
 	"net/http"
 	"slices"
@@ -43,6 +44,27 @@ func (s *Server) disconnect(r exchange) (reply, *refusal) {
 	}
 	return reply{status: http.StatusNoContent}, nil
 }
+
+// closeConnection is DELETE /api/connections/{name}. The first consumers of all queues share a connection, and so on.
+func (s *Server) closeConnection(r exchange) (reply, *refusal) {
+	found := false
+	for _, v := range s.vhosts {
+		for _, q := range v.queues {
+			for i := range q.consumers {
+				if connectionOf(i) == r.names[0] {
+					q.ready, q.unacknowledged, q.consumers, found = q.ready+q.unacknowledged, 0, q.consumers-1, true
+				}
+			}
+		}
+	}
+	if !found {
+		return reply{}, notFound
+	}
+	return reply{status: http.StatusNoContent}, nil
+}
+
+// connectionOf is the name of the connection of a queue's consumer number i.
+func connectionOf(i int64) string { return fmt.Sprintf("10.0.0.1:%d -> 10.0.0.2:5672", 50001+i) }
 
 // listPermitted is GET /api/vhosts/{vhost}/permissions.
 func (s *Server) listPermitted(r exchange) (reply, *refusal) {

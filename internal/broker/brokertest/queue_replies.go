@@ -197,7 +197,7 @@ func consumerDetails(n int64) []map[string]any {
 	out := []map[string]any{}
 	for i := range n {
 		out = append(out, map[string]any{"consumer_tag": fmt.Sprint("consumer-", i+1), "channel_details": map[string]any{
-			"user": "app", "connection_name": fmt.Sprintf("10.0.0.1:%d -> 10.0.0.2:5672", 50001+i),
+			"user": "app", "connection_name": connectionOf(i),
 		}})
 	}
 	return out

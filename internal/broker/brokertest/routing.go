@@ -99,6 +99,12 @@ func (s *Server) actions() []action {
 		{http.MethodGet, "vhosts/*/channels", s.listChannels},
 		{http.MethodDelete, "connections/username/*", s.disconnect},
 		{http.MethodGet, "connections/username/*", s.listUserConnections},
+		{http.MethodDelete, "connections/*", s.closeConnection},
+		{http.MethodGet, "parameters/" + upstreams + "/*", s.listUpstreams},
+		{http.MethodPut, "parameters/" + upstreams + "/*/*", s.putFederation},
+		{http.MethodPut, "parameters/" + upstreamSets + "/*/*", s.putFederation},
+		{http.MethodDelete, "parameters/" + upstreams + "/*/*", s.deleteUpstream},
+		{http.MethodGet, "federation-links/*", s.listChannels}, // there are none of either
 	}
 }
 

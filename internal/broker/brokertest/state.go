@@ -22,14 +22,16 @@ type vhost struct {
 
 	exchanges map[string]broker.Exchange
 	bindings  []broker.Binding // without the default exchange's
-	limits    map[string]int
-	unlimited bool // since somebody deleted a limit
+	// federation has the names of the runtime parameters of each component.
+	federation map[string]map[string]bool
+	limits     map[string]int
+	unlimited  bool // since somebody deleted a limit
 }
 
 func newVHost(caps broker.Capabilities) *vhost {
 	v := &vhost{
 		queues: map[string]*queue{}, policies: map[string]broker.Policy{}, operator: map[string]broker.Policy{},
-		exchanges: ownExchanges(), limits: map[string]int{},
+		exchanges: ownExchanges(), limits: map[string]int{}, federation: map[string]map[string]bool{upstreams: {}, upstreamSets: {}},
 	}
 	if caps.DefaultQueueType {
 		v.queueType = broker.Classic

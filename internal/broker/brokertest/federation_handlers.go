@@ -1,0 +1,53 @@
+package brokertest
+
+import (
+	"encoding/json"
+	"maps"
+	"net/http"
+	"slices"
+)
+
+// The components of runtime parameters that federation has. The fake stores their names, and runs no link.
+const upstreams, upstreamSets = "federation-upstream", "federation-upstream-set"
+
+// listUpstreams is GET /api/parameters/federation-upstream/VHOST.
+func (s *Server) listUpstreams(r exchange) (reply, *refusal) {
+	v, refused := s.vhostOf(r.names[1])
+	if refused != nil {
+		return reply{}, refused
+	}
+	rows := []map[string]string{}
+	for _, name := range slices.Sorted(maps.Keys(v.federation[upstreams])) {
+		rows = append(rows, map[string]string{"vhost": r.names[1], "component": upstreams, "name": name})
+	}
+	return reply{http.StatusOK, rows}, nil
+}
+
+// putFederation is PUT /api/parameters/COMPONENT/VHOST/NAME.
+func (s *Server) putFederation(r exchange) (reply, *refusal) {
+	v, refused := s.vhostOf(r.names[1])
+	if refused != nil {
+		return reply{}, refused
+	}
+	var body struct {
+		Value json.RawMessage `json:"value"`
+	}
+	if json.NewDecoder(r.Body).Decode(&body) != nil || body.Value == nil {
+		return reply{}, badRequest("Validation failed")
+	}
+	v.federation[r.names[0]][r.names[2]] = true
+	return reply{status: http.StatusCreated}, nil
+}
+
+// deleteUpstream is DELETE /api/parameters/federation-upstream/VHOST/NAME.
+func (s *Server) deleteUpstream(r exchange) (reply, *refusal) {
+	v, refused := s.vhostOf(r.names[1])
+	if refused != nil {
+		return reply{}, refused
+	}
+	if !v.federation[upstreams][r.names[2]] {
+		return reply{}, notFound
+	}
+	delete(v.federation[upstreams], r.names[2])
+	return reply{status: http.StatusNoContent}, nil
+}
