@@ -40,6 +40,8 @@ type Reconciler struct {
 	known map[types.UID]known
 	// relays is what the relays of each split have seen.
 	relays map[types.UID]remembered
+	// narrowed holds the UIDs of the splits whose link users were checked.
+	narrowed sync.Map
 }
 
 // +kubebuilder:rbac:groups=rabbitmq.warren.dev,resources=clustersplits,verbs=list;watch;patch

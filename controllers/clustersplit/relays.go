@@ -141,7 +141,7 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 	in.Now = r.Now()
 	out.Decision = relay.Next(in)
 	failure = cmp.Or(failure, r.rememberRelays(ctx, s, is, out.Decision))
-	if failure = cmp.Or(r.applyRelays(ctx, all, out.Decision), failure); failure != nil {
+	if failure = cmp.Or(r.applyRelays(ctx, all, out.Decision), failure, r.narrowUsers(ctx, s, all)); failure != nil {
 		out.Failure = failure.Error()
 	}
 	r.Metrics.show(s, out.Links)
@@ -173,7 +173,7 @@ func (d *Relayed) soon(poll time.Duration) time.Duration {
 	switch {
 	case d.Writes() && d.Failure == "":
 		return min(poll, time.Second)
-	case !d.Settled() || d.Confirms():
+	case !d.Settled() || d.Confirms() || slices.ContainsFunc(d.Links, func(l relay.LinkState) bool { return l.Doubtful }):
 		return min(poll, reconciler.UnreadyInterval+time.Duration(len(d.Links))*5*time.Millisecond)
 	}
 	return min(poll, longestPoll)

@@ -147,7 +147,8 @@ func (r *Reconciler) readVHost(ctx context.Context, s *v1alpha1.ClusterSplit, m 
 	for _, shovel := range shovels {
 		if shovel.VHost == name {
 			run := states[shovel.Name]
-			out.Shovels[shovel.Name] = relay.Shovel{Declared: true, Queue: shovel.Source.Queue, State: run.State, Reason: run.Reason}
+			out.Shovels[shovel.Name] = relay.Shovel{Declared: true, Queue: shovel.Source.Queue,
+				State: run.State, Reason: run.Reason, Since: run.Since}
 		}
 	}
 	return out, err

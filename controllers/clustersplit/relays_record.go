@@ -87,5 +87,6 @@ func (r *Reconciler) forgetRelays(s *v1alpha1.ClusterSplit) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	delete(r.relays, s.UID)
+	r.narrowed.Delete(s.UID)
 	r.Metrics.forget(s)
 }

@@ -101,6 +101,8 @@ type ShovelRun struct {
 	State       ShovelState
 	// Reason that it terminated.
 	Reason string
+	// Since is the broker's text for when it entered its state.
+	Since string
 }
 
 // Consumer of a queue.

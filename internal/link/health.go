@@ -12,6 +12,10 @@ const (
 	// StuckAfter is how long a shovel may get nothing done before it is restarted, and how long it has to work to count as recovered.
 	// Some wait forever after a node of their peer was lost.
 	StuckAfter = 30 * time.Second
+	// StalledAfter is how long a backlog may stay unacknowledged before that is reported.
+	StalledAfter = 15 * time.Second
+	// flapsWithin is the time in which three reconnects mean that a shovel keeps restarting.
+	flapsWithin = time.Minute
 	// startsWithin is how long a shovel may try to connect before it gets new credentials and addresses.
 	startsWithin = 2 * time.Minute
 	// connecting is how long the state of a restarted shovel may still be the previous one.
@@ -29,9 +33,9 @@ type Shovel struct {
 	Most     int64
 	// NoInlet: it is declared and does not publish to a bound inlet.
 	NoInlet bool
-	// State is "" if no node reports it. Reason is why it terminated.
-	State  broker.ShovelState
-	Reason string
+	// State is "" if no node reports it. Reason is why it terminated, and Since when it entered its state.
+	State         broker.ShovelState
+	Reason, Since string
 }
 
 // Runs reports whether the shovel is connected at both ends.
@@ -57,7 +61,14 @@ type Health struct {
 	// Restarts counts those since the link last worked, and Cause is the last Fault in that time.
 	Restarts int
 	Cause    string
+	// Reason is why the shovel terminated, without credentials. It is kept until the link delivers again.
+	Reason string
 
+	// started is when the shovel last began to run, in the broker's words, and reconnects are when that changed, latest first.
+	started    string
+	reconnects [3]time.Time
+	// slowing: the queue has a backlog, and the broker measures no acknowledgements.
+	slowing           bool
 	restarted, failed time.Time
 	// runs is whether the shovel ran in the last sample, and changed since when that is so. mute is since when no node reports it.
 	runs          bool
@@ -78,6 +89,7 @@ func (h Health) Observe(s Sample, now time.Time) Health {
 		h.mute = now
 	}
 	h.follow(s.Queue, now)
+	h.listen(s.Shovel, now)
 	if h.Fault = h.fault(s, now); h.Fault != "" {
 		h.Cause, h.failed = h.Fault, now
 	} else if h.runs && now.Sub(h.restarted) >= StuckAfter && now.Sub(h.failed) >= StuckAfter {
@@ -89,7 +101,7 @@ func (h Health) Observe(s Sample, now time.Time) Health {
 // follow notes whether messages leave the queue. Deliveries prove nothing: a shovel requeues what its destination rejects.
 func (h *Health) follow(q *broker.Queue, now time.Time) {
 	if q == nil || q.Consumers == nil { // it has no statistics
-		h.stalled = time.Time{}
+		h.stalled, h.slowing = time.Time{}, false
 		return
 	}
 	backlog, acknowledged := count(q.Messages), count(q.Acknowledged)
@@ -99,7 +111,37 @@ func (h *Health) follow(q *broker.Queue, now time.Time) {
 	case h.stalled.IsZero() || acknowledged > h.acknowledged || backlog < h.backlog:
 		h.stalled = now
 	}
-	h.backlog, h.acknowledged = backlog, acknowledged
+	h.backlog, h.acknowledged, h.slowing = backlog, acknowledged, backlog > 0 && (q.AckRate == nil || *q.AckRate == 0)
+}
+
+// protocolError matches an AMQP error, such as "PRECONDITION_FAILED - message size …".
+var protocolError = regexp.MustCompile(`[A-Z_]{6,} - [^"]+`)
+
+// listen notes reconnects, and why the shovel terminated. One cause shows as several reasons in turn, of which an AMQP error is the
+// most exact.
+func (h *Health) listen(s Shovel, now time.Time) {
+	if h.runs && s.Since != h.started {
+		if h.started != "" {
+			h.reconnects = [3]time.Time{now, h.reconnects[0], h.reconnects[1]}
+		}
+		h.started = s.Since
+	}
+	switch reason := Redact(s.Reason); {
+	case protocolError.MatchString(reason):
+		h.Reason = protocolError.FindString(reason)
+	case reason != "" && !protocolError.MatchString(h.Reason):
+		h.Reason = strings.Trim(reason, `"`)
+	case h.runs && !h.slowing && now.Sub(h.reconnects[0]) >= flapsWithin:
+		h.Reason = ""
+	}
+}
+
+// Flapping reports whether the shovel keeps restarting by itself.
+func (h Health) Flapping(now time.Time) bool { return now.Sub(h.reconnects[2]) < flapsWithin }
+
+// Doubtful reports whether the next samples have to come soon, to decide whether the link has stalled or keeps restarting.
+func (h Health) Doubtful(now time.Time) bool {
+	return (h.slowing && h.Stalled(now) < flapsWithin) || now.Sub(h.reconnects[0]) < flapsWithin
 }
 
 func (h Health) fault(s Sample, now time.Time) string {
@@ -139,12 +181,13 @@ func (h *Health) Restart(now time.Time) bool {
 	if h.Fault == "" || (h.Restarts >= mostRestarts && now.Before(h.NextRestart())) {
 		return false
 	}
-	h.Restarts, h.restarted = h.Restarts+1, now
+	h.Restarts++
+	h.Created(now)
 	return true
 }
 
-// Created notes that a link that was incomplete is created now. That is no restart, but needs as much time.
-func (h *Health) Created(now time.Time) { h.restarted = now }
+// Created notes that Warren creates the link now: it needs time to connect, and does not count as flapping.
+func (h *Health) Created(now time.Time) { h.restarted, h.started = now, "" }
 
 // NextRestart is when the backoff ends.
 func (h Health) NextRestart() time.Time { return h.restarted.Add(backoff) }

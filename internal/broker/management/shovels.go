@@ -20,6 +20,7 @@ func (c *client) RunningShovels(ctx context.Context, vhost string) ([]broker.Sho
 		Name   string `json:"name"`
 		State  string `json:"state"`
 		Reason any    `json:"reason"`
+		Since  string `json:"timestamp"`
 	}
 	op := fmt.Sprintf("list running shovels of vhost %q", vhost)
 	if err := c.get(ctx, op, at("shovels").named(vhost), nil, &replies); err != nil {
@@ -30,7 +31,7 @@ func (c *client) RunningShovels(ctx context.Context, vhost string) ([]broker.Sho
 		if r.VHost != vhost {
 			return nil, misdirected(op, r.VHost)
 		}
-		run := broker.ShovelRun{VHost: vhost, Name: r.Name, State: broker.ShovelState(r.State)}
+		run := broker.ShovelRun{VHost: vhost, Name: r.Name, State: broker.ShovelState(r.State), Since: r.Since}
 		if r.Reason != nil {
 			run.Reason = fmt.Sprint(r.Reason)
 		}

@@ -13,9 +13,6 @@ import (
 	"github.com/warren-mq/warren/internal/link"
 )
 
-// downAfter is how long a link may take to start, or to reconnect by itself.
-const downAfter = 30 * time.Second
-
 // Link moves the messages of a relay to the queue's home. Without a queue it is a federation upstream.
 type Link struct {
 	// Name of its shovel, and of its user on the peer.
@@ -59,6 +56,8 @@ type LinkState struct {
 	Rate     *float64
 	// Unused is how long the relay has been seen empty and unused.
 	Unused time.Duration
+	// Doubtful: it may have stalled, or keep restarting.
+	Doubtful bool
 }
 
 func digest(bytes int, parts ...string) string {
@@ -139,44 +138,10 @@ func (v *vhost) link(q *queue, s *site) {
 	if state.Running == nil { // the cluster that runs it is reported
 		return
 	}
-	there, sample := s.queues[q.name], link.Sample{Patience: link.StuckAfter}
-	if runner, _ := l.Ends(); intact {
-		sample.Shovel = v.at(runner).Shovels[l.Name]
-	}
-	if there != nil {
-		l.Mirrored = there.Type == broker.Classic && s.Capabilities.MirroredQueues
-		sample.Queue, sample.Patience = there, link.Patience(s.Vhost, link.StuckAfter)
-	}
-	sample.Blocked = !q.home.readable() || len(q.home.Alarms) > 0 || len(s.applications(q.name)) > 0
-	v.mend(l, "link of "+v.named(q.name), sample, intact, v.protected(there) && q.home.readable())
-}
-
-// repair maintains a federation link that does not run.
-func (v *vhost) repair(l Link, what string, intact, possible bool) {
-	v.mend(l, what, link.Sample{Shovel: Shovel{State: broker.ShovelStarting}}, intact, possible)
-}
-
-// mend creates a link that is incomplete or needs a restart, if that is possible, and reports one that is down.
-func (v *vhost) mend(l Link, what string, sample link.Sample, intact, possible bool) {
-	runner, peer := l.Ends()
-	from, to, untrusted := v.at(l.From).Cluster.Name, v.at(l.To).Cluster.Name, v.at(runner).Untrusted[peer]
-	health := v.in.Memory.health[l.Name].Observe(sample, v.in.Now)
-	starting := !sample.Shovel.Runs() && health.Down(v.in.Now) < downAfter
-	if possible = possible && untrusted == ""; possible && (!intact || (!starting && health.Restart(v.in.Now))) {
-		v.out.Link = append(v.out.Link, l)
-		health.Created(v.in.Now)
-	}
-	report := v.fail
-	if l.Federation {
-		report = v.problem
-	}
-	switch v.out.Memory.health[l.Name] = health; {
-	case starting || (possible && !intact):
-		v.wait("the %s from %s to %s", what, from, to)
-	case !sample.Shovel.Runs():
-		report("the %s from %s to %s is down: %s", what, from, to, cmp.Or(untrusted,
-			"check the log of "+v.at(runner).Cluster.Name+", and that its nodes can connect to "+v.at(peer).Cluster.Name))
-	}
+	there := s.queues[q.name]
+	l.Mirrored = there != nil && there.Type == broker.Classic && s.Capabilities.MirroredQueues
+	v.mend(l, "link of "+v.named(q.name), v.sample(l, q, intact), intact, v.protected(there) && q.home.readable())
+	v.out.Links[len(v.out.Links)-1].Doubtful = v.out.Memory.health[l.Name].Doubtful(v.in.Now)
 }
 
 // stateOf a link, and whether it has both its shovel and its inlet.
