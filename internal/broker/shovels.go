@@ -71,6 +71,8 @@ type Fetch struct {
 	To []string
 	// Relay marks the shovel's consumer, and lets the queue's other consumers go first.
 	Relay bool
+	// First lets the shovel of a relay go first instead, so that it stays the single active consumer.
+	First bool
 	// Queue to fetch from. It must be there.
 	Queue string
 	// Exchange of the fetching cluster that gets the messages, with their routing keys.

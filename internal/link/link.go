@@ -34,8 +34,8 @@ type Link struct {
 	// Queue that it empties. Into is the queue that gets the messages, if that has another name.
 	Queue, Into string
 	Direction   Direction
-	// Relay lets the other consumers of the queue go first.
-	Relay bool
+	// Relay lets the other consumers of the queue go first. With First the shovel does, so that it stays the single active consumer.
+	Relay, First bool
 	// Mirrored: a mirror may become the leader of the queue.
 	Mirrored bool
 	// Most is the number of messages after which the shovel ends; 0 for no limit.
@@ -65,7 +65,8 @@ func (l Link) User(password string) broker.User {
 // Shovel returns the definition of the shovel. peer are the addresses of the peer, and can is what the cluster that runs it supports.
 func (l Link) Shovel(peer []string, can broker.Capabilities) broker.Fetch {
 	out := broker.Fetch{VHost: l.VHost, Name: l.Name, From: []string{broker.Within(l.VHost)}, Queue: l.Queue, Exchange: l.Name + InletSuffix,
-		Relay: l.Relay, Prefetch: int(min(cmp.Or(l.Most, Prefetch), Prefetch)), Most: l.Most, Mirrored: l.Mirrored, Target: can}
+		Relay: l.Relay, First: l.First, Mirrored: l.Mirrored, Target: can,
+		Prefetch: int(min(cmp.Or(l.Most, Prefetch), Prefetch)), Most: l.Most}
 	switch l.Direction {
 	case Pull:
 		out.From = peer

@@ -93,6 +93,9 @@ func (p *planner) totals() {
 		if sums[i].Queues == 0 {
 			p.find(MatchesNothing, class.Name)
 		}
+		if p.plan.Relays == nil && sums[i].Move+sums[i].Blocked > 0 {
+			p.find(OnlyOnTheirTarget, class.Name)
+		}
 		sums[i].finish(p.in.Options)
 		if now := sums[i].Rate; now == nil || class.SeenRate != nil && *class.SeenRate > *now {
 			sums[i].Rate = class.SeenRate

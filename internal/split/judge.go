@@ -22,13 +22,25 @@ func (v *vhost) judge() {
 		if key := federated(has.EffectiveDefinition); key != "" {
 			v.block(q, HasFederation, "policy "+q.Policy)
 		}
-		if definitions.SingleActive(has) && !v.strict(q) {
-			v.block(q, TwoActiveConsumers, "")
+		if definitions.SingleActive(has) {
+			v.singleActive(q)
 		}
 		v.deadLetters(q, has)
 		v.policies(q, has)
 		v.declarations(q)
 		v.elsewhere(q, has)
+	}
+}
+
+// singleActive blocks a queue whose move would give each cluster an active consumer.
+func (v *vhost) singleActive(q *Queue) {
+	switch {
+	case q.Relay == SharedCopies:
+		v.block(q, TwoActiveConsumers, "in sharedQueues")
+	case v.plan.Relays != nil:
+		v.note(q, ConsumersLeaveFirst, "")
+	case !v.strict(q):
+		v.block(q, TwoActiveConsumers, "")
 	}
 }
 

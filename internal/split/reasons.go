@@ -77,6 +77,7 @@ const (
 	ExchangeTypeUnverified Code = "ExchangeTypeUnverified"
 	DelayedMessages        Code = "DelayedMessages"
 	LeftOut                Code = "LeftOut"
+	OnlyOnTheirTarget      Code = "OnlyOnTheirTarget"
 )
 
 // meaning of a code: what it is about, whether it blocks, what it means and what to do.
@@ -136,7 +137,7 @@ var meanings = map[Code]meaning{
 	DiffersOnTarget: {queues, Blocks, "the target has queues with these names but different properties, and a queue's type and arguments are " +
 		"immutable: delete the empty ones, or change the queueType of the class"},
 	TwoActiveConsumers: {queues, Blocks, "they have a single active consumer, and during the move each cluster would have one: set ordering: Strict " +
-		"and strategy: Shovel on their class"},
+		"on their class and migration.strategy: Shovel. In a split with relays, remove them from sharedQueues instead"},
 	RedeclarationRejected: {queues, Blocks, "they become quorum queues, and the target would reject clients that declare them without " +
 		"a type or as classic (406): add the setting to the target's spec.config (the default queue type to spec.defaults), or set " +
 		"clientsDeclareQuorum on their class if no application declares them that way"},
@@ -144,7 +145,7 @@ var meanings = map[Code]meaning{
 		"deprecated_features.permit.transient_nonexcl_queues to true in the target's spec.config, or have applications declare durable queues"},
 
 	SharedExchange: {exchanges, Blocks, "they are bound to queues of several clusters, and a publisher reaches the queues of only one cluster: put the " +
-		"queues in one class, or give each class its own exchange, have publishers publish to each, and remove the old bindings"},
+		"queues in one class, remove relays: Never if it is set, or give each class its own exchange, have publishers publish to each, and remove the old bindings"},
 	AlternateLeaves: {exchanges, Blocks, "their alternate exchange routes to a queue on another cluster, so unroutable messages would be dropped: " +
 		"put the queues in one class, or list that queue in sharedQueues"},
 	ExchangeTypeMissing: {exchanges, Blocks, "their type needs a plugin that the target does not have: " + addPlugin},
@@ -202,5 +203,8 @@ var meanings = map[Code]meaning{
 	ExchangeTypeUnverified: {exchanges, Notes, "their type needs a plugin, and it is unknown whether the target has it: " + addPlugin},
 	DelayedMessages: {exchanges, Notes, "delayed messages inside these exchanges are not moved or counted. They reach the source queues when their " +
 		"delay ends: keep the source, its queues and this ClusterSplit until the longest delay has passed"},
+	OnlyOnTheirTarget: {classes, Notes, "their queues will exist only on their own target. RabbitMQ confirms and drops a message that " +
+		"is published to such a queue by name, through the default exchange, on another cluster: connect each publisher to the cluster " +
+		"of the queue, or set relayEverywhere on the class"},
 	LeftOut: {objects, Notes, "they are not copied to any target: create those that applications need. leftOut in the plan's JSON lists them"},
 }

@@ -19,6 +19,8 @@ const (
 
 // Notes of a plan with relays.
 const (
+	ConsumersLeaveFirst  Code = "ConsumersLeaveFirst"
+	SettingsIgnored      Code = "SettingsIgnored"
 	Federated            Code = "Federated"
 	HashOrder            Code = "HashOrder"
 	LocalDelayQueue      Code = "LocalDelayQueue"
@@ -39,7 +41,7 @@ var relayMeanings = map[Code]meaning{
 	RelayNameTaken: {queues, Blocks, "another target has queues of these names with messages or consumers, and a relay would take " +
 		"their messages away: rename or delete those queues, or list them in sharedQueues"},
 	RelaysUnsupported: {objects, Blocks, "a split with relays moves one class at a time, without a rate limit, fencing or strict " +
-		"ordering: remove these settings, or set relays: Never"},
+		"ordering: remove these settings. A queue with a single active consumer does not need ordering: Strict here"},
 	ServiceUnusable: {classes, Blocks, "their Service could not lead to both the source and the target: fix the named cause, or unset service"},
 	SharedConnection: {objects, Blocks, "a connection follows one Service, so it would leave the queues of the other class: give the " +
 		"client one connection per class, or merge the classes"},
@@ -51,6 +53,9 @@ var relayMeanings = map[Code]meaning{
 	UsesRelays: {clusters, Notes, "every cluster gets all exchanges and a relay for each queue of another cluster, so publishers can " +
 		"connect anywhere. A relayed message arrives with another exchange name, its TTL restarts, and its BCC keys are forgotten. A " +
 		"confirm means that the relay has it: a full queue does not reject it, and a backlog that arrives at once can overflow max-length"},
+	ConsumersLeaveFirst: {queues, Notes, "they have a single active consumer, so their class changes its home only when their consumers " +
+		"have left the source, and consumption pauses for some seconds. Their backlog can arrive after newer messages"},
+	SettingsIgnored: {objects, Notes, "they have no effect in a split with relays, which moves all queues of a class at once, by shovels"},
 	Federated: {exchanges, Notes, "they have only exclusive or auto-delete queues, and are federated between all clusters. Every " +
 		"cluster needs the federation plugins and a network path to the others. BCC keys do not cross"},
 	HashOrder: {exchanges, Notes, "their hash ring depends on the order of bindings. The targets agree with each other, but a key that " +

@@ -212,6 +212,8 @@ func (p *planner) beginRelays() {
 		p.find(RelaysUnsupported, "migration.messagesPerSecond")
 	}
 	p.find(RepliesDoNotCross, "direct reply-to")
+	p.find(SettingsIgnored, "migration.maxInFlight")
+	p.find(SettingsIgnored, "migration.strategy")
 }
 
 // relays decides the reach of each queue, and gives every target all exchanges.

@@ -77,7 +77,7 @@ func bind(source, destination, key string) broker.Binding {
 func codes(p *Plan, weight Weight) string {
 	var out []string
 	for _, f := range p.Findings {
-		if f.Weight == weight && f.Code != BecomesQuorum && f.Code != DeliveryLimit {
+		if f.Weight == weight && f.Code != BecomesQuorum && f.Code != DeliveryLimit && f.Code != OnlyOnTheirTarget {
 			out = append(out, fmt.Sprintf("%s %s", f.Code, strings.Join(f.Examples, ", ")))
 		}
 	}

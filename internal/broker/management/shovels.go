@@ -3,6 +3,7 @@ package management
 import (
 	"context"
 	"fmt"
+	"math"
 	"net/http"
 
 	rabbithole "github.com/michaelklishin/rabbit-hole/v2"
@@ -59,6 +60,9 @@ func (c *client) PutFetch(ctx context.Context, f broker.Fetch) error {
 	arguments := map[string]any{}
 	if f.Relay {
 		arguments[relayArgument], arguments["x-priority"] = true, -10
+	}
+	if f.First {
+		arguments["x-priority"] = math.MaxInt32
 	}
 	if f.Mirrored { // so that it connects anew: the new leader takes acknowledgements of what the old one gave for those of other messages
 		arguments["x-cancel-on-ha-failover"] = true

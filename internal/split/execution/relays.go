@@ -145,8 +145,9 @@ func Reassigned(s *v1alpha1.ClusterSplit, kept, now *split.Plan) string {
 	return ""
 }
 
-// cutovers adds the state of each class of a split with relays to the layout of its routes.
-func cutovers(s *v1alpha1.ClusterSplit, l *routes.Layout) {
+// cutovers adds the state of each class of a split with relays to the layout of its routes. The consumers of an exclusive class, which
+// has a queue with a single active consumer, never use both clusters.
+func cutovers(s *v1alpha1.ClusterSplit, l *routes.Layout, exclusive map[string]bool) {
 	l.Cutovers = map[string]routes.Cutover{}
 	for _, c := range s.Status.Classes {
 		if _, known := l.Targets[c.Name]; !known {
@@ -154,7 +155,8 @@ func cutovers(s *v1alpha1.ClusterSplit, l *routes.Layout) {
 		}
 		switching := c.Phase == v1alpha1.CutoverSwitching
 		back := relay.Announced(c) == v1alpha1.HomeSource && (switching || c.Phase == v1alpha1.CutoverDraining)
-		l.Cutovers[c.Name] = routes.Cutover{Back: back, Switching: switching, Arrived: back || c.Home == v1alpha1.HomeTarget}
+		l.Cutovers[c.Name] = routes.Cutover{Back: back, Switching: switching && !exclusive[c.Name],
+			Arrived: back || relay.Announced(c) == v1alpha1.HomeTarget}
 	}
 }
 

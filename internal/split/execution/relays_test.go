@@ -53,6 +53,39 @@ func TestRoutesFollowTheCutoverInBothDirections(t *testing.T) {
 	}
 }
 
+func TestSingleActiveConsumersAreNeverSentToBothClusters(t *testing.T) {
+	file := ""
+	for home, want := range []string{"new", "old"} {
+		s, plan := relayedSplit([]v1alpha1.SplitHome{v1alpha1.HomeSource, v1alpha1.HomeTarget}[home], v1alpha1.CutoverSwitching)
+		plan.Queues[0].Arguments = map[string]any{"x-single-active-consumer": true}
+		layouts := Layouts(s, plan, routes.Where{Name: "old", Hosts: []string{"old"}},
+			map[string]routes.Where{"n/a": {Name: "a", Hosts: []string{"new"}}})
+		var err error
+		if file, err = routes.Combined(file, layouts["/"], nil); err != nil {
+			t.Fatal(err)
+		}
+		if variables, _ := routes.Variables([]string{file}); len(variables) != 1 || variables["RMQ_A_HOSTS"] != want {
+			t.Errorf("while the class switches to %s, the variables are %v", want, variables)
+		}
+	}
+}
+
+func TestTheEngineOfASplit(t *testing.T) {
+	moved, relayed := relayedSplit(v1alpha1.HomeTarget, v1alpha1.CutoverSettled)
+	fresh, plain := &v1alpha1.ClusterSplit{}, &split.Plan{}
+	for name, c := range map[string]struct{ got, want Engine }{
+		"no plan":                         {EngineOf(fresh, nil, nil), Migrations},
+		"a new plan adds relays":          {EngineOf(fresh, plain, relayed), Relays},
+		"a new plan drops unused relays":  {EngineOf(fresh, relayed, plain), Migrations},
+		"the source cannot be read":       {EngineOf(fresh, relayed, nil), Relays},
+		"the approved plan has been lost": {EngineOf(moved, nil, nil), Relays},
+	} {
+		if c.got != c.want {
+			t.Errorf("%s: engine %d, want %d", name, c.got, c.want)
+		}
+	}
+}
+
 func TestAClassThatHasMovedKeepsItsQueuesAndItsTarget(t *testing.T) {
 	for name, change := range map[string]func(*split.Plan){
 		"another target": func(p *split.Plan) { p.Relays.Classes[0].Target = "n/b" },

@@ -12,6 +12,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/definitions"
 	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/routes"
@@ -21,7 +23,7 @@ import (
 
 // Layouts by vhost: where the queues of a plan go, and which stay. targets are by their keys.
 func Layouts(s *v1alpha1.ClusterSplit, plan *split.Plan, source routes.Where, targets map[string]routes.Where) map[string]*routes.Layout {
-	out := map[string]*routes.Layout{}
+	out, exclusive := map[string]*routes.Layout{}, map[string]bool{}
 	for i := range plan.Queues {
 		q := &plan.Queues[i]
 		stream := slices.ContainsFunc(q.Reasons, func(r split.Reason) bool { return r.Code == split.IsStream })
@@ -37,6 +39,7 @@ func Layouts(s *v1alpha1.ClusterSplit, plan *split.Plan, source routes.Where, ta
 			l.Stay[q.Name] = q.Class
 		} else {
 			l.Queues[q.Name] = q.Class
+			exclusive[q.Class] = exclusive[q.Class] || definitions.SingleActive(&broker.Queue{Arguments: q.Arguments})
 		}
 	}
 	for vhost, l := range out {
@@ -45,7 +48,7 @@ func Layouts(s *v1alpha1.ClusterSplit, plan *split.Plan, source routes.Where, ta
 		for _, class := range s.Spec.Classes {
 			l.Targets[class.Name] = at(targets[split.KeyOf(split.RefOf(class), s.Namespace)])
 		}
-		cutovers(s, l)
+		cutovers(s, l, exclusive)
 		for i := range plan.Targets {
 			exchanges(s, &plan.Targets[i], vhost, l)
 		}

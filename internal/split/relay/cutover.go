@@ -65,7 +65,10 @@ func (p *pass) next(c *class, busy string) (home v1alpha1.SplitHome, phase v1alp
 	case c.Phase == v1alpha1.CutoverSwitching && !moves:
 		return c.Home, v1alpha1.CutoverDraining, "" // clients that have switched come back
 	case c.Phase == v1alpha1.CutoverSwitching:
-		return c.want, v1alpha1.CutoverDraining, cmp.Or(p.unfit(c), p.unswitched(c))
+		if waits = cmp.Or(p.unfit(c), p.unswitched(c)); waits == "" {
+			waits = p.stillActive(c)
+		}
+		return c.want, v1alpha1.CutoverDraining, waits
 	case moves && c.want == v1alpha1.HomeSource:
 		return c.Home, v1alpha1.CutoverSwitching, p.unfit(c)
 	case c.Phase == v1alpha1.CutoverDraining:
@@ -182,28 +185,35 @@ func (p *pass) undrained(c *class) string {
 }
 
 // close disconnects the consumers that a class with a Service has on its previous home, once the links from there run. Their own
-// recovery takes them to the new home. Publishers may stay.
+// recovery takes them to the new home. Publishers may stay. Before the home changes, only single active consumers are closed.
 func (p *pass) close(c *class) {
-	old, round := c.key(other(c.Home)), p.in.Memory.closing[c.Name]
-	defer func() { p.out.Memory.closing[c.Name] = round }()
-	if !c.Service || c.unlinked[old] || p.unreadable(old) || p.in.Services[c.Name] != c.Home || p.in.Split.Spec.Paused {
+	to, stage := Announced(c.status(c.Home, c.Phase, c.Since)), c.Name+"/"+string(c.Phase)
+	old, round := c.key(other(to)), p.in.Memory.closing[stage]
+	defer func() { p.out.Memory.closing[stage] = round }()
+	if !c.Service || c.unlinked[old] || p.unreadable(old) || p.in.Services[c.Name] != to || p.in.Split.Spec.Paused {
 		return
 	}
 	if len(round.left) == 0 && round.rounds < closeRounds && p.in.Now.Sub(round.began) >= p.in.Split.Spec.Migration.Quiet.Duration {
-		var names []string
-		for _, q := range c.queues {
-			for _, consumer := range q.at(old).applications(q.queue.name) {
-				names = append(names, consumer.Connection)
-			}
-		}
-		slices.Sort(names)
-		if names = slices.DeleteFunc(slices.Compact(names), func(name string) bool { return name == "" }); len(names) > 0 {
+		if names := c.connections(old); len(names) > 0 {
 			round = closing{rounds: round.rounds + 1, began: p.in.Now, left: names}
 		}
 	}
 	if n := min(len(round.left), closeAtOnce); n > 0 {
 		p.out.Close[old], round.left = append(p.out.Close[old], round.left[:n]...), round.left[n:]
 	}
+}
+
+// connections are those of the consumers that have to leave a cluster in this phase.
+func (c *class) connections(old string) (names []string) {
+	for _, q := range c.queues {
+		for _, consumer := range q.at(old).applications(q.queue.name) {
+			if consumer.Connection != "" && (c.Phase != v1alpha1.CutoverSwitching || q.singleActive()) {
+				names = append(names, consumer.Connection)
+			}
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 // abandoned reports whether a cluster that cannot be read has nothing left to wait for: a deleted target, or a retired source.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/definitions"
 	"github.com/warren-mq/warren/internal/link"
 	"github.com/warren-mq/warren/internal/status"
 )
@@ -38,6 +39,17 @@ func (v *vhost) sample(l Link, q *queue, intact bool) sample {
 	}
 	out.Blocked = out.obstacle != ""
 	return out
+}
+
+// maintain mends the link of a relay, and reports whether it is doubtful.
+func (v *vhost) maintain(l Link, q *queue, intact bool) bool {
+	from := v.at(l.From)
+	there := from.queues[q.name]
+	if there != nil {
+		l.Mirrored, l.SingleActive = there.Type == broker.Classic && from.Capabilities.MirroredQueues, definitions.SingleActive(there)
+	}
+	v.mend(l, "link of "+v.named(q.name), v.sample(l, q, intact), intact, v.protected(there) && q.home.readable())
+	return v.out.Memory.health[l.Name].Doubtful(v.in.Now)
 }
 
 // repair maintains a federation link that does not run.

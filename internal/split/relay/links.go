@@ -23,6 +23,8 @@ type Link struct {
 	Federation bool
 	// Mirrored: a mirror may become the leader of the relay.
 	Mirrored bool
+	// SingleActive: the relay has a single active consumer, which has to be the link.
+	SingleActive bool
 }
 
 // Ends returns the cluster that runs the link, and the one that it connects to. A shovel runs at home, except on the source, which
@@ -36,7 +38,7 @@ func (l Link) Ends() (runner, peer string) {
 
 // Shovel returns the parts of a link that is not a federation upstream.
 func (l Link) Shovel() link.Link {
-	out := link.Link{VHost: l.VHost, Name: l.Name, Queue: l.Queue, Relay: true, Mirrored: l.Mirrored}
+	out := link.Link{VHost: l.VHost, Name: l.Name, Queue: l.Queue, Relay: true, First: l.SingleActive, Mirrored: l.Mirrored}
 	if runner, _ := l.Ends(); runner == l.From {
 		out.Direction = link.Push
 	}
@@ -135,13 +137,9 @@ func (v *vhost) link(q *queue, s *site) {
 	if q.class != nil && (state.Running == nil || !*state.Running) {
 		q.class.unlinked[s.Key] = true
 	}
-	if state.Running == nil { // the cluster that runs it is reported
-		return
+	if state.Running != nil { // otherwise the cluster that runs it is reported
+		v.out.Links[len(v.out.Links)-1].Doubtful = v.maintain(l, q, intact)
 	}
-	there := s.queues[q.name]
-	l.Mirrored = there != nil && there.Type == broker.Classic && s.Capabilities.MirroredQueues
-	v.mend(l, "link of "+v.named(q.name), v.sample(l, q, intact), intact, v.protected(there) && q.home.readable())
-	v.out.Links[len(v.out.Links)-1].Doubtful = v.out.Memory.health[l.Name].Doubtful(v.in.Now)
 }
 
 // stateOf a link, and whether it has both its shovel and its inlet.
