@@ -63,52 +63,35 @@ func ApprovedPlan(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSpli
 	return plan, nil
 }
 
-// SplitRoutes are the routes that the applications of a split have, and those of its migrations by vhost.
-func SplitRoutes(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, migrations []*v1alpha1.QueueMigration) (live *corev1.ConfigMap, parts map[string][]string, err error) {
-	read := func(name string) (*corev1.ConfigMap, error) {
-		var out corev1.ConfigMap
-		err := r.Cached.Get(ctx, client.ObjectKey{Namespace: s.Namespace, Name: name}, &out)
-		if err != nil {
-			return nil, client.IgnoreNotFound(err)
-		}
-		return &out, nil
-	}
-	if live, err = read(execution.RoutesName(s)); err == nil && live == nil {
-		there := &corev1.ConfigMap{}
-		found, failure := r.Get(ctx, s.Namespace, execution.RoutesName(s), there)
-		if err = failure; found {
-			live = there
-		}
-	}
-	if err != nil {
-		return nil, nil, err
-	}
-	parts = map[string][]string{}
-	for _, m := range migrations {
-		part, err := read(migration.RoutesName(m))
-		if err != nil {
-			return nil, nil, err
-		}
-		if part != nil {
-			parts[m.Spec.VHost] = append(parts[m.Spec.VHost], part.Data[migration.KeyRoutes])
-		}
-	}
-	return live, parts, nil
-}
-
-// SplitBinding is the Secret for service bindings that the applications of a class have; nil for none.
-func SplitBinding(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, class v1alpha1.SplitClass) (*corev1.Secret, error) {
-	var live corev1.Secret
-	name := execution.BindingName(s, class.Name)
-	err := r.Cached.Get(ctx, client.ObjectKey{Namespace: s.Namespace, Name: name}, &live)
+// find returns an object of a split's namespace; nil for none. The cache has only those that Warren created, and may be late.
+func find[T any, P interface {
+	*T
+	client.Object
+}](ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, name string) (P, error) {
+	live := P(new(T))
+	err := r.Cached.Get(ctx, client.ObjectKey{Namespace: s.Namespace, Name: name}, live)
 	found := err == nil
 	if apierrors.IsNotFound(err) {
-		found, err = r.Get(ctx, s.Namespace, name, &live)
+		found, err = r.Get(ctx, s.Namespace, name, live)
 	}
 	if err != nil || !found {
 		return nil, err
 	}
-	return &live, nil
+	return live, nil
+}
+
+// routesOf migrations, by vhost.
+func routesOf(ctx context.Context, r observe.Reader, migrations []*v1alpha1.QueueMigration) (map[string][]string, error) {
+	parts := map[string][]string{}
+	for _, m := range migrations {
+		var part corev1.ConfigMap
+		if err := r.Cached.Get(ctx, client.ObjectKey{Namespace: m.Namespace, Name: migration.RoutesName(m)}, &part); err == nil {
+			parts[m.Spec.VHost] = append(parts[m.Spec.VHost], part.Data[migration.KeyRoutes])
+		} else if !apierrors.IsNotFound(err) {
+			return nil, err
+		}
+	}
+	return parts, nil
 }
 
 // SplitLogin is the Secret with which the applications of a class log in. It is theirs, so that no informer has it.

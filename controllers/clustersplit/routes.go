@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/routes"
@@ -51,8 +53,12 @@ func layoutsOf(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, 
 // tellRoutes keeps the routes of all applications of the split. layouts are nil when nothing new is known of the plan.
 func (r *Reconciler) tellRoutes(ctx context.Context, s *v1alpha1.ClusterSplit, layouts map[string]*routes.Layout, migrations []*v1alpha1.QueueMigration) error {
 	ctx = writelog.WithReason(ctx, "the application routes changed")
-	live, parts, err := SplitRoutes(ctx, r.Reader, s, migrations)
+	live, err := find[corev1.ConfigMap](ctx, r.Reader, s, execution.RoutesName(s))
 	if err != nil || live == nil && layouts == nil {
+		return err
+	}
+	parts, err := routesOf(ctx, r.Reader, migrations)
+	if err != nil {
 		return err
 	}
 	wanted, err := execution.Routes(s, live, layouts, parts)
@@ -90,7 +96,7 @@ func (r *Reconciler) bind(ctx context.Context, s *v1alpha1.ClusterSplit, variabl
 }
 
 func (r *Reconciler) bindClass(ctx context.Context, s *v1alpha1.ClusterSplit, class v1alpha1.SplitClass, variables map[string]string, anew bool) error {
-	live, err := SplitBinding(ctx, r.Reader, s, class)
+	live, err := find[corev1.Secret](ctx, r.Reader, s, execution.BindingName(s, class.Name))
 	if err != nil || live == nil && !anew {
 		return err
 	}

@@ -6,8 +6,6 @@ import (
 	"errors"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/desired"
@@ -22,21 +20,6 @@ import (
 
 func (r *Reconciler) alias(s *v1alpha1.ClusterSplit, hosts ...string) string {
 	return execution.Alias(hosts, s.Namespace, cmp.Or(r.ClusterDomain, "cluster.local"))
-}
-
-// service returns the Service of a class; nil for none. The cache has only those that Warren created.
-func service(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, class string) (*corev1.Service, error) {
-	var live corev1.Service
-	name := execution.ServiceName(s, class)
-	err := r.Cached.Get(ctx, client.ObjectKey{Namespace: s.Namespace, Name: name}, &live)
-	found := err == nil
-	if apierrors.IsNotFound(err) {
-		found, err = r.Get(ctx, s.Namespace, name, &live)
-	}
-	if err != nil || !found {
-		return nil, err
-	}
-	return &live, nil
 }
 
 func (r *Reconciler) point(ctx context.Context, s *v1alpha1.ClusterSplit, class string, live *corev1.Service, alias string) error {
@@ -67,7 +50,7 @@ func (r *Reconciler) offerServices(ctx context.Context, s *v1alpha1.ClusterSplit
 func (r *Reconciler) offerService(ctx context.Context, s *v1alpha1.ClusterSplit, class v1alpha1.SplitClass, source routes.Where,
 	relayed bool,
 ) (fault string, err error) {
-	live, err := service(ctx, r.Reader, s, class.Name)
+	live, err := find[corev1.Service](ctx, r.Reader, s, execution.ServiceName(s, class.Name))
 	if err != nil {
 		return "", err
 	}
@@ -120,7 +103,7 @@ func (r *Reconciler) switchServices(ctx context.Context, s *v1alpha1.ClusterSpli
 		if !class.Service {
 			continue
 		}
-		live, err := service(ctx, r.Reader, s, class.Name)
+		live, err := find[corev1.Service](ctx, r.Reader, s, execution.ServiceName(s, class.Name))
 		aliases := map[v1alpha1.SplitHome]string{v1alpha1.HomeTarget: r.alias(s, targetHost(class.Target))}
 		if source != nil {
 			aliases[v1alpha1.HomeSource] = r.alias(s, source...)

@@ -20,7 +20,8 @@ func (p *pass) shared(queue string) bool {
 // watch a shovel that is declared, and tell whether it is to be started anew now, with the reason.
 func (p *pass) watch(queue string, s Shovel) (why string, again bool) {
 	heard, listened := p.out.Heard[queue]
-	is := heard.health.Observe(link.Sample{Shovel: s, Queue: p.source[queue], Patience: p.patience(link.StuckAfter), Blocked: p.alarmed() != ""}, p.in.Now)
+	sample := link.Sample{Shovel: s, Queue: p.source[queue], Patience: p.patience(link.StuckAfter), Blocked: p.alarmed() != ""}
+	is := heard.health.Observe(sample, p.in.Now)
 	switch again = is.Restart(p.in.Now); {
 	case is.Restarts == 0:
 		heard.told = false

@@ -145,7 +145,8 @@ var meanings = map[Code]meaning{
 		"deprecated_features.permit.transient_nonexcl_queues to true in the target's spec.config, or have applications declare durable queues"},
 
 	SharedExchange: {exchanges, Blocks, "they are bound to queues of several clusters, and a publisher reaches the queues of only one cluster: put the " +
-		"queues in one class, remove relays: Never if it is set, or give each class its own exchange, have publishers publish to each, and remove the old bindings"},
+		"queues in one class, remove relays: Never if it is set, or give each class its own exchange, have publishers publish to each, " +
+		"and remove the old bindings"},
 	AlternateLeaves: {exchanges, Blocks, "their alternate exchange routes to a queue on another cluster, so unroutable messages would be dropped: " +
 		"put the queues in one class, or list that queue in sharedQueues"},
 	ExchangeTypeMissing: {exchanges, Blocks, "their type needs a plugin that the target does not have: " + addPlugin},
