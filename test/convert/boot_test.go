@@ -103,8 +103,8 @@ func boot(t *testing.T, name, file string, own bool) {
 	if c.Spec.Admin != nil {
 		login = old.login
 	}
-	err = cluster.WaitEvery(t.Context(), 2*time.Second, 5*time.Minute, func(ctx context.Context) (string, error) {
-		missing := errors.Join(p.logIn(ctx, address.Hostname(), login), p.serves(address.Hostname()))
+	err = cluster.WaitEvery(t.Context(), 2*time.Second, 5*time.Minute, func(context.Context) (string, error) {
+		missing := errors.Join(p.logIn(t.Context(), address.Hostname(), login), p.serves(address.Hostname()))
 		if missing == nil {
 			return "", nil
 		}
