@@ -23,7 +23,7 @@ type Where struct {
 	TLS bool
 }
 
-// File is the routes file of the client library: docs/client/routing.md.
+// File is the routes file of the client library: docs/client-routing.md.
 type File struct {
 	Version   int                `json:"version"`
 	Clusters  map[string]Cluster `json:"clusters"`
