@@ -59,6 +59,9 @@ type Capabilities struct {
 	GlobalQoS bool
 	// TransientQueues: clients may declare non-durable, non-exclusive queues by default (up to 4.2).
 	TransientQueues bool
+	// HidesBindings: while the node of an unmirrored durable queue is down, its bindings have no effect, and messages for it are
+	// confirmed and dropped (3.10, and early releases of 3.11).
+	HidesBindings bool
 }
 
 // ConfigLine is one line of rabbitmq.conf.
@@ -99,6 +102,7 @@ func CapabilitiesOf(v Version) (Capabilities, error) {
 		UntypedIsClassic:         v.atLeast(4, 0, 0),
 		GlobalQoS:                !v.atLeast(4, 3, 0),
 		TransientQueues:          !v.atLeast(4, 3, 0),
+		HidesBindings:            !v.atLeast(3, 11, 28),
 		KubernetesPeerDiscovery:  "kubernetes",
 		LeaderLocatorConfig:      ConfigLine{Key: "queue_leader_locator", Value: "balanced"},
 		ApplyTo:                  []ApplyTo{ApplyToQueues, ApplyToExchanges, ApplyToAll},

@@ -78,7 +78,20 @@ func (p *pass) obstacle(i int) string {
 		return "it is a quorum queue with a delivery limit: each broken shovel connection counts as a delivery attempt, and a message over the limit " +
 			"is dropped. Set hardLimits.deliveryLimit to -1 in a QueuePolicy during the move, or use strategy Drain"
 	}
-	return p.changes(i)
+	return cmp.Or(p.changes(i), p.unguarded(&want))
+}
+
+// unguarded reports a target queue whose inlet would confirm and drop messages while the queue's node is down.
+func (p *pass) unguarded(want *broker.Queue) string {
+	target := p.in.Target
+	if !p.shovels() || want.Type != broker.Classic || !target.Capabilities.HidesBindings || target.RunningNodes < 2 {
+		return ""
+	}
+	if on, _ := policy.Rank(target.Policies, target.Capabilities).OnQueue(want); on != nil && on.Definition["ha-mode"] != nil {
+		return ""
+	}
+	return "it would be an unmirrored classic queue on RabbitMQ " + target.Capabilities.Version.Line() + ", which confirms and drops the " +
+		"shovel's messages while the queue's node is down: mirror it on the target, make it a quorum queue, or use strategy Drain"
 }
 
 // changes reports what a move would change for the messages or applications of a queue; "" for nothing.

@@ -288,3 +288,21 @@ func TestQueuesBehindOneExchange(t *testing.T) {
 		})
 	}
 }
+
+func TestAShovelNeedsAQueueThatKeepsItsBindings(t *testing.T) {
+	mirrors := []broker.Policy{{Name: "ha", Pattern: ".*", ApplyTo: broker.ApplyToQueues, Definition: map[string]any{"ha-mode": "all"}}}
+	for name, c := range map[string]struct {
+		target  policy.Vhost
+		blocked bool
+	}{
+		"two nodes of 3.10": {policy.Vhost{Capabilities: capabilities(t, "3.10.8"), RunningNodes: 2}, true},
+		"mirrored":          {policy.Vhost{Capabilities: capabilities(t, "3.10.8"), RunningNodes: 2, Policies: mirrors}, false},
+		"one node":          {policy.Vhost{Capabilities: capabilities(t, "3.10.8"), RunningNodes: 1}, false},
+		"two nodes of 3.12": {policy.Vhost{Capabilities: capabilities(t, "3.12.13"), RunningNodes: 2}, false},
+	} {
+		p := &pass{in: Input{Object: &v1alpha1.QueueMigration{Spec: v1alpha1.QueueMigrationSpec{Strategy: v1alpha1.StrategyShovel}}, Target: &c.target}}
+		if why := p.unguarded(&broker.Queue{Name: "q", Type: broker.Classic}); (why != "") != c.blocked {
+			t.Errorf("%s: %q", name, why)
+		}
+	}
+}

@@ -71,7 +71,7 @@ func (v *vhost) protect(s *site, federation []broker.Policy) {
 		}
 		wanted := relays.policies(broker.Policy{VHost: v.name, ApplyTo: broker.ApplyToQueues, Priority: highest}, v.policyName)
 		if kind == 0 && slices.Contains(v.members(), s) {
-			wanted = append(wanted, federation...)
+			wanted = slices.Concat(wanted, federation, v.guardPolicies(s))
 		}
 		v.replace(s, kind, has, wanted)
 	}

@@ -176,6 +176,7 @@ func (v *vhost) tend() {
 	federated := v.federate()
 	for _, s := range v.readable() {
 		v.protect(s, federated)
+		v.guard(s)
 		v.copyTo(s)
 	}
 	for _, q := range v.queues {
