@@ -23,7 +23,7 @@ const (
 const (
 	// LabelSplit carries the ClusterSplit's name on the ConfigMaps with its plan, its QueueMigrations, and clusters that were made for it.
 	LabelSplit = "rabbitmq.warren.dev/split"
-	// LabelPlan of a ConfigMap says which plan it holds: current or approved.
+	// LabelPlan of a ConfigMap says which plan it holds: current or approved. The record of a split's relays has copies.
 	LabelPlan = "rabbitmq.warren.dev/plan"
 	// LabelRoutes carries the ClusterSplit's name on the ConfigMap with the routes of applications, and on their Secrets for service bindings.
 	LabelRoutes = "rabbitmq.warren.dev/routes"

@@ -42,6 +42,8 @@ type Reconciler struct {
 	relays map[types.UID]remembered
 	// narrowed holds the UIDs of the splits whose link users were checked.
 	narrowed sync.Map
+
+	followers followers
 }
 
 // +kubebuilder:rbac:groups=rabbitmq.warren.dev,resources=clustersplits,verbs=list;watch;patch
@@ -130,6 +132,7 @@ func (r *Reconciler) SetupWithManager(manager ctrl.Manager) error {
 		Owns(&v1alpha1.QueueMigration{}, builder.WithPredicates(stepsMoved)).
 		Watches(&corev1.ConfigMap{}, handler.EnqueueRequestsFromMapFunc(r.splitOf), builder.WithPredicates(predicate.ResourceVersionChangedPredicate{})).
 		Watches(&v1alpha1.WorkloadCluster{}, handler.EnqueueRequestsFromMapFunc(r.splitsOf), builder.WithPredicates(predicate.Or(reconciler.ReadinessMoved, reconciler.GrantsMoved))).
+		WatchesRawSource(&r.followers).
 		WithOptions(r.ControllerOptions()).
 		Complete(r.Wrapped(r))
 }

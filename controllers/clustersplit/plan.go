@@ -27,14 +27,36 @@ func (r *Reconciler) observe(ctx context.Context, st *state) (err error) {
 			return err
 		}
 		if st.relays != nil && relay.Retiring(st.Object, st.approved, r.Now()) { // the source is no longer planned
-			st.Execution = nil
+			err = r.extend(ctx, st)
 		} else if in, err := observeSplit(ctx, r.Reader, st.Object, r.Now().Add(-planPolls*r.PollInterval)); err != nil {
 			st.Problem = splitProblem(err)
 		} else {
 			st.input = &in
 		}
 	}
+	if err != nil {
+		return err
+	}
 	st.migrations, err = MigrationsOf(ctx, r.Reader, st.Object, st.input != nil)
+	return err
+}
+
+// extend applies an edit to the approved plan of a split whose source has retired.
+func (r *Reconciler) extend(ctx context.Context, st *state) error {
+	plan, why := execution.Extend(st.Object, st.approved)
+	if st.Execution = nil; why != "" {
+		st.Execution = &Execution{Problem: &status.Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: why}}
+	}
+	if plan == nil {
+		return nil
+	}
+	live, err := SplitPages(ctx, r.Reader, st.Object, split.Approved)
+	if err == nil {
+		_, err = r.write(ctx, st.Object, split.Approved, plan, live)
+	}
+	if err == nil {
+		st.approved, st.relays.plan = plan, plan
+	}
 	return err
 }
 

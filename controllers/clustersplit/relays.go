@@ -121,9 +121,13 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 	} else if err != nil {
 		out.Failure = err.Error()
 	}
+	began := r.Now()
 	all, err := r.observeMembers(ctx, s, approved.plan)
 	if err != nil {
 		return nil, err
+	}
+	if s.DeletionTimestamp.IsZero() {
+		r.followers.follow(s, all.followed(out.Retiring), relay.VHosts(approved.plan), r.Now().Sub(began))
 	}
 	is, err := r.recallRelays(ctx, s)
 	if err != nil {

@@ -22,6 +22,8 @@ import (
 type member struct {
 	reconciler.End
 	seen *relay.Cluster
+	// events: it has the plugin that publishes them.
+	events bool
 	// trusts is how its nodes verify the other members, by key.
 	trusts map[string]link.Trust
 }
@@ -93,8 +95,10 @@ func (r *Reconciler) read(ctx context.Context, s *v1alpha1.ClusterSplit, plan *s
 	if err := b.MeasureStatistics(ctx); err != nil {
 		return err
 	}
+	m.seen.ClusterName = facts.Name
 	var has split.Target
 	split.Room(&has, facts.Nodes)
+	m.events = slices.Contains(has.Plugins, broker.EventPlugin)
 	m.seen.Federation, m.seen.VHosts = split.HasAll(has.Plugins, split.FederationPlugins), map[string]*relay.VHost{}
 	var shovels []broker.Shovel
 	if m.seen.Key != relay.Source {

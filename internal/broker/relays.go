@@ -34,6 +34,8 @@ type Linker interface {
 	CloseConnection(ctx context.Context, name string) error
 	// DropExchange deletes an exchange even if it has bindings. One that is gone is an error of kind NotFound.
 	DropExchange(ctx context.Context, vhost, name string) error
+	// Declarations empties the queue of SubscribeToDeclarations. Without that queue, it returns an error of kind NotFound.
+	Declarations(ctx context.Context, queue string) ([]Declaration, error)
 	// Upstreams lists the federation upstreams of a vhost by name. The value is false if one of an upstream's links is not running.
 	// It needs the plugins rabbitmq_federation and rabbitmq_federation_management.
 	Upstreams(ctx context.Context, vhost string) (map[string]bool, error)

@@ -65,6 +65,8 @@ type vhostSnapshot struct {
 type ClusterFacts struct {
 	Capabilities broker.Capabilities
 	Nodes        []broker.Node
+	// Name is its cluster_name.
+	Name string
 	// id of the cluster; anonymous: this user may not read it.
 	id        string
 	anonymous bool
@@ -234,7 +236,7 @@ func (b Broker) Facts(ctx context.Context) (ClusterFacts, time.Time, error) {
 			err = nil
 		}
 		id, _ := parameters[clusterID].(string)
-		return ClusterFacts{Capabilities: capabilities, Nodes: nodes, id: id, anonymous: anonymous}, err
+		return ClusterFacts{Capabilities: capabilities, Nodes: nodes, Name: overview.ClusterName, id: id, anonymous: anonymous}, err
 	})
 }
 

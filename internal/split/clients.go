@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"math/bits"
+	"path"
 	"slices"
 	"strings"
 
@@ -114,6 +115,10 @@ func (v *vhost) subscribed(exchange string, subscribers []*Queue, unfederable st
 	if lacking := v.withoutFederation(); unfederable == "" && lacking != "" {
 		unfederable = lacking + " lacks " + strings.Join(FederationPlugins, " or ")
 	}
+	if twice := v.namesakes(); unfederable == "" && twice != "" {
+		v.find(SubscribersSplit, v.named(exchange)+" (federation cannot tell apart two clusters with the name "+twice+")")
+		return
+	}
 	places := v.feeds[exchange]
 	for _, q := range subscribers {
 		if q.target >= 0 && !strings.HasPrefix(q.Name, "amq.") {
@@ -129,6 +134,19 @@ func (v *vhost) subscribed(exchange string, subscribers []*Queue, unfederable st
 	default:
 		v.find(SubscribersStayLocal, name+" ("+unfederable+")")
 	}
+}
+
+// namesakes returns the name that two WorkloadClusters of the split have in different namespaces; "" for none.
+func (p *planner) namesakes() string {
+	seen := map[string]bool{path.Base(p.in.Source.Name): !strings.HasPrefix(p.in.Source.Name, policy.SecretKey(""))}
+	for _, sent := range p.plan.Targets {
+		name := path.Base(sent.Key)
+		if seen[name] {
+			return name
+		}
+		seen[name] = true
+	}
+	return ""
 }
 
 // withoutFederation names a cluster that is known to lack the federation plugins; "" for none.

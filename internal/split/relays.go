@@ -65,6 +65,14 @@ type Relays struct {
 type RelayRules struct {
 	Classes      []RelayClass `json:"classes"`
 	SharedQueues []string     `json:"sharedQueues,omitempty"`
+	// Added are the patterns that classes got after the source had retired, in that order. They apply to queues without a class.
+	Added []AddedPattern `json:"addedQueues,omitempty"`
+}
+
+// AddedPattern is a queue pattern of a class.
+type AddedPattern struct {
+	Class   string `json:"class"`
+	Pattern string `json:"pattern"`
 }
 
 // RelayClass is a class as it was approved.
@@ -76,6 +84,12 @@ type RelayClass struct {
 	QueueType  broker.QueueType `json:"queueType"`
 	Service    bool             `json:"service,omitempty"`
 	Everywhere bool             `json:"relayEverywhere,omitempty"`
+}
+
+// Rules returns what the relays need to know of a class.
+func (c Class) Rules() RelayClass {
+	return RelayClass{Name: c.Name, Target: c.Target, VHosts: c.VHosts, Patterns: c.Patterns, QueueType: c.QueueType, Service: c.Service,
+		Everywhere: c.RelayEverywhere}
 }
 
 // Direction counts the links from a cluster to the home of a class. Class is "" for queues that stay on the source.
@@ -94,15 +108,24 @@ func (r RelayRules) Classifier() func(Object) (class *RelayClass, shared bool) {
 		}
 		return out
 	}
-	shared, classes := compile(r.SharedQueues), make([]patterns, len(r.Classes))
+	type rule struct {
+		class *RelayClass
+		patterns
+	}
+	shared, rules := compile(r.SharedQueues), []rule{}
 	for i, class := range r.Classes {
-		classes[i] = compile(class.Patterns)
+		rules = append(rules, rule{&r.Classes[i], compile(class.Patterns)})
+	}
+	for _, added := range r.Added {
+		if at := slices.IndexFunc(r.Classes, func(c RelayClass) bool { return c.Name == added.Class }); at >= 0 {
+			rules = append(rules, rule{&r.Classes[at], compile([]string{added.Pattern})})
+		}
 	}
 	return func(q Object) (*RelayClass, bool) {
 		isShared, _ := shared.at(q.Name)
-		for i, class := range r.Classes {
-			if matches, _ := classes[i].at(q.Name); matches && (len(class.VHosts) == 0 || slices.Contains(class.VHosts, q.VHost)) {
-				return &r.Classes[i], isShared
+		for _, one := range rules {
+			if matches, _ := one.at(q.Name); matches && (len(one.class.VHosts) == 0 || slices.Contains(one.class.VHosts, q.VHost)) {
+				return one.class, isShared
 			}
 		}
 		return nil, isShared
@@ -162,7 +185,7 @@ func (p *Plan) AddPlugins(c *v1alpha1.WorkloadCluster) {
 	if p.Relays == nil {
 		return
 	}
-	wanted := ShovelPlugins
+	wanted := append(slices.Clone(ShovelPlugins), broker.EventPlugin)
 	if p.Relays.Federation {
 		wanted = slices.Concat(wanted, FederationPlugins)
 	}
@@ -196,8 +219,7 @@ func (p *planner) beginRelays() {
 	r := &Relays{Source: p.in.Source.Identity, RelayRules: RelayRules{SharedQueues: p.in.Options.SharedQueues}}
 	p.plan.Relays, p.links = r, map[Direction]int{}
 	for _, c := range p.in.Classes {
-		r.Classes = append(r.Classes, RelayClass{Name: c.Name, Target: c.Target, VHosts: c.VHosts, Patterns: c.Patterns,
-			QueueType: c.QueueType, Service: c.Service, Everywhere: c.RelayEverywhere})
+		r.Classes = append(r.Classes, c.Rules())
 		if c.Strict {
 			p.find(RelaysUnsupported, "ordering Strict of class "+c.Name)
 		}

@@ -165,3 +165,19 @@ func TestTooManyRelays(t *testing.T) {
 		t.Errorf("blockers: %s", codes(p, Blocks))
 	}
 }
+
+func TestFederationNeedsClustersWithDifferentNames(t *testing.T) {
+	in := crossing(t, definitions.Document{Queues: []broker.Queue{queue("runtime.s", func(q *broker.Queue) { q.Exclusive = true })},
+		Exchanges: []broker.Exchange{exchange("notices", "fanout")}, Bindings: []broker.Binding{bind("notices", "runtime.s", "")}})
+	for key, target := range in.Targets {
+		target.Plugins = slices.Concat(ShovelPlugins, FederationPlugins)
+		in.Targets[key] = target
+	}
+	if p := Make(in); !p.Executable || finding(p, Federated) != "notices" {
+		t.Fatalf("blockers %q", codes(p, Blocks))
+	}
+	in.Classes[1].Target, in.Targets["other/runtime"] = "other/runtime", in.Targets["worker"]
+	if p := Make(in); p.Executable || !strings.Contains(finding(p, SubscribersSplit), "two clusters with the name runtime") {
+		t.Errorf("blockers %q", codes(p, Blocks))
+	}
+}

@@ -1,6 +1,7 @@
 package relay
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -27,11 +28,18 @@ func (v *vhost) federate() []broker.Policy {
 	if len(names) == 0 || v.leaving {
 		return nil
 	}
-	set := v.policyName(digest(8, upstreamSet))
+	set, named := v.policyName(digest(8, upstreamSet)), map[string]*site{}
 	for _, s := range v.members() {
-		if s.readable() {
-			v.upstreams(s, set)
+		if !s.readable() {
+			continue
 		}
+		if other := named[s.ClusterName]; other != nil {
+			v.fail("subscribers of exchange %s miss messages: federation cannot tell clusters %s and %s apart, since both have the "+
+				"cluster name %q. Move the class to a cluster with another name", v.named(names[0]), cmp.Or(other.Key, other.Cluster.Name),
+				s.Key, s.ClusterName)
+		}
+		named[s.ClusterName] = s
+		v.upstreams(s, set)
 	}
 	all := groups{set: {names: names, definition: map[string]any{upstreamSet: set}}}
 	return all.policies(broker.Policy{VHost: v.name, ApplyTo: broker.ApplyToExchanges, Priority: highest}, v.policyName)

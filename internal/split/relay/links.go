@@ -70,6 +70,11 @@ func digest(bytes int, parts ...string) string {
 // Owner begins the names of all that a split creates for its relays. It does not depend on the UID, so a restored split finds them.
 func Owner(s *v1alpha1.ClusterSplit) string { return "warren-" + digest(6, s.Namespace, s.Name) + "-" }
 
+// EventQueue names the queue from which a split takes the events of a cluster.
+func EventQueue(s *v1alpha1.ClusterSplit, cluster string) string {
+	return Owner(s) + digest(8, cluster) + "-relay-events"
+}
+
 func (v *vhost) linkName(queue, from, to string) string {
 	return v.owner + digest(8, v.name, queue) + "-relay-" + digest(3, from) + "-" + digest(3, to)
 }

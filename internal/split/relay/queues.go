@@ -132,7 +132,7 @@ func (v *vhost) unadoptable(q *queue) string {
 	has := v.original(q)
 	switch {
 	case has == nil || (q.class == nil && q.home.queues[q.name] == nil):
-		return "no class matches it. Add it to a class, and approve the new plan"
+		return "no class matches it. Add it to a class, and approve the new plan if there is one"
 	case has.Type == broker.Stream:
 		return "it is a stream that is not in the approved plan"
 	case split.Unrelayable(has) != "":

@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/split"
 )
 
 // test/simulation covers sequences of changes. These are the cases that involve messages, consumers or a lost record.
@@ -132,4 +133,38 @@ func TestARecordOfAnotherVersionIsRejected(t *testing.T) {
 			t.Errorf("%q is accepted", text)
 		}
 	}
+}
+
+func TestAPatternThatIsAddedLaterGivesAQueueRelays(t *testing.T) {
+	w := newWorld(t, false)
+	w.move(0, 1)
+	w.Split.Spec.SourceRetention = &metav1.Duration{}
+	w.settle()
+	w.on("a").Queues, w.on("a").Bindings = append(w.on("a").Queues, durable("other")), append(w.on("a").Bindings, bound("other", "k"))
+	w.settle()
+	w.reports("queue other has no relays")
+	w.Plan.Relays.Added = []split.AddedPattern{{Class: "a", Pattern: "."}}
+	w.settle()
+	w.expect(moved, "a.q:b>a b.q:a>b other:b>a")
+}
+
+// A stored record has to match the same objects after an upgrade, or they would all look as if they had been removed.
+func TestTheHashesOfARecordStay(t *testing.T) {
+	q := durable("q")
+	q.Arguments = map[string]any{"x-max-length": int64(5), "x-queue-mode": "lazy"}
+	b := broker.Binding{Source: "x", Destination: "q", RoutingKey: "k", Arguments: map[string]any{"x-match": "all"}}
+	got := fmt.Sprint(queueID("q"), " ", exchangeID("x"), " ", bindingID(b), " ", exchangeShape(&broker.Exchange{Type: "topic", Durable: true}),
+		" ", (&queue{name: "q"}).shapeOn(&site{queues: map[string]*broker.Queue{"q": &q}}))
+	if got != "33a2a81b4f9fa61b 5737eb634fbe7397 859dbac89ef1f440 6296c4ce 0ce80aaa" {
+		t.Errorf("the hashes are %s", got)
+	}
+}
+
+func TestASharedQueueThatExpiresOnOneClusterStaysOnTheOthers(t *testing.T) {
+	w := newWorld(t, false)
+	w.Plan.Queues[0].Relay, w.queue(Source, "a.q").EffectiveDefinition = split.SharedCopies, map[string]any{"expires": int64(9)}
+	w.settle()
+	w.drop("b", "a.q")
+	w.settle()
+	w.binds("a.q", 3)
 }

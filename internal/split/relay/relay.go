@@ -50,6 +50,8 @@ type Cluster struct {
 	Former bool
 	// Federation: all its nodes have the federation plugins.
 	Federation bool
+	// ClusterName is the name by which federation knows it.
+	ClusterName string
 	// Untrusted is why its nodes cannot verify the certificate of another cluster, by that cluster's key.
 	Untrusted map[string]string
 	VHosts    map[string]*VHost

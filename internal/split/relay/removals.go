@@ -92,6 +92,10 @@ func (v *vhost) judgeQueue(q *queue) {
 	if !q.missing() {
 		return
 	}
+	if v.expires(q) {
+		v.restore(q.Entry, func(*binding) bool { return true })
+		return
+	}
 	atHome, known := q.Copies[q.home.Key].Missing && q.reach != split.LocalCopies, true
 	for _, s := range v.members() {
 		has := s.queues[q.name]
@@ -106,6 +110,13 @@ func (v *vhost) judgeQueue(q *queue) {
 	if v.overdue(queueID(q.name)) && known {
 		q.remove()
 	}
+}
+
+// expires reports whether a queue is a real queue on several clusters, and can expire on one of them while it is used on another.
+func (v *vhost) expires(q *queue) bool {
+	has := v.original(q)
+	return (q.reach == split.SharedCopies || q.reach == split.LocalCopies) && has != nil &&
+		broker.WithArguments(has.Type, has.Arguments, has.EffectiveDefinition)["expires"] != nil
 }
 
 // stays reports whether a missing exchange would still exist on one broker. An auto-delete exchange goes with the last binding on its

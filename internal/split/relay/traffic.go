@@ -43,7 +43,11 @@ func (v *vhost) watch() {
 			others := s.applications(q.name)
 			v.out.Memory.traffic[at] = v.in.Memory.traffic[at].after(has, len(others) > 0, v.in.Now)
 			if len(others) > 0 && q.relayed(s) && (q.class == nil || q.class.settled()) {
-				v.warn("user %s consumes from the relay of %s on %s, and gets only messages that are published there",
+				report := v.warn
+				if q.home.readable() && len(q.home.applications(q.name)) == 0 { // nobody gets the others
+					report = v.problem
+				}
+				report("user %s consumes from the relay of %s on %s, and gets only messages that are published there",
 					others[0].User, v.named(q.name), s.Cluster.Name)
 			}
 		}
