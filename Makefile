@@ -205,11 +205,11 @@ convert-long: ## Boot a node for each input of warren convert, and log in with t
 	@go test -v -tags broker -timeout 60m -count 1 -parallel 2 ./test/convert $(ARGS) 2>&1 | tee $(OUT)/convert-long.log
 
 .PHONY: test-contract
-test-contract: ## Run the broker contract on real RabbitMQ 3.10 and 4.3, and compare a few moves with an untouched broker
+test-contract: ## Run the broker contract on real RabbitMQ 3.10 and 4.3, and compare a few moves and two simulated sequences with an untouched broker
 	@mkdir -p $(OUT)
 	@$(LOCAL) images
 	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); \
-	go test -tags broker -timeout 20m -count 1 -run '^(TestContract|TestDifferential)$$' $(ARGS) ./test/broker ./test/migration 2>&1 | tee $(OUT)/test-contract.log
+	go test -tags broker -timeout 20m -count 1 -run '^(TestContract|TestDifferential|TestSequences)$$' $(ARGS) ./test/broker ./test/migration 2>&1 | tee $(OUT)/test-contract.log
 
 .PHONY: test-smoke
 test-smoke: ## Install the chart on a real Kubernetes, form three nodes, apply a policy, then roll and move a queue under traffic
@@ -245,7 +245,7 @@ migration-long: ## Move queues between clusters of three nodes, with and without
 	@mkdir -p $(OUT)
 	@$(LOCAL) images
 	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); \
-	go test -v -tags broker -timeout 90m -count 1 ./test/migration -long -run 'TestMovesOutliveFaults|TestDifferential|TestRelaxedChecks|TestRelays' -report $(CURDIR)/$(OUT)/migration-long.json $(ARGS) 2>&1 | tee $(OUT)/migration-long.log
+	go test -v -tags broker -timeout 90m -count 1 ./test/migration -long -run 'TestMovesOutliveFaults|TestDifferential|TestRelaxedChecks|TestRelays|TestSequences' -report $(CURDIR)/$(OUT)/migration-long.json $(ARGS) 2>&1 | tee $(OUT)/migration-long.log
 
 .PHONY: e2e
 e2e: ## Run the end-to-end tests on a real Kubernetes (NODES=3, CLUSTER=kind|current)

@@ -6,7 +6,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -40,6 +42,12 @@ type mesh struct {
 // newMesh starts a source of this version, and a target of 4.3 for each class. The ClusterSplit is not applied yet.
 func newMesh(t *testing.T, namespace, version string, plugins []string, classes ...v1alpha1.SplitClass) *mesh {
 	t.Helper()
+	return newMeshWith(t, namespace, version, slices.Concat(plugins, split.ShovelPlugins, split.FederationPlugins), classes...)
+}
+
+// newMeshWith is newMesh with only these plugins.
+func newMeshWith(t *testing.T, namespace, version string, plugins []string, classes ...v1alpha1.SplitClass) *mesh {
+	t.Helper()
 	m := &mesh{t: t, brokers: map[string]*brokers.Broker{}, lines: map[string]*brokers.Line{},
 		object: &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "split"}}}
 	m.object.Spec = v1alpha1.ClusterSplitSpec{
@@ -49,7 +57,6 @@ func newMesh(t *testing.T, namespace, version string, plugins []string, classes 
 	network, err := operator.NewNetwork(0)
 	must(t, err)
 	t.Cleanup(network.Close)
-	plugins = append(append(plugins, split.ShovelPlugins...), split.FederationPlugins...)
 	m.start(source, version, network, plugins)
 	at := m.brokers[source].Target()
 	at.Hosts = desired.ClientHost(namespace, source) + ":5672"
@@ -64,7 +71,7 @@ func newMesh(t *testing.T, namespace, version string, plugins []string, classes 
 				{Key: broker.PermitKey("transient_nonexcl_queues"), Value: "true"}, {Key: broker.RelaxedRedeclarationKey, Value: "true"}}}}
 		must(t, errors.Join(lab.Kube.Create(t.Context(), c), network.Front(c, m.brokers[class.Name])))
 	}
-	m.introduce()
+	m.introduce(slices.Collect(maps.Values(m.brokers))...)
 	hosts, err := lab.Hosts(network.Address, network.Hosts())
 	must(t, err)
 	pods, err := lab.Play(context.Background(), namespace)
@@ -89,14 +96,14 @@ func (m *mesh) start(name, version string, network *operator.Network, plugins []
 }
 
 // introduce makes the brokers resolve each other's names, and accept what the specs of their clusters permit.
-func (m *mesh) introduce() {
+func (m *mesh) introduce(to ...*brokers.Broker) {
 	script := "application:set_env(rabbit, permit_deprecated_features, #{transient_nonexcl_queues => true}), " +
 		"application:set_env(rabbit, quorum_relaxed_checks_on_redeclaration, true), "
 	for name, line := range m.lines {
 		address, _, _ := strings.Cut(line.Address(), ":")
 		script += fmt.Sprintf("inet_db:add_host({%s}, [%q]), ", strings.ReplaceAll(address, ".", ","), desired.ClientHost(m.object.Namespace, name))
 	}
-	for _, b := range m.brokers {
+	for _, b := range to {
 		_, err := b.Run("rabbitmqctl", "eval", script+"inet_db:set_lookup([file, native]).")
 		must(m.t, err)
 	}

@@ -1,0 +1,112 @@
+//go:build broker
+
+package migration
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"sync"
+	"testing"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/test/brokers"
+)
+
+// oneClass is a split whose only class stays on a 3.10 source, in a vhost with queue q.
+func oneClass(t *testing.T, name string, plugins ...string) (*mesh, *tenant) {
+	m := newMesh(t, name, "3.10.8", plugins, v1alpha1.SplitClass{Name: "a", Queues: []string{"^q"}, RollBack: true})
+	from := newTenant(t, m.brokers[source], name)
+	must(t, from.api.PermitAll(t.Context(), m.brokers[source].Username, name))
+	from.exchange("ev", "topic", nil)
+	return m, from
+}
+
+// An unmirrored queue is at home on the second node of the source. That node is lost while messages are published on a target.
+func TestRelaysKeepMessagesWhileTheNodeOfTheirHomeIsDown(t *testing.T) {
+	m, from := oneClass(t, "home-down")
+	second, err := brokers.Start("3.10.8", fmt.Sprint("home-down-second-", os.Getpid()), "--join", m.brokers[source].Name)
+	t.Cleanup(func() { must(t, second.Stop()) })
+	must(t, err)
+	at := second.Target()
+	at.Username, at.Password = from.target.Username, from.target.Password
+	(&tenant{t: t, vhost: from.vhost, api: connect(t, at)}).queue("q", nil, "ev", "#")
+	m.apply()
+	m.approve()
+	m.awaitTrue(v1alpha1.ConditionRelaysHealthy)
+
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	to, confirmed := m.on("a", from), 0
+	var publishing sync.WaitGroup
+	publishing.Go(func() {
+		for sleep(ctx, 100*time.Millisecond) {
+			all := letters(5, "ev", "key", "")
+			for i := range all {
+				all[i].MessageId = fmt.Sprint(confirmed + i)
+			}
+			to.send(all)
+			confirmed += len(all)
+		}
+	})
+	shutdown := func() error { _, err := second.Run("rabbitmqctl", "stop_app"); return err }
+	for _, lose := range []func() error{shutdown, second.Kill} {
+		must(t, lose())
+		m.await("the outage is reported", func(s *v1alpha1.ClusterSplitStatus) bool {
+			return meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionRelaysHealthy).Reason == v1alpha1.ReasonRelaysDegraded
+		})
+		must(t, second.Restart())
+		m.awaitTrue(v1alpha1.ConditionRelaysHealthy)
+	}
+	stop()
+	publishing.Wait()
+	from.gets("q", confirmed, "key")
+}
+
+// A publisher sends nothing while sourceRetention ends.
+func TestRelaysStayForASilentPublisher(t *testing.T) {
+	m, from := oneClass(t, "silent")
+	from.queue("q", nil, "ev", "#")
+	_, disconnect := from.channel()
+	m.object.Spec.Classes[0].RollBack, m.object.Spec.Classes[0].RelayEverywhere = false, true
+	m.object.Spec.SourceRetention = &metav1.Duration{}
+	m.apply()
+	m.approve()
+	m.await("the source is idle, and keeps its relays", func(s *v1alpha1.ClusterSplitStatus) bool {
+		removed := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionOldQueuesRemoved)
+		return s.Relays != nil && s.Relays.SourceIdle && removed.Reason == v1alpha1.ReasonRemoving
+	})
+	sleep(t.Context(), 4*m.settings.Poll) // the relays would be gone after two reconciles
+	from.send(letters(20, "ev", "key", ""))
+	m.on("a", from).gets("q", 20, "key")
+	disconnect()
+	m.awaitTrue(v1alpha1.ConditionOldQueuesRemoved)
+}
+
+// The source loses a transient exchange in a restart, and its publisher declares only the exchange again.
+func TestRelaysRestoreTheBindingOfATransientExchange(t *testing.T) {
+	m, from := oneClass(t, "transient")
+	from.queue("q", nil, "ev", "#")
+	front := broker.Exchange{VHost: from.vhost, Name: "front", Type: "fanout"}
+	must(t, from.api.PutExchange(t.Context(), front))
+	must(t, from.api.PutBinding(t.Context(), broker.Binding{VHost: from.vhost, Source: "front", Destination: "ev", ToExchange: true}))
+	m.apply()
+	m.approve()
+	m.awaitTrue(v1alpha1.ConditionRelaysHealthy)
+
+	m.operator.Kill()
+	for _, verb := range []string{"stop_app", "start_app"} { // the uptime of the node continues
+		_, err := m.brokers[source].Run("rabbitmqctl", verb)
+		must(t, err)
+	}
+	must(t, from.api.PutExchange(t.Context(), front))
+	m.program.start()
+	until(t, "the source has the binding again", func() bool { return len(from.topology().Route("front", "key")) == 1 })
+	m.on("a", from).send(letters(30, "front", "key", ""))
+	from.gets("q", 30, "key")
+}
