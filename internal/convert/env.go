@@ -18,6 +18,7 @@ type envVar struct {
 
 var (
 	variableName = regexp.MustCompile(`^[A-Za-z_]\w*$`)
+	tlsVariable  = regexp.MustCompile(`^RABBITMQ_(MANAGEMENT_)?SSL_`)
 	shellLine    = regexp.MustCompile(`^(export\s+)?([A-Za-z_]\w*)=(?:"([^"$\\]*)"|'([^']*)'|([^\s"'$\\#]*))\s*(\s#.*)?$`)
 )
 
@@ -112,7 +113,7 @@ func (c *conversion) applyVariable(v envVar) {
 		c.erlangFlags(v)
 	case slices.Contains([]string{"RABBITMQ_LOGS=-", "RABBITMQ_USE_LONGNAME=true", "RABBITMQ_NODE_PORT=5672"}, v.name+"="+v.value):
 		c.note(Redundant, v.from, repeatsWarren)
-	case strings.HasPrefix(v.name, "RABBITMQ_SSL_") || strings.HasPrefix(v.name, "RABBITMQ_MANAGEMENT_SSL_"):
+	case tlsVariable.MatchString(v.name):
 		c.note(NotCarried, v.from, "the official image does not start with such a variable: use spec.tls and spec.config")
 	case fault != "":
 		c.note(NotCarried, v.from, "%s", fault)
