@@ -58,8 +58,8 @@ func (c *conversion) workloadUser(object *node) *v1alpha1.WorkloadUser {
 	case users.Reserved(cmp.Or(username, name)):
 		c.note(NotCarried, object, "Warren reserves the usernames warren and warren-*: write a WorkloadUser with another name")
 		return nil
-	case secret != nil && secretValue(secret, "password") == "":
-		c.note(NotCarried, object, "its Secret has no password, which a WorkloadUser needs. The ClusterSplit copies the user with its password hash")
+	case secret != nil && secretValue(secret, "password") == "" && !hasHash(secret):
+		c.note(NotCarried, object, "its Secret has neither password nor passwordHash. The ClusterSplit copies the user with its password hash")
 		return nil
 	}
 	u := &v1alpha1.WorkloadUser{TypeMeta: typeMeta("WorkloadUser")}
@@ -69,6 +69,7 @@ func (c *conversion) workloadUser(object *node) *v1alpha1.WorkloadUser {
 		c.spec.Access.UserNamespaces = appendNew(c.spec.Access.UserNamespaces, u.Namespace)
 	}
 	c.login(u, object, username, secretName)
+	u.Spec.Password = passwordIn(secret, secretName)
 	c.userTags(u, spec.get("tags"))
 	u.Spec.Limits.MaxChannels = c.count(spec.get("limits.channels"), "spec.limits")
 	if limit := c.count(spec.get("limits.connections"), "spec.limits"); limit != nil && *limit == 0 {
@@ -108,11 +109,25 @@ func secretValue(secret *node, key string) string {
 	return cmp.Or(secret.get("stringData").field(key).text(), string(decoded))
 }
 
-// login references the old Secret for the password, so that applications keep their login.
+func hasHash(secret *node) bool {
+	return secret.get("data.passwordHash") != nil || secret.get("stringData.passwordHash") != nil
+}
+
+// passwordIn references the old Secret, so that applications keep their login. An empty hash stands for a user without a password.
+func passwordIn(secret *node, name string) v1alpha1.UserPassword {
+	switch {
+	case secretValue(secret, "password") != "" || !hasHash(secret):
+		return v1alpha1.UserPassword{SecretRef: &v1alpha1.PasswordReference{Name: name}}
+	case secretValue(secret, "passwordHash") != "":
+		return v1alpha1.UserPassword{HashSecretRef: &v1alpha1.PasswordHashReference{Name: name}}
+	}
+	return v1alpha1.UserPassword{None: true}
+}
+
+// login sets the username, and says what becomes of the old Secret.
 func (c *conversion) login(u *v1alpha1.WorkloadUser, object *node, username, secretName string) {
-	u.Spec.Password.SecretRef = &v1alpha1.PasswordReference{Name: secretName}
 	if imported := object.get("spec.importCredentialsSecret.name"); imported.text() != "" {
-		c.carry("spec.password.secretRef", imported)
+		c.carry("spec.password", imported)
 	} else {
 		c.remark(Action, "password of WorkloadUser "+u.Name, "Secret %s is deleted with the old User. Before that, wait until the WorkloadUser "+
 			"is Ready, remove its spec.password (the password is kept), and point applications at Secret %s", secretName, users.BindingName(u))
