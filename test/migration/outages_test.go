@@ -91,7 +91,7 @@ func TestRelaysStayForASilentPublisher(t *testing.T) {
 // The source loses a transient exchange in a restart, and its publisher declares only the exchange again.
 func TestRelaysRestoreTheBindingOfATransientExchange(t *testing.T) {
 	m, from := oneClass(t, "transient")
-	from.queue("q", nil, "ev", "#")
+	from.queue("q", nil, "ev", "key")
 	front := broker.Exchange{VHost: from.vhost, Name: "front", Type: "fanout"}
 	must(t, from.api.PutExchange(t.Context(), front))
 	must(t, from.api.PutBinding(t.Context(), broker.Binding{VHost: from.vhost, Source: "front", Destination: "ev", ToExchange: true}))

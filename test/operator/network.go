@@ -1,12 +1,14 @@
 package operator
 
 import (
+	"encoding/json"
 	"fmt"
 	"io"
 	"log"
 	"math/rand/v2"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
 	"slices"
@@ -31,11 +33,12 @@ type Network struct {
 	mu      sync.Mutex
 	servers map[string]*brokertest.Server // by host
 	real    map[string]http.Handler
+	nodes   map[string][]broker.Node
 }
 
 // NewNetwork takes a loopback address that nobody else uses the ports of.
 func NewNetwork(answer time.Duration) (*Network, error) {
-	n := &Network{answer: answer, servers: map[string]*brokertest.Server{}, real: map[string]http.Handler{}, Address: fmt.Sprintf("127.%d.%d.1", 64+rand.IntN(64), rand.IntN(256))}
+	n := &Network{answer: answer, servers: map[string]*brokertest.Server{}, real: map[string]http.Handler{}, nodes: map[string][]broker.Node{}, Address: fmt.Sprintf("127.%d.%d.1", 64+rand.IntN(64), rand.IntN(256))}
 	for _, port := range []int{desired.PortManagement, desired.PortPrometheus} {
 		listener, err := net.Listen("tcp", fmt.Sprintf("%s:%d", n.Address, port))
 		if err != nil {
@@ -71,16 +74,30 @@ func (n *Network) Forget() {
 func (n *Network) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	host, _, _ := net.SplitHostPort(r.Host)
 	n.mu.Lock()
-	server, real := n.servers[host], n.real[host]
+	server, real, nodes := n.servers[host], n.real[host], n.nodes[host]
 	n.mu.Unlock()
 	switch {
 	case server == nil:
 		http.NotFound(w, r)
 	case real != nil && r.URL.Path != "/api/nodes":
 		real.ServeHTTP(w, r)
+	case real != nil:
+		server.SetNodes(withUptime(nodes[0], real, r))
+		server.ServeHTTP(w, r)
 	default:
 		server.ServeHTTP(w, r)
 	}
+}
+
+// withUptime adds the uptime of a real broker to that of a node, so that a restart of the broker shows.
+func withUptime(node broker.Node, real http.Handler, r *http.Request) broker.Node {
+	var answer []struct{ Uptime int64 }
+	recorder := httptest.NewRecorder()
+	real.ServeHTTP(recorder, r)
+	if json.Unmarshal(recorder.Body.Bytes(), &answer) == nil && len(answer) > 0 {
+		node.Uptime = new(*node.Uptime + answer[0].Uptime)
+	}
+	return node
 }
 
 // Front has a real broker answer for a cluster of one node, in all but what it says of its node: that runs as a pod, tuned as Warren wants it.
@@ -134,7 +151,7 @@ func (n *Network) Add(c *v1alpha1.WorkloadCluster) error {
 		if err != nil {
 			return err
 		}
-		n.servers[at.Hostname()] = server
+		n.servers[at.Hostname()], n.nodes[at.Hostname()] = server, nodes
 	}
 	return nil
 }

@@ -148,7 +148,7 @@ type Operator struct {
 
 // Hosts is a file for HostsFile: every name stands for one address.
 func (l *Lab) Hosts(address string, names []string) (file string, err error) {
-	file = filepath.Join(l.dir, "hosts")
+	file = filepath.Join(l.dir, "hosts-"+address)
 	return file, os.WriteFile(file, []byte(address+" "+strings.Join(names, "\n"+address+" ")+"\n"), 0o644)
 }
 
