@@ -100,23 +100,27 @@ func (r *Reconciler) read(ctx context.Context, s *v1alpha1.ClusterSplit, plan *s
 	split.Room(&has, facts.Nodes)
 	m.events = slices.Contains(has.Plugins, broker.EventPlugin)
 	m.seen.Federation, m.seen.VHosts = split.HasAll(has.Plugins, split.FederationPlugins), map[string]*relay.VHost{}
+	return r.readContent(ctx, s, plan, m)
+}
+
+func (r *Reconciler) readContent(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, m *member) (err error) {
 	var shovels []broker.Shovel
 	if m.seen.Key != relay.Source {
-		if shovels, err = b.Shovels(ctx); err != nil {
+		if shovels, err = m.Shovels(ctx); err != nil {
 			return err
 		}
 	}
-	vhosts, err := b.VHosts(ctx)
+	vhosts, err := m.VHosts(ctx)
 	for _, name := range relay.VHosts(plan) {
 		if err == nil && slices.Contains(vhosts, name) {
 			m.seen.VHosts[name], err = r.readVHost(ctx, s, m, name, shovels)
 		}
 	}
 	if err == nil && m.seen.Key == relay.Source && s.Spec.SourceRetention != nil {
-		m.seen.Connections, err = b.Connections(ctx)
+		m.seen.Connections, err = m.Connections(ctx)
 	}
 	if err == nil { // a node that stopped while the vhosts were read explains what they lack
-		m.seen.Nodes, err = b.Nodes(ctx)
+		m.seen.Nodes, err = m.Nodes(ctx)
 		m.seen.NodesReadAt = r.Now()
 	}
 	return err

@@ -63,15 +63,21 @@ type Reading struct {
 	Channels    []Channel
 }
 
-// The statistics of package broker, by the names that the rules use.
 type (
-	Number     = broker.Number
-	Totals     = broker.Totals
-	Queue      = broker.QueueStatistics
-	Exchange   = broker.ExchangeStatistics
+	// Number is a statistic that may be unknown.
+	Number = broker.Number
+	// Totals are the statistics of a cluster.
+	Totals = broker.Totals
+	// Queue is a queue with its statistics.
+	Queue = broker.QueueStatistics
+	// Exchange is an exchange with its statistics.
+	Exchange = broker.ExchangeStatistics
+	// Connection is a client's connection.
 	Connection = broker.Connection
-	Channel    = broker.Channel
-	Consumer   = broker.Subscription
+	// Channel is a channel of a connection.
+	Channel = broker.Channel
+	// Consumer is a subscription to a queue.
+	Consumer = broker.Subscription
 )
 
 // Node is a RabbitMQ node.

@@ -77,7 +77,7 @@ func (v *vhost) read(o object) (e *Entry, declared []*site) {
 		case !had:
 		case !s.readable() || was.Missing:
 			e.Copies[s.Key], e.Transient = was, e.Transient || before.Transient
-		case was.Written || !e.fits(was.Shape) || s.emptied || (s.restarted && before.Transient):
+		case was.Written || !e.fits(was.Shape) || s.mayHaveLost(before):
 		default:
 			e.Copies[s.Key] = Copy{Shape: was.Shape, Missing: !o.hiddenOn(s)}
 		}
@@ -106,11 +106,7 @@ func (v *vhost) readQueue(q *queue) {
 		},
 		hiddenOn: func(s *site) bool { return s.nodeDown }})
 	if v.in.Record.VHosts[v.name] == nil && q.home.readable() && q.reach != split.LocalCopies {
-		// Without a Record, Warren still knows its relays, and the queues that it has just prepared on the targets.
-		declared = slices.DeleteFunc(declared, func(s *site) bool {
-			ours := v.protected(s.queues[q.name]) || (q.planned != nil && len(v.links) == 0)
-			return s != q.home && ours && link.Empty(s.queues[q.name])
-		})
+		declared = slices.DeleteFunc(declared, func(s *site) bool { return v.idleCopy(q, s) })
 	}
 	switch {
 	case slices.Contains(declared, q.home):
@@ -118,7 +114,19 @@ func (v *vhost) readQueue(q *queue) {
 	case len(declared) > 0:
 		q.declare(q.shapeOn(declared[0]))
 	}
-	for _, s := range v.observed() { // declaring a copy that is yet to be deleted changes nothing, but consuming from it does
+	v.revive(q)
+}
+
+// idleCopy reports whether a cluster has an empty copy that Warren recognises without a Record: a relay, or a queue that it has just
+// prepared on a target.
+func (v *vhost) idleCopy(q *queue, s *site) bool {
+	ours := v.protected(s.queues[q.name]) || (q.planned != nil && len(v.links) == 0)
+	return s != q.home && ours && link.Empty(s.queues[q.name])
+}
+
+// revive accepts a consumer of a deleted queue's copy as a declaration. The declaration itself changed nothing on that cluster.
+func (v *vhost) revive(q *queue) {
+	for _, s := range v.observed() {
 		if q.Want == "" && q.has(s) && len(s.applications(q.name)) > 0 {
 			q.declare(q.shapeOn(s))
 		}

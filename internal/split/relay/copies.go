@@ -33,10 +33,13 @@ func (v *vhost) copyTo(s *site) {
 	for _, q := range v.queues {
 		v.dropQueue(q, s)
 	}
-	if s.retired {
-		return
+	if !s.retired {
+		v.createMissing(s, names)
 	}
-	for _, name := range names {
+}
+
+func (v *vhost) createMissing(s *site, exchanges []string) {
+	for _, name := range exchanges {
 		v.declareExchange(v.exchanges[name], s)
 	}
 	for _, q := range v.queues {

@@ -58,8 +58,13 @@ func TestALinkThatCannotDeliverIsReportedWithItsCause(t *testing.T) {
 func TestMessagesThatApplicationsHoldAreNoBacklogOfTheLink(t *testing.T) {
 	w := newWorld(t, false)
 	w.queue("b", "a.q").Messages, w.on("b").Consumers["a.q"] = new(int64(5)), app
+	w.on(Source).Consumers["a.q"] = app
 	if w.pass(2 * time.Minute); len(w.last.Problems) > 0 {
 		t.Errorf("the problems are %q", w.last.Problems)
+	}
+	delete(w.on(Source).Consumers, "a.q")
+	if w.step(); len(w.last.Problems) != 1 || !strings.Contains(w.last.Problems[0], "consumes from the relay of a.q on b") {
+		t.Errorf("without a consumer at home, the problems are %q", w.last.Problems)
 	}
 }
 

@@ -22,6 +22,8 @@ type losses struct {
 	nodeDown, restarted, emptied bool
 }
 
+func (l losses) mayHaveLost(e *Entry) bool { return l.emptied || (l.restarted && e.Transient) }
+
 // noteBoots records when the nodes of a cluster started, and compares that with the last reading.
 func (p *pass) noteBoots(c *Cluster) (out losses) {
 	before, now := p.in.Record.Booted[c.Key], map[string]time.Time{}

@@ -25,12 +25,29 @@ func (v *vhost) judgeRemovals() {
 	for _, q := range v.queues {
 		v.judgeQueue(q)
 	}
+	v.judgeExchanges()
+	for _, b := range v.bindings { // a binding shares the fate of its ends
+		unbound := b.missing() && v.overdue(b.id) && !slices.ContainsFunc(b.ends, (*Entry).missing)
+		if unbound || slices.ContainsFunc(b.ends, func(e *Entry) bool { return e.Want == "" }) {
+			b.remove()
+		}
+	}
+	maps.DeleteFunc(v.entries, func(_ string, e *Entry) bool { return e.forgotten() })
+}
+
+// subscribed are the exchanges that have a binding to a queue without relays, on any cluster.
+func (v *vhost) subscribed() map[string]bool {
 	subscribed := map[string]bool{}
 	for _, s := range v.observed() {
 		for id, b := range s.bindings {
 			subscribed[b.Source] = subscribed[b.Source] || (v.entries[id] == nil && !split.Internal(b.Destination))
 		}
 	}
+	return subscribed
+}
+
+func (v *vhost) judgeExchanges() {
+	subscribed := v.subscribed()
 	for again := true; again; { // a restored exchange keeps the auto-delete exchanges that lead to it
 		again = false
 		for _, x := range v.exchanges {
@@ -45,13 +62,6 @@ func (v *vhost) judgeRemovals() {
 			x.remove()
 		}
 	}
-	for _, b := range v.bindings { // a binding shares the fate of its ends
-		unbound := b.missing() && v.overdue(b.id) && !slices.ContainsFunc(b.ends, (*Entry).missing)
-		if unbound || slices.ContainsFunc(b.ends, func(e *Entry) bool { return e.Want == "" }) {
-			b.remove()
-		}
-	}
-	maps.DeleteFunc(v.entries, func(_ string, e *Entry) bool { return e.forgotten() })
 }
 
 // remind keeps the notices of the last hour among the warnings.
@@ -96,8 +106,8 @@ func (v *vhost) judgeQueue(q *queue) {
 		v.restore(q.Entry, func(*binding) bool { return true })
 		return
 	}
-	atHome, known := q.Copies[q.home.Key].Missing && q.reach != split.LocalCopies, true
-	for _, s := range v.members() {
+	atHome := q.Copies[q.home.Key].Missing && q.reach != split.LocalCopies
+	for _, s := range v.observed() {
 		has := s.queues[q.name]
 		if has != nil && (len(s.applications(q.name)) > 0 || (!atHome && count(has.Messages) > 0)) {
 			v.out.Memory.notices["queue "+v.named(q.name)+" was deleted on one cluster, and is restored there because it is in use on "+
@@ -105,11 +115,16 @@ func (v *vhost) judgeQueue(q *queue) {
 			v.restore(q.Entry, func(*binding) bool { return true })
 			return
 		}
-		known = known && (s != q.home || atHome || (s.readable() && (has == nil || link.Empty(has))))
 	}
-	if v.overdue(queueID(q.name)) && known {
+	if v.overdue(queueID(q.name)) && (atHome || q.emptyAtHome()) {
 		q.remove()
 	}
+}
+
+// emptyAtHome reports whether the home of a queue is known to hold none of its messages.
+func (q *queue) emptyAtHome() bool {
+	has := q.home.queues[q.name]
+	return (has == nil && (q.home.readable() || q.home.retired)) || (has != nil && link.Empty(has))
 }
 
 // expires reports whether a queue is a real queue on several clusters, and can expire on one of them while it is used on another.
