@@ -93,8 +93,10 @@ func (n *Network) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func withUptime(node broker.Node, real http.Handler, r *http.Request) broker.Node {
 	var answer []struct{ Uptime int64 }
 	recorder := httptest.NewRecorder()
+	r = r.Clone(r.Context())
+	r.Header.Del("Accept-Encoding")
 	real.ServeHTTP(recorder, r)
-	if json.Unmarshal(recorder.Body.Bytes(), &answer) == nil && len(answer) > 0 {
+	if json.Unmarshal(recorder.Body.Bytes(), &answer) == nil && len(answer) > 0 { // otherwise it is down, or rejects the operator
 		node.Uptime = new(*node.Uptime + answer[0].Uptime)
 	}
 	return node

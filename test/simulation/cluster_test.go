@@ -30,9 +30,13 @@ func nodeOf(queue string) int { return len(queue) % 2 }
 // mnesia reports whether the cluster keeps transient exchanges in memory, and hides the bindings of a queue whose node is down.
 func (c *cluster) mnesia() bool { return c.can.MirroredQueues }
 
-// stop deletes the transient queues of a node.
 func (c *cluster) stop(node int) {
 	c.down[node] = true
+	c.shutDown(node)
+}
+
+// shutDown deletes the transient queues of a node, which still responds.
+func (c *cluster) shutDown(node int) {
 	for _, q := range slices.Clone(c.Queues) {
 		if !q.Durable && nodeOf(q.Name) == node {
 			c.remove(q.Name)

@@ -81,9 +81,8 @@ func (m *model) Do(e Event) error {
 		return m.kill(e.Variant)
 	case NodeDown:
 		c.stop(e.Variant)
-	case Restart: // no write reaches a cluster that restarts, and a restart takes time
-		m.writes, m.in.Now = nil, m.in.Now.Add(15*time.Second)
-		c.restart(m.in.Now)
+	case Restart:
+		m.restart(c, e.Variant == 1)
 	case Unreadable, Remove:
 		c.unreadable = true
 	case Connect, Disconnect:
@@ -94,6 +93,21 @@ func (m *model) Do(e Event) error {
 		c.Do(e)
 	}
 	return m.failure
+}
+
+// restart takes time, and no write reaches the cluster meanwhile. If it is watched, the operator also reads it while it shuts down.
+func (m *model) restart(c *cluster, watched bool) {
+	if unreadable := c.unreadable; watched {
+		c.shutDown(0)
+		c.shutDown(1)
+		m.read()
+		m.writes, c.unreadable = nil, true
+		m.poll()
+		m.poll()
+		c.unreadable = unreadable
+	}
+	m.writes, m.in.Now = nil, m.in.Now.Add(15*time.Second)
+	c.restart(m.in.Now)
 }
 
 // kill ends the operator after some writes. Only what it has stored is left.

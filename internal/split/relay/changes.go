@@ -74,15 +74,28 @@ func (v *vhost) read(o object) (e *Entry, declared []*site) {
 			if e.Copies[s.Key] = (Copy{Shape: now}); now != was.Shape && !was.Written {
 				declared = append(declared, s)
 			}
-		case !had:
-		case !s.readable() || was.Missing:
-			e.Copies[s.Key], e.Transient = was, e.Transient || before.Transient
-		case was.Written || !e.fits(was.Shape) || s.mayHaveLost(before):
-		default:
-			e.Copies[s.Key] = Copy{Shape: was.Shape, Missing: !o.hiddenOn(s)}
+		case had:
+			if next, kept := o.absent(s, was, before); kept {
+				e.Copies[s.Key], e.Transient = next, e.Transient || before.Transient
+			}
 		}
 	}
 	return e, declared
+}
+
+// absent returns what to record of a copy that a cluster no longer lists. kept is false if no application has removed it.
+func (o object) absent(s *site, was Copy, before *Entry) (next Copy, kept bool) {
+	switch {
+	case !s.readable():
+		return was, !was.Missing || !s.retired || !before.Transient // a retired source may never show whether it has restarted
+	case s.restarted && before.Transient: // even if it was missing before: a node deletes its transient queues while it still responds
+		return next, false
+	case was.Missing:
+		return was, true
+	case was.Written || !before.fits(was.Shape) || s.emptied:
+		return next, false
+	}
+	return Copy{Shape: was.Shape, Missing: !o.hiddenOn(s)}, true
 }
 
 // fits reports whether a copy is what applications want.

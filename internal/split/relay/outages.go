@@ -22,8 +22,6 @@ type losses struct {
 	nodeDown, restarted, emptied bool
 }
 
-func (l losses) mayHaveLost(e *Entry) bool { return l.emptied || (l.restarted && e.Transient) }
-
 // noteBoots records when the nodes of a cluster started, and compares that with the last reading.
 func (p *pass) noteBoots(c *Cluster) (out losses) {
 	before, now := p.in.Record.Booted[c.Key], map[string]time.Time{}
@@ -76,7 +74,7 @@ func (v *vhost) mark(s *site) {
 		switch has, wanted := s.exchanges[marker.Name] != nil, !v.leaving && !s.retired; {
 		case wanted && !has:
 			v.act(s, broker.Action{Verb: broker.DeclareExchange, Exchange: marker, Why: "its loss shows that the cluster has lost objects"})
-		case has && !wanted:
+		case has && !wanted && (v.leaving || len(v.out.Memory.missing) == 0): // a removal there may still need them
 			v.act(s, broker.Action{Verb: broker.DeleteExchange, Exchange: marker, Why: "the cluster no longer has relays"})
 		}
 	}

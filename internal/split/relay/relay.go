@@ -81,7 +81,7 @@ type Shovel = link.Shovel
 type Memory struct {
 	traffic map[place]traffic
 	// missing is since when an entry of the Record is missing on a cluster.
-	missing map[split.Object]time.Time
+	missing map[place]time.Time
 	// notices are warnings about past events, with their time.
 	notices map[string]time.Time
 	// health of each link, by name.
@@ -153,7 +153,7 @@ func Next(in Input) Decision {
 	p := &pass{in: in, owner: Owner(in.Split), classify: in.Plan.Relays.Classifier(), retiring: Retiring(in.Split, in.Plan, in.Now)}
 	p.leaving = !in.Split.DeletionTimestamp.IsZero() && in.Split.Annotations[v1alpha1.AnnotationRemoveRelays] == "true"
 	p.out = Decision{Actions: map[string][]broker.Action{}, Close: map[string][]string{}, Queues: map[string]int{}, Memory: Memory{
-		traffic: map[place]traffic{}, missing: map[split.Object]time.Time{}, notices: map[string]time.Time{},
+		traffic: map[place]traffic{}, missing: map[place]time.Time{}, notices: map[string]time.Time{},
 		health: map[string]link.Health{}, closing: map[string]closing{},
 	}}
 	p.out.Record = Record{Version: recordVersion, Booted: map[string]map[string]time.Time{}, VHosts: map[string]map[string]*Entry{}}

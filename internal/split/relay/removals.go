@@ -76,12 +76,16 @@ func (p *pass) remind() {
 	}
 }
 
-// overdue reports whether an object has been missing for long enough.
-func (v *vhost) overdue(id string) bool {
-	at := split.Object{VHost: v.name, Name: id}
-	since := cmp.Or(v.in.Memory.missing[at], v.in.Now)
-	v.out.Memory.missing[at] = since
-	return v.in.Now.Sub(since) >= removedAfter
+// overdue reports whether an object has been missing on a cluster for long enough. One that has stopped responding may be restarting.
+func (v *vhost) overdue(id string) (is bool) {
+	for _, s := range v.sites {
+		if at := (place{s.Key, v.name, id}); v.entries[id].Copies[s.Key].Missing {
+			since := cmp.Or(v.in.Memory.missing[at], v.in.Now)
+			v.out.Memory.missing[at] = since
+			is = is || ((s.readable() || s.retired) && v.in.Now.Sub(since) >= removedAfter)
+		}
+	}
+	return is
 }
 
 // restore overrules the removal of a queue or an exchange, and of the bindings that went with it.
