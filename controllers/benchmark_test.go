@@ -723,7 +723,7 @@ func TestBenchmarkLaunchKeepsToItsPlan(t *testing.T) {
 		}
 		return kube.Create(t.Context(), remade.DeepCopy())
 	})
-	quota("")
+	// The quota stays: a reconcile that has read the original plan could still create the Job.
 	eventually(t, "run 2 is over", func() error {
 		must(t, get(t, b.Namespace, b.Name, b))
 		if b.Status.Active != nil || b.Status.LastRun.Number != 2 {

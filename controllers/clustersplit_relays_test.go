@@ -16,6 +16,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/broker/brokertest"
+	"github.com/warren-mq/warren/internal/link"
 	"github.com/warren-mq/warren/internal/split"
 )
 
@@ -114,7 +115,7 @@ func (r *relayedSplit) parts() (out []string) {
 			}
 		}
 		for _, b := range r.servers[name].Bindings("/") {
-			if broker.OfRelay(b.Source) {
+			if broker.OfRelay(b.Source) && strings.HasSuffix(b.Source, link.InletSuffix) {
 				out = append(out, "inlet "+b.Destination+"@"+name)
 			}
 		}
