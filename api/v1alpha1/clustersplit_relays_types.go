@@ -103,5 +103,28 @@ const ConditionRelaysHealthy = "RelaysHealthy"
 // ReasonRelaysDegraded means that a link is down or a queue cannot be relayed.
 const ReasonRelaysDegraded = "RelaysDegraded"
 
+// ConditionCallersColocated reports whether the RPC callers of a split with relays are on the clusters of their servers.
+const ConditionCallersColocated = "CallersColocated"
+
+// The reasons of ConditionCallersColocated.
+const (
+	// ReasonCallersSeparated means that a caller gets no replies, because its server is on another cluster.
+	ReasonCallersSeparated = "CallersSeparated"
+	// ReasonSeparationAllowed means the same for a class that accepts it.
+	ReasonSeparationAllowed = "SeparationAllowed"
+	// ReasonRepliesDropped means that a server publishes to no queue, and may have callers on another cluster.
+	ReasonRepliesDropped = "RepliesDropped"
+)
+
+// SplitSeparation is a kind of application that stops working if a split puts its parts on different clusters.
+// +kubebuilder:validation:Enum=Callers;StreamConsumers
+type SplitSeparation string
+
+// The separations that a class can allow.
+const (
+	SeparateCallers         SplitSeparation = "Callers"
+	SeparateStreamConsumers SplitSeparation = "StreamConsumers"
+)
+
 // AnnotationRemoveRelays set to "true" makes the deletion of a ClusterSplit remove its relays, once they are empty and unused.
 const AnnotationRemoveRelays = "rabbitmq.warren.dev/remove-relays"

@@ -195,8 +195,8 @@ type SplitClass struct {
 	ClientsDeclareQuorum bool `json:"clientsDeclareQuorum,omitempty"`
 
 	// Service creates the ExternalName Service NAME-CLASS for the applications of the class. It leads to the source until the class's
-	// cutover, when Warren switches it to the target and closes the class's consumer connections on the source. Every queue of the
-	// split then gets relays on all clusters, because these applications have one address.
+	// cutover, when Warren switches it to the target and closes the connections of the class's applications on the source. Every queue of
+	// the split then gets relays on all clusters, because these applications have one address.
 	// +optional
 	Service bool `json:"service,omitempty"`
 
@@ -209,6 +209,14 @@ type SplitClass struct {
 	// without them, the plan changes and needs another approval.
 	// +optional
 	RollBack bool `json:"rollBack,omitempty"`
+
+	// AllowSeparating lifts blockers for this class. With Callers, it moves although an RPC caller and its server end up on different
+	// clusters, where replies by the default exchange or direct reply-to are lost. With StreamConsumers, it moves although its
+	// applications consume from a stream, which stays on the source. A change needs no new approval.
+	// +kubebuilder:validation:MaxItems=2
+	// +listType=set
+	// +optional
+	AllowSeparating []SplitSeparation `json:"allowSeparating,omitempty"`
 
 	// LoginSecretRef names a Secret in this namespace with the username and password that the applications of this class use on both source
 	// and target. If set, Warren creates the service binding Secret NAME-CLASS-binding, with all keys of that Secret and the address of the

@@ -3213,6 +3213,11 @@ func (in *SplitClass) DeepCopyInto(out *SplitClass) {
 		*out = make([]string, len(*in))
 		copy(*out, *in)
 	}
+	if in.AllowSeparating != nil {
+		in, out := &in.AllowSeparating, &out.AllowSeparating
+		*out = make([]SplitSeparation, len(*in))
+		copy(*out, *in)
+	}
 	if in.LoginSecretRef != nil {
 		in, out := &in.LoginSecretRef, &out.LoginSecretRef
 		*out = new(LocalSecretReference)

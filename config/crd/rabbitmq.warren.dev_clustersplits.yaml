@@ -88,6 +88,21 @@ spec:
                   description: 'SplitClass is a workload class: its queues and their
                     target cluster.'
                   properties:
+                    allowSeparating:
+                      description: |-
+                        AllowSeparating lifts blockers for this class. With Callers, it moves although an RPC caller and its server end up on different
+                        clusters, where replies by the default exchange or direct reply-to are lost. With StreamConsumers, it moves although its
+                        applications consume from a stream, which stays on the source. A change needs no new approval.
+                      items:
+                        description: SplitSeparation is a kind of application that
+                          stops working if a split puts its parts on different clusters.
+                        enum:
+                        - Callers
+                        - StreamConsumers
+                        type: string
+                      maxItems: 2
+                      type: array
+                      x-kubernetes-list-type: set
                     clientsDeclareQuorum:
                       description: |-
                         ClientsDeclareQuorum confirms that applications declare the queues of this class with x-queue-type: quorum, passively, or not at
@@ -178,8 +193,8 @@ spec:
                     service:
                       description: |-
                         Service creates the ExternalName Service NAME-CLASS for the applications of the class. It leads to the source until the class's
-                        cutover, when Warren switches it to the target and closes the class's consumer connections on the source. Every queue of the
-                        split then gets relays on all clusters, because these applications have one address.
+                        cutover, when Warren switches it to the target and closes the connections of the class's applications on the source. Every queue of
+                        the split then gets relays on all clusters, because these applications have one address.
                       type: boolean
                     target:
                       description: Target is the cluster that the queues move to.

@@ -145,7 +145,7 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 	in.Now = r.Now()
 	out.Decision = relay.Next(in)
 	failure = cmp.Or(failure, r.rememberRelays(ctx, s, is, out.Decision))
-	if failure = cmp.Or(r.applyRelays(ctx, all, out.Decision), failure, r.narrowUsers(ctx, s, all)); failure != nil {
+	if failure = cmp.Or(r.applyRelays(ctx, s, all, out.Decision), failure, r.narrowUsers(ctx, s, all)); failure != nil {
 		out.Failure = failure.Error()
 	}
 	r.Metrics.show(s, out.Links)

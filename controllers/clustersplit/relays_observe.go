@@ -119,6 +119,9 @@ func (r *Reconciler) readContent(ctx context.Context, s *v1alpha1.ClusterSplit, 
 	if err == nil && m.seen.Key == relay.Source && s.Spec.SourceRetention != nil {
 		m.seen.Connections, err = m.Connections(ctx)
 	}
+	if err == nil {
+		m.seen.Clients, err = clientsOf(ctx, s, m.Broker)
+	}
 	if err == nil { // a node that stopped while the vhosts were read explains what they lack
 		m.seen.Nodes, err = m.Nodes(ctx)
 		m.seen.NodesReadAt = r.Now()
@@ -160,6 +163,14 @@ func (r *Reconciler) readVHost(ctx context.Context, s *v1alpha1.ClusterSplit, m 
 		}
 	}
 	return out, err
+}
+
+// clientsOf a cluster are recent during a cutover. Listing them is expensive on a busy broker.
+func clientsOf(ctx context.Context, s *v1alpha1.ClusterSplit, b observe.Broker) (broker.Clients, error) {
+	if slices.ContainsFunc(s.Status.Classes, func(c v1alpha1.SplitClassStatus) bool { return c.Phase != v1alpha1.CutoverSettled }) {
+		return b.RecentClients(ctx)
+	}
+	return b.SharedClients(ctx)
 }
 
 // observeClients reads the consumers of the source, if a class has a Service.

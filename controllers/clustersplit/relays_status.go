@@ -45,20 +45,43 @@ func forRelays(d *Relayed, out *v1alpha1.ClusterSplitStatus, set status.Setter) 
 		}
 	}
 	set.Set(v1alpha1.ConditionRelaysHealthy, relaysHealthy(d))
+	if d.Classes != nil {
+		set.Set(v1alpha1.ConditionCallersColocated, callersColocated(d.Callers))
+	}
 	if d.Retiring {
 		set.Drop(v1alpha1.ConditionPlanned)
 		set.Drop(v1alpha1.ConditionExecutable)
 	}
 }
 
+// firstOf joins the first few sentences, and counts the others.
+func firstOf(all []string) string {
+	text := strings.Join(all[:min(len(all), mostExamples)], "; ")
+	if more := len(all) - mostExamples; more > 0 {
+		text += fmt.Sprintf("; and %d more", more)
+	}
+	return text
+}
+
+func callersColocated(c relay.Callers) status.Verdict {
+	switch {
+	case len(c.Separated) > 0:
+		return status.No(v1alpha1.ReasonCallersSeparated, "RPC replies are lost: "+firstOf(c.Separated)+
+			". Connect each caller to the cluster of its server, or set allowSeparating on the class")
+	case len(c.Allowed) > 0:
+		return status.No(v1alpha1.ReasonSeparationAllowed, "RPC replies are lost, as allowSeparating accepts: "+firstOf(c.Allowed))
+	case len(c.Suspected) > 0:
+		return status.Unknown(v1alpha1.ReasonRepliesDropped, firstOf(c.Suspected))
+	case c.Unknown != "":
+		return status.Unknown(v1alpha1.ReasonUnknown, c.Unknown)
+	}
+	return status.Yes(v1alpha1.ReasonAsExpected, "no RPC caller is known to be on another cluster than its server")
+}
+
 func relaysHealthy(d *Relayed) status.Verdict {
 	switch {
 	case len(d.Problems) > 0:
-		text := strings.Join(d.Problems[:min(len(d.Problems), mostExamples)], "; ")
-		if more := len(d.Problems) - mostExamples; more > 0 {
-			text += fmt.Sprintf("; and %d more", more)
-		}
-		return status.No(v1alpha1.ReasonRelaysDegraded, text)
+		return status.No(v1alpha1.ReasonRelaysDegraded, firstOf(d.Problems))
 	case d.Failure != "":
 		return status.No(v1alpha1.ReasonRelaysDegraded, "a write failed and will be retried: "+d.Failure)
 	case d.Pending != "":

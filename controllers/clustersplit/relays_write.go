@@ -59,7 +59,7 @@ func (w *writes) do(write func() error, clusters ...string) bool {
 }
 
 // applyRelays returns the first failure.
-func (r *Reconciler) applyRelays(ctx context.Context, all members, d relay.Decision) error {
+func (r *Reconciler) applyRelays(ctx context.Context, s *v1alpha1.ClusterSplit, all members, d relay.Decision) error {
 	w := &writes{now: r.Now, until: r.Now().Add(writeFor), failed: map[string]bool{}}
 	for _, m := range all {
 		for _, a := range d.Actions[m.seen.Key] {
@@ -88,9 +88,10 @@ func (r *Reconciler) applyRelays(ctx context.Context, all members, d relay.Decis
 		}
 	})
 	closing := writelog.WithReason(ctx, "the class has another home")
+	reason := fmt.Sprintf("Warren is moving queues to another cluster, please reconnect (ClusterSplit %s/%s)", s.Namespace, s.Name)
 	for key, names := range d.Close {
 		for _, name := range names {
-			w.do(func() error { return broker.UnlessGone(all.at(key).CloseConnection(closing, name)) }, key)
+			w.do(func() error { return broker.UnlessGone(all.at(key).CloseConnectionWithReason(closing, name, reason)) }, key)
 		}
 	}
 	return w.failure

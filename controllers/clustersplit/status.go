@@ -65,6 +65,9 @@ func ForSplit(in Split, now time.Time) v1alpha1.ClusterSplitStatus {
 		if types = append(types, v1alpha1.ConditionRelaysHealthy); len(in.Relayed.Problems) > 0 {
 			types = slices.Insert(types, 0, v1alpha1.ConditionRelaysHealthy)
 		}
+		if len(in.Relayed.Callers.Separated) > 0 {
+			types = append(types, v1alpha1.ConditionCallersColocated)
+		}
 	case e != nil:
 		set, ready = set.Treating(v1alpha1.ReasonInTheWay, blockedOutlook(out.Plan, e)), allMoved
 		if e.Left == 0 { // a blocker delays no queue that has its migration

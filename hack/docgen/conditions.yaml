@@ -14,6 +14,9 @@ conditions:
   BrokerReachable:
     - "the management API responds, and all nodes run in one cluster; for a migration, both clusters can be read"
     - "WorkloadCluster, QueueMigration"
+  CallersColocated:
+    - "no RPC caller is known to be on another cluster than its server; only in a split with relays, and only `CallersSeparated` affects `Ready`"
+    - "ClusterSplit"
   CertificateExpiring:
     - "the served certificate is due for renewal; *informational*"
     - "WorkloadCluster"
@@ -158,6 +161,9 @@ reasons:
   BudgetsCollide:
     - "Two PodDisruptionBudgets select the pods, so none can be evicted."
     - "Delete your own budget."
+  CallersSeparated:
+    - "An RPC caller is on another cluster than its server, and [gets no replies](../migration/relays.md#rpc-callers)."
+    - "Connect it to the server's cluster, or set `allowSeparating: [Callers]` on the class."
   Cancelled:
     - "`cancel` stopped the migration; unstarted queues stay on the source."
     - "Delete the QueueMigration when you no longer need it."
@@ -392,6 +398,9 @@ reasons:
   Removing:
     - "Source queues are being deleted."
     - "Wait."
+  RepliesDropped:
+    - "A consumer publishes to no queue while its messages come from another cluster. It may serve callers there by direct reply-to."
+    - "If it does, connect them to its cluster."
   ReservedUser:
     - "The username is that of the cluster's administrator."
     - "Use another name."
@@ -431,6 +440,9 @@ reasons:
   SeparateCluster:
     - "A node has formed its own cluster."
     - "See [separate clusters](../operations/failure-modes.md#separate-clusters)."
+  SeparationAllowed:
+    - "An RPC caller gets no replies, and `allowSeparating` accepts that."
+    - "None."
   Soaking:
     - "A batch is in its soak period."
     - "Wait."

@@ -73,6 +73,9 @@ type Queue struct {
 	// Acknowledged is how many of them consumers have acknowledged, and AckRate how many per second lately; nil also before the first one.
 	Acknowledged *int64
 	AckRate      *float64
+	// Polled counts basic.get, also on the empty queue; nil also before the first delivery or poll. PolledLately: its rate is above 0.
+	Polled       *int64
+	PolledLately bool
 }
 
 // Node is what the broker said of one of its nodes. A nil pointer means that it did not say.

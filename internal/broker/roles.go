@@ -131,6 +131,7 @@ type Client interface {
 	QueueReader
 	QueueInspector
 	ConsumerReader
+	ClientReader
 	NodeReader
 	Declarer
 	Parameters

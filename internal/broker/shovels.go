@@ -114,6 +114,8 @@ type Consumer struct {
 	Connection string
 	// Relay is true for the link of a relay.
 	Relay bool
+	// Exclusive: the queue accepts no other consumer.
+	Exclusive bool
 }
 
 // Fetcher moves messages from another cluster. What is about shovels needs the plugins rabbitmq_shovel and rabbitmq_shovel_management.

@@ -96,6 +96,7 @@ type Totals struct {
 	} `json:"queue_totals"`
 	Objects struct {
 		Connections Number `json:"connections"`
+		Channels    Number `json:"channels"`
 		Consumers   Number `json:"consumers"`
 		Queues      Number `json:"queues"`
 	} `json:"object_totals"`

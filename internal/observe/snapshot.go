@@ -48,6 +48,9 @@ type brokerSnapshot struct {
 	facts  Cell[ClusterFacts]
 	clock  Cell[broker.StatisticsClock]
 	logins loginSnapshot
+	// clients have details, and recentClients none.
+	clients, recentClients Cell[broker.Clients]
+
 	vhosts map[string]*vhostSnapshot
 	used   time.Time
 }

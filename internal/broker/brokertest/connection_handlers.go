@@ -19,11 +19,14 @@ type clients struct {
 	closed func()
 }
 
-// listConnections is GET /api/connections, in one page.
-func (s *Server) listConnections(exchange) (reply, *refusal) {
+// listConnections is GET /api/connections, whole or in one page.
+func (s *Server) listConnections(r exchange) (reply, *refusal) {
 	items := []map[string]any{}
 	for _, user := range slices.Sorted(maps.Keys(s.clients)) {
 		items = append(items, map[string]any{"name": user + " 1", "user": user, "vhost": s.clients[user].vhost, "state": "running"})
+	}
+	if !r.URL.Query().Has("page") {
+		return reply{http.StatusOK, items}, nil
 	}
 	return reply{http.StatusOK, map[string]any{"items": items, "page": 1, "page_count": 1, "total_count": len(items)}}, nil
 }

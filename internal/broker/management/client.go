@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"net/http"
 	"net/url"
@@ -42,6 +43,7 @@ type call struct {
 	path   path
 	query  url.Values
 	body   any
+	header http.Header
 	// long: the broker answers only after work that grows with the number of queues.
 	long bool
 	// whole: the broker stops in the middle when the caller goes away, and a caller that is told to end waits for its answer.
@@ -174,6 +176,7 @@ func (c *client) sendOnce(ctx context.Context, what call, address *url.URL) (ans
 	if err != nil {
 		return answer{}, refused(what.op, "the request cannot be encoded as JSON: "+err.Error())
 	}
+	maps.Copy(request.Header, what.header)
 	if what.silent {
 		request.Header.Del("Accept")
 	}

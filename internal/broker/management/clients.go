@@ -54,6 +54,7 @@ func (c *client) eachConsumer(ctx context.Context, vhost string, visit func(queu
 		} `json:"queue"`
 		Channel   json.RawMessage `json:"channel_details"`
 		Arguments json.RawMessage `json:"arguments"`
+		Exclusive json.RawMessage `json:"exclusive"`
 	}
 	op := fmt.Sprintf("list consumers of vhost %q", vhost)
 	if err := c.list(ctx, op, at("consumers").named(vhost), nil, &consumers); err != nil {
@@ -67,7 +68,7 @@ func (c *client) eachConsumer(ctx context.Context, vhost string, visit func(queu
 		}
 		_ = json.Unmarshal(consumer.Channel, &channel) // an empty list when the channel is gone
 		visit(consumer.Queue.Name, channel.Name, broker.Consumer{Tag: consumer.Tag, User: channel.User, Connection: channel.Connection,
-			Relay: optionalTable(consumer.Arguments)[relayArgument] != nil})
+			Relay: optionalTable(consumer.Arguments)[relayArgument] != nil, Exclusive: isTrue(consumer.Exclusive)})
 	}
 	return nil
 }

@@ -42,6 +42,7 @@ type queueReply struct {
 		Publish struct {
 			Rate *float64 `json:"rate"`
 		} `json:"publish_details"`
+		pollsReply
 	} `json:"message_stats"`
 }
 
@@ -90,6 +91,24 @@ func (r queueReply) count(q *broker.Queue) {
 	fill(&q.Acknowledged, r.MessageStats.Acked)
 	q.AckRate = cmp.Or(q.AckRate, r.MessageStats.Ack.Rate)
 	q.PublishRate = cmp.Or(q.PublishRate, r.MessageStats.Publish.Rate)
+	r.MessageStats.addTo(q)
+}
+
+// pollsReply counts basic.get on a queue.
+type pollsReply struct {
+	Got            json.RawMessage `json:"get"`
+	GotAutoAck     json.RawMessage `json:"get_no_ack"`
+	GotEmpty       json.RawMessage `json:"get_empty"`
+	GotRate        rateReply       `json:"get_details"`
+	GotAutoAckRate rateReply       `json:"get_no_ack_details"`
+	GotEmptyRate   rateReply       `json:"get_empty_details"`
+}
+
+func (r pollsReply) addTo(q *broker.Queue) {
+	got, autoAck, empty := optionalInt(r.Got), optionalInt(r.GotAutoAck), optionalInt(r.GotEmpty)
+	if q.Polled == nil && got != nil && autoAck != nil && empty != nil {
+		q.Polled, q.PolledLately = new(*got+*autoAck+*empty), r.GotRate.Rate+r.GotAutoAckRate.Rate+r.GotEmptyRate.Rate > 0
+	}
 }
 
 func fill(into **int64, raw json.RawMessage) {

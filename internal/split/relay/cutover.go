@@ -29,6 +29,9 @@ type closing struct {
 
 // advance takes each class to its next phase, or records what that waits for. One class moves to its target at a time.
 func (p *pass) advance() {
+	for _, v := range p.vhosts {
+		v.watchCallers()
+	}
 	busy := p.busy()
 	for i, c := range p.classes {
 		home, phase, waits := p.next(c, busy)
@@ -156,7 +159,8 @@ func (p *pass) unswitched(c *class) string {
 		if old := q.home.queues[name]; old != nil && old.Consumers == nil {
 			return q.home.Cluster.Name + " to report the consumers of " + q.named(name)
 		}
-		if len(q.home.applications(name)) > 0 && len(to.applications(name)) == 0 {
+		// The link keeps an exclusive consumer out of the relay until the home changes.
+		if len(q.home.applications(name)) > 0 && len(to.applications(name)) == 0 && !q.home.exclusive(name) {
 			return "consumers of " + q.named(name) + " on " + to.Cluster.Name
 		}
 	}
@@ -165,6 +169,7 @@ func (p *pass) unswitched(c *class) string {
 
 // undrained returns what is left of a class on its previous home.
 func (p *pass) undrained(c *class) string {
+	linked := p.linked(c, c.key(other(c.Home)))
 	for _, q := range c.queues {
 		name, old := q.queue.name, q.at(c.key(other(c.Home)))
 		switch consumers := old.applications(name); {
@@ -172,29 +177,31 @@ func (p *pass) undrained(c *class) string {
 		case !old.readable():
 			return old.Cluster.Name + " to respond"
 		case !q.relayed(old) || q.queue.deleted() || p.leaving && old.queues[name] == nil:
-		case c.unlinked[old.Key]:
+		case !linked:
 			return "the links from " + old.Cluster.Name + " to run"
 		case len(consumers) > 0:
 			return fmt.Sprintf("the consumers of %s to leave %s: connection %s of user %s", q.named(name), old.Cluster.Name,
 				consumers[0].Connection, consumers[0].User)
+		case q.isPolled(q.queue, old):
+			return fmt.Sprintf("the pollers of %s to leave %s: %s", q.named(name), old.Cluster.Name, old.poller(name))
 		case p.out.Memory.traffic[place{old.Key, q.vhost.name, name}].drained.Sub(c.Since) < link.Patience(old.Vhost, statisticsLag):
 			return "the backlog of " + q.named(name) + " to leave " + old.Cluster.Name
 		}
 	}
-	return p.out.Pending
+	return cmp.Or(p.leftBehind(c), p.out.Pending)
 }
 
-// close disconnects the consumers that a class with a Service has on its previous home, once the links from there run. Their own
-// recovery takes them to the new home. Publishers may stay. Before the home changes, only single active consumers are closed.
+// close disconnects the applications that a class with a Service has on its previous home, once the links from there run. Their own
+// recovery takes them to the new home. Before the home changes, only single active consumers are closed.
 func (p *pass) close(c *class) {
 	to, stage := Announced(c.status(c.Home, c.Phase, c.Since)), c.Name+"/"+string(c.Phase)
 	old, round := c.key(other(to)), p.in.Memory.closing[stage]
 	defer func() { p.out.Memory.closing[stage] = round }()
-	if !c.Service || c.unlinked[old] || p.unreadable(old) || p.in.Services[c.Name] != to || p.in.Split.Spec.Paused {
+	if !c.Service || !p.linked(c, old) || p.unreadable(old) || p.in.Services[c.Name] != to || p.in.Split.Spec.Paused {
 		return
 	}
 	if len(round.left) == 0 && round.rounds < closeRounds && p.in.Now.Sub(round.began) >= p.in.Split.Spec.Migration.Quiet.Duration {
-		if names := c.connections(old); len(names) > 0 {
+		if names := c.connections(old, round.rounds == 0); len(names) > 0 {
 			round = closing{rounds: round.rounds + 1, began: p.in.Now, left: names}
 		}
 	}
@@ -203,8 +210,15 @@ func (p *pass) close(c *class) {
 	}
 }
 
-// connections are those of the consumers that have to leave a cluster in this phase.
-func (c *class) connections(old string) (names []string) {
+// connections are those that a round closes on a cluster. Callers go before consumers: a request waits for its server in the queue, but
+// the reply to a caller that is still on the previous home is lost.
+func (c *class) connections(old string, first bool) []string {
+	var companions, names []string
+	if c.Phase != v1alpha1.CutoverSwitching {
+		for _, d := range c.departures(old, c.key(c.Home)) {
+			companions = append(companions, d.companions(first)...)
+		}
+	}
 	for _, q := range c.queues {
 		for _, consumer := range q.at(old).applications(q.queue.name) {
 			if consumer.Connection != "" && (c.Phase != v1alpha1.CutoverSwitching || q.singleActive()) {
@@ -213,7 +227,7 @@ func (c *class) connections(old string) (names []string) {
 		}
 	}
 	slices.Sort(names)
-	return slices.Compact(names)
+	return append(companions, slices.Compact(names)...)
 }
 
 // abandoned reports whether a cluster that cannot be read has nothing left to wait for: a deleted target, or a retired source.

@@ -60,6 +60,7 @@ type Cluster struct {
 	NodesReadAt time.Time
 	// Connections are read only on the source, and only if sourceRetention is set.
 	Connections []broker.Connection
+	Clients     broker.Clients
 }
 
 // VHost is what was read of one vhost.
@@ -116,6 +117,7 @@ type Decision struct {
 	Left       int
 	// Connected names an application that keeps the relays on the source after sourceRetention.
 	Connected string
+	Callers   Callers
 	Memory    Memory
 }
 

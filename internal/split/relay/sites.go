@@ -46,6 +46,8 @@ type site struct {
 	losses
 	// written are the objects that this decision creates (true) or deletes.
 	written map[*Entry]bool
+	// usage caches uses.
+	usage *[]*split.Use
 }
 
 func (s *site) readable() bool { return s.VHost != nil }

@@ -28,11 +28,12 @@ type traffic struct {
 	delivered int64
 	measured  time.Time
 	rate      *float64
+	polls     polls
 }
 
 func count(n *int64) int64 { return *cmp.Or(n, new(int64)) }
 
-// watch records the traffic of every copy that Warren may delete, and reports its consumers.
+// watch records the traffic of every copy that Warren may delete, and reports its consumers and pollers.
 func (v *vhost) watch() {
 	for _, q := range v.queues {
 		for _, s := range v.sites {
@@ -42,13 +43,8 @@ func (v *vhost) watch() {
 			}
 			others := s.applications(q.name)
 			v.out.Memory.traffic[at] = v.in.Memory.traffic[at].after(has, len(others) > 0, v.in.Now)
-			if len(others) > 0 && q.relayed(s) && (q.class == nil || q.class.settled()) {
-				report := v.warn
-				if q.home.readable() && len(q.home.applications(q.name)) == 0 { // nobody gets the others
-					report = v.problem
-				}
-				report("user %s consumes from the relay of %s on %s, and gets only messages that are published there",
-					others[0].User, v.named(q.name), s.Cluster.Name)
+			if q.relayed(s) && (q.class == nil || q.class.settled()) {
+				v.reportUsers(q, s, others)
 			}
 		}
 		if q.reach == split.LocalCopies && len(q.home.applications(q.name)) > 0 {
@@ -57,7 +53,24 @@ func (v *vhost) watch() {
 	}
 }
 
+// reportUsers reports the applications that take messages from a relay.
+func (v *vhost) reportUsers(q *queue, s *site, consumers []broker.Consumer) {
+	if len(consumers) > 0 {
+		report := v.warn
+		if q.home.readable() && len(q.home.applications(q.name)) == 0 { // nobody gets the others
+			report = v.problem
+		}
+		report("user %s consumes from the relay of %s on %s, and gets only messages that are published there",
+			consumers[0].User, v.named(q.name), s.Cluster.Name)
+	}
+	if v.isPolled(q, s) {
+		v.problem("the relay of %s on %s is polled by %s, but its link takes the messages to %s: connect the application there",
+			v.named(q.name), s.Cluster.Name, s.poller(q.name), q.home.Cluster.Name)
+	}
+}
+
 func (t traffic) after(q *broker.Queue, consumed bool, now time.Time) traffic {
+	t.polls = t.polls.after(q, now)
 	delivered := count(q.Delivered)
 	if t.idle = t.idle.Observe(q, now); consumed {
 		t.idle = link.Idle{}

@@ -1,0 +1,155 @@
+package relay
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/split"
+)
+
+// No broker reports which name a client has dialled, so Warren cannot tell who uses a class Service. It closes the connections that
+// have to leave in every round, and those that may belong to the class only in the first: one that does not use the Service returns.
+
+// uses are the connections of applications to a site.
+func (s *site) uses() []*split.Use {
+	if s.usage == nil && s.readable() {
+		consumers := func(queue string) []broker.Consumer { return s.Consumers[queue] }
+		s.usage = new(split.Uses(s.Vhost, s.Clients.ByVHost[s.Vhost.Name], consumers))
+	}
+	if s.usage == nil {
+		return nil
+	}
+	return *s.usage
+}
+
+// departure is a class that leaves a vhost of a cluster.
+type departure struct {
+	*vhost
+	old, next *site
+	queues    map[string]*queue
+}
+
+func (c *class) departures(old, next string) (out []departure) {
+	for _, q := range c.queues { // they are sorted by vhost
+		if len(out) == 0 || out[len(out)-1].vhost != q.vhost {
+			out = append(out, departure{q.vhost, q.at(old), q.at(next), map[string]*queue{}})
+		}
+		out[len(out)-1].queues[q.queue.name] = q.queue
+	}
+	return out
+}
+
+// consumes reports whether a connection consumes from the class.
+func (d departure) consumes(u *split.Use) bool {
+	return slices.ContainsFunc(u.Consumes, func(q *broker.Queue) bool { return d.queues[q.Name] != nil })
+}
+
+// consumers of the class on both of its clusters.
+func (d departure) consumers() []*split.Use {
+	return slices.DeleteFunc(slices.Concat(d.old.uses(), d.next.uses()), func(u *split.Use) bool { return !d.consumes(u) })
+}
+
+// owners are the applications that consume from the class and from nothing else on the previous home. Where others share their
+// identity, it does not show whose a connection is.
+func (d departure) owners() map[split.Identity]bool {
+	out := map[split.Identity]bool{}
+	for _, u := range d.consumers() {
+		out[u.Identity()] = true
+	}
+	for _, u := range d.old.uses() {
+		if len(u.Consumes) > 0 && !d.consumes(u) {
+			delete(out, u.Identity())
+		}
+	}
+	return out
+}
+
+// polled reports whether a queue of the class has ever been polled on the previous home, and whether one still is.
+func (d departure) polled() (ever, still bool) {
+	for name, q := range d.queues {
+		if there := d.old.queues[name]; there != nil && q.relayed(d.old) {
+			ever, still = ever || count(there.Polled) > 0, still || d.isPolled(q, d.old)
+		}
+	}
+	return ever, still
+}
+
+// companions are the connections without a consumer of a lasting queue that a round closes.
+func (d departure) companions(first bool) (names []string) {
+	ever, still := d.polled()
+	owners, consumers := d.owners(), d.consumers()
+	serves, mayServe := slices.ContainsFunc(consumers, (*split.Use).Serves), slices.ContainsFunc(consumers, (*split.Use).MayServe)
+	stranded := d.stranded()
+	guessed := func(u *split.Use) bool {
+		switch {
+		case u.Polls > 0 && ever, mayServe && (len(u.Replies) > 0 || u.CallsDirectly()), serves && u.MayCallDirectly():
+			return true
+		}
+		return owners[u.Identity()] && (!u.Unconfirmed || len(u.Temporary) > 0) // a close can lose what is not confirmed
+	}
+	for _, u := range d.old.uses() {
+		if len(u.Consumes) == 0 && ((u.Polls > 0 && still) || slices.Contains(stranded, u) || (first && guessed(u))) {
+			names = append(names, u.Name)
+		}
+	}
+	return names
+}
+
+// stranded are the callers on the previous home whose server belongs to the class. One that consumes from another class moves with that.
+func (d departure) stranded() (out []*split.Use) {
+	for _, s := range d.separations(d.old) {
+		if len(s.caller.Consumes) == 0 && !s.allowed && slices.ContainsFunc(s.servers, func(at server) bool { return d.consumes(at.Use) }) {
+			out = append(out, s.caller)
+		}
+	}
+	return out
+}
+
+// leftBehind returns which connections a class still has on its previous home, other than consumers.
+func (p *pass) leftBehind(c *class) string {
+	old := c.key(other(c.Home))
+	for _, d := range c.departures(old, c.key(c.Home)) {
+		if callers := d.stranded(); len(callers) > 0 {
+			return fmt.Sprintf("the RPC callers of class %s to leave %s: %s. Point them at the class, or set its allowSeparating",
+				c.Name, d.old.Cluster.Name, callers[0].Describe())
+		}
+	}
+	if len(p.out.Close[old]) > 0 {
+		return "the connections of the class's applications to be closed"
+	}
+	return ""
+}
+
+// exclusive reports whether an application has locked everything else out of a queue on a cluster.
+func (s *site) exclusive(queue string) bool {
+	return slices.ContainsFunc(s.applications(queue), func(c broker.Consumer) bool { return c.Exclusive })
+}
+
+// linked reports whether a class can do without its consumers on a cluster, because all its links from there run. A link that an
+// exclusive consumer locks out starts only after that consumer has left, which first needs the new home to be free of the previous link.
+func (p *pass) linked(c *class, old string) bool {
+	locked := map[split.Object]bool{}
+	for _, q := range c.queues {
+		name := q.queue.name
+		if !q.at(old).exclusive(name) || !q.relayed(q.at(old)) {
+			continue
+		}
+		if !q.home.readable() || slices.ContainsFunc(q.home.Consumers[name], func(one broker.Consumer) bool { return one.Relay }) {
+			return false
+		}
+		locked[split.Object{VHost: q.vhost.name, Name: name}] = true
+	}
+	if !c.unlinked[old] || len(locked) == 0 {
+		return !c.unlinked[old]
+	}
+	own := map[split.Object]bool{}
+	for _, q := range c.queues {
+		own[split.Object{VHost: q.vhost.name, Name: q.queue.name}] = true
+	}
+	from := c.queues[0].at(old).Cluster.Name
+	return !slices.ContainsFunc(p.out.Links, func(l LinkState) bool {
+		at := split.Object{VHost: l.VHost, Name: l.Queue}
+		return l.From == from && own[at] && (l.Running == nil || (!*l.Running && !locked[at]))
+	})
+}
