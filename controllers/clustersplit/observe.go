@@ -108,7 +108,7 @@ func source(ctx context.Context, r observe.Reader, namespace string, from policy
 	out := split.Source{Identity: b.UID, Name: strings.TrimPrefix(from.Key, namespace+"/"), Capabilities: facts.Capabilities, Live: true, Unreadable: map[string]string{}}
 	var nodes split.Target
 	split.Room(&nodes, facts.Nodes)
-	out.Plugins = nodes.Plugins
+	out.Plugins, out.Nodes = nodes.Plugins, facts.Nodes
 	names, err := b.VHosts(ctx)
 	if err != nil {
 		return out, b, err

@@ -126,7 +126,9 @@ func (s *planSource) read(ctx context.Context, log io.Writer, api connected, wit
 	if err := s.readVHosts(ctx, log, api); err != nil {
 		return err
 	}
-	s.Shovels, err = api.Shovels(ctx)
+	if s.Shovels, err = api.Shovels(ctx); err == nil {
+		s.Nodes, err = api.Nodes(ctx)
+	}
 	if s.Reader != "" && broker.KindOf(err) == broker.Unauthorized {
 		return nil // the plan is blocked with NotAdministrator
 	}

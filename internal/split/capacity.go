@@ -94,6 +94,7 @@ func (p *planner) needs(i int) needs {
 		return n
 	}
 	nodes := float64(*target.Nodes)
+	n.memory = p.relayMemoryOn(i, nodes)
 	for at := range p.plan.Queues {
 		q := &p.plan.Queues[at]
 		if q.target != i || q.Fate == Stays {

@@ -24,9 +24,6 @@ const (
 // MostLinks is the number of relays that a split may have.
 const MostLinks = 10_000
 
-// relayBytes is the estimated memory of one relay with its shovel, on both clusters together.
-const relayBytes = 450 << 10
-
 // Reach specifies which clusters have a copy of a queue, and which copies are relays.
 type Reach string
 
@@ -368,8 +365,7 @@ func (p *planner) concludeRelays() {
 		r.Directions = append(r.Directions, direction)
 	}
 	slices.SortFunc(r.Directions, func(a, b Direction) int { return cmp.Or(cmp.Compare(a.Class, b.Class), cmp.Compare(a.From, b.From)) })
-	r.MemoryBytes = int64(r.Links) * relayBytes
-	cost := fmt.Sprintf("%s, each with a shovel and a connection; about %d MiB", Counted(r.Links, "relays"), r.MemoryBytes>>20+1)
+	cost := fmt.Sprintf("%s, each with a shovel and a connection; %s", Counted(r.Links, "relays"), p.relayMemory())
 	if p.find(UsesRelays, p.plan.Source+" ("+cost+")"); r.Links > MostLinks {
 		p.find(TooManyRelays, fmt.Sprintf("%s (%d relays)", p.plan.Source, r.Links))
 	}

@@ -46,6 +46,8 @@ type Source struct {
 	Export Export
 	// Plugins that all its nodes have; nil if unknown.
 	Plugins []string
+	// Nodes as they report themselves; nil for an export.
+	Nodes []broker.Node
 	// Consumers by queue, if a class has a Service.
 	Consumers map[Object][]broker.Consumer
 }

@@ -182,6 +182,7 @@ func Next(in Input) Decision {
 	for _, v := range p.vhosts {
 		v.tend()
 	}
+	p.step()
 	p.advance()
 	p.remind()
 	slices.Sort(p.out.Warnings)
