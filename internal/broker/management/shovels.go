@@ -70,6 +70,8 @@ func (c *client) PutFetch(ctx context.Context, f broker.Fetch) error {
 	if len(arguments) > 0 {
 		definition["src-consumer-args"] = arguments
 	}
+	c.shovels.Lock()
+	defer c.shovels.Unlock()
 	api, result := c.write(ctx, call{op: fmt.Sprintf("put shovel %q in vhost %q", f.Name, f.VHost)})
 	return result(api.PutRuntimeParameter("shovel", f.VHost, f.Name, definition)) // DeclareShovel cannot send src-predeclared
 }
@@ -96,6 +98,8 @@ func (c *client) Tell(ctx context.Context, vhost, exchange, text string) (heard 
 
 // DeleteShovel implements broker.Fetcher.
 func (c *client) DeleteShovel(ctx context.Context, vhost, name string) error {
+	c.shovels.Lock()
+	defer c.shovels.Unlock()
 	api, result := c.write(ctx, call{op: fmt.Sprintf("delete shovel %q of vhost %q", name, vhost)})
 	return result(api.DeleteShovel(vhost, name))
 }
