@@ -75,8 +75,10 @@ func (r *Reconciler) prepareTarget(ctx context.Context, s *v1alpha1.ClusterSplit
 	if i.Want, err = Wanted(ctx, r.Reader, s, c, i.API, needs); err != nil {
 		return "", err
 	}
-	if plan.Relays != nil { // the relays record their copies, and would take these for an application's
-		i.Want.Bindings = nil
+	// The relays record their copies, and would take these for an application's. They also write their policies before the queues, since
+	// the broker matches every queue against every pattern whenever a policy changes.
+	if plan.Relays != nil {
+		i.Want.Queues, i.Want.Bindings = nil, nil
 	}
 	if len(s.Status.Classes) > 0 {
 		i.Want.Queues, i.Want.Bindings, i.Want.Exchanges = nil, nil, nil

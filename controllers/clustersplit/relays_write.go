@@ -58,13 +58,25 @@ func (w *writes) do(write func() error, clusters ...string) bool {
 	return err == nil
 }
 
+// send writes actions in their order. Only queues that follow each other are declared concurrently: each waits for the broker's disk.
+func (w *writes) send(ctx context.Context, m *member, actions []broker.Action) {
+	for len(actions) > 0 {
+		n := 1
+		for actions[0].Verb == broker.DeclareQueue && n < len(actions) && actions[n].Verb == broker.DeclareQueue {
+			n++
+		}
+		workqueue.ParallelizeUntil(ctx, linksAtOnce, n, func(i int) {
+			w.do(func() error { return broker.Send(writelog.WithReason(ctx, actions[i].Why), m.Client, actions[i]) }, m.seen.Key)
+		})
+		actions = actions[n:]
+	}
+}
+
 // applyRelays returns the first failure.
 func (r *Reconciler) applyRelays(ctx context.Context, s *v1alpha1.ClusterSplit, all members, d relay.Decision) error {
 	w := &writes{now: r.Now, until: r.Now().Add(writeFor), failed: map[string]bool{}}
 	for _, m := range all {
-		for _, a := range d.Actions[m.seen.Key] {
-			w.do(func() error { return broker.Send(writelog.WithReason(ctx, a.Why), m.Client, a) }, m.seen.Key)
-		}
+		w.send(ctx, m, d.Actions[m.seen.Key])
 	}
 	blocked, unlinked := map[split.Object]bool{}, make([]bool, len(d.Unlink))
 	workqueue.ParallelizeUntil(ctx, linksAtOnce, len(d.Unlink), func(i int) {

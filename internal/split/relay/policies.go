@@ -129,7 +129,7 @@ func (v *vhost) liftDeliveryLimit(s *site) {
 		if q.class == nil || q.class.Target != s.Key || q.class.Home != v1alpha1.HomeSource || !v.gainsDeliveryLimit(q, s) {
 			continue
 		}
-		if name := s.base(1, s.queues[q.name]).Name; name != "" {
+		if name := s.base(1, v.copyOn(q, s)).Name; name != "" {
 			q.class.blocker = fmt.Sprintf("queue %s would drop a message after %d deliveries: set delivery-limit (-1 for none) in operator "+
 				"policy %s on %s", v.named(q.name), *s.Capabilities.DefaultDeliveryLimit, name, s.Cluster.Name)
 			continue
@@ -145,8 +145,8 @@ func (v *vhost) liftDeliveryLimit(s *site) {
 }
 
 func (v *vhost) gainsDeliveryLimit(q *queue, target *site) bool {
-	old, next := q.home.queues[q.name], target.queues[q.name]
-	if old == nil || next == nil || next.Type != broker.Quorum || target.Capabilities.DefaultDeliveryLimit == nil {
+	old, next := q.home.queues[q.name], v.copyOn(q, target)
+	if old == nil || q.deleted() || next == nil || next.Type != broker.Quorum || target.Capabilities.DefaultDeliveryLimit == nil {
 		return false
 	}
 	set := next.Arguments["x-"+deliveryLimit] != nil || target.base(0, next).Definition[deliveryLimit] != nil ||
