@@ -68,7 +68,7 @@ func (c *client) eachConsumer(ctx context.Context, vhost string, visit func(queu
 		}
 		_ = json.Unmarshal(consumer.Channel, &channel) // an empty list when the channel is gone
 		visit(consumer.Queue.Name, channel.Name, broker.Consumer{Tag: consumer.Tag, User: channel.User, Connection: channel.Connection,
-			Relay: optionalTable(consumer.Arguments)[relayArgument] != nil, Exclusive: isTrue(consumer.Exclusive)})
+			Relay: ofRelay(optionalTable(consumer.Arguments)), Exclusive: isTrue(consumer.Exclusive)})
 	}
 	return nil
 }

@@ -11,8 +11,15 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 )
 
-// relayArgument marks the consumer of a relay's link.
-const relayArgument = "warren-relay"
+// relayPriority marks the consumer of a relay's link: it has this priority, or its negative. Clients use priorities of 32 bits, and
+// RabbitMQ 3.10 rejects a shovel with a consumer argument that it does not know.
+const relayPriority int64 = 1 << 40
+
+// ofRelay reports whether a consumer with these arguments is a link. Links of earlier releases have an argument of their own.
+func ofRelay(arguments map[string]any) bool {
+	priority, _ := arguments["x-priority"].(int64)
+	return priority == relayPriority || priority == -relayPriority || arguments["warren-relay"] != nil
+}
 
 // only is the permission for exactly one name. In the broker's regular expressions, $ would also match before a final line feed.
 func only(name string) string { return "^" + regexp.QuoteMeta(name) + `\z` }

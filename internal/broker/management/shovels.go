@@ -3,7 +3,6 @@ package management
 import (
 	"context"
 	"fmt"
-	"math"
 	"net/http"
 
 	rabbithole "github.com/michaelklishin/rabbit-hole/v2"
@@ -59,10 +58,10 @@ func (c *client) PutFetch(ctx context.Context, f broker.Fetch) error {
 	}
 	arguments := map[string]any{}
 	if f.Relay {
-		arguments[relayArgument], arguments["x-priority"] = true, -10
+		arguments["x-priority"] = -relayPriority
 	}
 	if f.First {
-		arguments["x-priority"] = math.MaxInt32
+		arguments["x-priority"] = relayPriority
 	}
 	if f.Mirrored { // so that it connects anew: the new leader takes acknowledgements of what the old one gave for those of other messages
 		arguments["x-cancel-on-ha-failover"] = true
