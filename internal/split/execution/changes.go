@@ -37,7 +37,7 @@ func Changes(approved, now *split.Plan, begun map[Queue]bool) []string {
 			}
 		}
 	}
-	was, is := view(approved, begun), view(now, begun)
+	was, is := view(approved, withoutDeleted(approved, now, begun)), view(now, begun)
 	for _, part := range slices.Sorted(maps.Keys(is)) {
 		if _, both := was[part]; both || part == "" {
 			out = append(out, differences(was[part], is[part])...)

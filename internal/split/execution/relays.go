@@ -120,6 +120,22 @@ func relayChanges(approved, now *split.Plan) []string {
 	return out
 }
 
+// withoutDeleted adds to the queues that have begun those that an application has deleted, or that have expired. Relays follow a deletion.
+func withoutDeleted(approved, now *split.Plan, begun map[Queue]bool) map[Queue]bool {
+	if approved.Relays == nil {
+		return begun
+	}
+	out := map[Queue]bool{}
+	for _, q := range approved.Queues {
+		out[Queue{VHost: q.VHost, Name: q.Name}] = true
+	}
+	for _, q := range now.Queues {
+		at := Queue{VHost: q.VHost, Name: q.Name}
+		out[at] = begun[at]
+	}
+	return out
+}
+
 // Reassigned returns why a plan cannot replace the approved one: it would change the home of a queue without a cutover. "" if it can.
 func Reassigned(s *v1alpha1.ClusterSplit, kept, now *split.Plan) string {
 	if kept == nil || kept.Relays == nil || now.Relays == nil {
