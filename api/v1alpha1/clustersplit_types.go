@@ -46,6 +46,16 @@ type ClusterSplitSpec struct {
 	// +optional
 	Relays SplitRelayMode `json:"relays,omitempty"`
 
+	// ReplyExchanges names exchanges through which servers reply to callers, in a split with relays. An unroutable message is forwarded to
+	// the other clusters, so that the first reply reaches a new caller there, and is not returned to a mandatory publisher. Warren
+	// recognises most such exchanges by itself once it has seen a caller. A change needs no approval.
+	// +kubebuilder:validation:MaxItems=32
+	// +kubebuilder:validation:items:MinLength=1
+	// +kubebuilder:validation:items:MaxLength=255
+	// +listType=set
+	// +optional
+	ReplyExchanges []string `json:"replyExchanges,omitempty"`
+
 	// Estimate sets the transfer rates used to estimate how long the messages take to move.
 	// +kubebuilder:default={}
 	// +optional

@@ -740,6 +740,11 @@ func (in *ClusterSplitSpec) DeepCopyInto(out *ClusterSplitSpec) {
 		*out = make([]string, len(*in))
 		copy(*out, *in)
 	}
+	if in.ReplyExchanges != nil {
+		in, out := &in.ReplyExchanges, &out.ReplyExchanges
+		*out = make([]string, len(*in))
+		copy(*out, *in)
+	}
 	in.Estimate.DeepCopyInto(&out.Estimate)
 	in.Migration.DeepCopyInto(&out.Migration)
 	if in.SourceRetention != nil {

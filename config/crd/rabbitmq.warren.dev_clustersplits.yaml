@@ -404,6 +404,18 @@ spec:
                 - Auto
                 - Never
                 type: string
+              replyExchanges:
+                description: |-
+                  ReplyExchanges names exchanges through which servers reply to callers, in a split with relays. An unroutable message is forwarded to
+                  the other clusters, so that the first reply reaches a new caller there, and is not returned to a mandatory publisher. Warren
+                  recognises most such exchanges by itself once it has seen a caller. A change needs no approval.
+                items:
+                  maxLength: 255
+                  minLength: 1
+                  type: string
+                maxItems: 32
+                type: array
+                x-kubernetes-list-type: set
               sharedQueues:
                 description: |-
                   SharedQueues lists patterns of queues that are created on every target, such as a dead-letter queue that all classes use. The existing

@@ -177,7 +177,8 @@ func (d *Relayed) soon(poll time.Duration) time.Duration {
 	switch {
 	case d.Writes() && d.Failure == "":
 		return min(poll, time.Second)
-	case !d.Settled() || d.Confirms() || slices.ContainsFunc(d.Links, func(l relay.LinkState) bool { return l.Doubtful }):
+	case !d.Settled() || d.Confirms() || d.Subscribed ||
+		slices.ContainsFunc(d.Links, func(l relay.LinkState) bool { return l.Doubtful }):
 		return min(poll, reconciler.UnreadyInterval+time.Duration(len(d.Links))*5*time.Millisecond)
 	}
 	return min(poll, longestPoll)

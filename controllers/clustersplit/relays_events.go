@@ -54,7 +54,7 @@ func (f *followers) Start(ctx context.Context, queue workqueue.TypedRateLimiting
 // followed are the members whose events are of use. Fetching them opens a connection, which would keep a source from retiring.
 func (m members) followed(retiring bool) members {
 	return slices.DeleteFunc(slices.Clone(m), func(one *member) bool {
-		return !one.events || one.seen.Unreadable != "" || one.seen.Former || (retiring && one.seen.Key == relay.Source)
+		return !one.seen.Events || one.seen.Unreadable != "" || one.seen.Former || (retiring && one.seen.Key == relay.Source)
 	})
 }
 
@@ -86,10 +86,10 @@ func (f *followers) current(name string) *follower {
 
 func (f *followers) run(name string, request reconcile.Request) {
 	ctx, failed := writelog.WithReason(f.ctx, "following the declarations of applications"), false
-	for is := f.current(name); is != nil; is = f.current(name) {
+	for is, first := f.current(name), true; is != nil; is, first = f.current(name), false {
 		wait := eventInterval
 		declared, err := is.api.Declarations(ctx, name)
-		if broker.IsNotFound(err) {
+		if broker.IsNotFound(err) || (first && err == nil) { // the queue of an earlier release has fewer bindings
 			err = broker.SendAll(ctx, is.api, broker.SubscribeToDeclarations(name))
 		}
 		switch {

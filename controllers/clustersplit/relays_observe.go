@@ -22,8 +22,6 @@ import (
 type member struct {
 	reconciler.End
 	seen *relay.Cluster
-	// events: it has the plugin that publishes them.
-	events bool
 	// trusts is how its nodes verify the other members, by key.
 	trusts map[string]link.Trust
 }
@@ -95,17 +93,17 @@ func (r *Reconciler) read(ctx context.Context, s *v1alpha1.ClusterSplit, plan *s
 	if err := b.MeasureStatistics(ctx); err != nil {
 		return err
 	}
-	m.seen.ClusterName = facts.Name
 	var has split.Target
 	split.Room(&has, facts.Nodes)
-	m.events = slices.Contains(has.Plugins, broker.EventPlugin)
+	m.seen.Events = slices.Contains(has.Plugins, broker.EventPlugin)
+	m.seen.Shovelling = m.seen.Key != relay.Source || split.HasAll(has.Plugins, split.ShovelPlugins)
 	m.seen.Federation, m.seen.VHosts = split.HasAll(has.Plugins, split.FederationPlugins), map[string]*relay.VHost{}
 	return r.readContent(ctx, s, plan, m)
 }
 
 func (r *Reconciler) readContent(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, m *member) (err error) {
 	var shovels []broker.Shovel
-	if m.seen.Key != relay.Source {
+	if m.seen.Shovelling {
 		if shovels, err = m.Shovels(ctx); err != nil {
 			return err
 		}
@@ -148,6 +146,8 @@ func (r *Reconciler) readVHost(ctx context.Context, s *v1alpha1.ClusterSplit, m 
 		if slices.ContainsFunc(s.Status.Classes, func(c v1alpha1.SplitClassStatus) bool { return c.Home == v1alpha1.HomeSource }) {
 			out.GlobalQoS, err = m.SharedGlobalQoS(ctx, name)
 		}
+	}
+	if err != nil || !m.seen.Shovelling {
 		return out, err
 	}
 	running, err := m.RunningShovels(ctx, name)
@@ -158,7 +158,7 @@ func (r *Reconciler) readVHost(ctx context.Context, s *v1alpha1.ClusterSplit, m 
 	for _, shovel := range shovels {
 		if shovel.VHost == name {
 			run := states[shovel.Name]
-			out.Shovels[shovel.Name] = relay.Shovel{Declared: true, Queue: shovel.Source.Queue,
+			out.Shovels[shovel.Name] = relay.Shovel{Declared: true, Queue: shovel.Source.Queue, Most: shovel.Most,
 				State: run.State, Reason: run.Reason, Since: run.Since}
 		}
 	}

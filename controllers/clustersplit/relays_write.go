@@ -77,6 +77,9 @@ func (r *Reconciler) applyRelays(ctx context.Context, s *v1alpha1.ClusterSplit, 
 	w := &writes{now: r.Now, until: r.Now().Add(writeFor), failed: map[string]bool{}}
 	for _, m := range all {
 		w.send(ctx, m, d.Actions[m.seen.Key])
+		for _, a := range d.Subscriptions[m.seen.Key] {
+			w.do(func() error { return unlessRejected(broker.Send(writelog.WithReason(ctx, a.Why), m.Client, a)) }, m.seen.Key)
+		}
 	}
 	blocked, unlinked := map[split.Object]bool{}, make([]bool, len(d.Unlink))
 	workqueue.ParallelizeUntil(ctx, linksAtOnce, len(d.Unlink), func(i int) {
@@ -89,11 +92,6 @@ func (r *Reconciler) applyRelays(ctx context.Context, s *v1alpha1.ClusterSplit, 
 		}
 	}
 	linking := writelog.WithReason(ctx, "a link is missing or down")
-	for _, set := range d.Sets {
-		if !w.do(func() error { return all.at(set.Cluster).PutUpstreamSet(linking, set.VHost, set.Name, set.Upstreams) }, set.Cluster) {
-			blocked[split.Object{VHost: set.VHost}] = true
-		}
-	}
 	workqueue.ParallelizeUntil(ctx, linksAtOnce, len(d.Link), func(i int) {
 		if l := d.Link[i]; !blocked[split.Object{VHost: l.VHost, Name: l.Queue}] {
 			w.do(func() error { return all.link(linking, l) }, l.From, l.To)
@@ -107,6 +105,14 @@ func (r *Reconciler) applyRelays(ctx context.Context, s *v1alpha1.ClusterSplit, 
 		}
 	}
 	return w.failure
+}
+
+// unlessRejected ignores the answer to a write about a subscriber that has left since the reading.
+func unlessRejected(err error) error {
+	if broker.IsInvalid(err) {
+		return nil
+	}
+	return broker.UnlessGone(err)
 }
 
 // ends are the clusters of a link.
@@ -136,10 +142,11 @@ func (m members) link(ctx context.Context, l relay.Link) error {
 	if err := ends.Peer.PutUser(ctx, user); err != nil {
 		return err
 	}
-	if err := ends.Peer.PermitAll(ctx, user.Name, l.VHost); err != nil {
+	if err := ends.Peer.PermitFederating(ctx, user.Name, l.VHost, l.Exchange, l.Helper); err != nil {
 		return err
 	}
-	upstream := broker.Upstream{VHost: l.VHost, Name: l.Name, URIs: link.Addresses(where, user.Name, user.Password, ends.Trust)}
+	upstream := broker.Upstream{VHost: l.VHost, Name: l.Name, Exchange: l.Exchange,
+		URIs: link.Addresses(where, user.Name, user.Password, ends.Trust)}
 	return reconciler.Secretly(ends.Runner.PutUpstream(ctx, upstream))
 }
 

@@ -21,6 +21,8 @@ const (
 	DeleteQueue    ActionVerb = "DeleteQueue"
 	DeleteExchange ActionVerb = "DeleteExchange"
 	Unbind         ActionVerb = "Unbind"
+	// BindExclusive binds exclusive queues of other connections.
+	BindExclusive ActionVerb = "BindExclusive"
 	// DropExchange deletes an exchange with its bindings.
 	DropExchange ActionVerb = "DropExchange"
 	// GrowQueue adds a member on a node to a quorum queue.
@@ -39,6 +41,8 @@ type Action struct {
 	Exchange Exchange
 	Queue    Queue
 	Binding  Binding
+	// Bindings of BindExclusive, of which Binding is one.
+	Bindings []Binding
 	// Node of GrowQueue.
 	Node string
 	// Why, in words a person can read.
@@ -66,6 +70,8 @@ func Send(ctx context.Context, api Client, a Action) error {
 		return api.PutQueue(ctx, a.Queue)
 	case Bind:
 		return api.PutBinding(ctx, a.Binding)
+	case BindExclusive:
+		return api.BindExclusive(ctx, a.Binding.VHost, a.Bindings)
 	case Unbind:
 		return UnlessGone(api.DeleteBinding(ctx, a.Binding))
 	case GrowQueue:
@@ -118,7 +124,7 @@ func Subject(a Action) string {
 		what, name, vhost = "mirrors of queue", a.Queue.Name, a.Queue.VHost
 	case SetDefaultQueueType:
 		what, name, vhost = "default queue type", string(a.Queue.Type), a.Queue.VHost
-	case Bind, Unbind:
+	case Bind, BindExclusive, Unbind:
 		what, name, vhost = "binding of exchange "+a.Binding.Source+" to", a.Binding.Destination, a.Binding.VHost
 	}
 	return fmt.Sprintf("%s %q in vhost %q", what, name, vhost)

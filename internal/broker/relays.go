@@ -22,6 +22,8 @@ func (c Connection) Internal() bool {
 // Upstream is a federation upstream.
 type Upstream struct {
 	VHost, Name string
+	// Exchange of the other cluster whose messages it brings.
+	Exchange string
 	// URIs are the AMQP addresses of the other cluster, with credentials and vhost.
 	URIs []string
 }
@@ -30,19 +32,22 @@ type Upstream struct {
 type Linker interface {
 	// PermitPublishing lets a user publish to one exchange of a vhost, and do nothing else there.
 	PermitPublishing(ctx context.Context, user, vhost, exchange string) error
+	// PermitFederating lets a user federate one exchange of a vhost into the exchange named into, and do nothing else there.
+	PermitFederating(ctx context.Context, user, vhost, exchange, into string) error
+	// BindExclusive creates bindings, also to the exclusive queues of other connections. It is an import of definitions, after which the
+	// node collects the garbage of all its processes. If a queue is gone, the error is of kind Invalid and the others are bound.
+	BindExclusive(ctx context.Context, vhost string, bindings []Binding) error
 	// CloseConnection closes a connection by name. One that is gone is an error of kind NotFound.
 	CloseConnection(ctx context.Context, name string) error
 	// DropExchange deletes an exchange even if it has bindings. One that is gone is an error of kind NotFound.
 	DropExchange(ctx context.Context, vhost, name string) error
 	// Declarations empties the queue of SubscribeToDeclarations. Without that queue, it returns an error of kind NotFound.
 	Declarations(ctx context.Context, queue string) ([]Declaration, error)
-	// Upstreams lists the federation upstreams of a vhost by name. The value is false if one of an upstream's links is not running.
+	// Upstreams lists the federation upstreams of a vhost by name. The value is true if an upstream has a running link into an exchange of Warren.
 	// It needs the plugins rabbitmq_federation and rabbitmq_federation_management.
 	Upstreams(ctx context.Context, vhost string) (map[string]bool, error)
-	// PutUpstream creates or replaces an upstream whose messages make one hop.
+	// PutUpstream creates or replaces an upstream whose messages make one hop, and wait for an hour while its link is down.
 	PutUpstream(ctx context.Context, upstream Upstream) error
 	// DeleteUpstream returns an error of kind NotFound if there is none.
 	DeleteUpstream(ctx context.Context, vhost, name string) error
-	// PutUpstreamSet creates or replaces a named set of upstreams.
-	PutUpstreamSet(ctx context.Context, vhost, name string, upstreams []string) error
 }

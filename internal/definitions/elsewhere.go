@@ -44,7 +44,7 @@ func Nature(q *broker.Queue) Hindrance {
 }
 
 // ofWarren are names of exchanges and queues that migrations have on their clusters while queues move, and of what publishers bind there.
-var ofWarren = regexp.MustCompile(`^warren-([0-9a-f]{12}-[0-9a-f]{16}|closed$)`)
+var ofWarren = regexp.MustCompile(`^(federation: .*:)?warren-([0-9a-f]{12}-[0-9a-f]{16}|closed$)`)
 
 // OfWarren tells by the name of an exchange or a queue whether Warren made it for a while.
 func OfWarren(name string) bool { return ofWarren.MatchString(name) }

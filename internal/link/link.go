@@ -38,6 +38,8 @@ type Link struct {
 	Relay, First bool
 	// Mirrored: a mirror may become the leader of the queue.
 	Mirrored bool
+	// Exchange is set for a link without an inlet, which publishes to that existing exchange.
+	Exchange string
 	// Most is the number of messages after which the shovel ends; 0 for no limit.
 	Most int64
 }
@@ -64,8 +66,8 @@ func (l Link) User(password string) broker.User {
 
 // Shovel returns the definition of the shovel. peer are the addresses of the peer, and can is what the cluster that runs it supports.
 func (l Link) Shovel(peer []string, can broker.Capabilities) broker.Fetch {
-	out := broker.Fetch{VHost: l.VHost, Name: l.Name, From: []string{broker.Within(l.VHost)}, Queue: l.Queue, Exchange: l.Name + InletSuffix,
-		Relay: l.Relay, First: l.First, Mirrored: l.Mirrored, Target: can,
+	out := broker.Fetch{VHost: l.VHost, Name: l.Name, From: []string{broker.Within(l.VHost)}, Queue: l.Queue,
+		Exchange: cmp.Or(l.Exchange, l.Name+InletSuffix), Relay: l.Relay, First: l.First, Mirrored: l.Mirrored, Target: can,
 		Prefetch: int(min(cmp.Or(l.Most, Prefetch), Prefetch)), Most: l.Most}
 	switch l.Direction {
 	case Pull:
@@ -106,6 +108,9 @@ func (l Link) OnPeer(w Write) bool {
 // Creation returns the writes that create or restart a link. The shovel is deleted first: one that ran while its inlet was declared
 // but not yet bound would have its messages confirmed and dropped.
 func (l Link) Creation() []Write {
+	if l.Exchange != "" {
+		return []Write{DeleteShovel, PutUser, PermitUser, PutShovel}
+	}
 	if l.Direction == Local {
 		return []Write{DeleteShovel, PutInlet, BindInlet, PutShovel}
 	}

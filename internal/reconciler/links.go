@@ -1,6 +1,7 @@
 package reconciler
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -63,7 +64,7 @@ func (e LinkEnds) write(ctx context.Context, l link.Link, w link.Write, password
 		return at.PutUser(ctx, l.User(password))
 	case link.PermitUser:
 		if l.Direction == link.Push {
-			return at.PermitPublishing(ctx, l.Name, l.VHost, inlet.Name)
+			return at.PermitPublishing(ctx, l.Name, l.VHost, cmp.Or(l.Exchange, inlet.Name))
 		}
 		return at.PermitReading(ctx, l.Name, l.VHost, l.Queue)
 	case link.PutShovel:

@@ -158,8 +158,8 @@ func SharedReach(q *broker.Queue) Reach {
 	return SharedCopies
 }
 
-// Unrelayable returns the argument with which a relay of the queue would drop messages; "" for none. No policy can lift an argument.
-func Unrelayable(q *broker.Queue) string {
+// NeedsOutbox returns the argument with which a relay of the queue would drop messages; "" for none. No policy can lift an argument.
+func NeedsOutbox(q *broker.Queue) string {
 	if limit, given := q.Arguments["x-delivery-limit"].(int64); given && limit >= 0 {
 		return "x-delivery-limit"
 	}
@@ -167,6 +167,13 @@ func Unrelayable(q *broker.Queue) string {
 		return "x-expires"
 	}
 	return ""
+}
+
+// DeadLettersRejected reports whether a queue dead-letters the messages that it rejects when it is full.
+func DeadLettersRejected(q *broker.Queue) bool {
+	settings := broker.WithArguments(q.Type, q.Arguments, q.EffectiveDefinition)
+	return q.Type == broker.Classic && settings["overflow"] == "reject-publish-dlx" && settings["dead-letter-exchange"] != nil &&
+		(settings["max-length"] != nil || settings["max-length-bytes"] != nil)
 }
 
 // RelayOf returns the declaration of a relay for a queue that keeps its type. A shovel cannot empty a stream.
@@ -182,11 +189,7 @@ func (p *Plan) AddPlugins(c *v1alpha1.WorkloadCluster) {
 	if p.Relays == nil {
 		return
 	}
-	wanted := append(slices.Clone(ShovelPlugins), broker.EventPlugin)
-	if p.Relays.Federation {
-		wanted = slices.Concat(wanted, FederationPlugins)
-	}
-	for _, name := range wanted {
+	for _, name := range slices.Concat(ShovelPlugins, []string{broker.EventPlugin}, FederationPlugins) {
 		if !slices.Contains(c.Spec.AllPlugins(), name) {
 			c.Spec.Plugins = append(c.Spec.Plugins, name)
 		}
@@ -282,8 +285,15 @@ func (v *vhost) judgeRelay(q *Queue, has *broker.Queue) {
 		return
 	}
 	v.count(q)
-	if argument := Unrelayable(has); argument != "" {
+	switch argument, plugins := NeedsOutbox(has), v.in.Source.Plugins; {
+	case argument == "":
+	case q.Fate != Stays && plugins != nil && !HasAll(plugins, ShovelPlugins):
 		v.block(q, RelayDropsMessages, argument)
+	default:
+		v.note(q, UsesOutbox, argument)
+	}
+	if DeadLettersRejected(has) && !v.in.Relayed {
+		v.block(q, RejectsToDeadLetters, "")
 	}
 	for _, argument := range []string{"x-message-ttl", "x-max-length", "x-max-length-bytes"} {
 		if has.Arguments[argument] != nil {

@@ -117,7 +117,16 @@ func TestWhatRelaysCannotKeep(t *testing.T) {
 		"a delay queue with consumers": {more: queues(queue("runtime.w", dead("worker.d")), queue("worker.d", dead("runtime.w"), ttl(10))),
 			change: func(in *Input) { in.Source.Has.Queues[4].Consumers = ptr(int64(1)) },
 			code:   DeadLetterCycle, example: "worker.d (it has a TTL, but also consumers)", blocked: true},
-		"expires":     {more: queues(queue("worker.x", with("x-expires", int64(9)))), code: RelayDropsMessages, example: "worker.x (x-expires)", blocked: true},
+		"expires": {more: queues(queue("worker.x", with("x-expires", int64(9)))), code: UsesOutbox, example: "worker.x (x-expires)"},
+		"expires, on a source without shovels": {more: queues(queue("worker.x", with("x-expires", int64(9)))), code: RelayDropsMessages,
+			change: func(in *Input) { in.Source.Plugins = []string{} }, example: "worker.x (x-expires)", blocked: true},
+		"expires, with shovels": {more: queues(queue("worker.x", with("x-expires", int64(9)))), code: RelayDropsMessages,
+			change: func(in *Input) { in.Source.Plugins = ShovelPlugins }},
+		"dead-lettered rejections": {code: RejectsToDeadLetters, example: "stays", blocked: true,
+			change: func(in *Input) { in.Options.LeaveUnassigned, in.Classes[0].Service = true, true },
+			more:   queues(queue("stays", dead("worker.a"), with("x-max-length", int64(5)), with("x-overflow", "reject-publish-dlx")))},
+		"a caller": {code: RepliesForwarded, example: "events", more: definitions.Document{Queues: notices.Queues,
+			Bindings: []broker.Binding{bind("events", "worker.s", "reply.0b0ad1f4-55d9-4c4e-9d0c-1f1f1f1f1f1f")}}},
 		"a TTL":       {more: queues(queue("worker.x", ttl(9))), code: RelayLimited, example: "worker.x (x-message-ttl)"},
 		"unbound":     {code: NotRelayedEverywhere, example: "worker.plain"},
 		"everywhere":  {change: func(in *Input) { in.Classes[1].RelayEverywhere = true }, code: NotRelayedEverywhere},
@@ -133,7 +142,7 @@ func TestWhatRelaysCannotKeep(t *testing.T) {
 			}
 		}},
 		"subscribers beside relays": {more: definitions.Document{Queues: notices.Queues, Bindings: []broker.Binding{bind("events", "worker.s", "#")}},
-			code: SubscribersSplit, example: "events (queues with relays are bound to it)", blocked: true},
+			code: SubscribersSplit, example: "events (runtime lacks rabbitmq_federation or rabbitmq_federation_management)", blocked: true},
 		"a queue of another target": {code: RelayNameTaken, example: "worker.a (on runtime)", blocked: true, change: func(in *Input) {
 			target := in.Targets["runtime"]
 			target.Has = &definitions.Document{Queues: in.Source.Has.Queues[1:2]}
@@ -166,18 +175,18 @@ func TestTooManyRelays(t *testing.T) {
 	}
 }
 
-func TestFederationNeedsClustersWithDifferentNames(t *testing.T) {
+func TestSubscribersBesideRelaysAreServedAlsoBetweenNamesakes(t *testing.T) {
 	in := crossing(t, definitions.Document{Queues: []broker.Queue{queue("runtime.s", func(q *broker.Queue) { q.Exclusive = true })},
-		Exchanges: []broker.Exchange{exchange("notices", "fanout")}, Bindings: []broker.Binding{bind("notices", "runtime.s", "")}})
+		Bindings: []broker.Binding{bind("events", "runtime.s", "#")}})
 	for key, target := range in.Targets {
 		target.Plugins = slices.Concat(ShovelPlugins, FederationPlugins)
 		in.Targets[key] = target
 	}
-	if p := Make(in); !p.Executable || finding(p, Federated) != "notices" {
+	if p := Make(in); !p.Executable || finding(p, Federated) != "events" {
 		t.Fatalf("blockers %q", codes(p, Blocks))
 	}
 	in.Classes[1].Target, in.Targets["other/runtime"] = "other/runtime", in.Targets["worker"]
-	if p := Make(in); p.Executable || !strings.Contains(finding(p, SubscribersSplit), "two clusters with the name runtime") {
+	if p := Make(in); !p.Executable {
 		t.Errorf("blockers %q", codes(p, Blocks))
 	}
 }

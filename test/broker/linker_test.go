@@ -46,10 +46,9 @@ func testLinker(t *testing.T, s *subject) {
 		are(nil)
 		address := "amqp://" + url.UserPassword(user, "a secret").String() + "@" + s.amqp + "/" + url.PathEscape(vhost)
 		for range 2 {
-			must(t, client.PutUpstream(ctx, broker.Upstream{VHost: vhost, Name: name, URIs: []string{address}}))
-			must(t, client.PutUpstreamSet(ctx, vhost, "set", []string{name}))
+			must(t, client.PutUpstream(ctx, broker.Upstream{VHost: vhost, Name: name, Exchange: name, URIs: []string{address}}))
 		}
-		are(map[string]bool{name: true})
+		are(map[string]bool{name: false}) // no exchange uses it
 		must(t, client.DeleteUpstream(ctx, vhost, name))
 		are(nil)
 		s.wantKind(t, client.DeleteUpstream(ctx, vhost, name), broker.NotFound)
@@ -58,7 +57,10 @@ func testLinker(t *testing.T, s *subject) {
 	must(t, client.PutQueue(ctx, broker.Queue{VHost: vhost, Name: name, Durable: true}))
 	t.Run("exchanges", func(t *testing.T) {
 		must(t, client.PutExchange(ctx, broker.Exchange{VHost: vhost, Name: name, Type: "fanout", Durable: true}))
-		must(t, client.PutBinding(ctx, broker.Binding{VHost: vhost, Source: name, Destination: name}))
+		must(t, client.BindExclusive(ctx, vhost, []broker.Binding{{VHost: vhost, Source: name, Destination: name}}))
+		if all, err := client.Bindings(ctx, vhost); err != nil || len(all) != 1 {
+			t.Errorf("the vhost has bindings %+v (%v)", all, err)
+		}
 		must(t, client.DropExchange(ctx, vhost, name))
 		s.wantKind(t, client.DropExchange(ctx, vhost, name), broker.NotFound)
 	})

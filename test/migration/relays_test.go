@@ -25,6 +25,7 @@ import (
 // Generated topologies are split into two classes under consumers that only reconnect to their Service. At every stage, messages are
 // published on each cluster, and must reach the queues that they reach in an untouched vhost.
 func TestRelays(t *testing.T) {
+	t.Parallel()
 	for _, version := range []string{"3.10.8", "4.3.6"} {
 		if version == "3.10.8" || *long {
 			t.Run(version, func(t *testing.T) { relays(t, version) })

@@ -7,8 +7,8 @@ import (
 	"slices"
 )
 
-// The components of runtime parameters that federation has. The fake stores their names, and runs no link.
-const upstreams, upstreamSets = "federation-upstream", "federation-upstream-set"
+// upstreams is the component of the runtime parameters of federation. The fake stores their names, and runs no link.
+const upstreams = "federation-upstream"
 
 // listUpstreams is GET /api/parameters/federation-upstream/VHOST.
 func (s *Server) listUpstreams(r exchange) (reply, *refusal) {

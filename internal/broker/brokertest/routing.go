@@ -80,6 +80,7 @@ type action struct {
 func (s *Server) actions() []action {
 	return []action{
 		{http.MethodPost, "definitions", s.postDefinitions},
+		{http.MethodPost, "definitions/*", s.postDefinitions},
 		{http.MethodPost, "bindings/*/e/*/*/*", s.postBinding},
 		{http.MethodGet, "bindings/*/e/*/*/*", s.bindingsBetween},
 		{http.MethodDelete, "bindings/*/e/*/*/*/*", s.bindingsBetween},
@@ -102,7 +103,6 @@ func (s *Server) actions() []action {
 		{http.MethodDelete, "connections/*", s.closeConnection},
 		{http.MethodGet, "parameters/" + upstreams + "/*", s.listUpstreams},
 		{http.MethodPut, "parameters/" + upstreams + "/*/*", s.putFederation},
-		{http.MethodPut, "parameters/" + upstreamSets + "/*/*", s.putFederation},
 		{http.MethodDelete, "parameters/" + upstreams + "/*/*", s.deleteUpstream},
 		{http.MethodGet, "federation-links/*", s.listChannels}, // there are none of either
 	}

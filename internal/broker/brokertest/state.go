@@ -31,7 +31,7 @@ type vhost struct {
 func newVHost(caps broker.Capabilities) *vhost {
 	v := &vhost{
 		queues: map[string]*queue{}, policies: map[string]broker.Policy{}, operator: map[string]broker.Policy{},
-		exchanges: ownExchanges(), limits: map[string]int{}, federation: map[string]map[string]bool{upstreams: {}, upstreamSets: {}},
+		exchanges: ownExchanges(), limits: map[string]int{}, federation: map[string]map[string]bool{upstreams: {}},
 	}
 	if caps.DefaultQueueType {
 		v.queueType = broker.Classic

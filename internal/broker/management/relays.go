@@ -3,6 +3,7 @@ package management
 import (
 	"context"
 	"fmt"
+	"maps"
 	"net/http"
 	"regexp"
 
@@ -28,6 +29,27 @@ func only(name string) string { return "^" + regexp.QuoteMeta(name) + `\z` }
 func (c *client) PermitPublishing(ctx context.Context, user, vhost, exchange string) error {
 	api, result := c.write(ctx, call{op: fmt.Sprintf("permit user %q to publish in vhost %q", user, vhost)})
 	return result(api.UpdatePermissionsIn(vhost, user, rabbithole.Permissions{Configure: "^$", Write: only(exchange), Read: "^$"}))
+}
+
+// PermitFederating implements broker.Linker. A link declares a queue and two exchanges on its upstream, named after both its ends.
+func (c *client) PermitFederating(ctx context.Context, user, vhost, exchange, into string) error {
+	own := "^" + regexp.QuoteMeta("federation: "+exchange+" -> ") + ".*:" + regexp.QuoteMeta(into) + `( [AB])?\z`
+	api, result := c.write(ctx, call{op: fmt.Sprintf("permit user %q to federate in vhost %q", user, vhost)})
+	return result(api.UpdatePermissionsIn(vhost, user, rabbithole.Permissions{Configure: own, Write: own, Read: own + "|" + only(exchange)}))
+}
+
+// BindExclusive implements broker.Linker.
+func (c *client) BindExclusive(ctx context.Context, vhost string, bindings []broker.Binding) error {
+	var rows []rabbithole.BindingInfo
+	for _, b := range bindings {
+		row := bindingRequest(b, "")
+		row.Vhost, row.Arguments = vhost, map[string]any{}
+		maps.Copy(row.Arguments, b.Arguments)
+		rows = append(rows, row)
+	}
+	_, err := c.do(ctx, call{op: fmt.Sprintf("import bindings into vhost %q", vhost), method: http.MethodPost,
+		path: at("definitions").named(vhost), body: map[string][]rabbithole.BindingInfo{"bindings": rows}, long: true})
+	return err
 }
 
 // CloseConnection implements broker.Linker.
@@ -78,18 +100,19 @@ func (c *client) Upstreams(ctx context.Context, vhost string) (map[string]bool, 
 	}
 	out := map[string]bool{}
 	for _, upstream := range declared {
-		out[upstream.Name] = true
+		out[upstream.Name] = false
 	}
 	var links []struct {
 		Upstream string `json:"upstream"`
+		Exchange string `json:"exchange"`
 		Status   string `json:"status"`
 	}
 	if err := c.list(ctx, op, at("federation-links").named(vhost), nil, &links); err != nil {
 		return nil, err
 	}
 	for _, link := range links {
-		if out[link.Upstream] && link.Status != "running" {
-			out[link.Upstream] = false
+		if _, declared := out[link.Upstream]; declared && link.Status == "running" && broker.OfRelay(link.Exchange) {
+			out[link.Upstream] = true
 		}
 	}
 	return out, nil
@@ -99,7 +122,8 @@ func (c *client) Upstreams(ctx context.Context, vhost string) (map[string]bool, 
 func (c *client) PutUpstream(ctx context.Context, u broker.Upstream) error {
 	api, result := c.write(ctx, call{op: fmt.Sprintf("put federation upstream %q in vhost %q", u.Name, u.VHost)})
 	return result(api.PutFederationUpstream(u.VHost, u.Name, rabbithole.FederationDefinition{
-		Uri: u.URIs, MaxHops: 1, AckMode: "on-confirm", PrefetchCount: 200, ReconnectDelay: 1, TrustUserId: true,
+		Uri: u.URIs, Exchange: u.Exchange, Expires: 3_600_000,
+		MaxHops: 1, AckMode: "on-confirm", PrefetchCount: 200, ReconnectDelay: 1, TrustUserId: true,
 	}))
 }
 
@@ -107,14 +131,4 @@ func (c *client) PutUpstream(ctx context.Context, u broker.Upstream) error {
 func (c *client) DeleteUpstream(ctx context.Context, vhost, name string) error {
 	api, result := c.write(ctx, call{op: fmt.Sprintf("delete federation upstream %q of vhost %q", name, vhost)})
 	return result(api.DeleteFederationUpstream(vhost, name))
-}
-
-// PutUpstreamSet implements broker.Linker.
-func (c *client) PutUpstreamSet(ctx context.Context, vhost, name string, upstreams []string) error {
-	var members []map[string]string
-	for _, upstream := range upstreams {
-		members = append(members, map[string]string{"upstream": upstream})
-	}
-	api, result := c.write(ctx, call{op: fmt.Sprintf("put federation upstream set %q in vhost %q", name, vhost)})
-	return result(api.PutRuntimeParameter("federation-upstream-set", vhost, name, members))
 }

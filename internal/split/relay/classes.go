@@ -122,7 +122,7 @@ func (p *pass) leads() map[string]map[v1alpha1.SplitHome]bool {
 		}
 		for _, l := range v.links {
 			c, _ := p.classify(split.Object{VHost: v.name, Name: l.Queue})
-			if c == nil || l.Queue == "" || stays[l.Queue] {
+			if c == nil || l.Queue == "" || l.From == l.To || stays[l.Queue] {
 				continue
 			}
 			if out[c.Name] == nil {

@@ -126,10 +126,9 @@ func (q *queue) outdated(s *site) bool {
 	return s.queues[q.name] != nil && q.has(s) && !s.Former && !q.fits(q.Copies[s.Key].Shape)
 }
 
-// droppable reports whether an outdated copy can be deleted: it is unused, and whatever replaces it drops no messages.
+// droppable reports whether an outdated copy can be deleted: it is unused, and another cluster shows what replaces it.
 func (v *vhost) droppable(q *queue, s *site) bool {
-	return q.outdated(s) && v.unused(q, s) &&
-		(q.Want == "" || (q.fitting(v.observed()) && (!q.relayed(s) || split.Unrelayable(v.original(q)) == "")))
+	return q.outdated(s) && v.unused(q, s) && (q.Want == "" || q.fitting(v.observed()))
 }
 
 // dropQueue deletes an outdated copy once its link is gone. A relay that is in use keeps forwarding until then.
@@ -148,6 +147,6 @@ func (v *vhost) dropQueue(q *queue, s *site) {
 			v.named(q.name), s.Cluster.Name)
 	case q.Want != "" && !v.droppable(q, s):
 		v.problem("queue %s was declared with other arguments, and %s rejects that declaration until its copy has been empty and unused for "+
-			"migration.quiet; a relay cannot have x-expires or x-delivery-limit", v.named(q.name), s.Cluster.Name)
+			"migration.quiet", v.named(q.name), s.Cluster.Name)
 	}
 }

@@ -1,12 +1,12 @@
 package relay
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
 
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/definitions"
 	"github.com/warren-mq/warren/internal/link"
 	"github.com/warren-mq/warren/internal/status"
 )
@@ -27,10 +27,10 @@ func (v *vhost) sample(l Link, q *queue, intact bool) sample {
 	if runner, _ := l.Ends(); intact {
 		out.Shovel = v.at(runner).Shovels[l.Name]
 	}
-	if there := from.queues[q.name]; there != nil {
+	if there := from.queues[cmp.Or(l.Out, q.name)]; there != nil {
 		out.Queue = new(*there)
 		out.Patience, out.stalledAfter = link.Patience(from.Vhost, out.Patience), link.Patience(from.Vhost, out.stalledAfter)
-		if len(from.applications(q.name)) > 0 { // what applications have not acknowledged is no backlog of the link
+		if len(from.applications(there.Name)) > 0 { // what applications have not acknowledged is no backlog of the link
 			out.Queue.Messages = there.Ready
 		}
 	}
@@ -44,18 +44,19 @@ func (v *vhost) sample(l Link, q *queue, intact bool) sample {
 // maintain mends the link of a relay, and reports whether it is doubtful.
 func (v *vhost) maintain(l Link, q *queue, intact bool) bool {
 	from := v.at(l.From)
-	there := from.queues[q.name]
-	if there != nil {
-		l.Mirrored, l.SingleActive = there.Type == broker.Classic && from.Capabilities.MirroredQueues, definitions.SingleActive(there)
-	}
-	v.mend(l, "link of "+v.named(q.name), v.sample(l, q, intact), intact, v.protected(there) && q.home.readable())
+	there := from.queues[cmp.Or(l.Out, q.name)]
+	v.mend(l.reading(there, from), "link of "+v.named(q.name), v.sample(l, q, intact), intact, v.protected(there) && q.home.readable())
 	return v.out.Memory.health[l.Name].Doubtful(v.in.Now)
 }
 
 // repair maintains a federation link that does not run.
 func (v *vhost) repair(l Link, what string, intact, possible bool) {
-	starting := link.Sample{Shovel: Shovel{State: broker.ShovelStarting}}
-	v.mend(l, what, sample{Sample: starting, stalledAfter: link.StalledAfter}, intact, possible)
+	v.mend(l, what, unmeasured(Shovel{State: broker.ShovelStarting}), intact, possible)
+}
+
+// unmeasured is the sample of a link of which only the state is known.
+func unmeasured(shovel Shovel) sample {
+	return sample{Sample: link.Sample{Shovel: shovel, Patience: link.StuckAfter}, stalledAfter: link.StalledAfter}
 }
 
 // mend creates a link that is incomplete or needs a restart, if that is possible, and reports one that does not deliver.
@@ -70,7 +71,7 @@ func (v *vhost) mend(l Link, what string, s sample, intact, possible bool) {
 	}
 	v.out.Memory.health[l.Name] = health
 	report := v.fail
-	if l.Federation {
+	if l.Queue == "" {
 		report = v.problem
 	}
 	what = fmt.Sprintf("the %s from %s to %s", what, v.at(l.From).Cluster.Name, v.at(l.To).Cluster.Name)

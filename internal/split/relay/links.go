@@ -10,21 +10,35 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/definitions"
 	"github.com/warren-mq/warren/internal/link"
 )
 
-// Link moves the messages of a relay to the queue's home. Without a queue it is a federation upstream.
+// Link moves the messages of a relay to the queue's home, or into or out of an outbox. Without a queue it serves subscribers or replies.
 type Link struct {
 	// Name of its shovel, and of its user on the peer.
 	Name, VHost, Queue string
 	// From and To are cluster keys.
 	From, To string
-	// Federation: it is an upstream.
-	Federation bool
+	// Out is the queue that the shovel empties and Into the one that it fills, where those are not Queue.
+	Out, Into string
+	// Federation: it is an upstream, which brings the messages of Exchange to Helper. A link for replies publishes to Exchange.
+	Federation       bool
+	Exchange, Helper string
 	// Mirrored: a mirror may become the leader of the relay.
 	Mirrored bool
 	// SingleActive: the relay has a single active consumer, which has to be the link.
 	SingleActive bool
+	// Most is the number of messages after which it ends; 0 for no limit.
+	Most int64
+}
+
+// reading returns the link with what its consumer needs for a queue of a site.
+func (l Link) reading(q *broker.Queue, s *site) Link {
+	if q != nil {
+		l.Mirrored, l.SingleActive = q.Type == broker.Classic && s.Capabilities.MirroredQueues, definitions.SingleActive(q)
+	}
+	return l
 }
 
 // Ends returns the cluster that runs the link, and the one that it connects to. A shovel runs at home, except on the source, which
@@ -38,8 +52,11 @@ func (l Link) Ends() (runner, peer string) {
 
 // Shovel returns the parts of a link that is not a federation upstream.
 func (l Link) Shovel() link.Link {
-	out := link.Link{VHost: l.VHost, Name: l.Name, Queue: l.Queue, Relay: true, First: l.SingleActive, Mirrored: l.Mirrored}
-	if runner, _ := l.Ends(); runner == l.From {
+	out := link.Link{VHost: l.VHost, Name: l.Name, Queue: cmp.Or(l.Out, l.Queue), Into: cmp.Or(l.Into, l.Queue), Exchange: l.Exchange,
+		Relay: l.Queue != "", First: l.SingleActive, Mirrored: l.Mirrored, Most: l.Most}
+	if runner, _ := l.Ends(); l.From == l.To {
+		out.Direction = link.Local
+	} else if runner == l.From {
 		out.Direction = link.Push
 	}
 	return out
@@ -75,8 +92,13 @@ func EventQueue(s *v1alpha1.ClusterSplit, cluster string) string {
 	return Owner(s) + digest(8, cluster) + "-relay-events"
 }
 
+// linkPrefix begins the names of the links of a queue or a helper.
+func (v *vhost) linkPrefix(queue string) string {
+	return v.owner + digest(8, v.name, queue) + "-relay-"
+}
+
 func (v *vhost) linkName(queue, from, to string) string {
-	return v.owner + digest(8, v.name, queue) + "-relay-" + digest(3, from) + "-" + digest(3, to)
+	return v.linkPrefix(queue) + digest(3, from) + "-" + digest(3, to)
 }
 
 // parse finds the clusters of a link by its name. A link of another split, or to a cluster that is not in the plan, is not found.
@@ -97,33 +119,35 @@ func (v *vhost) parse(name string) (l Link, found bool) {
 
 // findLinks adds the links of which a cluster has the shovel, the inlet or the upstream.
 func (v *vhost) findLinks(s *site) {
-	add := func(name, queue string, federation bool) {
+	add := func(name, out, into string, federation bool) {
 		if l, found := v.parse(name); found {
-			l.Queue, l.Federation = cmp.Or(queue, v.links[name].Queue), federation
+			l.Out, l.Into, l.Federation = cmp.Or(out, v.links[name].Out), cmp.Or(into, v.links[name].Into), federation
+			l.Queue = cmp.Or(v.queueOf(l.Out), v.queueOf(l.Into))
 			v.links[name] = l
 		}
 	}
 	for name, shovel := range s.Shovels {
-		add(name, shovel.Queue, false)
+		add(name, shovel.Queue, "", false)
 	}
 	for name := range s.exchanges {
 		if shovel, inlet := strings.CutSuffix(name, link.InletSuffix); inlet {
-			add(shovel, s.inlets[name], false)
+			add(shovel, "", s.inlets[name], false)
 		}
 	}
 	for name := range s.Upstreams {
-		add(name, "", true)
+		add(name, "", "", true)
 	}
 }
 
 func (v *vhost) unlink(l Link) {
 	v.out.Unlink = append(v.out.Unlink, l)
-	v.wait("the removal of the link of %s from %s", v.named(l.Queue), v.at(l.From).Cluster.Name)
+	v.wait("the removal of link %s from %s", cmp.Or(l.Queue, l.Name), v.at(l.From).Cluster.Name)
 }
 
 // link maintains the link of a relay, or removes the relay.
 func (v *vhost) link(q *queue, s *site) {
-	if !q.relayed(s) {
+	if v.checkOutbox(q, s); !q.relayed(s) {
+		v.emptyOutbox(q, s)
 		return
 	}
 	l := Link{Name: v.linkName(q.name, s.Key, q.home.Key), VHost: v.name, Queue: q.name, From: s.Key, To: q.home.Key}
@@ -134,17 +158,33 @@ func (v *vhost) link(q *queue, s *site) {
 	} else if q.deleted() || v.droppable(q, s) {
 		return
 	}
-	v.wanted[l.Name] = true
+	if !s.readable() {
+		l.Out = v.links[l.Name].Out
+	} else if v.usesOutbox(q, s) {
+		l.Out = v.outboxName(q.name)
+		v.fillOutbox(q, s)
+	}
+	v.out.Links = append(v.out.Links, v.connect(l, q, s))
+}
+
+// connect maintains the link of a relay that stays.
+func (v *vhost) connect(l Link, q *queue, s *site) LinkState {
 	state, intact := v.stateOf(l, q, s)
-	if v.out.Links = append(v.out.Links, state); q.home.readable() && q.home.queues[q.name] == nil {
-		return
+	if fit, tight := fitting(q.home.queues[q.name], s.queues[q.name]); tight {
+		v.portion(l, q, fit)
+		state.Doubtful = true
+		return state
+	}
+	if v.wanted[l.Name] = true; q.home.readable() && q.home.queues[q.name] == nil {
+		return state
 	}
 	if q.class != nil && (state.Running == nil || !*state.Running) {
 		q.class.unlinked[s.Key] = true
 	}
 	if state.Running != nil { // otherwise the cluster that runs it is reported
-		v.out.Links[len(v.out.Links)-1].Doubtful = v.maintain(l, q, intact)
+		state.Doubtful = v.maintain(l, q, intact)
 	}
+	return state
 }
 
 // stateOf a link, and whether it has both its shovel and its inlet.
@@ -161,7 +201,7 @@ func (v *vhost) stateOf(l Link, q *queue, s *site) (state LinkState, intact bool
 	}
 	inlet, _ := l.Inlet()
 	shovel, declared := runner.Shovels[l.Name]
-	intact = declared && (!q.home.readable() || q.home.inlets[inlet.Name] == q.name)
+	intact = declared && shovel.Most == 0 && shovel.Queue == cmp.Or(l.Out, l.Queue) && (!q.home.readable() || q.home.inlets[inlet.Name] == q.name)
 	state.Running = new(intact && shovel.Runs())
 	return state, intact
 }

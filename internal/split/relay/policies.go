@@ -35,8 +35,8 @@ type group struct {
 	names      []string
 }
 
-// add a queue. Classes have separate policies, so that a cutover changes no policy of another class.
-func (g groups) add(q *queue, definition map[string]any) {
+// add a queue or its outbox. Classes have separate policies, so that a cutover changes no policy of another class.
+func (g groups) add(q *queue, name string, definition map[string]any) {
 	id := fmt.Sprint(definition)
 	if q.class != nil {
 		id += q.class.Name
@@ -44,7 +44,7 @@ func (g groups) add(q *queue, definition map[string]any) {
 	if g[id] == nil {
 		g[id] = &group{definition: definition}
 	}
-	g[id].names = append(g[id].names, q.name)
+	g[id].names = append(g[id].names, name)
 }
 
 // policies are named after their content, so that a changed one exists before the previous one is deleted.
@@ -61,21 +61,36 @@ func (g groups) policies(like broker.Policy, name func(hash string) string) (out
 func (v *vhost) policyName(hash string) string { return v.owner + hash + "-relay" }
 
 // protect gives the relays of a cluster a policy and an operator policy that keep all their settings but the limits.
-func (v *vhost) protect(s *site, federation []broker.Policy) {
+func (v *vhost) protect(s *site) {
 	for kind, has := range s.policies() {
 		relays := groups{}
 		for _, q := range v.queues {
-			if there := v.copyOn(q, s); there != nil && q.relayed(s) && v.needsPolicy(q, s) {
-				relays.add(q, unlimited(s.base(kind, there), there, s.Capabilities))
+			for _, name := range v.unlimitedOn(q, s) {
+				there := v.copyOn(q, s)
+				relays.add(q, name, unlimited(s.base(kind, there), there, s.Capabilities))
 			}
 		}
 		wanted := relays.policies(broker.Policy{VHost: v.name, ApplyTo: broker.ApplyToQueues, Priority: highest}, v.policyName)
 		if kind == 0 && slices.Contains(v.members(), s) {
-			wanted = slices.Concat(wanted, federation, v.guardPolicies(s))
+			wanted = slices.Concat(wanted, v.helperPolicies(s), v.replyPolicies(), v.guardPolicies(s))
 		}
 		v.replace(s, kind, has, wanted)
 	}
 	v.liftDeliveryLimit(s)
+}
+
+// unlimitedOn returns the names of the relay and the outbox that a queue has on a site.
+func (v *vhost) unlimitedOn(q *queue, s *site) (names []string) {
+	if v.copyOn(q, s) == nil {
+		return nil
+	}
+	if q.relayed(s) && v.needsPolicy(q, s) {
+		names = append(names, q.name)
+	}
+	if s.outboxes[q.name].Queue != nil || (names != nil && v.usesOutbox(q, s)) {
+		names = append(names, v.outboxName(q.name))
+	}
+	return names
 }
 
 // needsPolicy reports whether a relay exists or is about to.
@@ -134,7 +149,7 @@ func (v *vhost) liftDeliveryLimit(s *site) {
 				"policy %s on %s", v.named(q.name), *s.Capabilities.DefaultDeliveryLimit, name, s.Cluster.Name)
 			continue
 		}
-		lifted.add(q, map[string]any{deliveryLimit: int64(-1)})
+		lifted.add(q, q.name, map[string]any{deliveryLimit: int64(-1)})
 	}
 	like := broker.Policy{VHost: v.name, ApplyTo: broker.ApplyToQueues, Priority: policy.LowestPriority}
 	for _, want := range lifted.policies(like, func(hash string) string { return policy.CarriedPrefix + hash }) {

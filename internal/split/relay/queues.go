@@ -110,6 +110,9 @@ func (v *vhost) unrelayed(q *queue, why string) {
 	if q.class == nil && q.home.queues[q.name] == nil {
 		report = v.warn
 	}
+	if has := v.original(q); has != nil && has.Arguments["x-expires"] != nil && q.class == nil {
+		return // it is served as a subscriber
+	}
 	if q.reach == split.Everywhere && v.complete() {
 		report("queue %s has no relays, so messages that are published on other clusters miss it: %s", v.named(q.name), why)
 	}
@@ -135,8 +138,6 @@ func (v *vhost) unadoptable(q *queue) string {
 		return "no class matches it. Add it to a class, and approve the new plan if there is one"
 	case has.Type == broker.Stream:
 		return "it is a stream that is not in the approved plan"
-	case split.Unrelayable(has) != "":
-		return "its relays would drop messages because of " + split.Unrelayable(has) + ". Use a policy instead of that argument"
 	}
 	for _, s := range v.sites {
 		if q.relayed(s) && len(s.applications(q.name)) > 0 {

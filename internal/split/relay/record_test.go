@@ -84,12 +84,6 @@ func TestARelayIsReplacedOnlyWhenItIsUnused(t *testing.T) {
 		t.Fatalf("the relay is %+v; problems: %q", w.queue("b", "a.q"), w.last.Problems)
 	}
 	w.binds("a.q", 3)
-
-	w.queue(Source, "a.q").Arguments = map[string]any{"x-expires": int64(5)}
-	if w.settle(); w.queue("b", "a.q").Arguments["x-expires"] != nil {
-		t.Error("a relay has got an argument that deletes it")
-	}
-	w.expect(before, linksBefore)
 }
 
 func TestASilentPublisherKeepsTheRelaysOfTheSource(t *testing.T) {

@@ -48,10 +48,8 @@ type Cluster struct {
 	Gone       bool
 	// Former: it was a target of an earlier plan.
 	Former bool
-	// Federation: all its nodes have the federation plugins.
-	Federation bool
-	// ClusterName is the name by which federation knows it.
-	ClusterName string
+	// Federation, Shovelling and Events: all its nodes have the plugins for that.
+	Federation, Shovelling, Events bool
 	// Untrusted is why its nodes cannot verify the certificate of another cluster, by that cluster's key.
 	Untrusted map[string]string
 	VHosts    map[string]*VHost
@@ -83,6 +81,8 @@ type Memory struct {
 	traffic map[place]traffic
 	// missing is since when an entry of the Record is missing on a cluster.
 	missing map[place]time.Time
+	// uncopied is since when a binding of a subscriber is to be copied, and portions when a link last delivered one.
+	uncopied, portions map[place]time.Time
 	// notices are warnings about past events, with their time.
 	notices map[string]time.Time
 	// health of each link, by name.
@@ -99,8 +99,10 @@ type Decision struct {
 	Actions map[string][]broker.Action
 	// Unlink must succeed before Link: two links in opposite directions would pass messages back and forth.
 	Unlink, Link []Link
-	// Sets of federation upstreams to write.
-	Sets []Set
+	// Subscriptions follow the Actions, by cluster key. Subscribers come and go at any time, so nothing waits for these writes, and one
+	// that finds its queue gone has not failed. Subscribed: a cluster without events has helpers, so only polls find its subscribers.
+	Subscriptions map[string][]broker.Action
+	Subscribed    bool
 	// Close are connections by cluster key.
 	Close map[string][]string
 
@@ -123,7 +125,7 @@ type Decision struct {
 
 // Writes reports whether the decision changes a broker.
 func (d Decision) Writes() bool {
-	return len(d.Actions)+len(d.Unlink)+len(d.Link)+len(d.Sets)+len(d.Close) > 0
+	return len(d.Actions)+len(d.Unlink)+len(d.Link)+len(d.Close) > 0
 }
 
 // Confirms reports whether a removal waits for another reading.
@@ -156,8 +158,10 @@ func Next(in Input) Decision {
 	p.leaving = !in.Split.DeletionTimestamp.IsZero() && in.Split.Annotations[v1alpha1.AnnotationRemoveRelays] == "true"
 	p.out = Decision{Actions: map[string][]broker.Action{}, Close: map[string][]string{}, Queues: map[string]int{}, Memory: Memory{
 		traffic: map[place]traffic{}, missing: map[place]time.Time{}, notices: map[string]time.Time{},
+		uncopied: map[place]time.Time{}, portions: map[place]time.Time{},
 		health: map[string]link.Health{}, closing: map[string]closing{},
 	}}
+	p.out.Subscriptions = map[string][]broker.Action{}
 	p.out.Record = Record{Version: recordVersion, Booted: map[string]map[string]time.Time{}, VHosts: map[string]map[string]*Entry{}}
 	if p.index(); !p.resume() {
 		p.out.Record = in.Record

@@ -27,6 +27,9 @@ type vhost struct {
 	// entries are this vhost's part of the next Record. attached are the bindings of each queue and exchange.
 	entries  map[string]*Entry
 	attached map[*Entry][]*binding
+	// replies are the patterns of the callers' keys, by exchange. outboxed are queues by the name of their outbox.
+	replies  map[string][]string
+	outboxed map[string]string
 }
 
 // site is one vhost on one cluster. VHost is nil if it could not be read.
@@ -48,6 +51,12 @@ type site struct {
 	written map[*Entry]bool
 	// usage caches uses.
 	usage *[]*split.Use
+	// helpers are the exchanges with subscribers, by the name of their helper.
+	helpers map[string]*broker.Exchange
+	taps    *fixtures
+	// outboxes by queue. kept are the names of those that stay.
+	outboxes map[string]outbox
+	kept     map[string]bool
 }
 
 func (s *site) readable() bool { return s.VHost != nil }
@@ -73,6 +82,7 @@ func (p *pass) index() {
 			}
 		}
 		for _, s := range v.readable() {
+			v.findOutboxes(s)
 			v.findLinks(s)
 			v.checkMarkers(s)
 		}
@@ -92,7 +102,8 @@ func (v *vhost) connected(c *Cluster) bool {
 
 func (p *pass) site(c *Cluster, has *VHost) *site {
 	s := &site{Cluster: c, VHost: has, queues: map[string]*broker.Queue{}, exchanges: map[string]*broker.Exchange{},
-		bindings: map[string]broker.Binding{}, inlets: map[string]string{}, written: map[*Entry]bool{}}
+		bindings: map[string]broker.Binding{}, inlets: map[string]string{}, written: map[*Entry]bool{},
+		outboxes: map[string]outbox{}, kept: map[string]bool{}}
 	if has == nil {
 		return s
 	}
@@ -170,14 +181,20 @@ func (s *site) applications(queue string) []broker.Consumer {
 	if !s.readable() {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(s.Consumers[queue]), func(c broker.Consumer) bool { return c.Relay })
+	return slices.DeleteFunc(slices.Clone(s.Consumers[queue]), func(c broker.Consumer) bool {
+		return c.Relay || (s.outboxes[queue].Queue != nil && broker.Connection{User: c.User}.Internal()) // an intake may have no mark
+	})
 }
 
 // tend decides the writes of a vhost: policies before the queues that they protect, and bindings before links.
 func (v *vhost) tend() {
-	federated := v.federate()
+	v.findReplies()
+	for _, s := range v.sites { // a sieve exists before the policy that names it
+		v.forwardReplies(s)
+	}
 	for _, s := range v.readable() {
-		v.protect(s, federated)
+		v.findHelpers(s)
+		v.protect(s)
 		v.guard(s)
 		v.copyTo(s)
 	}
@@ -185,6 +202,10 @@ func (v *vhost) tend() {
 		for _, s := range v.sites {
 			v.link(q, s)
 		}
+	}
+	for _, s := range v.readable() {
+		v.subscribe(s)
+		v.dropOutboxes(s)
 	}
 	for _, name := range slices.Sorted(maps.Keys(v.links)) {
 		if !v.wanted[name] {

@@ -40,7 +40,7 @@ func cluster(t *testing.T, key, version string) *Cluster {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &Cluster{Key: key, Name: cmp.Or(key, "old"), VHosts: map[string]*VHost{"/": {
+	return &Cluster{Key: key, Name: cmp.Or(key, "old"), Shovelling: key != Source, VHosts: map[string]*VHost{"/": {Upstreams: map[string]bool{},
 		Vhost: &policy.Vhost{Name: "/", Capabilities: can, AlarmsKnown: true}, Shovels: map[string]Shovel{}, Consumers: map[string][]broker.Consumer{}}}}
 }
 
@@ -122,8 +122,13 @@ func (w *world) send(key string, a broker.Action) {
 		v.Exchanges = append(v.Exchanges, a.Exchange)
 	case broker.DeleteExchange, broker.DropExchange:
 		v.Exchanges = slices.DeleteFunc(v.Exchanges, func(e broker.Exchange) bool { return e.Name == a.Exchange.Name })
+		v.Bindings = slices.DeleteFunc(v.Bindings, func(b broker.Binding) bool {
+			return b.Source == a.Exchange.Name || (b.ToExchange && b.Destination == a.Exchange.Name)
+		})
 	case broker.Bind:
 		v.Bindings = append(v.Bindings, a.Binding)
+	case broker.BindExclusive:
+		v.Bindings = append(v.Bindings, a.Bindings...)
 	case broker.Unbind:
 		w.unbind(v, a.Binding)
 	}
@@ -148,9 +153,9 @@ func (w *world) step() {
 	if w.Memory, w.Record = w.last.Memory, w.last.Record; w.last.Classes != nil {
 		w.Split.Status.Classes = w.last.Classes
 	}
-	for key, actions := range w.last.Actions {
-		for _, a := range actions {
-			w.send(key, a)
+	for _, c := range w.Clusters {
+		for _, a := range slices.Concat(w.last.Actions[c.Key], w.last.Subscriptions[c.Key]) {
+			w.send(c.Key, a)
 		}
 	}
 	w.relink()
@@ -165,16 +170,23 @@ func (w *world) relink() {
 		_, binding := l.Inlet()
 		if w.cluster(runner).Unreadable == "" {
 			delete(w.on(runner).Shovels, l.Name)
+			delete(w.on(runner).Upstreams, l.Name)
 		}
 		w.unbind(w.on(l.To), binding)
 	}
 	for _, l := range w.last.Link {
-		if relay := w.queue(l.From, l.Queue); !relay.IsRelay() || w.queue(l.To, l.Queue) == nil {
+		runner, _ := l.Ends()
+		if l.Federation {
+			w.on(runner).Upstreams[l.Name] = true
+			continue
+		}
+		if w.on(runner).Shovels[l.Name] = (Shovel{Queue: l.Shovel().Queue, Most: l.Most, State: broker.ShovelRunning}); l.Queue == "" {
+			continue
+		}
+		if relay := w.queue(l.From, l.Shovel().Queue); (!relay.IsRelay() && l.From != l.To) || w.queue(l.To, l.Shovel().Into) == nil {
 			w.t.Fatalf("link %+v has no home, or a relay without its policy", l)
 		}
-		runner, _ := l.Ends()
 		inlet, binding := l.Inlet()
-		w.on(runner).Shovels[l.Name] = Shovel{Queue: l.Queue, State: broker.ShovelRunning}
 		w.on(l.To).Exchanges, w.on(l.To).Bindings = append(w.on(l.To).Exchanges, inlet), append(w.on(l.To).Bindings, binding)
 	}
 }
@@ -215,6 +227,9 @@ func (w *world) links() string {
 	for _, c := range w.Clusters {
 		for name, shovel := range maps.All(c.VHosts["/"].Shovels) {
 			l, _ := v.parse(name)
+			if strings.HasSuffix(shovel.Queue, outboxSuffix) {
+				shovel.Queue = "out"
+			}
 			out = append(out, shovel.Queue+":"+cmp.Or(l.From, "old")+">"+cmp.Or(l.To, "old"))
 		}
 	}

@@ -1,0 +1,169 @@
+package relay
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/link"
+	"github.com/warren-mq/warren/internal/split"
+)
+
+// A relay has the arguments of its queue, so that applications can declare it. With x-expires it would be deleted while its link is down,
+// and with x-delivery-limit it would drop what the link has to return. So a shovel within the cluster, the intake, empties such a relay
+// at once into an outbox without those arguments, and the link takes the messages from there.
+
+const outboxSuffix = "-out"
+
+// outbox is the outbox of a queue on a site.
+type outbox struct {
+	*broker.Queue
+	// relay is the queue's own copy as the broker reports it; nil if there is none.
+	relay *broker.Queue
+}
+
+func (v *vhost) outboxName(queue string) string { return v.fixtureName(outboxSuffix, "outbox", queue) }
+
+// vacant reports whether a queue is known to have neither messages nor consumers.
+func vacant(q *broker.Queue) bool { return link.Empty(q) && q.Consumers != nil && *q.Consumers == 0 }
+
+// queueOf returns the queue whose messages a queue of Warren holds; "" if there is none. Any other queue stands for itself.
+func (v *vhost) queueOf(name string) string {
+	if !strings.HasPrefix(name, v.owner) {
+		return name
+	}
+	if v.outboxed == nil {
+		v.outboxed = map[string]string{}
+		for _, s := range v.sites {
+			for queue := range s.queues {
+				v.outboxed[v.outboxName(queue)] = queue
+			}
+		}
+	}
+	return v.outboxed[name]
+}
+
+// findOutboxes counts the messages of each outbox as those of its queue's copy, so that every rule about a backlog includes them.
+func (v *vhost) findOutboxes(s *site) {
+	for i := range s.Queues {
+		box := &s.Queues[i]
+		if !v.isFixture(box.Name, outboxSuffix) || v.queueOf(box.Name) == "" {
+			continue
+		}
+		relay := s.queues[v.queueOf(box.Name)]
+		if s.outboxes[v.queueOf(box.Name)] = (outbox{box, relay}); relay == nil {
+			continue
+		}
+		both := *relay
+		both.Messages, both.Ready = sum(relay.Messages, box.Messages), sum(relay.Ready, box.Ready)
+		if both.Unacknowledged = sum(relay.Unacknowledged, box.Unacknowledged); box.State != "running" {
+			both.Messages, both.Ready = nil, nil
+		}
+		s.queues[relay.Name] = &both
+	}
+}
+
+func sum(a, b *int64) *int64 {
+	if a == nil || b == nil {
+		return nil
+	}
+	return new(*a + *b)
+}
+
+// usesOutbox reports whether the relay of a queue on a readable site has an outbox, or is to get one.
+func (v *vhost) usesOutbox(q *queue, s *site) bool {
+	there := v.copyOn(q, s)
+	return s.Shovelling && there != nil && (s.outboxes[q.name].Queue != nil || split.NeedsOutbox(there) != "")
+}
+
+// checkOutbox reports a copy that needs an outbox now or after the cutover, on a cluster that cannot run its intake.
+func (v *vhost) checkOutbox(q *queue, s *site) {
+	there := s.queues[q.name]
+	if there == nil || s.Shovelling || split.NeedsOutbox(there) == "" || (q.class == nil && !q.relayed(s)) {
+		return
+	}
+	text := "the relay of " + v.named(q.name) + " on " + s.Cluster.Name + " can drop messages because of its " + split.NeedsOutbox(there) +
+		": enable " + strings.Join(split.ShovelPlugins, " and ") + " there"
+	if q.relayed(s) {
+		v.problem("%s", text)
+	} else if s == q.home && q.reach != split.LocalCopies {
+		q.class.blocker = text
+	}
+}
+
+// within returns a link between the copy of a queue and its outbox.
+func (v *vhost) within(q *queue, s *site, out, into string) Link {
+	return Link{Name: v.linkName(out, s.Key, s.Key), VHost: v.name, Queue: q.name, From: s.Key, To: s.Key, Out: out, Into: into}
+}
+
+// fillOutbox maintains the outbox of a relay, and its intake. The intake starts with the relay, which might otherwise expire.
+func (v *vhost) fillOutbox(q *queue, s *site) {
+	name, there := v.outboxName(q.name), v.copyOn(q, s)
+	if !s.holds(q.Entry) {
+		return
+	}
+	if s.kept[name] = true; s.queues[name] == nil {
+		arguments := maps.Clone(there.Arguments)
+		maps.DeleteFunc(arguments, func(key string, _ any) bool {
+			return key == "x-single-active-consumer" || slices.Contains(limits, strings.TrimPrefix(key, "x-"))
+		})
+		v.act(s, broker.Action{Verb: broker.DeclareQueue, Why: "its relay would drop messages while the link is down",
+			Queue: broker.Queue{VHost: v.name, Name: name, Type: there.Type, Durable: true, Arguments: arguments}})
+	}
+	v.maintainWithin(v.within(q, s, q.name, name), q, s, there)
+}
+
+func (v *vhost) maintainWithin(l Link, q *queue, s *site, from *broker.Queue) {
+	v.wanted[l.Name] = true
+	shovel, declared := s.Shovels[l.Name]
+	inlet, binding := l.Inlet()
+	seen := unmeasured(shovel)
+	if box := s.outboxes[q.name]; l.Out != q.name {
+		seen.Queue, seen.obstacle = box.Queue, link.Obstacle(s.Cluster.Name, s.Vhost, box.relay)
+	} else if box.relay != nil && len(s.applications(q.name)) == 0 {
+		seen.Queue = box.relay
+	}
+	seen.Blocked = seen.obstacle != ""
+	v.mend(l.reading(from, s), "outbox link of "+v.named(q.name), seen, declared && s.inlets[inlet.Name] == binding.Destination, true)
+}
+
+// emptyOutbox returns the messages of an outbox to a relay that has become the home. A queue with x-expires keeps its intake until its
+// consumers have come, because it would be deleted without any.
+func (v *vhost) emptyOutbox(q *queue, s *site) {
+	box := s.outboxes[q.name]
+	if box.Queue == nil || box.relay == nil {
+		return
+	}
+	v.wait("the outbox of %s on %s to be emptied", v.named(q.name), s.Cluster.Name)
+	intake := v.within(q, s, q.name, box.Name)
+	_, filling := v.links[intake.Name]
+	s.kept[box.Name] = filling || !link.Empty(box.Queue)
+	switch {
+	case filling:
+		v.wanted[intake.Name] = box.relay.Arguments["x-expires"] != nil && len(s.applications(q.name)) == 0 &&
+			slices.ContainsFunc(v.sites, func(old *site) bool { return len(old.applications(q.name)) > 0 && !old.exclusive(q.name) })
+	case s.kept[box.Name]:
+		v.maintainWithin(v.within(q, s, box.Name, q.name), q, s, box.Queue)
+	}
+}
+
+// dropOutboxes deletes the outboxes of a site that no relay uses, once their links are gone.
+func (v *vhost) dropOutboxes(s *site) {
+	for i := range s.Queues {
+		box := &s.Queues[i]
+		if s.kept[box.Name] || !v.isFixture(box.Name, outboxSuffix) {
+			continue
+		}
+		if v.leaving || s.retired {
+			v.out.Left++
+		}
+		switch {
+		case count(box.Messages) > 0 && s.outboxes[v.queueOf(box.Name)].relay == nil:
+			v.problem("outbox %s on %s holds messages of a queue that was deleted: declare that queue again, or delete the outbox",
+				v.named(box.Name), s.Cluster.Name)
+		case vacant(box) && s.inlets[v.linkName(v.queueOf(box.Name), s.Key, s.Key)+link.InletSuffix] == "":
+			v.act(s, broker.Action{Verb: broker.DeleteQueue, Queue: *box, Why: "the outbox is empty and unused"})
+		}
+	}
+}
