@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -204,7 +203,7 @@ func (r *Reconciler) removeAccess(ctx context.Context, s *v1alpha1.ClusterSplit,
 	if err != nil {
 		return err
 	}
-	ours := func(_, name string) bool { return broker.OfRelay(name) && strings.HasPrefix(name, relay.Owner(s)) }
+	ours := func(_, name string) bool { return relay.LeavesCluster(s, name) } // a relay still needs its outbox
 	if err := reconciler.RevokeLinks(ctx, reconciler.End{Broker: b}, ours); err != nil {
 		return fmt.Errorf("the cleanup is not complete: %w", err)
 	}

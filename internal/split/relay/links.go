@@ -101,6 +101,12 @@ func (v *vhost) linkName(queue, from, to string) string {
 	return v.linkPrefix(queue) + digest(3, from) + "-" + digest(3, to)
 }
 
+// LeavesCluster reports whether a name is that of a link between two clusters of a split, or of its user.
+func LeavesCluster(s *v1alpha1.ClusterSplit, name string) bool {
+	parts := strings.Split(name, "-")
+	return strings.HasPrefix(name, Owner(s)) && len(parts) == 6 && parts[4] != parts[5]
+}
+
 // parse finds the clusters of a link by its name. A link of another split, or to a cluster that is not in the plan, is not found.
 func (v *vhost) parse(name string) (l Link, found bool) {
 	parts := strings.Split(name, "-")

@@ -68,7 +68,7 @@ func (v *vhost) findReplies() {
 
 // noteCallers adds the patterns of the callers that a site has or had, by exchange.
 func (v *vhost) noteCallers(s *site, found map[string][]string) {
-	for _, sub := range v.subscriptions(s) {
+	for _, sub := range s.subscriptions() {
 		if pattern := split.ReplyPattern(sub.exchange, sub.Binding); pattern != "" {
 			found[sub.Source] = append(found[sub.Source], pattern)
 		}

@@ -32,15 +32,15 @@ type subscription struct {
 	exchange *broker.Exchange
 }
 
-// subscriptions returns those of a site. A queue with x-expires and without relays counts as a subscriber.
-func (v *vhost) subscriptions(s *site) (out []subscription) {
+// subscriptions returns those of a site. A queue with x-expires counts too.
+func (s *site) subscriptions() (out []subscription) {
 	for _, b := range s.Bindings {
 		q, e := s.queues[b.Destination], s.exchanges[b.Source]
 		if b.ToExchange || q == nil || e == nil || split.Internal(q.Name) || split.Internal(e.Name) ||
 			strings.HasPrefix(e.Name, "amq.rabbitmq.") { // events, logs and traces are those of one cluster
 			continue
 		}
-		if definitions.Nature(q) != "" || (q.Arguments["x-expires"] != nil && v.entries[queueID(q.Name)] == nil) {
+		if definitions.Nature(q) != "" || q.Arguments["x-expires"] != nil {
 			out = append(out, subscription{b, e})
 		}
 	}
@@ -63,9 +63,10 @@ func (v *vhost) findHelpers(s *site) {
 			s.helpers[name] = e
 		}
 	}
-	for _, sub := range v.subscriptions(s) {
+	for _, sub := range s.subscriptions() {
 		helper := v.helperName(s, sub.exchange)
 		switch why := s.unfederable(sub); {
+		case v.entries[queueID(sub.Destination)] != nil: // it has relays
 		case why != "" && !v.forwards(sub):
 			v.warn("the subscribers of exchange %s on %s get only messages that are published there: %s", v.named(sub.Source), s.Cluster.Name, why)
 		case why != "":
