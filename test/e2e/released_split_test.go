@@ -40,6 +40,7 @@ func upgradeUnderSettledSplit(t *testing.T, upgrade func()) {
 	user, split := startShop(t, apps, source)
 	declareClassic(t, source, 0, probe.queue)
 	probe.bind(source, "early.kept", "early.removed")
+	listener := subscribe(t, source)
 	createAll(t, split)
 	image, err := k.Image(t.Context(), "application", topic.Program)
 	if err == nil {
@@ -53,7 +54,7 @@ func upgradeUnderSettledSplit(t *testing.T, upgrade func()) {
 	probe.bind(orders, "late.kept", "late.removed") // the released operator copies these
 	probe.routes("early.kept", "early.removed", "late.kept", "late.removed")
 	hash, pods, links, password := split.Spec.ApprovedPlan, brokerPods(t, all...), linkConnections(t, split, all...), passwordOf(t, user)
-	stored := storedObjects(t, namespace, "wlc,wlu,csplit", 5)
+	stored, silence := storedObjects(t, namespace, "wlc,wlu,csplit", 5), listener.listensTo(orders)
 
 	upgrade()
 	for _, object := range stored {
@@ -65,7 +66,10 @@ func upgradeUnderSettledSplit(t *testing.T, upgrade func()) {
 	probe.unbind(orders, "early.removed")
 	probe.unbind(source, "late.removed")
 	probe.routes("early.kept", "late.kept", "new.elsewhere", "new.home")
+	wantHelpers(t, all...)
 	wantUserManaged(t, user, password, all...)
+	silence()
+	listener.wantAll()
 
 	waitSplit(t, split, v1alpha1.ConditionMoved, v1alpha1.ConditionRelaysHealthy, v1alpha1.ConditionReady)
 	wantHash(t, split, hash)
@@ -82,7 +86,7 @@ func startShop(t *testing.T, apps topic.Applications, source *cluster.Rabbit) (*
 	t.Helper()
 	const shop = "shop"
 	at, legacy := metav1.ObjectMeta{Namespace: source.Namespace, Name: shop}, single(source.Namespace, source.Name, "3.10")
-	legacy.Spec.WorkloadClass = shop
+	legacy.Spec.WorkloadClass, legacy.Spec.Plugins = shop, []string{"rabbitmq_federation", "rabbitmq_federation_management"}
 	user := &v1alpha1.WorkloadUser{ObjectMeta: at, Spec: v1alpha1.WorkloadUserSpec{
 		ClusterSelector: &v1alpha1.ClusterSelector{WorkloadClass: shop},
 		VHosts:          []v1alpha1.UserVHost{{Name: "/", Permissions: v1alpha1.UserPermissions{Configure: ".*", Write: ".*", Read: ".*"}}},
@@ -138,12 +142,15 @@ func linkConnections(t *testing.T, split *v1alpha1.ClusterSplit, clusters ...*cl
 	eventually(t, 3*time.Minute, "the links of "+split.Name+" are connected", func(ctx context.Context) (string, error) {
 		names = nil
 		for _, r := range clusters {
-			var connections []struct{ Name, User, Type string }
+			var connections []struct {
+				Name, User, Type string
+				Purpose          string `json:"user_provided_name"`
+			}
 			if err := r.Call(ctx, http.MethodGet, "connections", nil, &connections); err != nil {
 				return "", err
 			}
 			for _, c := range connections {
-				if c.Type == "network" && strings.Contains(c.User, "-relay-") {
+				if c.Type == "network" && strings.Contains(c.User, "-relay-") && !strings.HasPrefix(c.Purpose, "Federation") {
 					names = append(names, c.User+" "+c.Name)
 				}
 			}
