@@ -173,16 +173,18 @@ func clientsOf(ctx context.Context, s *v1alpha1.ClusterSplit, b observe.Broker) 
 	return b.SharedClients(ctx)
 }
 
-// observeClients reads the consumers of the source, if a class has a Service.
+// observeClients reads the connections of the source, and the consumers of each vhost that has any.
 func observeClients(ctx context.Context, s *v1alpha1.ClusterSplit, b observe.Broker, source *split.Source) error {
-	if !slices.ContainsFunc(s.Spec.Classes, func(c v1alpha1.SplitClass) bool { return c.Service }) {
-		return nil
+	clients, err := b.SharedClients(ctx)
+	if err != nil {
+		return err
 	}
-	source.Consumers = map[split.Object][]broker.Consumer{}
+	services := slices.ContainsFunc(s.Spec.Classes, func(c v1alpha1.SplitClass) bool { return c.Service })
+	source.Clients, source.Consumers = &clients, map[split.Object][]broker.Consumer{}
 	read := map[string]bool{}
 	for i := range source.Has.Queues {
 		vhost := source.Has.Queues[i].VHost
-		if read[vhost] {
+		if read[vhost] || (!services && len(clients.ByVHost[vhost]) == 0) {
 			continue
 		}
 		read[vhost] = true

@@ -171,7 +171,7 @@ func suggestedPlan(ctx context.Context, streams planStreams, f planFlags) (*spli
 	if err != nil {
 		return nil, nil, err
 	}
-	suggestion, err := suggest.Make(suggest.Input{Source: source.Source, Consumers: source.consumers, MaxClasses: f.maxClasses})
+	suggestion, err := suggest.Make(suggest.Input{Source: source.Source, Consumers: source.Consumers, MaxClasses: f.maxClasses})
 	if err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", source.Name, err)
 	}

@@ -20,8 +20,6 @@ import (
 // planSource is the broker to be split, from an export or live.
 type planSource struct {
 	split.Source
-	// consumers are read only for a suggestion from a live broker.
-	consumers map[split.Object][]broker.Consumer
 }
 
 func readSource(ctx context.Context, streams planStreams, f planFlags) (source planSource, err error) {
@@ -96,7 +94,7 @@ func readBroker(ctx context.Context, log io.Writer, f planFlags) (planSource, er
 		return planSource{}, err
 	}
 	s := planSource{Source: split.Source{Name: address.Host, Live: true, Unreadable: map[string]string{}}}
-	err = s.read(ctx, log, api, f.suggest)
+	err = s.read(ctx, log, api)
 	if broker.KindOf(err) == broker.Unauthorized {
 		return s, fmt.Errorf("%s: %w; check the password of user %q, and that it has the administrator tag", s.Name, err, api.username)
 	} else if err != nil {
@@ -105,7 +103,7 @@ func readBroker(ctx context.Context, log io.Writer, f planFlags) (planSource, er
 	return s, nil
 }
 
-func (s *planSource) read(ctx context.Context, log io.Writer, api connected, withConsumers bool) error {
+func (s *planSource) read(ctx context.Context, log io.Writer, api connected) error {
 	overview, err := api.Overview(ctx)
 	if err != nil {
 		return err
@@ -113,8 +111,8 @@ func (s *planSource) read(ctx context.Context, log io.Writer, api connected, wit
 	s.Has.Version = overview.RabbitMQVersion
 	if overview.StatisticsOff {
 		fmt.Fprintln(log, "Warning: the broker collects no statistics, so its consumers, message sizes and rates are unknown.")
-	} else if withConsumers {
-		s.consumers = map[split.Object][]broker.Consumer{}
+	} else {
+		s.Consumers = map[split.Object][]broker.Consumer{}
 	}
 	me, err := api.WhoAmI(ctx)
 	if err != nil {
@@ -126,6 +124,11 @@ func (s *planSource) read(ctx context.Context, log io.Writer, api connected, wit
 	if err := s.readVHosts(ctx, log, api); err != nil {
 		return err
 	}
+	clients, err := api.Clients(ctx, true)
+	if err != nil {
+		return err
+	}
+	s.Clients = &clients
 	if s.Shovels, err = api.Shovels(ctx); err == nil {
 		s.Nodes, err = api.Nodes(ctx)
 	}
@@ -170,12 +173,12 @@ func (s *planSource) readVHost(ctx context.Context, api broker.Client, vhost str
 		}
 	}
 	s.Has = has
-	if s.consumers == nil {
+	if s.Consumers == nil {
 		return nil
 	}
 	consumers, err := api.Consumers(ctx, vhost)
 	for queue, all := range consumers {
-		s.consumers[split.Object{VHost: vhost, Name: queue}] = all
+		s.Consumers[split.Object{VHost: vhost, Name: queue}] = all
 	}
 	return err
 }

@@ -34,6 +34,7 @@ func (p *planner) conclude() {
 	if plan.Relays != nil {
 		p.concludeRelays()
 	}
+	p.applications()
 	p.exportFindings()
 	if !plan.Live {
 		p.find(FromExport, plan.Source)

@@ -25,6 +25,8 @@ type Plan struct {
 	LeftOut []string `json:"leftOut,omitempty"`
 	// Relays is nil for a plan without them.
 	Relays *Relays `json:"relays,omitempty"`
+	// Applications is nil for a plan from an export.
+	Applications *Applications `json:"applications,omitempty"`
 	// Begun is that of the input. A plan that was stored has none.
 	Begun map[Object]bool `json:"-"`
 }

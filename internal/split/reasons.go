@@ -118,8 +118,8 @@ var meanings = map[Code]meaning{
 	AutoDelete: {queues, Notes, "auto-delete queues are deleted with their last consumer: the application redeclares them on its new cluster, and " +
 		"their messages are not moved"},
 	OfFederation: {queues, Notes, "these queues were created by federation from another cluster: point that cluster's upstream to the new cluster"},
-	IsStream: {queues, Notes, "consuming does not drain a stream, and consumer offsets are valid on one cluster only: copy each stream manually, " +
-		"once, from its first message"},
+	IsStream: {queues, Notes, "they stay on the source, because a copy has other offsets and timestamps: keep the clients that " +
+		"declare or consume them there. A shovel is no way to move one, since it copies the whole stream again at each restart"},
 	NotAssigned: {queues, Notes, "they match no class, and unassignedQueues is Leave: they stay on the source"},
 
 	Unassigned: {queues, Blocks, "they match no class: add one, such as a last class with the pattern .*, or set unassignedQueues: Leave"},

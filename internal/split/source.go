@@ -48,8 +48,9 @@ type Source struct {
 	Plugins []string
 	// Nodes as they report themselves; nil for an export.
 	Nodes []broker.Node
-	// Consumers by queue, if a class has a Service.
+	// Consumers by queue, and Clients; nil if they were not read.
 	Consumers map[Object][]broker.Consumer
+	Clients   *broker.Clients
 }
 
 // Class is one class of work.
@@ -74,6 +75,8 @@ type Class struct {
 	ServiceFault string
 	// RelayEverywhere: all its queues get relays on all clusters.
 	RelayEverywhere bool
+	// SeparatesCallers and SeparatesStreams lift the blockers CallersSeparated and StreamStaysBehind.
+	SeparatesCallers, SeparatesStreams bool
 	// PeakRate is how many messages a second are published to it at its peak; nil when nobody said.
 	PeakRate *float64
 	// SeenRate is the highest that was seen earlier; nil for none.

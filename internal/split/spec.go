@@ -32,6 +32,8 @@ func Read(spec v1alpha1.ClusterSplitSpec, namespace string) Input {
 		class.Fenced, class.PeakRate = len(c.FencedUsers) > 0, number(c.PeakRate)
 		class.DeclaresQuorum = c.ClientsDeclareQuorum
 		class.Service, class.RelayEverywhere = c.Service, c.RelayEverywhere
+		class.SeparatesCallers = slices.Contains(c.AllowSeparating, v1alpha1.SeparateCallers)
+		class.SeparatesStreams = slices.Contains(c.AllowSeparating, v1alpha1.SeparateStreamConsumers)
 		in.Classes = append(in.Classes, class)
 		target := in.Targets[class.Target]
 		target.Name = RefOf(c).Name

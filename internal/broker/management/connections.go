@@ -67,29 +67,36 @@ func (c *client) Clients(ctx context.Context, details bool) (out broker.Clients,
 	case totals.RatesMode == "none":
 		out.Unknown = "the broker counts no messages, because management.rates_mode is none"
 	}
+	out.ByVHost, err = c.connectionsByVHost(ctx, totals.RatesMode, details)
+	if broker.KindOf(err) == broker.Unauthorized || broker.IsNotFound(err) || broker.IsInvalid(err) { // a retry would not help
+		return broker.Clients{Unknown: err.Error()}, nil
+	}
+	return out, err
+}
+
+func (c *client) connectionsByVHost(ctx context.Context, ratesMode string, details bool) (map[string][]broker.ClientConnection, error) {
 	connections, err := unpaged[connectionReply](ctx, c, survey("connections",
 		"name,vhost,user,peer_host,client_properties.connection_name,protocol,ssl,timeout,connected_at,send_oct"))
 	if err != nil {
-		return out, err
+		return nil, err
 	}
 	channels, err := c.channelsByConnection(ctx)
 	if err != nil {
-		return out, err
+		return nil, err
 	}
 	slices.SortFunc(connections, func(a, b connectionReply) int { return cmp.Compare(a.Name, b.Name) })
-	out.ByVHost = map[string][]broker.ClientConnection{}
-	budget := broker.MostChannelDetails
+	out, budget := map[string][]broker.ClientConnection{}, broker.MostChannelDetails
 	for _, reply := range connections {
 		if reply.Internal() || strings.HasPrefix(reply.Protocol, "Direct") { // a plugin within the broker
 			continue
 		}
-		one := reply.client(channels[reply.Name], out.Unknown == "", time.Now())
-		if details && one.Counted && totals.RatesMode == "detailed" {
+		one := reply.client(channels[reply.Name], ratesMode != "none", time.Now())
+		if details && one.Counted && ratesMode == "detailed" {
 			if err := c.addDetails(ctx, &one, channels[reply.Name], &budget); err != nil {
-				return out, err
+				return nil, err
 			}
 		}
-		out.ByVHost[reply.VHost] = append(out.ByVHost[reply.VHost], one)
+		out[reply.VHost] = append(out[reply.VHost], one)
 	}
 	return out, nil
 }
@@ -115,7 +122,7 @@ func (r connectionReply) client(channels []channelReply, counted bool, now time.
 	var confirms, messages int64
 	for _, channel := range channels {
 		s := channel.Stats
-		out.Published, out.Delivered, out.Dropped = out.Published+s.Published, out.Delivered+s.Delivered, out.Dropped+s.Dropped
+		out.Published, out.Delivered, out.Dropped = out.Published+s.Published, out.Delivered+s.Delivered, out.Dropped+s.Dropped+s.Returned
 		out.Polls, out.PublishRate, out.DropRate = out.Polls+s.polls(), out.PublishRate+s.PublishRate.Rate, out.DropRate+s.DropRate.Rate
 		out.Unconfirmed = out.Unconfirmed || (s.Published > 0 && !channel.Confirm && !channel.Transactional)
 		confirms, messages = confirms+s.Confirmed, messages+channel.Consumers+s.Delivered+s.Returned+s.polls()

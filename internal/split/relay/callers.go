@@ -32,30 +32,37 @@ type separation struct {
 	allowed bool
 }
 
-// separations returns the callers of a cluster that get no replies. It takes evidence of both ends: the caller's cluster has no
-// server, or the caller has never been answered while a server elsewhere publishes to no queue.
+// separations returns the callers of a cluster that get no replies. It takes two signs of these three: the caller's cluster has no
+// server, the caller has never been answered, and a server elsewhere publishes to no queue.
 func (v *vhost) separations(s *site) (out []separation) {
 	if !slices.ContainsFunc(s.uses(), (*split.Use).Calls) {
 		return nil
 	}
 	local, remote, dropping := v.servers(s)
+	losing := slices.DeleteFunc(slices.Clone(dropping), func(at server) bool { return at.DropRate == 0 && at.Dropped < at.Published/2 })
 	for _, u := range s.uses() {
 		if !u.Calls() || slices.ContainsFunc(u.Replies, func(q *broker.Queue) bool { return q.PublishRate != nil && *q.PublishRate > 0 }) {
 			continue
 		}
-		one := separation{caller: u}
-		if !u.Answered() {
-			one.servers = dropping
-		}
-		if len(one.servers) == 0 && (len(local) == 0 || (len(local) == 1 && local[0] == u)) {
-			one.servers = remote
-		}
-		if len(one.servers) > 0 {
-			one.allowed = v.separable(u) || slices.ContainsFunc(one.servers, func(at server) bool { return v.separable(at.Use) })
-			out = append(out, one)
+		if servers := serversOf(u, local, remote, dropping, losing); len(servers) > 0 {
+			allowed := v.separable(u) || slices.ContainsFunc(servers, func(at server) bool { return v.separable(at.Use) })
+			out = append(out, separation{u, servers, allowed})
 		}
 	}
 	return out
+}
+
+// serversOf returns the servers on other clusters that a caller waits for in vain. Those that are losing drop messages now, or mostly.
+func serversOf(caller *split.Use, local []*split.Use, remote, dropping, losing []server) []server {
+	switch alone := len(local) == 0 || (len(local) == 1 && local[0] == caller); {
+	case alone && len(dropping) == 0 && (!caller.Answered() || caller.CallsDirectly()):
+		return remote
+	case alone:
+		return dropping
+	case !caller.Answered():
+		return losing
+	}
+	return nil
 }
 
 // servers returns those that a cluster may have, those of the other clusters, and which of the latter have published to no queue.
@@ -111,7 +118,7 @@ func (v *vhost) watchCallers() {
 }
 
 // suspect reports a server that may have callers by direct reply-to on another cluster. Without replies they look like publishers.
-// Up to RabbitMQ 3.13 at least, a direct reply counts as dropped even if it arrives, so the server's own cluster must have no such caller.
+// On RabbitMQ 3.10, a direct reply counts as dropped even if it arrives, so the server's own cluster must have no such caller.
 func (v *vhost) suspect(u *split.Use, s *site) {
 	if !u.Serves() || u.DropRate == 0 || u.DropRate < u.PublishRate/2 || v.separable(u) ||
 		slices.ContainsFunc(s.uses(), (*split.Use).CallsDirectly) {
@@ -120,8 +127,8 @@ func (v *vhost) suspect(u *split.Use, s *site) {
 	for _, q := range u.Consumes {
 		for _, from := range v.readable() {
 			if relay := from.queues[q.Name]; from != s && relay != nil && relay.PublishRate != nil && *relay.PublishRate > 0 {
-				v.out.Callers.Suspected = append(v.out.Callers.Suspected, fmt.Sprintf("the consumer of %s on %s (%s) publishes to no queue, "+
-					"and gets messages from %s: if they are RPC requests, their callers are on the wrong cluster",
+				v.out.Callers.Suspected = append(v.out.Callers.Suspected, fmt.Sprintf("the consumer of %s on %s (%s) publishes to "+
+					"no queue, and gets messages from %s: if they are RPC requests, their callers are on the wrong cluster",
 					v.named(q.Name), s.Cluster.Name, u.Identity(), from.Cluster.Name))
 				return
 			}

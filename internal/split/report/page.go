@@ -39,6 +39,7 @@ type view struct {
 	Headline, Written string
 	Ways              []way
 	Links             *linksView
+	Applications      *applicationsView
 	Height            int
 	Rows              []row
 	Blocks, Notes     []finding
@@ -75,6 +76,7 @@ type queueView struct{ Name, VHost, Fate, Class, Why string }
 
 func viewOf(p *split.Plan, written time.Time) view {
 	v := view{Plan: p, Headline: Headline(p), Ways: ways(p), Links: linksOf(p)}
+	v.Applications = applicationsOf(p, split.MostApplications, split.MostNames)
 	v.Height = lane * len(v.Ways)
 	if !written.IsZero() {
 		v.Written = written.UTC().Format("2 January 2006, 15:04 UTC")

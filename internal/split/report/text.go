@@ -58,6 +58,9 @@ func text(out io.Writer, p *split.Plan) error {
 	if err := w.Flush(); err != nil {
 		return err
 	}
+	if err := applications(out, p); err != nil {
+		return err
+	}
 	findings(out, "Blockers:", p, split.Blocks)
 	findings(out, "Notes:", p, split.Notes)
 	fmt.Fprintln(out)

@@ -29,7 +29,8 @@ type partition struct {
 // maxReasons that a class lists.
 const maxReasons = 3
 
-// partitionOf merges what one connection consumes, and then, while the result is still a split, what dead letters and exchanges connect.
+// partitionOf merges what one connection consumes or calls, and then, while the result is still a split, what dead letters and
+// exchanges connect.
 func partitionOf(t *topology, groups []*group) *partition {
 	p := &partition{groups: groups, reasons: make([][]string, len(groups)), shared: sharedQueues(t, groups)}
 	for i, g := range groups {
@@ -38,6 +39,9 @@ func partitionOf(t *topology, groups []*group) *partition {
 	total := len(t.queues)
 	for _, f := range t.connections {
 		p.merge(link{groupsOf(f.to), "a connection that consumes from them"}, total)
+	}
+	for _, f := range t.calls {
+		p.merge(link{groupsOf(f.to), "an RPC caller and its server"}, total)
 	}
 	// A set may grow to three quarters of all queues. One that is larger by itself may still take in small ones.
 	limit := min(max(total*3/4, slices.Max(p.size)+total/10), total-1)

@@ -46,6 +46,8 @@ type topology struct {
 	queues []*queue
 	// exchanges that applications publish to, routes of dead letters, and the queues of each consuming connection.
 	exchanges, deadLetters, connections []fanOut
+	// calls are the queues of each RPC caller with that of its server.
+	calls []fanOut
 }
 
 func topologyOf(in Input) *topology {
@@ -54,6 +56,7 @@ func topologyOf(in Input) *topology {
 	for _, v := range vhostsOf(in.Source) {
 		byName := t.addQueues(v)
 		t.addRoutes(v, byName)
+		t.addCalls(in, v, byName)
 	}
 	for _, q := range t.queues {
 		for _, c := range in.Consumers[split.Object{VHost: q.VHost, Name: q.Name}] {

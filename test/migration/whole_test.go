@@ -1,0 +1,246 @@
+//go:build broker
+
+package migration
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/split"
+)
+
+// plainApp is an application with one connection, which reconnects to its one address.
+type plainApp struct {
+	// done counts the messages or replies that it has received, and missed its calls without a reply.
+	done, missed atomic.Int64
+	// cluster is where it last connected, and reason why the broker last closed its connection.
+	cluster, reason atomic.Value
+	stop            context.CancelFunc
+}
+
+// behaviour runs until its channel fails.
+type behaviour func(ctx context.Context, a *plainApp, channel *amqp.Channel)
+
+type wholeScene struct {
+	*mesh
+	from    *tenant
+	running sync.WaitGroup
+}
+
+// start runs an application that dials a cluster, or the Service of class a if cluster is "".
+func (s *wholeScene) start(name, cluster string, run behaviour) *plainApp {
+	ctx, stop := context.WithCancel(s.t.Context())
+	a := &plainApp{stop: stop}
+	s.running.Go(func() {
+		for ; ctx.Err() == nil; sleep(ctx, 200*time.Millisecond) {
+			at := cluster
+			if at == "" {
+				if at = s.resolve(ctx, s.from.vhost, "a"); at == "" {
+					at = source // until the class has its Service
+				}
+			}
+			connection, err := amqp.DialConfig((&relayScene{mesh: s.mesh}).address(at, s.from),
+				amqp.Config{Heartbeat: time.Minute, Properties: amqp.Table{"connection_name": name}})
+			if err != nil {
+				continue
+			}
+			a.cluster.Store(at)
+			closed := connection.NotifyClose(make(chan *amqp.Error, 1))
+			release := context.AfterFunc(ctx, func() { _ = connection.Close() })
+			if channel, err := connection.Channel(); err == nil {
+				run(ctx, a, channel)
+			}
+			release()
+			_ = connection.Close()
+			if why := <-closed; why != nil {
+				a.reason.Store(why.Reason)
+			}
+		}
+	})
+	return a
+}
+
+func polling(ctx context.Context, a *plainApp, channel *amqp.Channel) {
+	for {
+		switch _, got, err := channel.Get("a.polled", true); {
+		case err != nil:
+			return
+		case got:
+			a.done.Add(1)
+		default:
+			sleep(ctx, 500*time.Millisecond)
+		}
+	}
+}
+
+func consumingExclusively(_ context.Context, a *plainApp, channel *amqp.Channel) {
+	if deliveries, err := channel.Consume("a.exclusive", "", true, true, false, false, nil); err == nil {
+		for range deliveries {
+			a.done.Add(1)
+		}
+	}
+}
+
+func serving(_ context.Context, _ *plainApp, channel *amqp.Channel) {
+	if deliveries, err := channel.Consume("a.rpc", "", true, false, false, false, nil); err == nil {
+		for d := range deliveries {
+			_ = channel.Publish("", d.ReplyTo, false, false, amqp.Publishing{})
+		}
+	}
+}
+
+func publishing(ctx context.Context, _ *plainApp, channel *amqp.Channel) {
+	for sleep(ctx, 500*time.Millisecond) && channel.Publish("ev", "stays", false, false, amqp.Publishing{}) == nil {
+	}
+}
+
+// calling waits for replies in a queue, which is a new exclusive one for "".
+func calling(replyTo string) behaviour {
+	return func(ctx context.Context, a *plainApp, channel *amqp.Channel) {
+		queue := amqp.Queue{Name: replyTo}
+		if replyTo == "" {
+			queue, _ = channel.QueueDeclare("", false, true, true, false, nil)
+		}
+		replies, err := channel.Consume(queue.Name, "", true, false, false, false, nil)
+		for err == nil && sleep(ctx, 300*time.Millisecond) && channel.Publish("", "a.rpc", false, false, amqp.Publishing{ReplyTo: queue.Name}) == nil {
+			select {
+			case _, open := <-replies:
+				if open {
+					a.done.Add(1)
+				}
+			case <-time.After(4 * time.Second):
+				a.missed.Add(1)
+			}
+		}
+	}
+}
+
+const directReplyTo = "amq.rabbitmq.reply-to"
+
+func (s *wholeScene) awaitCondition(condition string, is metav1.ConditionStatus, reason string, names ...string) {
+	s.t.Helper()
+	s.await(fmt.Sprint(condition, " is ", is, " with ", reason, names), func(now *v1alpha1.ClusterSplitStatus) bool {
+		c := meta.FindStatusCondition(now.Conditions, condition)
+		return c != nil && c.Status == is && c.Reason == reason &&
+			!slices.ContainsFunc(names, func(name string) bool { return !strings.Contains(c.Message, name) })
+	})
+}
+
+// reports waits until a cluster tells the applications apart.
+func (s *wholeScene) reports(cluster string, holds func(map[string]broker.ClientConnection) bool) {
+	s.t.Helper()
+	api := admin(s.t, s.brokers[cluster])
+	until(s.t, cluster+" reports what its clients do", func() bool {
+		all, err := api.Clients(s.t.Context(), true)
+		named := map[string]broker.ClientConnection{}
+		for _, c := range all.ByVHost[s.from.vhost] {
+			named[c.ClientName] = c
+		}
+		return err == nil && holds(named)
+	})
+}
+
+func tellsApart(all map[string]broker.ClientConnection) bool {
+	direct, publisher := all["direct"].DirectReplies, all["publisher"].DirectReplies
+	return all["poller"].Polls > 0 && all["publisher"].Unconfirmed && direct != nil && *direct && publisher != nil && !*publisher
+}
+
+// work checks that the applications of the class are on a cluster, and get all that is sent to them from the other one.
+func (s *wholeScene) work(apps map[string]*plainApp, cluster, other string) {
+	s.t.Helper()
+	before, missed := map[string]int64{}, map[string]int64{}
+	for name, a := range apps {
+		until(s.t, name+" is on "+cluster, func() bool { return a.cluster.Load() == cluster })
+		if reason := fmt.Sprint(a.reason.Load()); !strings.Contains(reason, "Warren") || !strings.Contains(reason, "ClusterSplit whole/split") {
+			s.t.Errorf("%s was closed with %q", name, reason)
+		}
+		before[name], missed[name] = a.done.Load(), a.missed.Load()
+	}
+	s.on(other, s.from).send(slices.Concat(letters(20, "ev", "a.polled", ""), letters(20, "ev", "a.exclusive", "")))
+	for _, name := range []string{"poller", "exclusive", "caller", "direct"} {
+		a := apps[name]
+		until(s.t, name+" has 20 more messages", func() bool { return a.done.Load() >= before[name]+20 })
+		if a.missed.Load() > missed[name] {
+			s.t.Errorf("%s has unanswered calls on %s", name, cluster)
+		}
+		s.t.Logf("%s on %s: %d received, %d calls unanswered in all", name, cluster, a.done.Load(), a.missed.Load())
+	}
+}
+
+// All applications have the same user and address. They move from 3.10 to 4.3 and back.
+func TestApplicationsMoveWhole(t *testing.T) {
+	s := &wholeScene{mesh: newMesh(t, "whole", "3.10.8", nil,
+		v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, QueueType: v1alpha1.SplitToClassic})}
+	t.Cleanup(s.running.Wait)
+	s.from = newTenant(t, s.brokers[source], "whole")
+	must(t, s.from.api.PermitAll(t.Context(), s.brokers[source].Username, s.from.vhost))
+	s.from.exchange("ev", "direct", nil)
+	for _, name := range []string{"stays", "a.polled", "a.exclusive", "a.rpc"} {
+		s.from.queue(name, nil, "ev", name)
+	}
+	apps := map[string]*plainApp{}
+	for name, run := range map[string]behaviour{
+		"poller": polling, "exclusive": consumingExclusively, "server": serving, "caller": calling(""), "direct": calling(directReplyTo),
+	} {
+		apps[name] = s.start(name, "", run)
+	}
+	publisher := s.start("publisher", source, publishing)
+	s.reports(source, tellsApart)
+
+	s.apply()
+	s.awaitCondition(v1alpha1.ConditionExecutable, metav1.ConditionFalse, v1alpha1.ReasonInTheWay,
+		string(split.CallersSeparated), "caller (user whole", "direct (user whole", "a.rpc, which server (user whole")
+	s.edit(func(o *v1alpha1.ClusterSplit) { o.Spec.Classes[0].Service = true })
+	s.approve()
+	s.awaitTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionReady, v1alpha1.ConditionCallersColocated)
+	s.work(apps, "a", source)
+	if reason := publisher.reason.Load(); reason != nil {
+		t.Errorf("the publisher of another application was closed: %s", reason)
+	}
+
+	strays := []*plainApp{s.start("stray poller", source, polling), s.start("stray caller", source, calling(""))}
+	s.awaitCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonRelaysDegraded, "a.polled", "stray poller")
+	strays[0].stop()
+	s.awaitCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonCallersSeparated, "stray caller", "a.rpc", "server")
+	strays[1].stop()
+
+	publisher = s.start("publisher", "a", publishing)
+	s.reports("a", tellsApart)
+	publisher.stop()
+	s.edit(func(o *v1alpha1.ClusterSplit) { o.Spec.Classes[0].RollBack = true })
+	(&relayScene{mesh: s.mesh}).settles("a:Source")
+	s.work(apps, source, "a")
+	for _, a := range apps {
+		a.stop()
+	}
+	s.details()
+}
+
+// details switches to rates_mode detailed, in which a broker reports the exchanges and queues of a channel.
+func (s *wholeScene) details() {
+	for cluster, b := range s.brokers {
+		_, err := b.Run("rabbitmqctl", "eval", "application:set_env(rabbitmq_management_agent, rates_mode, detailed), "+
+			"application:set_env(rabbitmq_management, rates_mode, detailed), "+
+			"[application:stop(A) || A <- [rabbitmq_management, rabbitmq_management_agent]], "+
+			"[ok = application:start(A) || A <- [rabbitmq_management_agent, rabbitmq_management]].")
+		must(s.t, err)
+		s.start("poller", cluster, polling)
+		s.start("publisher", cluster, publishing)
+		s.reports(cluster, func(all map[string]broker.ClientConnection) bool {
+			poller, publisher := all["poller"], all["publisher"]
+			return poller.Detailed && slices.Equal(poller.Polled, []string{"a.polled"}) && slices.Equal(publisher.Exchanges, []string{"ev"})
+		})
+	}
+}
