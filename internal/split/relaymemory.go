@@ -6,13 +6,14 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 )
 
-// The resident memory of an idle relay's parts, which is what counts towards the memory alarm. make bench-migration checks their sum.
+// The resident memory of an idle relay's parts, which is what counts towards the memory alarm. It includes what the broker needs to
+// list them. make bench-migration checks their sum.
 const (
 	// queueBytes is one replica of the relay.
-	queueBytes = 110 << 10
+	queueBytes = 170 << 10
 	// shovelBytes is on the cluster that runs the link, and connectionBytes on the other one.
-	shovelBytes     = 210 << 10
-	connectionBytes = 130 << 10
+	shovelBytes     = 340 << 10
+	connectionBytes = 300 << 10
 )
 
 // reservePercent of a node's memory limit is not spent on links, since its applications' use varies.

@@ -22,15 +22,16 @@ func TestThePlanChecksTheMemoryOfTheSource(t *testing.T) {
 		change           func(*Input)
 		blocked, unknown bool
 	}{
-		"enough":                     {nodes: []broker.Node{roomy}},
-		"no headroom":                {nodes: []broker.Node{tight}, blocked: true},
-		"spread over two nodes":      {nodes: []broker.Node{tight, tight}},
-		"the fullest node counts":    {nodes: []broker.Node{roomy, nodeWith(0)}, blocked: true},
-		"a stopped node takes none":  {nodes: []broker.Node{tight, {}}, blocked: true},
-		"not reported":               {nodes: []broker.Node{roomy, {Running: true}}, unknown: true},
-		"its relays exist":           {nodes: []broker.Node{nodeWith(0)}, change: func(in *Input) { in.Relayed = true }},
-		"approved":                   {nodes: []broker.Node{nodeWith(0)}, change: func(in *Input) { in.Accepted = map[Object]bool{} }},
-		"rolling back its migration": {nodes: []broker.Node{nodeWith(0)}, change: func(in *Input) { in.Begun = map[Object]bool{{"/", "worker.a"}: true} }},
+		"enough":                    {nodes: []broker.Node{roomy}},
+		"no headroom":               {nodes: []broker.Node{tight}, blocked: true},
+		"spread over two nodes":     {nodes: []broker.Node{tight, tight}},
+		"the fullest node counts":   {nodes: []broker.Node{roomy, nodeWith(0)}, blocked: true},
+		"a stopped node takes none": {nodes: []broker.Node{tight, {}}, blocked: true},
+		"not reported":              {nodes: []broker.Node{roomy, {Running: true}}, unknown: true},
+		"its relays exist":          {nodes: []broker.Node{nodeWith(0)}, change: func(in *Input) { in.Relayed = true }},
+		"approved":                  {nodes: []broker.Node{nodeWith(0)}, change: func(in *Input) { in.Accepted = map[Object]bool{} }},
+		"rolling back its migration": {nodes: []broker.Node{nodeWith(0)},
+			change: func(in *Input) { in.Begun = map[Object]bool{{"/", "worker.a"}: true} }},
 	} {
 		in := crossing(t, definitions.Document{})
 		in.Options.Relays, in.Source.Live, in.Source.Nodes = RelaysAlways, true, c.nodes

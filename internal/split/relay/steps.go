@@ -10,7 +10,7 @@ import (
 const (
 	// linksPerStep is how many links one decision adds. The next one sees what they did to the memory of the clusters.
 	linksPerStep = 250
-	// linkBytes is what a step allows for each end of a link. It is several times the usual cost, since nodes report their memory late.
+	// linkBytes is what a step allows for each end of a link. It is at least twice the usual cost, since nodes report their memory late.
 	linkBytes = 1 << 20
 )
 
