@@ -22,19 +22,23 @@ type options struct {
 	moved          int
 	many           int
 	relays, probes int
+	few            int
 	onlyRelays     bool
+	loopback       bool
 	poll, patience time.Duration
 }
 
 func main() {
 	var o options
 	flag.StringVar(&o.out, "out", "out/bench/bench-migration.json", "file for the figures")
-	flag.IntVar(&o.rounds, "rounds", 3, "backlogs that are moved by Warren, and as many by a bare shovel; 0 for none")
+	flag.IntVar(&o.rounds, "rounds", 3, "backlogs for Warren, and as many for a bare shovel; three times as many for a relay; 0 for none")
 	flag.IntVar(&o.messages, "messages", 100_000, "messages of a backlog")
 	flag.IntVar(&o.size, "size", 256, "bytes of a message")
 	flag.IntVar(&o.moved, "queues", 20, "empty queues that are moved from a real broker to another, to count requests; 0 for none")
 	flag.IntVar(&o.many, "many", 10_000, "queues of a fake broker that are in migrations, for memory; 0 for none")
-	flag.IntVar(&o.relays, "relays", 1000, "idle relays on real brokers, for memory; 0 for none")
+	flag.IntVar(&o.relays, "relays", 1000, "idle relays on real brokers, for memory, time and requests; 0 for none")
+	flag.IntVar(&o.few, "few-relays", 100, "idle relays of a smaller split, for requests; 0 for none")
+	flag.BoolVar(&o.loopback, "loopback", false, "connect links over loopback, whose MTU makes RabbitMQ 3.10 allocate large buffers")
 	flag.IntVar(&o.probes, "probes", 1000, "single messages through a relay, and as many without, for latency; 0 for none")
 	flag.BoolVar(&o.onlyRelays, "only-relays", false, "measure relays, and no QueueMigrations")
 	flag.DurationVar(&o.poll, "poll", 30*time.Second, "Warren's --poll-interval")
@@ -50,13 +54,8 @@ func run(ctx context.Context, o options) (err error) {
 	}
 	l := &lab{options: o, Lab: at}
 	defer func() { err = errors.Join(err, l.report.Write(os.Stdout, o.out), at.Close()) }()
-	if o.rounds > 0 || o.relays > 0 || o.probes > 0 {
-		if err := l.relayed(ctx); err != nil {
-			return err
-		}
-	}
-	if o.onlyRelays {
-		return nil
+	if err := l.relayScenes(ctx); err != nil || o.onlyRelays {
+		return err
 	}
 	if o.rounds > 0 || o.moved > 0 {
 		if err := l.realBrokers(ctx); err != nil {

@@ -45,13 +45,15 @@ type pair struct {
 	*lab
 	old, now end
 	operator *operator.Operator
-	// part ends the names of figures that both parts of the benchmark have.
-	part string
+	// namespace has its objects, and names its brokers.
+	namespace string
+	// cabled: the broker of 3.10 is behind a network interface with an MTU of 1,500, as a pod is.
+	cabled bool
 }
 
 // realBrokers measures how fast a backlog moves, and what Warren asks for.
 func (l *lab) realBrokers(ctx context.Context) (err error) {
-	p := &pair{lab: l}
+	p := &pair{lab: l, namespace: namespace}
 	defer func() { err = errors.Join(err, p.stop()) }()
 	if err := p.start(); err != nil {
 		return err
@@ -64,7 +66,7 @@ func (l *lab) realBrokers(ctx context.Context) (err error) {
 	}
 	defer p.operator.Stop()
 	if l.rounds > 0 {
-		err = p.compare(ctx, "Warren", p.warren, "nobody consumes, which Warren believes after 15 s")
+		err = p.compare(ctx)
 	}
 	if err == nil && l.moved > 0 {
 		err = p.count(ctx)
@@ -78,7 +80,11 @@ func (l *lab) realBrokers(ctx context.Context) (err error) {
 // start both brokers. stop is to be called also when it fails.
 func (p *pair) start() (err error) {
 	for version, into := range map[string]*end{"3.10.8": &p.old, "4.3.6": &p.now} {
-		if into.Broker, err = brokers.Start(version, namespace+"-"+strings.ReplaceAll(version, ".", "-")); err != nil {
+		var arguments []string
+		if p.cabled && into == &p.old {
+			arguments = []string{"--link-rate", "10gbit"}
+		}
+		if into.Broker, err = brokers.Start(version, p.namespace+"-"+strings.ReplaceAll(version, ".", "-"), arguments...); err != nil {
 			return err
 		}
 		if into.api, err = management.NewConnector(management.Options{CallTimeout: time.Minute}).Connect(into.Target()); err != nil {
@@ -100,9 +106,8 @@ func (p *pair) stop() (err error) {
 // mover begins to move the backlog of a vhost; done ends what it began.
 type mover func(ctx context.Context, vhost string) (done func() error, err error)
 
-// compare a mover of Warren with a bare shovel, in turns that change places, after a smaller one that is not counted. delay explains
-// the time until its first message.
-func (p *pair) compare(ctx context.Context, who string, ours mover, delay string) error {
+// compare a QueueMigration with a bare shovel, in turns that change places, after a smaller one that is not counted.
+func (p *pair) compare(ctx context.Context) error {
 	if _, _, err := p.round(ctx, "warm-up", p.messages/10, p.bare); err != nil {
 		return err
 	}
@@ -115,7 +120,7 @@ func (p *pair) compare(ctx context.Context, who string, ours mover, delay string
 		for _, name := range names {
 			by := p.bare
 			if name == "warren" {
-				by = ours
+				by = p.warren
 			}
 			rate, first, err := p.round(ctx, fmt.Sprintf("%s-%d", name, i+1), p.messages, by)
 			if err != nil {
@@ -128,10 +133,10 @@ func (p *pair) compare(ctx context.Context, who string, ours mover, delay string
 		ratios = append(ratios, rates["warren"][i]/rates["bare"][i])
 	}
 	what := fmt.Sprintf("median of %d, %d messages of %d bytes from a classic queue of 3.10.8 to a quorum queue of 4.3.6", p.rounds, p.messages, p.size)
-	p.report.AddSeries("backlog moved by "+who, rates["warren"], "messages/s", figures.Goal{}, what)
-	p.report.AddSeries("backlog moved by a bare shovel"+p.part, rates["bare"], "messages/s", figures.Goal{}, what)
-	p.report.AddSeries(who+" by the bare shovel", ratios, "x", figures.AtLeast(0.9), fmt.Sprintf("from the first message to the last, in turns on the same brokers: %.2f", ratios))
-	p.report.AddSeries("apply -> first message at the target"+p.part, begin, "s", figures.Goal{}, delay)
+	p.report.AddSeries("backlog moved by Warren", rates["warren"], "messages/s", figures.Goal{}, what)
+	p.report.AddSeries("backlog moved by a bare shovel", rates["bare"], "messages/s", figures.Goal{}, what)
+	p.report.AddSeries("Warren by the bare shovel", ratios, "x", figures.AtLeast(0.9), fmt.Sprintf("from the first message to the last, in turns on the same brokers: %.2f", ratios))
+	p.report.AddSeries("apply -> first message at the target", begin, "s", figures.Goal{}, "nobody consumes, which Warren believes after 15 s")
 	return nil
 }
 

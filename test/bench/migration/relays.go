@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -21,15 +20,23 @@ import (
 	"github.com/warren-mq/warren/test/operator"
 )
 
-const (
-	relayNamespace = "bench-relays"
-	// relayClass is the one class of each ClusterSplit, and its target.
-	relayClass = "worker"
-)
+// relayClass is the one class of each ClusterSplit, and its target.
+const relayClass = "worker"
 
-// relayed measures relays that the operator creates for ClusterSplits. The broker of 4.3 answers for a WorkloadCluster.
-func (l *lab) relayed(ctx context.Context) (err error) {
-	p := &pair{lab: l, part: " (relays)"}
+// relayScenes measures the speed of one relay, and then the cost of many on new brokers, whose memory no earlier scene has used.
+func (l *lab) relayScenes(ctx context.Context) (err error) {
+	if l.rounds > 0 || l.probes > 0 || l.few > 0 {
+		err = l.relayed(ctx, "bench-relays", (*pair).measureRelays)
+	}
+	if err == nil && l.relays > 0 {
+		err = l.relayed(ctx, "bench-relays-many", (*pair).manyRelays)
+	}
+	return err
+}
+
+// relayed runs a scene with relays that the operator creates for ClusterSplits. The broker of 4.3 answers for a WorkloadCluster.
+func (l *lab) relayed(ctx context.Context, relayNamespace string, scene func(*pair, context.Context) error) (err error) {
+	p := &pair{lab: l, namespace: relayNamespace, cabled: !l.loopback}
 	defer func() { err = errors.Join(err, p.stop()) }()
 	if err := p.start(); err != nil {
 		return err
@@ -58,36 +65,50 @@ func (l *lab) relayed(ctx context.Context) (err error) {
 		return err
 	}
 	defer p.operator.Stop()
-	if err := p.measureRelays(ctx); err != nil {
+	if err := scene(p, ctx); err != nil {
 		return fmt.Errorf("%w\n%s", err, p.operator.LogEnd())
 	}
 	return nil
 }
 
 func (p *pair) measureRelays(ctx context.Context) (err error) {
-	if p.probes > 0 {
-		err = p.latency(ctx)
+	if p.probes > 0 || p.rounds > 0 {
+		err = p.oneRelay(ctx)
 	}
-	if err == nil && p.rounds > 0 {
-		err = p.compare(ctx, "a relay", p.relay, "planning, approval and cutover")
-	}
-	if err == nil && p.relays > 0 {
-		err = p.relayMemory(ctx)
+	if err == nil && p.few > 0 {
+		err = p.fewRelays(ctx)
 	}
 	return err
 }
 
-// relay is the mover whose cutover turns the source's queue into a relay.
-func (p *pair) relay(ctx context.Context, vhost string) (done func() error, err error) {
+// oneRelay measures the latency and the rate of the relay that a cutover leaves on the source.
+func (p *pair) oneRelay(ctx context.Context) error {
+	const vhost = "relayed"
+	if err := p.prepare(ctx, vhost, backlog); err != nil {
+		return err
+	}
 	s, err := p.split(ctx, vhost, false)
-	return func() error { return p.endSplit(ctx, s) }, err
+	if err == nil {
+		err = p.await(ctx, s, v1alpha1.ConditionMoved)
+	}
+	if err == nil && p.probes > 0 {
+		err = p.latency(ctx, vhost)
+	}
+	if err == nil && p.rounds > 0 {
+		err = p.rate(ctx, vhost)
+	}
+	if err != nil {
+		return err
+	}
+	return errors.Join(p.endSplit(ctx, s), p.old.api.DeleteVHost(ctx, vhost), p.now.api.DeleteVHost(ctx, vhost))
 }
 
 // split creates and approves a ClusterSplit of one vhost. With stay its class is not cut over, so that the relays are on the target.
 func (p *pair) split(ctx context.Context, vhost string, stay bool) (*v1alpha1.ClusterSplit, error) {
-	s := &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Namespace: relayNamespace, Name: vhost}, Spec: v1alpha1.ClusterSplitSpec{
-		Source:    v1alpha1.SplitSource{ConnectionSecretRef: &v1alpha1.LocalSecretReference{Name: oldSecret}},
-		Migration: v1alpha1.SplitMigration{Quiet: metav1.Duration{Duration: 15 * time.Second}},
+	s := &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Namespace: p.namespace, Name: vhost}, Spec: v1alpha1.ClusterSplitSpec{
+		Source:           v1alpha1.SplitSource{ConnectionSecretRef: &v1alpha1.LocalSecretReference{Name: oldSecret}},
+		UnassignedQueues: v1alpha1.UnassignedLeave,
+		Migration:        v1alpha1.SplitMigration{Quiet: metav1.Duration{Duration: 15 * time.Second}},
 		Classes: []v1alpha1.SplitClass{{
 			Name: relayClass, Queues: []string{".*"}, VHosts: []string{vhost}, RelayEverywhere: true, RollBack: stay, ClientsDeclareQuorum: true,
 			Target: v1alpha1.SplitTarget{ClusterRef: &v1alpha1.PolicyClusterReference{Name: relayClass}},
@@ -128,18 +149,7 @@ func (p *pair) endSplit(ctx context.Context, s *v1alpha1.ClusterSplit) error {
 }
 
 // latency of single messages to a consumer on the target, published in turns there and on the source.
-func (p *pair) latency(ctx context.Context) error {
-	const vhost = "latency"
-	if err := p.prepare(ctx, vhost, backlog); err != nil {
-		return err
-	}
-	s, err := p.split(ctx, vhost, false)
-	if err != nil {
-		return err
-	}
-	if err := p.await(ctx, s, v1alpha1.ConditionMoved); err != nil {
-		return err
-	}
+func (p *pair) latency(ctx context.Context, vhost string) error {
 	direct, relayed, err := p.probe(ctx, vhost)
 	if err != nil {
 		return err
@@ -150,7 +160,7 @@ func (p *pair) latency(ctx context.Context) error {
 			"%.2f ms against %.2f ms from publish to delivery; %d persistent messages each, one at a time, to a quorum queue of 4.3.6",
 			at(relayed), at(direct), p.probes))
 	}
-	return errors.Join(p.endSplit(ctx, s), p.old.api.DeleteVHost(ctx, vhost), p.now.api.DeleteVHost(ctx, vhost))
+	return nil
 }
 
 // probe returns milliseconds, without those of a warm-up.
@@ -190,57 +200,4 @@ func (p *pair) probe(ctx context.Context, vhost string) (direct, relayed figures
 		took[i%2] = append(took[i%2], time.Since(began).Seconds()*1000)
 	}
 	return took[0][warmUp:], took[1][warmUp:], nil
-}
-
-// relayMemory is what idle relays add to both brokers: on the target a quorum queue and a shovel, on the source a connection and an inlet.
-func (p *pair) relayMemory(ctx context.Context) error {
-	const vhost = "many"
-	queues := make([]string, p.relays)
-	for i := range queues {
-		queues[i] = fmt.Sprintf("queue-%05d", i)
-	}
-	if err := p.prepare(ctx, vhost, queues...); err != nil {
-		return err
-	}
-	before, err := p.allocated()
-	if err != nil {
-		return err
-	}
-	began := time.Now()
-	s, err := p.split(ctx, vhost, true)
-	if err != nil {
-		return err
-	}
-	err = p.pollSplit(ctx, s, "running all links", func(error) bool { return s.Status.Relays != nil && int(s.Status.Relays.Running) == p.relays })
-	if err != nil {
-		return err
-	}
-	took := time.Since(began)
-	after, err := p.allocated()
-	if err != nil {
-		return err
-	}
-	source, target := after[0]-before[0], after[1]-before[1]
-	p.report.Add(fmt.Sprintf("broker memory of %d relays", p.relays), source+target, "MiB", figures.Goal{}, fmt.Sprintf(
-		"allocated by Erlang, after garbage collection: %.0f MiB for quorum relays and shovels on 4.3.6, %.0f MiB for connections and inlets on 3.10.8",
-		target, source))
-	p.report.Add(fmt.Sprintf("operator memory with %d relays", p.relays), p.operator.PeakMemory(), "MiB", figures.AtMost(mostMemory), "resident, the whole program, at the most")
-	p.report.Add(fmt.Sprintf("apply -> %d links run", p.relays), took.Seconds(), "s", figures.Goal{}, "including their queues on the target")
-	return nil
-}
-
-// allocated memory of the source and the target in MiB. Garbage of earlier scenes is collected first.
-func (p *pair) allocated() (out [2]float64, err error) {
-	for i, e := range []end{p.old, p.now} {
-		text, err := e.Run("rabbitmqctl", "-q", "eval", "[erlang:garbage_collect(P) || P <- processes()], erlang:memory(total).")
-		if err != nil {
-			return out, err
-		}
-		total, err := strconv.ParseFloat(strings.TrimSpace(string(text)), 64)
-		if err != nil {
-			return out, err
-		}
-		out[i] = total / (1 << 20)
-	}
-	return out, nil
 }
