@@ -46,22 +46,36 @@ func TestSeparations(t *testing.T) {
 		code    Code
 		example string
 	}{
-		"a caller of another class": {anchored, CallersSeparated,
+		"a caller of another class": {
+			anchored, CallersSeparated,
 			"caller (user app at 10.0.0.1) on runtime calls worker.rpc, which server (user app at 10.0.0.1) serves on worker"},
-		"a replica of the caller is not its server": {func(s *clientScene) { anchored(s); s.busy("replica", "runtime.a") }, CallersSeparated, ""},
-		"direct reply-to without a Service":         {func(s *clientScene) { s.connect(direct) }, CallersSeparated, "calls worker.rpc"},
-		"direct reply-to with a Service":            {func(s *clientScene) { s.connect(direct); s.Classes[1].Service = true }, CallersMustFollow, ""},
-		"a possible server in the caller's class":   {func(s *clientScene) { anchored(s); s.busy("b", "runtime.b") }, CallersMustFollow, "probably"},
-		"an override":                            {func(s *clientScene) { anchored(s); s.Classes[1].SeparatesCallers = true }, SeparationAllowed, ""},
-		"an approved plan":                       {func(s *clientScene) { anchored(s); s.Accepted = map[Object]bool{} }, SeparationAllowed, ""},
-		"a caller of the same class":             {arrange: func(s *clientScene) { s.busy("caller", "worker.jobs", "replies") }},
-		"a publisher":                            {arrange: func(s *clientScene) { s.connect(broker.ClientConnection{Name: "p", Published: 9}) }},
-		"a reply queue without replies":          {arrange: func(s *clientScene) { anchored(s); s.Source.Has.Queues[4].Published = nil }},
-		"a stream and a class on one connection": {func(s *clientScene) { s.busy("reader", "runtime.a", "log") }, StreamStaysBehind, "log (class runtime: reader"},
-		"a stream on a connection of its own":    {arrange: func(s *clientScene) { s.busy("reader", "log") }},
-		"a stream of a class with a Service": {func(s *clientScene) { s.Classes[0].Patterns, s.Classes[0].Service = []string{"^(runtime|log)"}, true },
+		"a replica of the caller is not its server": {
+			func(s *clientScene) { anchored(s); s.busy("replica", "runtime.a") }, CallersSeparated, ""},
+		"direct reply-to without a Service": {
+			func(s *clientScene) { s.connect(direct) }, CallersSeparated, "calls worker.rpc"},
+		"direct reply-to with a Service": {
+			func(s *clientScene) { s.connect(direct); s.Classes[1].Service = true }, CallersMustFollow, ""},
+		"a possible server in the caller's class": {
+			func(s *clientScene) { anchored(s); s.busy("b", "runtime.b") }, CallersMustFollow, "probably"},
+		"an override": {
+			func(s *clientScene) { anchored(s); s.Classes[1].SeparatesCallers = true }, SeparationAllowed, ""},
+		"an approved plan": {
+			func(s *clientScene) { anchored(s); s.Accepted = map[Object]bool{} }, SeparationAllowed, ""},
+		"a caller of the same class": {
+			arrange: func(s *clientScene) { s.busy("caller", "worker.jobs", "replies") }},
+		"a publisher": {
+			arrange: func(s *clientScene) { s.connect(broker.ClientConnection{Name: "p", Published: 9}) }},
+		"a reply queue without replies": {
+			arrange: func(s *clientScene) { anchored(s); s.Source.Has.Queues[4].Published = nil }},
+		"a stream and a class on one connection": {
+			func(s *clientScene) { s.busy("reader", "runtime.a", "log") }, StreamStaysBehind, "log (class runtime: reader"},
+		"a stream on a connection of its own": {
+			arrange: func(s *clientScene) { s.busy("reader", "log") }},
+		"a stream of a class with a Service": {
+			func(s *clientScene) { s.Classes[0].Patterns, s.Classes[0].Service = []string{"^(runtime|log)"}, true },
 			StreamStaysBehind, "matches the stream"},
-		"an override for streams": {func(s *clientScene) { s.busy("reader", "runtime.a", "log"); s.Classes[0].SeparatesStreams = true },
+		"an override for streams": {
+			func(s *clientScene) { s.busy("reader", "runtime.a", "log"); s.Classes[0].SeparatesStreams = true },
 			SeparationAllowed, ""},
 	} {
 		s := newClientScene(t)
@@ -87,12 +101,14 @@ func TestAPlanListsApplications(t *testing.T) {
 	s.busy("server", "worker.rpc")
 	s.busy("caller", "replies")
 	s.connect(broker.ClientConnection{Name: "poller", Polls: 9})
-	s.connect(broker.ClientConnection{Name: "publisher", Published: 9, DirectReplies: new(false), Detailed: true, Exchanges: []string{"ev"}})
+	s.connect(broker.ClientConnection{Name: "publisher", Published: 9, DirectReplies: new(false),
+		Detailed: true, Exchanges: []string{"ev"}})
 	s.Source.Clients.ByVHost["/"] = append(s.Source.Clients.ByVHost["/"], broker.ClientConnection{Name: "mqtt", User: "sensor"})
 	var got []string
 	for _, a := range Make(s.Input).Applications.List {
 		text, _ := json.Marshal([]Activity{a.Consumes, a.Polls, a.PublishesTo, a.Calls})
-		got = append(got, fmt.Sprint(a.Name, " ", strings.NewReplacer(`"does":`, "", `"names":`, "", `"`, "").Replace(string(text)), a.Afterwards, a.Anywhere))
+		short := strings.NewReplacer(`"does":`, "", `"names":`, "", `"`, "").Replace(string(text))
+		got = append(got, fmt.Sprint(a.Name, " ", short, a.Afterwards, a.Anywhere))
 	}
 	if want := []string{
 		"caller [{true,[replies]},{false},{true},{true,[worker.rpc],inferred:true}][worker] false",

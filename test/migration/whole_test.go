@@ -114,7 +114,8 @@ func calling(replyTo string) behaviour {
 			queue, _ = channel.QueueDeclare("", false, true, true, false, nil)
 		}
 		replies, err := channel.Consume(queue.Name, "", true, false, false, false, nil)
-		for err == nil && sleep(ctx, 300*time.Millisecond) && channel.Publish("", "a.rpc", false, false, amqp.Publishing{ReplyTo: queue.Name}) == nil {
+		request := amqp.Publishing{ReplyTo: queue.Name}
+		for err == nil && sleep(ctx, 300*time.Millisecond) && channel.Publish("", "a.rpc", false, false, request) == nil {
 			select {
 			case _, open := <-replies:
 				if open {
@@ -163,7 +164,8 @@ func (s *wholeScene) work(apps map[string]*plainApp, cluster, other string) {
 	before, missed := map[string]int64{}, map[string]int64{}
 	for name, a := range apps {
 		until(s.t, name+" is on "+cluster, func() bool { return a.cluster.Load() == cluster })
-		if reason := fmt.Sprint(a.reason.Load()); !strings.Contains(reason, "Warren") || !strings.Contains(reason, "ClusterSplit whole/split") {
+		reason := fmt.Sprint(a.reason.Load())
+		if !strings.Contains(reason, "Warren") || !strings.Contains(reason, "ClusterSplit whole/split") {
 			s.t.Errorf("%s was closed with %q", name, reason)
 		}
 		before[name], missed[name] = a.done.Load(), a.missed.Load()

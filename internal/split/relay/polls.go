@@ -56,7 +56,7 @@ func (v *vhost) isPolled(q *queue, s *site) bool {
 func (s *site) poller(queue string) string {
 	switch all := s.pollers(queue); len(all) {
 	case 0:
-		return "a client that does not stay connected"
+		return "a client that has disconnected since"
 	case 1:
 		return all[0].Describe()
 	default:

@@ -39,7 +39,8 @@ func applicationsOf(p *split.Plan, rows, names int) *applicationsView {
 	for _, a := range shown {
 		row := applicationRow{Name: or(a.Name, "-"), User: or(a.User, unknown), Address: or(a.Address, unknown), VHost: a.VHost,
 			Connections: a.Connections, Consumes: activity(a.Consumes, names), Polls: activity(a.Polls, names),
-			PublishesTo: activity(a.PublishesTo, names), Calls: activity(a.Calls, names), Afterwards: or(strings.Join(a.Afterwards, ", "), unknown)}
+			PublishesTo: activity(a.PublishesTo, names), Calls: activity(a.Calls, names),
+			Afterwards: or(strings.Join(a.Afterwards, ", "), unknown)}
 		if a.Anywhere {
 			row.Afterwards = "any cluster"
 		}
@@ -86,7 +87,8 @@ func applications(out io.Writer, p *split.Plan) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "\nAPPLICATION\tUSER\tADDRESS\tVHOST\tCONNECTIONS\tCONSUMES\tPOLLS\tPUBLISHES TO\tCALLS\tAFTERWARDS")
 	for _, r := range v.Rows {
-		for _, cell := range []string{r.Name, r.User, r.Address, r.VHost, fmt.Sprint(r.Connections), r.Consumes, r.Polls, r.PublishesTo, r.Calls} {
+		cells := []string{r.Name, r.User, r.Address, r.VHost, fmt.Sprint(r.Connections), r.Consumes, r.Polls, r.PublishesTo, r.Calls}
+		for _, cell := range cells {
 			fmt.Fprint(w, printable.Line(cell), "\t")
 		}
 		fmt.Fprintln(w, printable.Line(r.Afterwards))

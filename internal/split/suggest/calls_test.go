@@ -20,7 +20,8 @@ func TestACallerAndItsServerShareAClass(t *testing.T) {
 		{Name: "mail", Counted: true, Delivered: 9000, Published: 9000},
 	}}}
 	s, err := Make(*in)
-	if err != nil || len(s.Classes) != 2 || s.Classes[1].Name != "mail" || !slices.Contains(s.Classes[0].Reasons, "an RPC caller and its server") {
+	if err != nil || len(s.Classes) != 2 || s.Classes[1].Name != "mail" ||
+		!slices.Contains(s.Classes[0].Reasons, "an RPC caller and its server") {
 		t.Errorf("got %+v, %v", s, err)
 	}
 }
