@@ -22,6 +22,8 @@ import (
 type member struct {
 	reconciler.End
 	seen *relay.Cluster
+	// unknownPlugins: a node does not report them, as in its first seconds. The shovels and upstreams of the cluster then show them.
+	unknownPlugins bool
 	// trusts is how its nodes verify the other members, by key.
 	trusts map[string]link.Trust
 }
@@ -98,15 +100,17 @@ func (r *Reconciler) read(ctx context.Context, s *v1alpha1.ClusterSplit, plan *s
 	m.seen.Events = slices.Contains(has.Plugins, broker.EventPlugin)
 	m.seen.Shovelling = m.seen.Key != relay.Source || split.HasAll(has.Plugins, split.ShovelPlugins)
 	m.seen.Federation, m.seen.VHosts = split.HasAll(has.Plugins, split.FederationPlugins), map[string]*relay.VHost{}
+	m.unknownPlugins = has.Plugins == nil
 	return r.readContent(ctx, s, plan, m)
 }
 
 func (r *Reconciler) readContent(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, m *member) (err error) {
 	var shovels []broker.Shovel
-	if m.seen.Shovelling {
+	if m.seen.Shovelling || m.unknownPlugins {
 		if shovels, err = m.Shovels(ctx); err != nil {
 			return err
 		}
+		m.seen.Shovelling = m.seen.Shovelling || len(shovels) > 0
 	}
 	vhosts, err := m.VHosts(ctx)
 	for _, name := range relay.VHosts(plan) {
@@ -137,10 +141,11 @@ func (r *Reconciler) readVHost(ctx context.Context, s *v1alpha1.ClusterSplit, m 
 	if out.Consumers, err = m.Consumers(ctx, name); err != nil {
 		return nil, err
 	}
-	if m.seen.Federation {
+	if m.seen.Federation || m.unknownPlugins {
 		if out.Upstreams, err = m.Upstreams(ctx, name); err != nil {
 			return nil, err
 		}
+		m.seen.Federation = m.seen.Federation || len(out.Upstreams) > 0
 	}
 	if m.seen.Key == relay.Source {
 		if slices.ContainsFunc(s.Status.Classes, func(c v1alpha1.SplitClassStatus) bool { return c.Home == v1alpha1.HomeSource }) {

@@ -25,6 +25,8 @@ const (
 	BindExclusive ActionVerb = "BindExclusive"
 	// DropExchange deletes an exchange with its bindings.
 	DropExchange ActionVerb = "DropExchange"
+	// DropQueue deletes a queue with its messages.
+	DropQueue ActionVerb = "DropQueue"
 	// GrowQueue adds a member on a node to a quorum queue.
 	GrowQueue ActionVerb = "GrowQueue"
 	// SyncQueue copies what a mirrored queue holds to the mirrors that lack it.
@@ -84,6 +86,8 @@ func Send(ctx context.Context, api Client, a Action) error {
 		return UnlessGone(api.DeleteEmptyQueue(ctx, a.Queue.VHost, a.Queue.Name))
 	case DeleteExchange:
 		return UnlessGone(api.DeleteUnusedExchange(ctx, a.Exchange.VHost, a.Exchange.Name))
+	case DropQueue:
+		return UnlessGone(api.DeleteQueue(ctx, a.Queue.VHost, a.Queue.Name))
 	case DropExchange:
 		return UnlessGone(api.DropExchange(ctx, a.Exchange.VHost, a.Exchange.Name))
 	}
@@ -116,7 +120,7 @@ func Subject(a Action) string {
 		what = "operator policy"
 	case DeclareExchange, DeleteExchange, DropExchange:
 		what, name, vhost = "exchange", a.Exchange.Name, a.Exchange.VHost
-	case DeclareQueue, DeleteQueue:
+	case DeclareQueue, DeleteQueue, DropQueue:
 		what, name, vhost = "queue", a.Queue.Name, a.Queue.VHost
 	case GrowQueue:
 		what, name, vhost = "member on "+a.Node+" of queue", a.Queue.Name, a.Queue.VHost

@@ -92,7 +92,12 @@ func (v *vhost) serveRelayed() {
 func (v *vhost) withoutCallers(e *broker.Exchange, all []broker.Binding) []broker.Binding {
 	rest := slices.DeleteFunc(slices.Clone(all), func(b broker.Binding) bool {
 		pattern := ReplyPattern(e, b)
-		return pattern != "" && (pattern != EveryKey || v.feeds[e.Name] == 0)
+		if pattern == "" || (pattern == EveryKey && v.feeds[e.Name] != 0) {
+			return false
+		}
+		_, alternate := v.router.Alternate(e)
+		also := v.reachOf(e.Name, &b.RoutingKey) // only a message that matches no relay is forwarded
+		return !alternate && len(also.sure)+len(also.maybe) == 0
 	})
 	if len(rest) < len(all) {
 		v.find(RepliesForwarded, v.named(e.Name))

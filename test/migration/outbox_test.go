@@ -83,8 +83,11 @@ func TestAFullQueueThatDeadLettersIsNotFlooded(t *testing.T) {
 	m.awaitTrue(v1alpha1.ConditionRelaysHealthy)
 	from.policy("full", "stays", table{"max-length": int64(5), "overflow": "reject-publish-dlx", "dead-letter-exchange": "ev",
 		"dead-letter-routing-key": "a.dead"})
-	m.degraded("stays", "reject-publish-dlx")
+	m.await("the link of the queue has stopped", func(s *v1alpha1.ClusterSplitStatus) bool {
+		return s.Relays != nil && slices.ContainsFunc(s.Relays.Warnings, func(w string) bool { return strings.Contains(w, "reject-publish-dlx") })
+	})
 	to.send(letters(15, "ev", "stays", ""))
+	m.degraded("stays", "reject-publish-dlx")
 	until(t, "the queue is full", func() bool { return from.ready("stays") == 5 })
 	from.gets("stays", 15, "stays")
 	if dead := from.ready("a.dead") + to.ready("a.dead"); dead > 0 {

@@ -121,10 +121,14 @@ func (c *client) Upstreams(ctx context.Context, vhost string) (map[string]bool, 
 // PutUpstream implements broker.Linker.
 func (c *client) PutUpstream(ctx context.Context, u broker.Upstream) error {
 	api, result := c.write(ctx, call{op: fmt.Sprintf("put federation upstream %q in vhost %q", u.Name, u.VHost)})
-	return result(api.PutFederationUpstream(u.VHost, u.Name, rabbithole.FederationDefinition{
+	// By default a link that stops, as with its node, deletes its queue on the upstream with all messages.
+	return result(api.PutRuntimeParameter("federation-upstream", u.VHost, u.Name, struct {
+		rabbithole.FederationDefinition
+		Cleanup string `json:"resource-cleanup-mode"`
+	}{rabbithole.FederationDefinition{
 		Uri: u.URIs, Exchange: u.Exchange, Expires: 3_600_000,
 		MaxHops: 1, AckMode: "on-confirm", PrefetchCount: 200, ReconnectDelay: 1, TrustUserId: true,
-	}))
+	}, "never"}))
 }
 
 // DeleteUpstream implements broker.Linker.

@@ -142,7 +142,7 @@ func (v *vhost) dropQueue(q *queue, s *site) {
 	case v.droppable(q, s) && !linked && count(has.Consumers) == 0:
 		v.act(s, broker.Action{Verb: broker.DeleteQueue, Queue: *has, Why: whyRemoved})
 		v.deleted(s, q.Entry)
-	case q.Want == "" && count(has.Messages) > 0:
+	case q.Want == "" && count(has.Messages) > 0 && !v.expired(has):
 		v.problem("queue %s was deleted, but its copy on %s holds messages: declare the queue again, or delete the copy",
 			v.named(q.name), s.Cluster.Name)
 	case q.Want != "" && !v.droppable(q, s):

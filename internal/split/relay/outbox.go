@@ -80,15 +80,19 @@ func (v *vhost) usesOutbox(q *queue, s *site) bool {
 // checkOutbox reports a copy that needs an outbox now or after the cutover, on a cluster that cannot run its intake.
 func (v *vhost) checkOutbox(q *queue, s *site) {
 	there := s.queues[q.name]
-	if there == nil || s.Shovelling || split.NeedsOutbox(there) == "" || (q.class == nil && !q.relayed(s)) {
+	if there == nil || split.NeedsOutbox(there) == "" {
 		return
 	}
-	text := "the relay of " + v.named(q.name) + " on " + s.Cluster.Name + " can drop messages because of its " + split.NeedsOutbox(there) +
-		": enable " + strings.Join(split.ShovelPlugins, " and ") + " there"
-	if q.relayed(s) {
-		v.problem("%s", text)
-	} else if s == q.home && q.reach != split.LocalCopies {
-		q.class.blocker = text
+	relay, movesFromHere := "the relay of "+v.named(q.name)+" on "+s.Cluster.Name, q.class != nil && s == q.home && q.reach != split.LocalCopies
+	lacks := relay + " can drop messages because of its " + split.NeedsOutbox(there) + ": enable " +
+		strings.Join(split.ShovelPlugins, " and ") + " there"
+	switch {
+	case !s.Shovelling && q.relayed(s):
+		v.problem("%s", lacks)
+	case !s.Shovelling && movesFromHere:
+		q.class.blocker = lacks
+	case movesFromHere && len(s.Alarms) > 0:
+		q.class.blocker = relay + " could not be emptied into its outbox before the end of the " + s.Alarms[0]
 	}
 }
 
@@ -111,7 +115,10 @@ func (v *vhost) fillOutbox(q *queue, s *site) {
 		v.act(s, broker.Action{Verb: broker.DeclareQueue, Why: "its relay would drop messages while the link is down",
 			Queue: broker.Queue{VHost: v.name, Name: name, Type: there.Type, Durable: true, Arguments: arguments}})
 	}
-	v.maintainWithin(v.within(q, s, q.name, name), q, s, there)
+	intake := v.within(q, s, q.name, name)
+	if v.maintainWithin(intake, q, s, there); q.class != nil && !s.Shovels[intake.Name].Runs() {
+		q.class.unlinked[s.Key] = true
+	}
 }
 
 func (v *vhost) maintainWithin(l Link, q *queue, s *site, from *broker.Queue) {
@@ -148,6 +155,13 @@ func (v *vhost) emptyOutbox(q *queue, s *site) {
 	}
 }
 
+// expired reports whether a copy is that of a queue with x-expires that is gone from its home. One broker would no longer have its
+// messages either. Without its intake, the copy expires by itself.
+func (v *vhost) expired(has *broker.Queue) bool {
+	e := v.entries[queueID(has.Name)]
+	return has.Arguments["x-expires"] != nil && e != nil && e.Want == ""
+}
+
 // dropOutboxes deletes the outboxes of a site that no relay uses, once their links are gone.
 func (v *vhost) dropOutboxes(s *site) {
 	for i := range s.Queues {
@@ -158,8 +172,10 @@ func (v *vhost) dropOutboxes(s *site) {
 		if v.leaving || s.retired {
 			v.out.Left++
 		}
-		switch {
-		case count(box.Messages) > 0 && s.outboxes[v.queueOf(box.Name)].relay == nil:
+		switch relay := s.outboxes[v.queueOf(box.Name)].relay; {
+		case relay != nil && v.expired(relay):
+			v.act(s, broker.Action{Verb: broker.DropQueue, Queue: *box, Why: "its queue has expired"})
+		case count(box.Messages) > 0 && relay == nil:
 			v.problem("outbox %s on %s holds messages of a queue that was deleted: declare that queue again, or delete the outbox",
 				v.named(box.Name), s.Cluster.Name)
 		case vacant(box) && s.inlets[v.linkName(v.queueOf(box.Name), s.Key, s.Key)+link.InletSuffix] == "":

@@ -1,6 +1,9 @@
 package relay
 
 import (
+	"cmp"
+	"time"
+
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/link"
 	"github.com/warren-mq/warren/internal/split"
@@ -9,8 +12,12 @@ import (
 // A full queue with reject-publish-dlx dead-letters a message and rejects it, and a shovel then sends it again at once: one message
 // becomes thousands of dead letters. While such a queue has little room, its links deliver portions that fit, and end after each.
 
-// spareBytes is the room below which the size of the next messages matters.
-const spareBytes = 16 << 20
+const (
+	// spareBytes is the room below which the size of the next messages matters.
+	spareBytes = 16 << 20
+	// A portion that has not ended after downAfter is reported, and after abandonAfter its link is created again.
+	abandonAfter = 2 * time.Minute
+)
 
 // fitting returns how many messages of a relay fit into the home, if that is so few that its link could fill it.
 func fitting(home, relay *broker.Queue) (fit int64, tight bool) {
@@ -35,19 +42,30 @@ func fitting(home, relay *broker.Queue) (fit int64, tight bool) {
 
 // portion lets a link deliver its share of what fits, once the statistics of the home include the last portion.
 func (v *vhost) portion(l Link, q *queue, fit int64) {
-	v.problem("queue %s has overflow reject-publish-dlx and little room, so its links deliver only what fits, with pauses: use "+
-		"reject-publish, or raise its limit", v.named(q.name))
 	runner, _ := l.Ends()
-	at := place{l.From, v.name, q.name}
-	v.out.Memory.portions[at] = v.in.Memory.portions[at]
-	switch {
-	case !v.at(runner).readable() || v.at(runner).Shovels[l.Name].Most > 0:
-		v.wanted[l.Name], v.out.Memory.portions[at] = true, v.in.Now
-	case fit > 0 && v.in.Now.Sub(v.in.Memory.portions[at]) >= link.Patience(q.home.Vhost, statisticsLag):
-		l.Most = max(1, fit/int64(max(1, v.backlogged(q))))
-		v.wanted[l.Name], v.out.Memory.portions[at] = true, v.in.Now
-		v.out.Link = append(v.out.Link, l.reading(v.at(l.From).queues[q.name], v.at(l.From)))
+	from, at := v.at(l.From), place{l.From, v.name, q.name}
+	began, report := v.in.Memory.portions[at], v.warn
+	if fit < count(from.queues[q.name].Messages) {
+		report = v.problem
 	}
+	switch since := v.in.Now.Sub(began); {
+	case !v.at(runner).readable() || v.at(runner).Shovels[l.Name].Most > 0:
+		began = cmp.Or(began, v.in.Now)
+		if v.wanted[l.Name] = v.in.Now.Sub(began) < abandonAfter; v.in.Now.Sub(began) >= downAfter {
+			v.problem("the link of %s from %s does not finish its delivery: check the log of %s", v.named(q.name), from.Cluster.Name,
+				v.at(runner).Cluster.Name)
+		}
+	case fit > 0 && since >= link.Patience(q.home.Vhost, link.StalledAfter):
+		l.Most, began, v.wanted[l.Name] = max(1, fit/int64(max(1, v.backlogged(q)))), v.in.Now, true
+		v.out.Link = append(v.out.Link, l.reading(from.queues[q.name], from))
+		if seen := v.traffic(q, from); l.Most == count(from.queues[q.name].Messages) { // a relay with a publisher is never seen empty
+			seen.drained = v.in.Now
+			v.out.Memory.traffic[at] = seen
+		}
+	}
+	v.out.Memory.portions[at] = began
+	report("queue %s has overflow reject-publish-dlx and little room, so its links deliver only what fits, with pauses: use "+
+		"reject-publish, or raise its limit", v.named(q.name))
 }
 
 // backlogged counts the relays of a queue that hold messages.

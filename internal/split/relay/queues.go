@@ -104,13 +104,24 @@ func (v *vhost) queue(name string, planned *split.Queue, linked []string, reacha
 	return q
 }
 
+// bound reports whether a queue has a binding on any cluster.
+func (v *vhost) bound(queue string) bool {
+	if v.boundQueues == nil {
+		v.boundQueues = map[string]bool{}
+		for _, b := range v.merged().Bindings {
+			v.boundQueues[b.Destination] = true
+		}
+	}
+	return v.boundQueues[queue]
+}
+
 // unrelayed reports a queue that misses messages. One that only a target has, and no class, may belong to other applications.
 func (v *vhost) unrelayed(q *queue, why string) {
 	report := v.problem
 	if q.class == nil && q.home.queues[q.name] == nil {
 		report = v.warn
 	}
-	if has := v.original(q); has != nil && has.Arguments["x-expires"] != nil && q.class == nil {
+	if has := v.original(q); has != nil && has.Arguments["x-expires"] != nil && q.class == nil && v.bound(q.name) {
 		return // it is served as a subscriber
 	}
 	if q.reach == split.Everywhere && v.complete() {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/split"
 )
 
@@ -44,12 +45,7 @@ func (v *vhost) findReplies() {
 	}
 	lasting, fed := v.routed()
 	for name, e := range all {
-		if e.Type != "direct" || lasting[name] { // unroutable messages for durable queues are still returned to their publishers
-			found[name] = slices.DeleteFunc(found[name], func(pattern string) bool { return pattern == split.EveryKey })
-		}
-		if slices.Contains(v.in.Split.Spec.ReplyExchanges, name) {
-			found[name] = []string{split.EveryKey}
-		}
+		found[name] = v.patternsOf(e, found[name], lasting[name])
 	}
 	for name, e := range all {
 		if e.Type == "fanout" && strings.HasSuffix(name, ".pidbox") { // Celery declares the exchange for its replies only with the first call
@@ -64,6 +60,22 @@ func (v *vhost) findReplies() {
 			v.replies[name] = patterns[:min(len(patterns), mostPatterns)]
 		}
 	}
+}
+
+// patternsOf returns which keys an exchange forwards, of those that its callers have shown. lasting: it also serves durable queues.
+func (v *vhost) patternsOf(e *broker.Exchange, shown []string, lasting bool) []string {
+	switch listed := v.in.Split.Spec.ReplyExchanges; {
+	case slices.Contains(listed, e.Name):
+		return []string{split.EveryKey}
+	case len(listed) > 0:
+		return nil
+	case e.Type == "direct" && !lasting:
+		return shown
+	case e.Type == "direct" && slices.Contains(shown, "*"):
+		v.warn("exchange %s carries replies, so it no longer returns a mandatory message whose key has no dot; to prevent that, set "+
+			"spec.replyExchanges without it", v.named(e.Name))
+	}
+	return slices.DeleteFunc(shown, func(pattern string) bool { return pattern == split.EveryKey })
 }
 
 // noteCallers adds the patterns of the callers that a site has or had, by exchange.
@@ -133,7 +145,20 @@ func (v *vhost) unforwardable(e *broker.Exchange, fed bool) string {
 // forwards reports whether the messages of a subscription are replies that cross without federation.
 func (v *vhost) forwards(sub subscription) bool {
 	pattern, forwarded := split.ReplyPattern(sub.exchange, sub.Binding), v.replies[sub.Source]
-	return pattern != "" && (slices.Contains(forwarded, pattern) || slices.Contains(forwarded, split.EveryKey))
+	return pattern != "" && (slices.Contains(forwarded, pattern) || slices.Contains(forwarded, split.EveryKey)) &&
+		len(v.lastingRouter().Matching(sub.Source, &sub.RoutingKey)) == 0 // otherwise they are never unroutable
+}
+
+// lastingRouter routes by the bindings that every cluster has.
+func (v *vhost) lastingRouter() *policy.Router {
+	if v.lasting == nil {
+		all := policy.Vhost{Exchanges: v.merged().Exchanges}
+		for _, b := range v.bindings {
+			all.Bindings = append(all.Bindings, b.Binding)
+		}
+		v.lasting = policy.NewRouter(all)
+	}
+	return v.lasting
 }
 
 // replyPolicies returns the policies that give exchanges their sieves, and the one that keeps users' policies off the queues for replies.

@@ -30,6 +30,9 @@ type vhost struct {
 	// replies are the patterns of the callers' keys, by exchange. outboxed are queues by the name of their outbox.
 	replies  map[string][]string
 	outboxed map[string]string
+	// boundQueues and lasting cache bound and lastingRouter.
+	boundQueues map[string]bool
+	lasting     *policy.Router
 }
 
 // site is one vhost on one cluster. VHost is nil if it could not be read.

@@ -18,7 +18,7 @@ const (
 type urgency int
 
 const (
-	// repair: a part of the link exists, or it is one of the few links for subscribers and replies. It never waits.
+	// repair: a part of the link exists, it serves subscribers or replies, or it keeps a relay from expiring in a cutover. It never waits.
 	repair urgency = iota
 	// awaited: messages or a cutover wait for the link. It drains its relay's cluster, so only an alarm at its home stops it.
 	awaited
@@ -97,7 +97,7 @@ func (p *pass) urgencies() map[string]urgency {
 		v := vhosts[l.VHost]
 		_, begun := v.links[l.Name]
 		switch there := v.at(l.From).queues[l.Queue]; {
-		case begun || l.Queue == "":
+		case begun || l.Queue == "" || (l.From == l.To && moving[split.Object{VHost: l.VHost, Name: l.Queue}]):
 			out[l.Name] = repair
 		case l.From == l.To || moving[split.Object{VHost: l.VHost, Name: l.Queue}] || (there != nil && count(there.Messages) > 0):
 			out[l.Name] = awaited

@@ -137,6 +137,20 @@ func (v *vhost) helperPolicies(s *site) (out []broker.Policy) {
 	return out
 }
 
+// dropBuffers deletes the queues in which federation collects the messages of a site for helpers that no longer exist. One whose helper
+// is on a cluster that cannot be read expires by itself.
+func (v *vhost) dropBuffers(s *site) {
+	for i := range s.Queues {
+		q := &s.Queues[i]
+		helper := q.Name[strings.LastIndex(q.Name, ":")+1:]
+		if !strings.HasPrefix(q.Name, "federation: ") || !v.isFixture(helper, helperSuffix) ||
+			(!s.retired && slices.ContainsFunc(v.members(), func(to *site) bool { return !to.readable() || to.helpers[helper] != nil })) {
+			continue
+		}
+		v.act(s, broker.Action{Verb: broker.DropQueue, Queue: *q, Why: "its helper was removed"})
+	}
+}
+
 // subscribe maintains the helpers of a site with their links, and its taps.
 func (v *vhost) subscribe(s *site) {
 	helpers := newFixtures(helperSuffix, s.taps.why)
@@ -151,6 +165,7 @@ func (v *vhost) subscribe(s *site) {
 			}
 		}
 	}
+	v.dropBuffers(s)
 	v.out.Subscribed = v.out.Subscribed || (len(s.helpers) > 0 && !s.Events)
 	v.actAll(s, slices.DeleteFunc(v.install(s, helpers), func(a broker.Action) bool { return a.Verb == broker.Unbind })) // those are the taps'
 	for _, a := range v.install(s, s.taps) {

@@ -113,6 +113,10 @@ func TestASieveRemembersTheKeysOfCallers(t *testing.T) {
 	w.Split.Spec.ReplyExchanges = nil
 	w.subscribe("a", "amq.gen-3", callersKey)
 	keys("reply.*")
+	w.Split.Spec.ReplyExchanges = []string{"another"}
+	keys()
+	w.Split.Spec.ReplyExchanges = nil
+	keys("reply.*")
 
 	w.on(Source).Bindings = append(w.on(Source).Bindings, broker.Binding{VHost: "/", Source: "all", Destination: "events", ToExchange: true})
 	w.on(Source).Exchanges = append(w.on(Source).Exchanges, broker.Exchange{VHost: "/", Name: "all", Type: "fanout", Durable: true})
@@ -151,6 +155,28 @@ func TestAQueueThatExpiresHasAConsumerThroughoutItsCutover(t *testing.T) {
 	if w.leave(); w.queue("a", box) != nil || w.queue(Source, box) != nil || w.queue("b", "a.q") == nil || w.last.Left == 0 {
 		t.Errorf("only b has messages, and is to keep its relay: %+v", w.last)
 	}
+}
+
+func TestAQueueThatHasExpiredLeavesNoProblem(t *testing.T) {
+	w := newWorld(t, false)
+	w.queue(Source, "a.q").Arguments = map[string]any{"x-expires": int64(5)}
+	w.settle()
+	box := (&vhost{pass: &pass{owner: Owner(w.Split)}}).outboxName("a.q")
+	w.drop(Source, "a.q")
+	w.queue("a", "a.q").Messages, w.queue("a", box).Messages = new(int64(1)), new(int64(3))
+	if w.settle(); len(w.last.Problems) > 0 || w.queue("a", box) != nil || w.queue(Source, "a.q") != nil {
+		t.Errorf("problems %q with %+v", w.last.Problems, w.on("a").Queues)
+	}
+}
+
+func TestAClassWithOutboxesWaitsForTheEndOfAnAlarm(t *testing.T) {
+	w := newWorld(t, true)
+	w.queue(Source, "a.q").Arguments, w.cluster(Source).Shovelling = map[string]any{"x-expires": int64(5)}, true
+	w.settle()
+	w.on(Source).Alarms = []string{"memory alarm on rabbit@old"}
+	w.move(0)
+	w.settle()
+	w.reports("the relay of a.q on old could not be emptied into its outbox before the end of the memory alarm")
 }
 
 func TestLinksIntoAQueueThatDeadLettersRejectionsDeliverPortions(t *testing.T) {

@@ -118,6 +118,8 @@ func (w *world) send(key string, a broker.Action) {
 			w.t.Fatalf("queue %s is deleted with its messages", a.Queue.Name)
 		}
 		w.drop(key, a.Queue.Name)
+	case broker.DropQueue:
+		w.drop(key, a.Queue.Name)
 	case broker.DeclareExchange:
 		v.Exchanges = append(v.Exchanges, a.Exchange)
 	case broker.DeleteExchange, broker.DropExchange:
