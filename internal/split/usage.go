@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
@@ -112,7 +113,8 @@ func (u *Use) add(q *broker.Queue, bound bool) {
 		}
 		return append(list, q)
 	}
-	if definitions.Nature(q) == "" {
+	// oslo.messaging declares an ordinary queue that expires for its replies.
+	if expiring := !bound && q.Arguments["x-expires"] != nil && strings.HasPrefix(q.Name, "reply"); definitions.Nature(q) == "" && !expiring {
 		u.Consumes = once(u.Consumes)
 	} else if u.Temporary = once(u.Temporary); !bound {
 		u.Replies = once(u.Replies)

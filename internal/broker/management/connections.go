@@ -16,10 +16,11 @@ type connectionReply struct {
 	broker.Connection
 	Protocol string `json:"protocol"`
 	TLS      bool   `json:"ssl"`
-	// Heartbeat is in seconds, ConnectedAt in Unix milliseconds, and Sent in bytes to the client.
+	// Heartbeat is in seconds, ConnectedAt in Unix milliseconds, and Sent in bytes to the client, which took Writes to the socket.
 	Heartbeat   int64         `json:"timeout"`
 	ConnectedAt int64         `json:"connected_at"`
 	Sent        broker.Number `json:"send_oct"`
+	Writes      broker.Number `json:"send_cnt"`
 }
 
 type rateReply struct {
@@ -76,7 +77,7 @@ func (c *client) Clients(ctx context.Context, details bool) (out broker.Clients,
 
 func (c *client) connectionsByVHost(ctx context.Context, ratesMode string, details bool) (map[string][]broker.ClientConnection, error) {
 	connections, err := unpaged[connectionReply](ctx, c, survey("connections",
-		"name,vhost,user,peer_host,client_properties.connection_name,protocol,ssl,timeout,connected_at,send_oct"))
+		"name,vhost,user,peer_host,client_properties.connection_name,protocol,ssl,timeout,connected_at,send_oct,send_cnt"))
 	if err != nil {
 		return nil, err
 	}
@@ -142,6 +143,8 @@ const (
 	leastReply = 100
 	// enoughReplies tell a caller from a client that has declared some queues.
 	enoughReplies = 5
+	// setupWrites are the most writes that opening a connection and a channel takes.
+	setupWrites = 10
 )
 
 // directReplies compares what a connection has received, besides heartbeats and confirms, with one reply for each publish.
@@ -156,6 +159,7 @@ func (r connectionReply) directReplies(published, confirms, channels int64, now 
 	}
 	rest := int64(r.Sent.Value) - confirms*(confirmFrame+record) - channels*(channelFrames+2*record)
 	switch idle := max(0, heartbeats-published); {
+	case int64(r.Writes.Value) > 2*published+confirms+heartbeats+setupWrites*(1+channels): // channels that are closed had traffic too
 	case published >= enoughReplies && rest-heartbeats*(heartbeatFrame+record)-handshake >= published*leastReply:
 		return new(true)
 	case rest-idle*(heartbeatFrame+record)-leastHandshake < leastReply+published*leastReply/5:
