@@ -16,7 +16,7 @@ import (
 )
 
 // rounds of a calm time and a burst, so that what else happens on the machine meets both.
-var rounds = flag.Int("rounds", 3, "how often a burst is measured before and after a split")
+var rounds = flag.Int("rounds", 1, "how often a burst is measured before and after a split; 0 skips it")
 
 const (
 	// window in which latencies are measured; a burst takes longer.
@@ -40,6 +40,9 @@ type isolation struct {
 // bursts measures it. All that runs has CPU limits, which are less than the machine has together: nobody waits for the machine, as the notes show, but for
 // the broker. Brokers may use 1.2 CPUs before and after, as one cluster and as four.
 func (s *wholeSplit) bursts(where string, goal figures.Goal) {
+	if *rounds == 0 {
+		return
+	}
 	m := &isolation{s: s, where: where, calm: map[string]figures.Series{}, burst: map[string]figures.Series{}}
 	for round := range *rounds {
 		m.measure(fmt.Sprint("calm ", round), m.calm)

@@ -26,35 +26,34 @@ import (
 )
 
 const (
-	// stockUser is the login of the applications.
-	stockUser, stockPassword = "app", "app-secret"
+	// stockPassword is that of all applications. Each has its own user: they share the address of this machine, and Warren would take
+	// them for one.
+	stockPassword = "app-secret"
 	// pauseGoal is how long a cutover may pause a consumer, beyond the client's own reconnect delay.
 	pauseGoal = 5 * time.Second
 )
 
 // TestStockApplicationsFollowASplit: three mirrored nodes of 3.10, which the ClusterSplit knows only by a connection Secret, become three
-// clusters of 4.3 under Spring AMQP, Node.js and Celery applications that share a topic exchange and are never restarted. Each cutover
-// meets a fault, and then the class with the retry loop is rolled back. No confirmed message is lost. Duplicates and pauses are in
-// out/bench/split-stock.json.
+// clusters of 4.3, one of them with three nodes, under Spring AMQP, Node.js and Celery applications that share a topic exchange and are
+// never restarted. Each cutover meets a fault, and then the class with the retry loop is rolled back. No confirmed message is lost.
+// Duplicates and pauses are in out/bench/split-stock.json.
 func TestStockApplicationsFollowASplit(t *testing.T) {
 	if !*long {
-		t.Skip("takes five minutes: make split-long")
+		t.Skip("takes some minutes: make split-long")
 	}
 	const namespace = "e2e-stock"
 	applications := []stockApplication{springOrders, nodeNotify, celeryTasks}
-	ownNamespace(t, namespace)
-	explainFailure(t, namespace)
+	shareMachine(t, namespace)
 	source := single(namespace, "legacy", "3.10")
 	source.Spec.Replicas = new(int32(3))
 	createAll(t, source)
-	dir := installStock(t)
-	s := newServiceSplit(t, k.Rabbit(namespace, source.Name))
+	installStock(t)
+	s := newServiceSplit(t, k.Rabbit(namespace, source.Name), springOrders.class, nodeNotify.class, celeryTasks.class)
 	s.put("policies/%2F/ha-all", cluster.Policy{Pattern: ".*", ApplyTo: "queues", Definition: map[string]any{"ha-mode": "all", "ha-sync-mode": "automatic"}})
-	template := runtime.RawExtension{Raw: []byte(`{"replicas": 1, "version": "4.3", "storage": {"size": "1Gi", "deletionPolicy": "Delete"},
-		"resources": {"limits": {"cpu": "1", "memory": "1Gi"}, "requests": {"cpu": "50m", "memory": "256Mi"}}}`)}
 	s.create(map[string]string{"managementUri": fmt.Sprintf("http://legacy.%s.svc:15672", namespace)},
-		v1alpha1.SplitTarget{Template: &v1alpha1.ClusterTemplate{Spec: template}}, applications...)
-	run := startStock(t, dir, func(class string) []string { return []string{s.address("amqp", class, 5672)} }, applications...)
+		classWithService(springOrders.class, templateOf(3)), classWithService(nodeNotify.class, templateOf(1)),
+		classWithService(celeryTasks.class, templateOf(1)))
+	run := startStock(t, func(class string) []string { return []string{s.address("amqp", class, 5672)} }, applications...)
 	run.openLedger()
 
 	began := time.Now()
@@ -69,6 +68,7 @@ func TestStockApplicationsFollowASplit(t *testing.T) {
 	for _, a := range applications {
 		s.consumesOnly(a, k.Rabbit(namespace, a.class), s.source)
 	}
+	s.hasReplicas(springOrders, 3)
 	run.flows()
 
 	s.patch(types.JSONPatchType, `[{"op": "add", "path": "/spec/classes/0/rollBack", "value": true}]`)
@@ -109,16 +109,21 @@ type serviceSplit struct {
 }
 
 // newServiceSplit waits for the source, and gives it the users of the applications and of Warren.
-func newServiceSplit(t *testing.T, source *cluster.Rabbit) *serviceSplit {
+func newServiceSplit(t *testing.T, source *cluster.Rabbit, users ...string) *serviceSplit {
 	t.Helper()
 	s := &serviceSplit{t: t, source: source, key: client.ObjectKey{Namespace: source.Namespace, Name: "shop"}, phases: map[string][]v1alpha1.SplitClassStatus{}}
 	waitCluster(t, source.Namespace, source.Name)
-	s.put("users/"+stockUser, map[string]string{"password": stockPassword, "tags": ""})
-	s.put("users/planner", map[string]string{"password": "planner-secret", "tags": "administrator"})
-	for _, user := range []string{stockUser, "planner"} {
-		s.put("permissions/%2F/"+user, map[string]string{"configure": ".*", "write": ".*", "read": ".*"})
+	s.addUser("planner", "planner-secret", "administrator")
+	for _, user := range users {
+		s.addUser(user, stockPassword, "")
 	}
 	return s
+}
+
+func (s *serviceSplit) addUser(name, password, tags string) {
+	s.t.Helper()
+	s.put("users/"+name, map[string]string{"password": password, "tags": tags})
+	s.put("permissions/%2F/"+name, map[string]string{"configure": ".*", "write": ".*", "read": ".*"})
 }
 
 func (s *serviceSplit) put(path string, body any) {
@@ -132,28 +137,42 @@ func serviceHost(namespace, class string) string {
 	return fmt.Sprintf("shop-%s.%s.svc", class, namespace)
 }
 
-// address is the variable that points an application at the Service of its class.
+// address is the variable that points an application at the Service of its class, with the class's name as its user.
 func (s *serviceSplit) address(scheme, class string, port int) string {
-	return fmt.Sprintf("AMQP_URL=%s://%s:%s@%s:%d", scheme, stockUser, stockPassword, serviceHost(s.key.Namespace, class), port)
+	return fmt.Sprintf("AMQP_URL=%s://%s:%s@%s:%d", scheme, class, stockPassword, serviceHost(s.key.Namespace, class), port)
+}
+
+// templateOf is a target of 4.3 that Warren creates.
+func templateOf(nodes int) v1alpha1.SplitTarget {
+	spec := fmt.Appendf(nil, `{"replicas": %d, "version": "4.3", "storage": {"size": "1Gi", "deletionPolicy": "Delete"},
+		"resources": {"limits": {"cpu": "1", "memory": "1Gi"}, "requests": {"cpu": "50m", "memory": "256Mi"}}}`, nodes)
+	return v1alpha1.SplitTarget{Template: &v1alpha1.ClusterTemplate{Spec: runtime.RawExtension{Raw: spec}}}
+}
+
+func existing(target *cluster.Rabbit) v1alpha1.SplitTarget {
+	return v1alpha1.SplitTarget{ClusterRef: &v1alpha1.PolicyClusterReference{Name: target.Name}}
+}
+
+// classWithService has the queues whose names begin with its own.
+func classWithService(name string, target v1alpha1.SplitTarget) v1alpha1.SplitClass {
+	return v1alpha1.SplitClass{Name: name, Queues: []string{"^" + name + `\.`}, Target: target, Service: true}
 }
 
 // create the connection Secret and the ClusterSplit, and wait for the Services.
-func (s *serviceSplit) create(connection map[string]string, target v1alpha1.SplitTarget, applications ...stockApplication) {
+func (s *serviceSplit) create(connection map[string]string, classes ...v1alpha1.SplitClass) {
 	s.t.Helper()
 	at := metav1.ObjectMeta{Namespace: s.key.Namespace, Name: s.key.Name}
 	connection["username"], connection["password"] = "planner", "planner-secret"
 	split := &v1alpha1.ClusterSplit{ObjectMeta: at, Spec: v1alpha1.ClusterSplitSpec{
 		Source:    v1alpha1.SplitSource{ConnectionSecretRef: &v1alpha1.LocalSecretReference{Name: at.Name}},
 		Migration: v1alpha1.SplitMigration{Quiet: shortestQuiet},
+		Classes:   classes,
 	}}
-	for _, a := range applications {
-		split.Spec.Classes = append(split.Spec.Classes, v1alpha1.SplitClass{Name: a.class, Queues: []string{"^" + a.class + `\.`}, Target: target, Service: true})
-	}
 	createAll(s.t, &corev1.Secret{ObjectMeta: at, StringData: connection}, split)
 	s.watch()
-	for _, a := range applications {
-		eventually(s.t, 2*time.Minute, "the Service of "+a.class, func(ctx context.Context) (string, error) {
-			return "", k.Client.Get(ctx, client.ObjectKey{Namespace: at.Namespace, Name: at.Name + "-" + a.class}, &corev1.Service{})
+	for _, class := range classes {
+		eventually(s.t, 2*time.Minute, "the Service of "+class.Name, func(ctx context.Context) (string, error) {
+			return "", k.Client.Get(ctx, client.ObjectKey{Namespace: at.Namespace, Name: at.Name + "-" + class.Name}, &corev1.Service{})
 		})
 	}
 }
@@ -265,7 +284,7 @@ func consumerNodes(ctx context.Context, r *cluster.Rabbit, a stockApplication) (
 	}
 	err = r.Call(ctx, http.MethodGet, "consumers/%2F", nil, &consumers)
 	for _, c := range consumers {
-		if c.Queue.Name == a.queue && c.Channel.User == stockUser {
+		if c.Queue.Name == a.queue && c.Channel.User == a.class {
 			nodes = append(nodes, c.Channel.Node)
 		}
 	}
@@ -284,6 +303,19 @@ func (s *serviceSplit) consumesOnly(a stockApplication, home, previous *cluster.
 			return "", err
 		})
 	}
+}
+
+// hasReplicas waits until the queue of an application has that many members online on its target.
+func (s *serviceSplit) hasReplicas(a stockApplication, want int) {
+	s.t.Helper()
+	eventually(s.t, time.Minute, "the replicas of "+a.queue, func(ctx context.Context) (string, error) {
+		var q cluster.Queue
+		err := k.Rabbit(s.key.Namespace, a.class).Call(ctx, http.MethodGet, "queues/%2F/"+a.queue, nil, &q)
+		if len(q.Online) != want {
+			return fmt.Sprintf("%+v", q), err
+		}
+		return "", err
+	})
 }
 
 // sourceQueue is the queue of an application as the source reports it.
@@ -330,23 +362,14 @@ func (s *serviceSplit) killSourceNode(moved, moving stockApplication) {
 func (s *serviceSplit) cutLink(moved stockApplication) {
 	s.t.Helper()
 	const backlog = 250
-	var addresses []string
-	for _, r := range []*cluster.Rabbit{k.Rabbit(s.key.Namespace, moved.class), s.source} {
-		pods, err := r.Pods(s.t.Context())
-		if err != nil {
-			s.t.Fatal(err)
-		}
-		for _, pod := range pods {
-			addresses = append(addresses, pod.Status.PodIP)
-		}
-	}
+	sources, targets := podAddresses(s.t, s.source), podAddresses(s.t, k.Rabbit(s.key.Namespace, moved.class))
 	hosts, err := k.Hosts(s.t.Context())
 	if err != nil {
 		s.t.Fatal(err)
 	}
 	began := time.Now()
 	for _, host := range hosts {
-		mend, err := host.Part(s.t.Context(), addresses[0], addresses[1:]...)
+		mend, err := host.Part(s.t.Context(), strings.Join(targets, ","), sources...)
 		if err != nil {
 			s.t.Fatal(err)
 		}
@@ -364,4 +387,16 @@ func (s *serviceSplit) cutLink(moved stockApplication) {
 		return "", err
 	})
 	s.t.Logf("the link from the source to %s was cut for %s", moved.class, time.Since(began).Round(time.Second))
+}
+
+func podAddresses(t *testing.T, r *cluster.Rabbit) (addresses []string) {
+	t.Helper()
+	pods, err := r.Pods(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, pod := range pods {
+		addresses = append(addresses, pod.Status.PodIP)
+	}
+	return addresses
 }

@@ -26,8 +26,7 @@ func TestAClassServiceCarriesTLS(t *testing.T) {
 	}
 	const namespace = "e2e-stock-tls"
 	a, ca := nodeNotify, authority.New(t, "ca")
-	ownNamespace(t, namespace)
-	explainFailure(t, namespace)
+	shareMachine(t, namespace)
 	secure := func(name, version string, plugins ...string) *cluster.Rabbit {
 		crt, key := ca.Certificate(t, time.Now().Add(-time.Hour), time.Now().AddDate(1, 0, 0), serviceHost(namespace, a.class),
 			fmt.Sprintf("%s.%s.svc", name, namespace), fmt.Sprintf("*.%s-nodes.%s.svc", name, namespace), fmt.Sprintf("*.%s-nodes.%s", name, namespace))
@@ -41,17 +40,17 @@ func TestAClassServiceCarriesTLS(t *testing.T) {
 		return r
 	}
 	source, target := secure("legacy", "4.3"), secure(a.class, "4.3", "rabbitmq_shovel", "rabbitmq_shovel_management")
-	dir := installStock(t)
-	s := newServiceSplit(t, source)
+	installStock(t)
+	s := newServiceSplit(t, source, a.class)
 	waitCluster(t, namespace, target.Name)
 	host := fmt.Sprintf("legacy.%s.svc", namespace)
 	s.create(map[string]string{"managementUri": "https://" + host + ":15671", "hosts": host + ":5671", "ca.crt": string(ca.PEM)},
-		v1alpha1.SplitTarget{ClusterRef: &v1alpha1.PolicyClusterReference{Name: target.Name}}, a)
+		classWithService(a.class, existing(target)))
 	trusted := filepath.Join(t.TempDir(), "ca.crt")
 	if err := os.WriteFile(trusted, ca.PEM, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	run := startStock(t, dir, func(class string) []string {
+	run := startStock(t, func(class string) []string {
 		return []string{s.address("amqps", class, 5671), "NODE_EXTRA_CA_CERTS=" + trusted}
 	}, a)
 	run.openLedger()

@@ -49,7 +49,7 @@ type wholeSplit struct {
 // a burst, and what the others feel of it is in out/bench/split-long.json.
 func TestOneClusterBecomesFour(t *testing.T) {
 	if !*long {
-		t.Skip("takes more than half an hour: make split-long")
+		t.Skip("takes a quarter of an hour: make split-long")
 	}
 	s := &wholeSplit{applications: newApplications(t, "e2e-split"), strict: "runtime"}
 	s.old = k.Rabbit(s.namespace, "legacy")
@@ -65,11 +65,13 @@ func TestOneClusterBecomesFour(t *testing.T) {
 	s.planOnline()
 	s.deploy()
 	s.bursts("one cluster of 3 nodes", figures.Goal{})
+	t.Parallel() // the other splits run during the move, which mostly waits
 	s.targets()
 	s.move()
 	s.settled()
 	s.compareWithBrokers()
 	s.removeOld()
+	takeMachine(t)
 	s.bursts("four clusters of 1 node", figures.AtMost(unchanged))
 	s.judge()
 }

@@ -7,21 +7,14 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"net/url"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/warren-mq/warren/test/applications/ledger"
-	"github.com/warren-mq/warren/test/cluster"
 )
 
 // stockApplication is an application of testdata/stock. It knows one address, and nothing of Warren.
@@ -34,7 +27,7 @@ type stockApplication struct {
 
 var (
 	springOrders = stockApplication{class: "orders", client: "Spring AMQP", queue: "orders.work", reconnect: time.Second,
-		commands: []string{"java -Xmx64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp .:jars/* Orders"}}
+		commands: []string{java + "Orders"}}
 	nodeNotify = stockApplication{class: "notify", client: "Node.js", queue: "notify.send", reconnect: 5 * time.Second,
 		commands: []string{"node notify.js"}}
 	celeryTasks = stockApplication{class: "tasks", client: "Celery", queue: "tasks.default", reconnect: time.Second,
@@ -47,7 +40,7 @@ const keyForAll = "all"
 // stockLine is what an application prints for a message: the event, the routing key, the publisher, the number and the time.
 var stockLine = regexp.MustCompile(`^(confirmed|consumed) (\w+)/(\w+)#(\d+) (\d+)$`)
 
-// stockRun runs applications as processes of this machine that use the DNS of the local Kubernetes, and accounts for their messages.
+// stockRun runs applications that publish to each other, and accounts for their messages.
 type stockRun struct {
 	t       *testing.T
 	classes []string
@@ -63,32 +56,9 @@ type stockRun struct {
 	latest map[string]time.Time
 }
 
-// installStock returns the directory of the installed applications.
-func installStock(t *testing.T) string {
-	t.Helper()
-	if k.Kind != "local" {
-		t.Fatal("the applications must reach Services from this machine: use CLUSTER=local")
-	}
-	install := exec.CommandContext(t.Context(), "testdata/stock/install")
-	install.Stderr = os.Stderr
-	dir, err := install.Output()
-	if err != nil {
-		t.Fatalf("install the applications: %v", err)
-	}
-	return strings.TrimSpace(string(dir))
-}
-
 // startStock starts applications. They run until the test ends, and it fails if one exits earlier.
-func startStock(t *testing.T, dir string, environment func(class string) []string, applications ...stockApplication) *stockRun {
+func startStock(t *testing.T, environment func(class string) []string, applications ...stockApplication) *stockRun {
 	t.Helper()
-	server, err := url.Parse(k.Config.Host) // DNS has the address of the API server
-	if err != nil {
-		t.Fatal(err)
-	}
-	resolver := filepath.Join(t.TempDir(), "resolv.conf")
-	if err := os.WriteFile(resolver, []byte("nameserver "+server.Hostname()+"\nsearch cluster.local\noptions ndots:5\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
 	r := &stockRun{t: t, ledger: ledger.New(), deliveries: map[string][]time.Time{}, latest: map[string]time.Time{}}
 	for _, a := range applications {
 		r.classes = append(r.classes, a.class)
@@ -96,42 +66,10 @@ func startStock(t *testing.T, dir string, environment func(class string) []strin
 	keys := "KEYS=" + strings.Join(r.classes, " ") + " " + keyForAll
 	for _, a := range applications {
 		for i, words := range a.commands {
-			mount := []string{"--mount", "sh", "-c", `mount --bind "$0" /etc/resolv.conf && exec "$@"`, resolver}
-			command := exec.Command("unshare", append(mount, strings.Fields(words)...)...)
-			command.Dir, command.Env = dir, slices.Concat(os.Environ(), environment(a.class), []string{keys})
-			r.start(a.class, command, filepath.Join(k.Root, "out", fmt.Sprintf("%s-%s-%d.log", t.Name(), a.class, i)))
+			startProcess(t, fmt.Sprint(a.class, "-", i), words, append(environment(a.class), keys), func(out io.Reader) { r.read(a.class, out) })
 		}
 	}
 	return r
-}
-
-func (r *stockRun) start(class string, command *exec.Cmd, logFile string) {
-	r.t.Helper()
-	log, err := os.Create(logFile)
-	if err != nil {
-		r.t.Fatal(err)
-	}
-	command.Stderr, command.SysProcAttr = log, &syscall.SysProcAttr{Setpgid: true}
-	out, err := command.StdoutPipe()
-	if err == nil {
-		err = command.Start()
-	}
-	if err != nil {
-		r.t.Fatal(err)
-	}
-	ended := make(chan struct{})
-	go func() {
-		defer close(ended)
-		r.read(class, out)
-		if err := command.Wait(); r.t.Context().Err() == nil {
-			r.t.Errorf("an application of class %s exited (%v); see %s", class, err, logFile)
-		}
-	}()
-	r.t.Cleanup(func() {
-		_ = syscall.Kill(-command.Process.Pid, syscall.SIGKILL)
-		<-ended
-		_ = log.Close()
-	})
 }
 
 // read notes each line in the ledger, whose streams are RECEIVING CLASS/KEY/PUBLISHER.
@@ -203,12 +141,7 @@ func (r *stockRun) closeLedger() map[string]*ledger.Account {
 	r.t.Helper()
 	r.flows()
 	r.account(false)
-	_ = cluster.Wait(r.t.Context(), time.Minute, func(context.Context) (string, error) {
-		if r.ledger.Sum().Lost() > 0 {
-			return "messages are on their way", nil
-		}
-		return "", nil
-	})
+	awaitArrivals(r.t, func() int { return r.ledger.Sum().Lost() })
 	accounts := r.ledger.Sum().Classes
 	for _, class := range r.classes {
 		a := accounts[class]

@@ -8,6 +8,8 @@ import time
 from celery import Celery
 from kombu import Exchange, Queue, binding
 
+from lines import report
+
 events = Exchange("events", type="topic")
 app = Celery("tasks", broker=os.environ["AMQP_URL"])
 app.conf.update(
@@ -16,11 +18,6 @@ app.conf.update(
     task_default_queue="tasks.default",
     task_queues=[Queue("tasks.default", [binding(events, key) for key in ("tasks.#", "all.#")])],
 )
-
-
-def report(what, message_id):
-    # A worker redirects sys.stdout to its log.
-    os.write(1, f"{what} {message_id} {time.time_ns() // 1_000_000}\n".encode())
 
 
 @app.task(name="record", bind=True)
