@@ -118,7 +118,8 @@ func (l *flowLog) await(limit time.Duration, behind func(flow) bool) error {
 	})
 }
 
-// steady waits until every flow delivers, and returns a period after that which lasts at least this long and has leastSent messages of each.
+// steady waits until every flow delivers, and returns the period after that. It lasts at least this long, and has leastSent messages
+// of each flow.
 func (l *flowLog) steady(title string, atLeast time.Duration) period {
 	l.t.Helper()
 	p := period{title: title, from: time.Now()}

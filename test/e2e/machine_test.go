@@ -26,7 +26,8 @@ func shareMachine(t *testing.T, namespace string) {
 			return
 		}
 		// The namespace is being deleted by now, so no pod is recreated.
-		if err := k.Client.DeleteAllOf(context.Background(), &corev1.Pod{}, client.InNamespace(namespace), client.GracePeriodSeconds(0)); err != nil {
+		err := k.Client.DeleteAllOf(context.Background(), &corev1.Pod{}, client.InNamespace(namespace), client.GracePeriodSeconds(0))
+		if err != nil {
 			t.Error(err)
 		}
 	})

@@ -75,7 +75,8 @@ func TestWholeApplicationsFollowASplit(t *testing.T) {
 		if a.class != "" {
 			host = serviceHost(namespace, a.class)
 		}
-		startProcess(t, a.user, a.command, []string{fmt.Sprintf("AMQP_URL=amqp://%s:%s@%s:%d", a.user, stockPassword, host, a.port)}, log.read)
+		address := fmt.Sprintf("AMQP_URL=amqp://%s:%s@%s:%d", a.user, stockPassword, host, a.port)
+		startProcess(t, a.user, a.command, []string{address}, log.read)
 	}
 	periods := []period{log.steady("untouched broker", planAge)}
 	t.Cleanup(func() { t.Log("\n" + log.table(periods...)) })

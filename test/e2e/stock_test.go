@@ -66,7 +66,8 @@ func startStock(t *testing.T, environment func(class string) []string, applicati
 	keys := "KEYS=" + strings.Join(r.classes, " ") + " " + keyForAll
 	for _, a := range applications {
 		for i, words := range a.commands {
-			startProcess(t, fmt.Sprint(a.class, "-", i), words, append(environment(a.class), keys), func(out io.Reader) { r.read(a.class, out) })
+			read := func(out io.Reader) { r.read(a.class, out) }
+			startProcess(t, fmt.Sprint(a.class, "-", i), words, append(environment(a.class), keys), read)
 		}
 	}
 	return r
