@@ -16,6 +16,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -33,6 +34,8 @@ func targetOf(name string) v1alpha1.SplitTarget {
 // newSplit has two classes, the second of which has what is left.
 func newSplit(namespace string, edit ...func(*v1alpha1.ClusterSplit)) *v1alpha1.ClusterSplit {
 	s := &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "one-to-two"}, Spec: v1alpha1.ClusterSplitSpec{
+		MaxMessageSize: new(resource.MustParse("16Mi")),
+
 		Source: v1alpha1.SplitSource{ConnectionSecretRef: &v1alpha1.LocalSecretReference{Name: "outside"}},
 		Classes: []v1alpha1.SplitClass{
 			{Name: "runtime", Queues: []string{`^runtime\.`}, Target: targetOf("runtime"), ClientsDeclareQuorum: true},
@@ -66,6 +69,8 @@ func TestClusterSplitSchema(t *testing.T) {
 			s.Spec.Classes[0].Name = "1st"
 			s.Spec.Classes[0].Target = v1alpha1.SplitTarget{Template: &v1alpha1.ClusterTemplate{Spec: runtime.RawExtension{Raw: []byte(`{"version": "4.3"}`)}}}
 		}, "must start with a letter"},
+		{"no message", func(s *v1alpha1.ClusterSplit) { s.Spec.MaxMessageSize = quantity("0") }, "maxMessageSize must be greater than 0"},
+		{"messages above any limit", func(s *v1alpha1.ClusterSplit) { s.Spec.MaxMessageSize = quantity("513Mi") }, "at most 512Mi"},
 		{"no hash", func(s *v1alpha1.ClusterSplit) { s.Spec.ApprovedPlan = "yes" }, "approvedPlan"},
 		{"too short a silence", func(s *v1alpha1.ClusterSplit) { s.Spec.Migration.Quiet.Duration = time.Second }, "quiet must be between 15s and 24h"},
 		{"a strict class without a shovel", func(s *v1alpha1.ClusterSplit) { s.Spec.Classes[0].Ordering = v1alpha1.OrderingStrict }, "ordering Strict requires strategy Shovel"},

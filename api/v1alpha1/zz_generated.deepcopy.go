@@ -745,6 +745,11 @@ func (in *ClusterSplitSpec) DeepCopyInto(out *ClusterSplitSpec) {
 		*out = make([]string, len(*in))
 		copy(*out, *in)
 	}
+	if in.MaxMessageSize != nil {
+		in, out := &in.MaxMessageSize, &out.MaxMessageSize
+		x := (*in).DeepCopy()
+		*out = &x
+	}
 	in.Estimate.DeepCopyInto(&out.Estimate)
 	in.Migration.DeepCopyInto(&out.Migration)
 	if in.SourceRetention != nil {

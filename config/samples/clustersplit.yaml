@@ -33,6 +33,7 @@ spec:
       queues: ['.*']
       target: {clusterRef: {name: admin}}
   sharedQueues: ['^dead-letters$']       # every cluster gets one
+  maxMessageSize: 16Mi                   # no message is larger; by default, the targets must accept all that the source does
   migration:
     strategy: Shovel                     # the targets shovel the messages from the source queues; with Drain, consumers empty them
     ordering: Strict                     # publishers pause briefly to preserve message order; the default is BestEffort

@@ -40,6 +40,9 @@ func observeSplit(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSpli
 	if err := observeClients(ctx, s, b, &source); err != nil {
 		return in, err
 	}
+	if from.Cluster != nil {
+		source.MessageSize = split.MessageLimitOf(from.Cluster).Configured
+	}
 	in.Source = source
 	for _, class := range s.Spec.Classes {
 		key := split.KeyOf(split.RefOf(class), s.Namespace)
@@ -184,6 +187,7 @@ func observeTarget(ctx context.Context, r observe.Reader, namespace string, to p
 		return fail(err)
 	}
 	t.Identity, t.Capabilities, t.Declarations = b.UID, facts.Capabilities, described.Declarations
+	t.MessageLimit = described.MessageLimit
 	one, err := b.Is(ctx, from)
 	if err != nil {
 		return fail(err)

@@ -139,6 +139,7 @@ func (r *Reconciler) make(ctx context.Context, s *v1alpha1.ClusterSplit, class v
 		return "", err
 	}
 	plan.AddPlugins(c)
+	plan.AcceptMessages(c)
 	if err := r.Writer.Create(ctx, c); err != nil {
 		return "", err
 	}

@@ -21,6 +21,7 @@ import (
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/execution"
 	"github.com/warren-mq/warren/internal/status"
 )
@@ -141,6 +142,9 @@ func observeMigration(ctx context.Context, r observe.Reader, m *v1alpha1.QueueMi
 		return in, err
 	}
 	if !m.Spec.InPlace() {
+		if c := target.At.Cluster; c != nil {
+			in.MessageSize = split.MessageLimitOf(c).Bytes(in.Target.Capabilities)
+		}
 		if in.Trust, err = reconciler.Trust(ctx, r, m.Namespace, source, target); err != nil {
 			return in, err
 		}

@@ -62,6 +62,8 @@ type Capabilities struct {
 	// HidesBindings: while the node of an unmirrored durable queue is down, its bindings have no effect, and messages for it are
 	// confirmed and dropped (3.10, and early releases of 3.11).
 	HidesBindings bool
+	// MaxMessageSize is the default of max_message_size in bytes.
+	MaxMessageSize int64
 }
 
 // ConfigLine is one line of rabbitmq.conf.
@@ -103,6 +105,7 @@ func CapabilitiesOf(v Version) (Capabilities, error) {
 		GlobalQoS:                !v.atLeast(4, 3, 0),
 		TransientQueues:          !v.atLeast(4, 3, 0),
 		HidesBindings:            !v.atLeast(3, 11, 28),
+		MaxMessageSize:           128 << 20,
 		KubernetesPeerDiscovery:  "kubernetes",
 		LeaderLocatorConfig:      ConfigLine{Key: "queue_leader_locator", Value: "balanced"},
 		ApplyTo:                  []ApplyTo{ApplyToQueues, ApplyToExchanges, ApplyToAll},
@@ -115,7 +118,7 @@ func CapabilitiesOf(v Version) (Capabilities, error) {
 	}
 	if v.atLeast(4, 0, 0) {
 		limit := 20
-		c.DefaultDeliveryLimit = &limit
+		c.DefaultDeliveryLimit, c.MaxMessageSize = &limit, 16<<20
 	}
 	return c, nil
 }

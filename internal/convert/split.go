@@ -22,6 +22,7 @@ func (c *conversion) split() *v1alpha1.ClusterSplit {
 	c.enable("rabbitmq_shovel")
 	c.enable("rabbitmq_shovel_management")
 	c.keepTransientQueues()
+	c.keepLargeMessages()
 	c.remark(Changed, "address", "clients connect to the Service %s instead of %s. The new cluster has the shovel plugins for the move, "+
 		"a PodDisruptionBudget and a NetworkPolicy, and prefers to spread its pods over Kubernetes nodes", c.cluster.Name, c.old.service)
 	out := &v1alpha1.ClusterSplit{
@@ -82,5 +83,17 @@ func (c *conversion) keepTransientQueues() {
 	if old, err := broker.CapabilitiesOf(*c.old.version); err == nil && old.TransientQueues {
 		c.spec.Config = append(c.spec.Config, v1alpha1.ConfigLine{Key: key, Value: "true"})
 		c.remark(Changed, key, "added, so that clients can still declare queues that are not durable")
+	}
+}
+
+// keepLargeMessages gives the new cluster the default max_message_size of the old version, if that is higher than its own.
+func (c *conversion) keepLargeMessages() {
+	const key = "max_message_size"
+	if c.old.version == nil || slices.ContainsFunc(c.spec.Config, func(l v1alpha1.ConfigLine) bool { return l.Key == key }) {
+		return
+	}
+	if old, err := broker.CapabilitiesOf(*c.old.version); err == nil && old.MaxMessageSize > c.can.MaxMessageSize {
+		c.spec.Config = append(c.spec.Config, v1alpha1.ConfigLine{Key: key, Value: fmt.Sprint(old.MaxMessageSize)})
+		c.remark(Changed, key, "added, so that the new cluster accepts every message that the old one does")
 	}
 }

@@ -2,6 +2,7 @@ package migration
 
 import (
 	"cmp"
+	"fmt"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
@@ -78,7 +79,16 @@ func (p *pass) obstacle(i int) string {
 		return "it is a quorum queue with a delivery limit: each broken shovel connection counts as a delivery attempt, and a message over the limit " +
 			"is dropped. Set hardLimits.deliveryLimit to -1 in a QueuePolicy during the move, or use strategy Drain"
 	}
-	return cmp.Or(p.changes(i), p.unguarded(&want))
+	return cmp.Or(p.changes(i), p.unguarded(&want), p.oversized(has))
+}
+
+// oversized reports a queue that is known to hold a message which the target rejects.
+func (p *pass) oversized(has *broker.Queue) string {
+	if p.in.MessageSize == 0 || has.AverageSize() <= p.in.MessageSize {
+		return ""
+	}
+	return fmt.Sprintf("it holds messages above the target's max_message_size of %d bytes, which would stop its shovel: raise that in "+
+		"the target's spec.config, or use strategy Drain", p.in.MessageSize)
 }
 
 // unguarded reports a target queue whose inlet would confirm and drop messages while the queue's node is down.

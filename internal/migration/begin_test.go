@@ -306,3 +306,13 @@ func TestAShovelNeedsAQueueThatKeepsItsBindings(t *testing.T) {
 		}
 	}
 }
+
+func TestAQueueOfOversizedMessagesIsBlocked(t *testing.T) {
+	for limit, blocked := range map[int64]bool{0: false, 16 << 20: true, 17 << 20: false} {
+		in := aboutToBegin(t, "q")
+		in.MessageSize, in.Source.Queues[0].Messages, in.Source.Queues[0].MessageBytes = limit, new(int64(2)), new(int64(34<<20))
+		if got := prepared(t, in); strings.Contains(got, "max_message_size") != blocked {
+			t.Errorf("with a limit of %d: %q", limit, got)
+		}
+	}
+}

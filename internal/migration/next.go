@@ -36,6 +36,8 @@ type Input struct {
 	SourceName string
 	// Shovels of the vhost on the target, whoever made them, by name.
 	Shovels map[string]Shovel
+	// MessageSize is the max_message_size of the target, with strategy Shovel; 0 if it is unknown.
+	MessageSize int64
 	// Trust of the target in the source, with strategy Shovel.
 	Trust link.Trust
 	// Taken are queues that another migration has, with the reason.

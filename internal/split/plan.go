@@ -27,6 +27,8 @@ type Plan struct {
 	Relays *Relays `json:"relays,omitempty"`
 	// Applications is nil for a plan from an export.
 	Applications *Applications `json:"applications,omitempty"`
+	// MessageSize is what the targets have to accept, in bytes. A plan that was stored has none.
+	MessageSize int64 `json:"-"`
 	// Begun is that of the input. A plan that was stored has none.
 	Begun map[Object]bool `json:"-"`
 }

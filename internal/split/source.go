@@ -42,6 +42,8 @@ type Source struct {
 	Reader string
 	// Unreadable vhosts, with the reason.
 	Unreadable map[string]string
+	// MessageSize is its max_message_size, if the spec of its WorkloadCluster sets one.
+	MessageSize int64
 	// Export is set by the command line.
 	Export Export
 	// Plugins that all its nodes have; nil if unknown.
@@ -107,6 +109,8 @@ type Target struct {
 	Plugins []string
 	// Declarations that it accepts; nil if its spec is unknown.
 	Declarations *Declarations
+	// MessageLimit is nil if its spec is unknown.
+	MessageLimit *MessageLimit
 	// Has is what is in it already; nil when it is not known.
 	Has *definitions.Document
 }
@@ -122,6 +126,8 @@ type Options struct {
 	// Throttled: the move has a rate limit.
 	Throttled bool
 	Relays    RelayMode
+	// MessageSize is the size of the largest message in bytes; 0 for the limit of the source.
+	MessageSize int64
 	// MessagesPerSecond and BytesPerSecond are what a move is assumed to reach.
 	MessagesPerSecond, BytesPerSecond float64
 }

@@ -50,6 +50,9 @@ func Read(spec v1alpha1.ClusterSplitSpec, namespace string) Input {
 		BytesPerSecond:    cmp.Or(spec.Estimate.BytesPerSecond.AsApproximateFloat64(), usualBytes),
 		Throttled:         spec.Migration.MessagesPerSecond != nil, Relays: relayMode(spec),
 	}
+	if spec.MaxMessageSize != nil {
+		in.Options.MessageSize = spec.MaxMessageSize.Value()
+	}
 	return in
 }
 
@@ -104,7 +107,7 @@ func (t Target) Describe(c *v1alpha1.WorkloadCluster) Target {
 		return t
 	}
 	t.Capabilities, t.Assumed = resolved.Capabilities, "assumed to be empty"
-	t.Declarations = declarationsOf(c, t.Capabilities)
+	t.Declarations, t.MessageLimit = declarationsOf(c, t.Capabilities), MessageLimitOf(c)
 	nodes := int(c.Spec.Nodes())
 	t.Nodes = &nodes
 	settings := tuning.Decide(c.Spec)

@@ -15,6 +15,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -43,6 +44,8 @@ func TestSplitIsPlannedFromARunningCluster(t *testing.T) {
 	patch(t, runtime.namespace, runtime.cluster, `{"policyNamespaces":[%q]}`, legacy.namespace)
 
 	s := &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Namespace: legacy.namespace, Name: "invoices"}, Spec: v1alpha1.ClusterSplitSpec{
+		MaxMessageSize: new(resource.MustParse("16Mi")),
+
 		Source: v1alpha1.SplitSource{ClusterRef: &v1alpha1.PolicyClusterReference{Name: legacy.cluster}},
 		Classes: []v1alpha1.SplitClass{{Name: "invoices", Queues: []string{`^invoices\.`}, ClientsDeclareQuorum: true,
 			Target: v1alpha1.SplitTarget{ClusterRef: &v1alpha1.PolicyClusterReference{Name: runtime.cluster, Namespace: runtime.namespace}}}},

@@ -16,6 +16,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -51,6 +52,8 @@ func newMeshWith(t *testing.T, namespace, version string, plugins []string, clas
 	m := &mesh{t: t, brokers: map[string]*brokers.Broker{}, lines: map[string]*brokers.Line{},
 		object: &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "split"}}}
 	m.object.Spec = v1alpha1.ClusterSplitSpec{
+		MaxMessageSize: new(resource.MustParse("16Mi")),
+
 		Source:    v1alpha1.SplitSource{ConnectionSecretRef: &v1alpha1.LocalSecretReference{Name: source}},
 		Migration: v1alpha1.SplitMigration{Quiet: metav1.Duration{Duration: 15 * time.Second}}, UnassignedQueues: v1alpha1.UnassignedLeave,
 	}

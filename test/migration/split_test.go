@@ -14,6 +14,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -88,6 +89,8 @@ func newSplitScene(t *testing.T, name string, edit func(*v1alpha1.ClusterSplitSp
 	t.Helper()
 	s := &splitScene{t: t, address: map[string]*brokers.Broker{}, object: &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Namespace: name, Name: "one-to-two"}}}
 	s.object.Spec = v1alpha1.ClusterSplitSpec{
+		MaxMessageSize: new(resource.MustParse("16Mi")),
+
 		Source:           v1alpha1.SplitSource{ConnectionSecretRef: &v1alpha1.LocalSecretReference{Name: "old-rabbit"}},
 		UnassignedQueues: v1alpha1.UnassignedLeave, // of other tests
 		Migration:        v1alpha1.SplitMigration{MaxInFlight: 2 * eachClass, Quiet: metav1.Duration{Duration: 15 * time.Second}},

@@ -11,6 +11,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -109,6 +110,7 @@ func (p *pair) split(ctx context.Context, vhost string, stay bool) (*v1alpha1.Cl
 		Source:           v1alpha1.SplitSource{ConnectionSecretRef: &v1alpha1.LocalSecretReference{Name: oldSecret}},
 		UnassignedQueues: v1alpha1.UnassignedLeave,
 		Migration:        v1alpha1.SplitMigration{Quiet: metav1.Duration{Duration: 15 * time.Second}},
+		MaxMessageSize:   new(resource.MustParse("16Mi")),
 		Classes: []v1alpha1.SplitClass{{
 			Name: relayClass, Queues: []string{".*"}, VHosts: []string{vhost}, RelayEverywhere: true, RollBack: stay, ClientsDeclareQuorum: true,
 			Target: v1alpha1.SplitTarget{ClusterRef: &v1alpha1.PolicyClusterReference{Name: relayClass}},

@@ -295,6 +295,20 @@ spec:
                 - message: bytesPerSecond must be greater than 0
                   rule: '!has(self.bytesPerSecond) || quantity(self.bytesPerSecond).compareTo(quantity(''0''))
                     > 0'
+              maxMessageSize:
+                anyOf:
+                - type: integer
+                - type: string
+                description: |-
+                  MaxMessageSize is the size of the largest message that applications publish, such as 16Mi. The plan is blocked if a target's
+                  max_message_size is lower, and clusters from a template get it. Defaults to max_message_size in the source's spec.config, or else
+                  to the default of its version: 128Mi before RabbitMQ 4.0, and 16Mi since.
+                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
+                x-kubernetes-int-or-string: true
+                x-kubernetes-validations:
+                - message: maxMessageSize must be greater than 0 and at most 512Mi
+                  rule: quantity(string(self)).compareTo(quantity('0')) > 0 && quantity(string(self)).compareTo(quantity('512Mi'))
+                    <= 0
               migration:
                 default: {}
                 description: Migration specifies how the queues move.

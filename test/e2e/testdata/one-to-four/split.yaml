@@ -21,4 +21,5 @@ spec:
               limits: {cpu: 300m, memory: 1Gi}
               requests: {cpu: 50m, memory: 256Mi}
             storage: {size: 1Gi, deletionPolicy: Delete}
+  maxMessageSize: 16Mi
   migration: {strategy: Shovel, maxInFlight: 2, quiet: 15s}
