@@ -61,7 +61,7 @@ func observeSplit(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSpli
 		}
 		in.Targets[key] = observeTarget(ctx, r, s.Namespace, to, target, source, b, notOlderThan)
 	}
-	return in, nil
+	return in, observeArrivals(ctx, b.Client, &in)
 }
 
 // toBeMade is a target as its template describes it. taken says that somebody else's cluster has its name.
@@ -140,7 +140,9 @@ func source(ctx context.Context, r observe.Reader, namespace string, from policy
 	if !slices.Contains(me.Tags, "administrator") {
 		out.Reader = me.Name
 	}
-	out.Shovels, err = b.Shovels(ctx)
+	if out.Shovels, err = b.Shovels(ctx); err == nil && out.Reader == "" {
+		out.Limits, err = observeLimits(ctx, b.Client, from.Cluster, facts.Nodes, false)
+	}
 	return out, b, err
 }
 
@@ -196,6 +198,9 @@ func observeTarget(ctx context.Context, r observe.Reader, namespace string, to p
 		t.Identity = source.Identity
 	}
 	split.Room(&t, facts.Nodes)
+	if t.Limits, err = observeLimits(ctx, b.Client, to.Cluster, facts.Nodes, source.Limits.CountsConnections()); err != nil {
+		return fail(err)
+	}
 	has, err := b.VHosts(ctx)
 	if err != nil {
 		return fail(err)

@@ -71,8 +71,8 @@ func (r *Reconciler) prepareTarget(ctx context.Context, s *v1alpha1.ClusterSplit
 	if i.API, err = r.Reader.Connect(ctx, c); err != nil {
 		return "", err
 	}
-	needs := plan.Targets[slices.IndexFunc(plan.Targets, func(t split.Sent) bool { return t.Key == key })].Needs
-	if i.Want, err = Wanted(ctx, r.Reader, s, c, i.API, needs); err != nil {
+	sent := &plan.Targets[slices.IndexFunc(plan.Targets, func(t split.Sent) bool { return t.Key == key })]
+	if i.Want, err = Wanted(ctx, r.Reader, s, c, i.API, sent.Needs); err != nil {
 		return "", err
 	}
 	// The relays record their copies, and would take these for an application's. They also write their policies before the queues, since
@@ -83,10 +83,18 @@ func (r *Reconciler) prepareTarget(ctx context.Context, s *v1alpha1.ClusterSplit
 	if len(s.Status.Classes) > 0 {
 		i.Want.Queues, i.Want.Bindings, i.Want.Exchanges = nil, nil, nil
 	}
-	if waits, err = r.give(ctx, s, &i); err != nil || waits != "" || c.Labels[v1alpha1.LabelSplit] != object.LabelValue(s.Name) {
+	if waits, err = r.give(ctx, s, &i); err != nil || waits != "" {
 		return waits, err
 	}
-	return "", typeVHosts(ctx, &i)
+	return "", configureVHosts(ctx, s, &i, sent.Limits)
+}
+
+// configureVHosts sets what an import leaves out.
+func configureVHosts(ctx context.Context, s *v1alpha1.ClusterSplit, i *reconciler.Importer, limits []broker.Limit) error {
+	if err := carryLimits(ctx, i.API, limits); err != nil || i.Cluster.Labels[v1alpha1.LabelSplit] != object.LabelValue(s.Name) {
+		return err
+	}
+	return typeVHosts(ctx, i)
 }
 
 // typeVHosts makes classic the default queue type of the vhosts that have none, on a cluster that the split created. Before RabbitMQ 4.0,

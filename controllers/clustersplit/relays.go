@@ -148,6 +148,7 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 	if failure = cmp.Or(r.applyRelays(ctx, s, all, out.Decision), failure, r.narrowUsers(ctx, s, all)); failure != nil {
 		out.Failure = failure.Error()
 	}
+	checkLimits(ctx, all, out)
 	r.Metrics.show(s, out.Links)
 	return out, nil
 }

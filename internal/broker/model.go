@@ -90,7 +90,11 @@ type Node struct {
 	EnabledPlugins                 []string // as its file says, whether they run or not
 	Applications                   []string // that run, plugins among them; nil when not said
 	RabbitMQVersion, ErlangVersion string   // "" when not said (before 4.2.4)
+	Files, Sockets, Processes      Usage
 }
+
+// Usage is how much a node uses of a limited resource. Limit is 0 if the node has none, or did not report both numbers.
+type Usage struct{ Used, Limit int }
 
 // Overview is what a broker says of itself.
 type Overview struct {

@@ -15,9 +15,10 @@ func OfRelay(name string) bool { return relayName.MatchString(name) }
 func (q *Queue) IsRelay() bool { return q.Policy != nil && OfRelay(*q.Policy) }
 
 // Internal reports whether a connection belongs to a link of a relay, or to a plugin within the broker, which has no login.
-func (c Connection) Internal() bool {
-	return OfRelay(c.User) || c.User == "none" || c.User == "rmq-internal"
-}
+func (c Connection) Internal() bool { return OfRelay(c.User) || c.Direct() }
+
+// Direct reports whether a connection is that of a plugin within the broker, and so has no socket.
+func (c Connection) Direct() bool { return c.User == "none" || c.User == "rmq-internal" }
 
 // Upstream is a federation upstream.
 type Upstream struct {

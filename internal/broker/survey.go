@@ -180,6 +180,7 @@ type Connection struct {
 	User       string `json:"user"`
 	Node       string `json:"node"`
 	Host       string `json:"peer_host"`
+	Channels   Number `json:"channels"`
 	Properties struct {
 		Name string `json:"connection_name"`
 	} `json:"client_properties"`

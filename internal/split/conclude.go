@@ -27,6 +27,7 @@ func (p *planner) conclude() {
 	p.totals()
 	p.capacity()
 	p.messageSizes()
+	p.limits()
 	for i := range plan.Queues {
 		if q := &plan.Queues[i]; q.Fate == Blocked && q.TargetType != "" {
 			plan.Targets[q.target].Queues-- // its capacity is checked with them

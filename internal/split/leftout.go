@@ -80,7 +80,7 @@ func leftOutOfCluster(s Source, moves map[string]bool, omit func(fmt.Stringer, s
 		}
 	}
 	for _, one := range s.Has.Parameters {
-		if moves[one.VHost] && !definitions.OfWarren(one.Name) {
+		if moves[one.VHost] && one.Component != vhostLimits && !definitions.OfWarren(one.Name) {
 			omit(definitions.Object{Kind: definitions.KindParameter, VHost: one.VHost, Name: one.Component + "/" + one.Name}, "not copied")
 		}
 	}

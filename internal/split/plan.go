@@ -151,6 +151,8 @@ type Sent struct {
 	Capacity  []Check    `json:"capacity"`
 	// Relays is the number of relays that it keeps for queues of other clusters.
 	Relays int `json:"relays,omitempty"`
+	// Limits of vhosts that it gets. A plan that was stored has none.
+	Limits []broker.Limit `json:"-"`
 	// Needs is all of that as definitions. A plan that was stored has none.
 	Needs definitions.Document `json:"-"`
 }

@@ -66,7 +66,7 @@ func TestWhatIsLeftOutIsNamed(t *testing.T) {
 	d.Users = []definitions.User{{Name: "app"}, {Name: "boss", Tags: []string{"administrator"}}, {Name: "guest"}}
 	d.Permissions = []definitions.Permission{{User: "app", VHost: "/"}, {User: "boss", VHost: "/"}, {User: "guest", VHost: "/"}}
 	d.Policies = []broker.Policy{{VHost: "/", Name: "ha", Pattern: ".*", Definition: map[string]any{"ha-mode": "all"}}}
-	d.Parameters = []definitions.Parameter{{VHost: "/", Component: "vhost-limits", Name: "limits"}}
+	d.Parameters = []definitions.Parameter{{VHost: "/", Component: "vhost-limits", Name: "limits"}, {VHost: "/", Component: "other", Name: "x"}}
 	d.GlobalParameters = []definitions.GlobalParameter{{Name: "cluster_name"}, {Name: "mqtt_default_vhosts"}}
 	want := []string{
 		`exchange "short" in vhost "/" (auto-delete)`,
@@ -75,7 +75,7 @@ func TestWhatIsLeftOutIsNamed(t *testing.T) {
 		`vhost "empty" (none of its queues moves)`,
 		`user "boss" (only its administrator tag)`,
 		`user "guest" (guest, or without permissions in a vhost that moves)`,
-		`parameter "vhost-limits/limits" in vhost "/" (not copied)`,
+		`parameter "other/x" in vhost "/" (not copied)`,
 		`global parameter "mqtt_default_vhosts" (not copied)`,
 	}
 	if p := Make(two(t, d)); !slices.Equal(p.LeftOut, want) || !p.Executable {

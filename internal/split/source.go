@@ -44,6 +44,8 @@ type Source struct {
 	Unreadable map[string]string
 	// MessageSize is its max_message_size, if the spec of its WorkloadCluster sets one.
 	MessageSize int64
+	// Limits of a running source. Those of an export are among its parameters.
+	Limits Limits
 	// Export is set by the command line.
 	Export Export
 	// Plugins that all its nodes have; nil if unknown.
@@ -111,6 +113,8 @@ type Target struct {
 	Declarations *Declarations
 	// MessageLimit is nil if its spec is unknown.
 	MessageLimit *MessageLimit
+	// Limits by its spec, and as it reports them.
+	Limits Limits
 	// Has is what is in it already; nil when it is not known.
 	Has *definitions.Document
 }
@@ -123,6 +127,8 @@ type Options struct {
 	LeaveUnassigned bool
 	// Shovel: the targets fetch messages by one.
 	Shovel bool
+	// MaxInFlight is how many queues move at once without relays.
+	MaxInFlight int
 	// Throttled: the move has a rate limit.
 	Throttled bool
 	Relays    RelayMode

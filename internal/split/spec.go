@@ -48,7 +48,7 @@ func Read(spec v1alpha1.ClusterSplitSpec, namespace string) Input {
 		Shovel:            spec.Migration.Strategy == v1alpha1.StrategyShovel,
 		MessagesPerSecond: cmp.Or(float64(spec.Estimate.MessagesPerSecond), usualMessages),
 		BytesPerSecond:    cmp.Or(spec.Estimate.BytesPerSecond.AsApproximateFloat64(), usualBytes),
-		Throttled:         spec.Migration.MessagesPerSecond != nil, Relays: relayMode(spec),
+		Throttled:         spec.Migration.MessagesPerSecond != nil, Relays: relayMode(spec), MaxInFlight: int(spec.Migration.MaxInFlight),
 	}
 	if spec.MaxMessageSize != nil {
 		in.Options.MessageSize = spec.MaxMessageSize.Value()
@@ -107,7 +107,7 @@ func (t Target) Describe(c *v1alpha1.WorkloadCluster) Target {
 		return t
 	}
 	t.Capabilities, t.Assumed = resolved.Capabilities, "assumed to be empty"
-	t.Declarations, t.MessageLimit = declarationsOf(c, t.Capabilities), MessageLimitOf(c)
+	t.Declarations, t.MessageLimit, t.Limits = declarationsOf(c, t.Capabilities), MessageLimitOf(c), LimitsOf(c)
 	nodes := int(c.Spec.Nodes())
 	t.Nodes = &nodes
 	settings := tuning.Decide(c.Spec)

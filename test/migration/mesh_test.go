@@ -31,6 +31,9 @@ import (
 // source is the name of the cluster that a mesh splits.
 const source = "old"
 
+// legacyTarget is the name of a class whose target runs RabbitMQ 3.10.
+const legacyTarget = "legacy"
+
 // mesh is a ClusterSplit whose clusters are real brokers that reach each other by name, over lines that can be cut.
 type mesh struct {
 	t       *testing.T
@@ -67,11 +70,15 @@ func newMeshWith(t *testing.T, namespace, version string, plugins []string, clas
 	for _, class := range classes {
 		class.Target.ClusterRef = &v1alpha1.PolicyClusterReference{Name: class.Name}
 		m.object.Spec.Classes = append(m.object.Spec.Classes, class)
-		m.start(class.Name, "4.3.6", network, plugins)
 		c := &v1alpha1.WorkloadCluster{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: class.Name}, Spec: v1alpha1.WorkloadClusterSpec{
 			WorkloadClass: class.Name, Version: "4.3", Replicas: new(int32(1)), Plugins: plugins,
 			Config: []v1alpha1.ConfigLine{
 				{Key: broker.PermitKey("transient_nonexcl_queues"), Value: "true"}, {Key: broker.RelaxedRedeclarationKey, Value: "true"}}}}
+		runs := "4.3.6"
+		if class.Name == legacyTarget {
+			runs, c.Spec.Version, c.Spec.Config = "3.10.8", "3.10", nil
+		}
+		m.start(class.Name, runs, network, plugins)
 		must(t, errors.Join(lab.Kube.Create(t.Context(), c), network.Front(c, m.brokers[class.Name])))
 	}
 	m.introduce(slices.Collect(maps.Values(m.brokers))...)

@@ -48,6 +48,12 @@ type nodeReply struct {
 	DiskAlarm       json.RawMessage `json:"disk_free_alarm"`
 	BeingDrained    json.RawMessage `json:"being_drained"`
 	Uptime          json.RawMessage `json:"uptime"`
+	FilesUsed       broker.Number   `json:"fd_used"`
+	FilesLimit      broker.Number   `json:"fd_total"`
+	SocketsUsed     broker.Number   `json:"sockets_used"`
+	SocketsLimit    broker.Number   `json:"sockets_total"`
+	ProcessesUsed   broker.Number   `json:"proc_used"`
+	ProcessesLimit  broker.Number   `json:"proc_total"`
 	EnabledPlugins  []string        `json:"enabled_plugins"`
 	RabbitMQVersion string          `json:"rabbitmq_version"`
 	ErlangVersion   string          `json:"erlang_version"`
@@ -93,5 +99,14 @@ func (r nodeReply) node() broker.Node {
 		BeingDrained: optionalBool(r.BeingDrained), Uptime: optionalInt(r.Uptime),
 		EnabledPlugins: r.EnabledPlugins, Applications: applications,
 		RabbitMQVersion: version, ErlangVersion: r.ErlangVersion,
+		Files: usage(r.FilesUsed, r.FilesLimit), Sockets: usage(r.SocketsUsed, r.SocketsLimit),
+		Processes: usage(r.ProcessesUsed, r.ProcessesLimit),
 	}
+}
+
+func usage(used, limit broker.Number) broker.Usage {
+	if !used.Known {
+		return broker.Usage{}
+	}
+	return broker.Usage{Used: int(used.Value), Limit: int(limit.Value)}
 }
