@@ -288,6 +288,10 @@ type ClusterUserStatus struct {
 	// +optional
 	OwnedIn string `json:"ownedIn,omitempty"`
 
+	// Copied is true if a ClusterSplit copied the user to this cluster from the one of clusterRef. The object manages it here too.
+	// +optional
+	Copied bool `json:"copied,omitempty"`
+
 	// Reason is Ready, or why the cluster does not have the user as specified.
 	// +optional
 	Reason string `json:"reason,omitempty"`

@@ -400,6 +400,11 @@ spec:
                     cluster:
                       description: Cluster is the namespace/name of the WorkloadCluster.
                       type: string
+                    copied:
+                      description: Copied is true if a ClusterSplit copied the user
+                        to this cluster from the one of clusterRef. The object manages
+                        it here too.
+                      type: boolean
                     message:
                       description: Message explains the reason.
                       maxLength: 1024

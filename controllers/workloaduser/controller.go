@@ -43,6 +43,11 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	for _, recorded := range u.Status.Revocations {
 		p.revocations[recorded.Cluster] = recorded.VHosts
 	}
+	if found, err := p.findCopies(ctx, clusters); err != nil {
+		return ctrl.Result{}, err
+	} else if len(found) > 0 {
+		return p.recordCopies(ctx, found)
+	}
 	if !u.DeletionTimestamp.IsZero() {
 		return p.finalize(ctx, clusters)
 	}
@@ -53,6 +58,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	if err := p.visitAll(ctx, clusters); err != nil {
 		return reconciler.AfterWrite(err)
 	}
+	p.clusters = append(p.clusters, p.ungranted...)
 	return p.report(ctx)
 }
 
@@ -61,6 +67,8 @@ type pass struct {
 	*Reconciler
 	outcome
 	rivals []*v1alpha1.WorkloadUser
+	// ungranted are the clusters that have a copy of the user, and do not grant the namespace.
+	ungranted []v1alpha1.ClusterUserStatus
 	// password that all clusters get, or its hash. secretsChanged: it may be new, so a broker that differs has not drifted.
 	password, hash string
 	secretsChanged bool

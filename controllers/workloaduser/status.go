@@ -66,6 +66,9 @@ func applied(plan users.Plan) *status.Problem {
 func (o outcome) status(now time.Time) v1alpha1.WorkloadUserStatus {
 	u := o.object
 	o.clusters = slices.SortedFunc(slices.Values(o.clusters), func(a, b v1alpha1.ClusterUserStatus) int { return strings.Compare(a.Cluster, b.Cluster) })
+	for i, c := range o.clusters {
+		o.clusters[i].Copied = u.Status.On(c.Cluster).Copied && u.Spec.ClusterRef != nil && c.Cluster != policy.UserRefKey(u)
+	}
 	out := v1alpha1.WorkloadUserStatus{
 		ObservedGeneration: u.Generation, Conditions: slices.Clone(u.Status.Conditions),
 		Username: u.Username(), Binding: o.binding, Clusters: o.clusters, Where: fmt.Sprintf("%d clusters", len(o.clusters)),

@@ -55,10 +55,14 @@ func (r *Reconciler) SetupWithManager(manager ctrl.Manager) error {
 func usernameOf(o client.Object) []string { return []string{o.(*v1alpha1.WorkloadUser).Username()} }
 
 func clusterOf(o client.Object) []string {
-	if ref := o.(*v1alpha1.WorkloadUser).Spec.ClusterRef; ref != nil {
-		return []string{policy.ClusterKey(cmp.Or(ref.Namespace, o.GetNamespace()), ref.Name)}
+	u := o.(*v1alpha1.WorkloadUser)
+	out := []string{cmp.Or(policy.UserRefKey(u), anyCluster)}
+	for _, c := range u.Status.Clusters {
+		if c.Copied {
+			out = append(out, c.Cluster)
+		}
 	}
-	return []string{anyCluster}
+	return out
 }
 
 func ownerOf(secret client.Object) []string {

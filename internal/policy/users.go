@@ -15,6 +15,7 @@ import (
 func UserTargets(u *v1alpha1.WorkloadUser, clusters []*v1alpha1.WorkloadCluster) (out []Target, problem *status.Problem) {
 	if ref := u.Spec.ClusterRef; ref != nil {
 		out = []Target{granted(u.Namespace, *ref, clusters, "userNamespaces", (*v1alpha1.WorkloadCluster).GrantsUsers)}
+		out = withCopies(u, out[0], clusters)
 	} else {
 		out, problem = selected("WorkloadUser", clusters, func(c *v1alpha1.WorkloadCluster) bool { return UserIsFor(u, c) })
 	}
@@ -26,13 +27,43 @@ func UserTargets(u *v1alpha1.WorkloadUser, clusters []*v1alpha1.WorkloadCluster)
 	return out, problem
 }
 
+// withCopies adds to the cluster of clusterRef those to which splits have copied the user. They take its place once it is deleted.
+func withCopies(u *v1alpha1.WorkloadUser, named Target, clusters []*v1alpha1.WorkloadCluster) (out []Target) {
+	exists := false
+	for _, c := range clusters {
+		key := ClusterKey(c.Namespace, c.Name)
+		exists = exists || (key == named.Key && c.DeletionTimestamp.IsZero())
+		if UserIsCopy(u, c) && UserIsFor(u, c) {
+			out = append(out, running(Target{Key: key, Cluster: c}))
+		}
+	}
+	if exists || len(out) == 0 {
+		out = slices.Insert(out, 0, named)
+	}
+	return out
+}
+
+// UserRefKey is the key of the cluster that clusterRef names; "" with a clusterSelector.
+func UserRefKey(u *v1alpha1.WorkloadUser) string {
+	if ref := u.Spec.ClusterRef; ref != nil {
+		return ClusterKey(cmp.Or(ref.Namespace, u.Namespace), ref.Name)
+	}
+	return ""
+}
+
+// UserIsCopy reports whether a WorkloadUser with clusterRef owns a copy of its user on another cluster.
+func UserIsCopy(u *v1alpha1.WorkloadUser, c *v1alpha1.WorkloadCluster) bool {
+	key := ClusterKey(c.Namespace, c.Name)
+	return u.Spec.ClusterRef != nil && u.Status.On(key).Copied && key != UserRefKey(u) && u.Status.Owns(c)
+}
+
 // UserIsFor is IsFor for a WorkloadUser.
 func UserIsFor(u *v1alpha1.WorkloadUser, c *v1alpha1.WorkloadCluster) bool {
 	if !c.DeletionTimestamp.IsZero() || !c.GrantsUsers(u.Namespace) {
 		return false
 	}
-	if ref := u.Spec.ClusterRef; ref != nil {
-		return c.Name == ref.Name && c.Namespace == cmp.Or(ref.Namespace, u.Namespace)
+	if u.Spec.ClusterRef != nil {
+		return ClusterKey(c.Namespace, c.Name) == UserRefKey(u) || UserIsCopy(u, c)
 	}
 	return u.Spec.ClusterSelector != nil && selects(u.Namespace, *u.Spec.ClusterSelector, c)
 }

@@ -55,7 +55,7 @@ func PlanOf(in Input) Plan {
 	}
 	var want broker.Login
 	var create []broker.LoginAction
-	for _, v := range u.Spec.VHosts {
+	for _, v := range in.specified() {
 		permission := broker.Permission{VHost: v.Name, Configure: v.Permissions.Configure, Write: v.Permissions.Write, Read: v.Permissions.Read}
 		if !slices.Contains(in.VHosts, v.Name) {
 			if !v.Create {

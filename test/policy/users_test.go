@@ -32,7 +32,7 @@ const (
 // One WorkloadUser gives an application the same login on RabbitMQ 3.10 and 4.3. Clients check what it can do.
 func TestAWorkloadUserOnRealBrokers(t *testing.T) {
 	ctx := t.Context()
-	both, program := userClusters(t)
+	both, program := userClustersIn(t, userNamespace)
 	t.Run("revocation", func(t *testing.T) { testRevocation(t, both) })
 	t.Run("without a known password", func(t *testing.T) { testHashAndNoPassword(t, both) })
 	t.Run("all vhosts", func(t *testing.T) { testAllVHosts(t, both) })
@@ -140,26 +140,26 @@ func TestAWorkloadUserOnRealBrokers(t *testing.T) {
 	}
 }
 
-// userClusters starts the operator with two WorkloadClusters, for which real brokers answer.
-func userClusters(t *testing.T) (map[string]*cluster, *operator.Operator) {
-	must(t, lab.Kube.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: userNamespace}}))
+// userClustersIn starts the operator with two WorkloadClusters, for which real brokers answer.
+func userClustersIn(t *testing.T, namespace string) (map[string]*cluster, *operator.Operator) {
+	must(t, lab.Kube.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}}))
 	network, err := operator.NewNetwork(0)
 	must(t, err)
 	t.Cleanup(network.Close)
 	both := map[string]*cluster{}
 	for name, version := range map[string]string{"old": oldVersion, "new": newVersion} {
 		both[name] = newCluster(t, version, 1)
-		c := &v1alpha1.WorkloadCluster{ObjectMeta: metav1.ObjectMeta{Namespace: userNamespace, Name: name},
+		c := &v1alpha1.WorkloadCluster{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name},
 			Spec: v1alpha1.WorkloadClusterSpec{WorkloadClass: "runtime", Version: version, Replicas: new(int32(1))}}
 		c.Spec.Update.FeatureFlags = "Keep" // the WorkloadUser is the only writer
 		must(t, errors.Join(lab.Kube.Create(t.Context(), c), network.Front(c, both[name].nodes[0])))
 	}
 	hosts, err := lab.Hosts(network.Address, network.Hosts())
 	must(t, err)
-	pods, err := lab.Play(context.Background(), userNamespace)
+	pods, err := lab.Play(context.Background(), namespace)
 	must(t, err)
 	t.Cleanup(func() { must(t, pods.Stop()) })
-	program, err := lab.StartWith(operator.Settings{Namespace: userNamespace, Poll: time.Second, HostsFile: hosts})
+	program, err := lab.StartWith(operator.Settings{Namespace: namespace, Poll: time.Second, HostsFile: hosts})
 	must(t, err)
 	t.Cleanup(func() {
 		if program.Stop(); t.Failed() {
