@@ -35,13 +35,12 @@ type Reconciler struct {
 
 	// planning is held by the one who makes a plan: one of 50,000 queues takes seconds of a CPU and 200 MiB for them.
 	planning sync.Mutex
-	mu       sync.Mutex
 	// known by UID. Nothing is wrong when it is lost: the next pass looks at the clusters.
-	known map[types.UID]known
+	known reconciler.Memo[types.UID, known]
 	// relays is what the relays of each split have seen.
-	relays map[types.UID]remembered
+	relays reconciler.Memo[types.UID, remembered]
 	// narrowed holds the UIDs of the splits whose link users were checked.
-	narrowed sync.Map
+	narrowed reconciler.Memo[types.UID, bool]
 
 	followers followers
 }
@@ -119,7 +118,7 @@ func (r *Reconciler) finalize(ctx context.Context, s *v1alpha1.ClusterSplit) (ct
 			return result, err
 		}
 	}
-	r.forget(s.UID)
+	r.known.Delete(s.UID)
 	r.forgetRelays(s)
 	return reconciler.AfterWrite(r.Writer.RemoveFinalizer(ctx, s, v1alpha1.FinalizerClusterSplit))
 }
@@ -165,7 +164,7 @@ func (r *Reconciler) splitsOf(ctx context.Context, cluster client.Object) []reco
 	var out []reconcile.Request
 	for i := range list.Items {
 		if s := &list.Items[i]; split.Names(s, key) {
-			r.forget(s.UID)
+			r.known.Delete(s.UID)
 			out = append(out, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(s)})
 		}
 	}

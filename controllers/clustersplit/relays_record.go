@@ -7,7 +7,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
@@ -27,9 +26,7 @@ type remembered struct {
 
 // recallRelays reads the record from its ConfigMap after a restart of the operator.
 func (r *Reconciler) recallRelays(ctx context.Context, s *v1alpha1.ClusterSplit) (remembered, error) {
-	r.mu.Lock()
-	is, known := r.relays[s.UID]
-	r.mu.Unlock()
+	is, known := r.relays.Lookup(s.UID)
 	if known {
 		return is, nil
 	}
@@ -52,12 +49,7 @@ func (r *Reconciler) rememberRelays(ctx context.Context, s *v1alpha1.ClusterSpli
 	if d.Record.Len() > 0 || is.stored != nil {
 		is.stored, err = r.storeRecord(ctx, s, is)
 	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.relays == nil {
-		r.relays = map[types.UID]remembered{}
-	}
-	r.relays[s.UID] = is
+	r.relays.Set(s.UID, is)
 	return err
 }
 
@@ -84,9 +76,7 @@ func (r *Reconciler) storeRecord(ctx context.Context, s *v1alpha1.ClusterSplit, 
 }
 
 func (r *Reconciler) forgetRelays(s *v1alpha1.ClusterSplit) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	delete(r.relays, s.UID)
+	r.relays.Delete(s.UID)
 	r.narrowed.Delete(s.UID)
 	r.Metrics.forget(s)
 }

@@ -12,7 +12,7 @@ import (
 // narrowUsers limits link users that may read a whole vhost, as earlier releases created them, to their one queue. Their links keep
 // running. It checks a split once after the operator starts, or until all its clusters respond.
 func (r *Reconciler) narrowUsers(ctx context.Context, s *v1alpha1.ClusterSplit, all members) error {
-	if _, done := r.narrowed.Load(s.UID); done {
+	if r.narrowed.Get(s.UID) {
 		return nil
 	}
 	ctx = writelog.WithReason(ctx, "the user of a link needs only its queue")
@@ -35,7 +35,7 @@ func (r *Reconciler) narrowUsers(ctx context.Context, s *v1alpha1.ClusterSplit, 
 		}
 	}
 	if complete {
-		r.narrowed.Store(s.UID, true)
+		r.narrowed.Set(s.UID, true)
 	}
 	return nil
 }

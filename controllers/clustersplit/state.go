@@ -3,8 +3,6 @@ package clustersplit
 import (
 	"time"
 
-	"k8s.io/apimachinery/pkg/types"
-
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/execution"
@@ -51,10 +49,8 @@ func (st *state) atRest() bool {
 }
 
 func (r *Reconciler) recall(s *v1alpha1.ClusterSplit) *state {
-	r.mu.Lock()
-	defer r.mu.Unlock()
 	st := &state{Split: Split{Object: s}, ready: map[string]bool{}}
-	if is := r.known[s.UID]; is.generation == s.Generation {
+	if is := r.known.Get(s.UID); is.generation == s.Generation {
 		st.known = is
 	}
 	if st.last != nil {
@@ -64,17 +60,6 @@ func (r *Reconciler) recall(s *v1alpha1.ClusterSplit) *state {
 }
 
 func (r *Reconciler) remember(st *state) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.known == nil {
-		r.known = map[types.UID]known{}
-	}
 	st.generation, st.last = st.Object.Generation, st.Execution
-	r.known[st.Object.UID] = st.known
-}
-
-func (r *Reconciler) forget(uid types.UID) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	delete(r.known, uid)
+	r.known.Set(st.Object.UID, st.known)
 }

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"maps"
 	"strings"
-	"sync"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -34,17 +33,16 @@ type Reconciler struct {
 	// Metrics may be nil.
 	Metrics *Metrics
 
-	mu sync.Mutex
 	// heard of old queues, and when a migration last wrote to a broker, by UID. Nothing is wrong when it is lost: queues then have to be
 	// quiet anew.
-	heard map[types.UID]map[string]migration.Silence
-	wrote map[types.UID]time.Time
+	heard reconciler.Memo[types.UID, map[string]migration.Silence]
+	wrote reconciler.Memo[types.UID, time.Time]
 	// paused is the longest pause of each migration. The status write after a pause fails if the object was edited meanwhile.
-	paused map[types.UID]time.Duration
+	paused reconciler.Memo[types.UID, time.Duration]
 	// tried to hand publishers over, by marker.
-	tried map[string]migration.Tried
+	tried reconciler.Memo[string, migration.Tried]
 	// probed is the last test of each migration's target.
-	probed map[types.UID]probe
+	probed reconciler.Memo[types.UID, probe]
 }
 
 // +kubebuilder:rbac:groups=rabbitmq.warren.dev,resources=queuemigrations,verbs=list;watch;patch
@@ -131,7 +129,7 @@ func (r *Reconciler) pass(ctx context.Context, m *v1alpha1.QueueMigration, outco
 	if err != nil {
 		return migration.Decision{}, err
 	}
-	in.Heard, in.Tried, in.Now = heard, r.tries(), r.Now()
+	in.Heard, in.Tried, in.Now = heard, maps.Collect(r.tried.All), r.Now()
 	if !m.Spec.InPlace() {
 		in.Holders = Holders(ctx, source, m.Spec.VHost, migration.Hoarded(heard))
 	}
@@ -209,37 +207,30 @@ func (r *Reconciler) pause(ctx context.Context, m *v1alpha1.QueueMigration, d mi
 
 // remembered is what earlier passes heard, and how old what brokers say may be in this one.
 func (r *Reconciler) remembered(m *v1alpha1.QueueMigration) (map[string]migration.Silence, time.Time) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
 	notOlderThan := r.Now().Add(-min(migrationLook, r.PollInterval))
-	if wrote := r.wrote[m.UID]; wrote.After(notOlderThan) {
+	if wrote := r.wrote.Get(m.UID); wrote.After(notOlderThan) {
 		notOlderThan = wrote
 	}
-	return r.heard[m.UID], notOlderThan
+	return r.heard.Get(m.UID), notOlderThan
 }
 
 func (r *Reconciler) remember(m *v1alpha1.QueueMigration, d migration.Decision) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.heard == nil {
-		r.heard, r.wrote = map[types.UID]map[string]migration.Silence{}, map[types.UID]time.Time{}
-	}
-	r.heard[m.UID] = d.Heard
+	r.heard.Set(m.UID, d.Heard)
 	if len(d.Prepare)+len(d.Mark)+len(d.Remove)+len(d.Shovels) > 0 {
-		r.wrote[m.UID] = r.Now()
+		r.wrote.Set(m.UID, r.Now())
 	}
 }
 
 func (r *Reconciler) forget(m *v1alpha1.QueueMigration) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	delete(r.heard, m.UID)
-	delete(r.wrote, m.UID)
-	delete(r.probed, m.UID)
-	delete(r.paused, m.UID)
-	maps.DeleteFunc(r.tried, func(marker string, _ migration.Tried) bool {
-		return strings.HasPrefix(marker, migration.Prefix(string(m.UID)))
-	})
+	r.heard.Delete(m.UID)
+	r.wrote.Delete(m.UID)
+	r.probed.Delete(m.UID)
+	r.paused.Delete(m.UID)
+	for marker := range r.tried.All {
+		if strings.HasPrefix(marker, migration.Prefix(string(m.UID))) {
+			r.tried.Delete(marker)
+		}
+	}
 }
 
 // tellRoutes keeps the routes of applications as the recorded steps say.

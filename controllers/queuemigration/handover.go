@@ -3,12 +3,10 @@ package queuemigration
 import (
 	"context"
 	"fmt"
-	"maps"
 	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
@@ -72,14 +70,9 @@ func (r *Reconciler) tryEnded(m *v1alpha1.QueueMigration, h migration.HandOver, 
 		r.Events.Eventf(m, nil, corev1.EventTypeWarning, "HandoverPutOff", "HandOver", "%s", reconciler.Note(fmt.Sprintf("handover postponed: "+
 			"publishers of %s resumed on the source %s: %s", names, after, why)))
 	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.wrote[m.UID] = r.Now()
-	if r.tried == nil {
-		r.tried = map[string]migration.Tried{}
-	}
+	r.wrote.Set(m.UID, r.Now())
 	if why != "" {
-		r.tried[h.Marker] = migration.Tried{At: r.Now(), Why: why}
+		r.tried.Set(h.Marker, migration.Tried{At: r.Now(), Why: why})
 	}
 }
 
@@ -171,18 +164,6 @@ func outside(user string) broker.Limit {
 
 // longestPause records a pause of a migration, and returns its longest one.
 func (r *Reconciler) longestPause(m *v1alpha1.QueueMigration, paused time.Duration) time.Duration {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.paused == nil {
-		r.paused = map[types.UID]time.Duration{}
-	}
-	r.paused[m.UID] = max(r.paused[m.UID], paused)
-	return r.paused[m.UID]
-}
-
-// tries that did not end well, of all migrations.
-func (r *Reconciler) tries() map[string]migration.Tried {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return maps.Clone(r.tried)
+	r.paused.Set(m.UID, max(r.paused.Get(m.UID), paused))
+	return r.paused.Get(m.UID)
 }

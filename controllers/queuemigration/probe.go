@@ -4,8 +4,6 @@ import (
 	"context"
 	"time"
 
-	"k8s.io/apimachinery/pkg/types"
-
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/migration"
@@ -26,9 +24,7 @@ type probe struct {
 func (r *Reconciler) redeclaration(ctx context.Context, m *v1alpha1.QueueMigration, target reconciler.End) (
 	*broker.Redeclaration, error,
 ) {
-	r.mu.Lock()
-	last, known := r.probed[m.UID]
-	r.mu.Unlock()
+	last, known := r.probed.Lookup(m.UID)
 	accepted := last.result.Classic && last.result.Untyped
 	if accepted || (known && r.Now().Sub(last.at) < probePolls*r.PollInterval) {
 		return &last.result, nil
@@ -37,11 +33,6 @@ func (r *Reconciler) redeclaration(ctx context.Context, m *v1alpha1.QueueMigrati
 	if err != nil {
 		return nil, err
 	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.probed == nil {
-		r.probed = map[types.UID]probe{}
-	}
-	r.probed[m.UID] = probe{r.Now(), result}
+	r.probed.Set(m.UID, probe{r.Now(), result})
 	return &result, nil
 }

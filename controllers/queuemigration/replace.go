@@ -102,13 +102,8 @@ func (do *replacing) tell(paused time.Duration) {
 		do.Events.Eventf(do.m, nil, corev1.EventTypeWarning, "ReplacementPutOff", "Replace", "%s", reconciler.Note(fmt.Sprintf("%s, and the conversion "+
 			"of %s is postponed: %s", closed, names, do.missed)))
 	}
-	do.mu.Lock()
-	defer do.mu.Unlock()
-	do.wrote[do.m.UID] = do.Now()
-	if do.tried == nil {
-		do.tried = map[string]migration.Tried{}
-	}
-	do.tried[migration.RoundOf(do.m)] = tried
+	do.wrote.Set(do.m.UID, do.Now())
+	do.tried.Set(migration.RoundOf(do.m), tried)
 }
 
 // stage does one, and says whether it went well.
