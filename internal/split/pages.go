@@ -2,7 +2,6 @@ package split
 
 import (
 	"bytes"
-	"compress/gzip"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -14,6 +13,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
 	"github.com/warren-mq/warren/internal/object"
+	"github.com/warren-mq/warren/internal/textfile"
 )
 
 // KeyPlan of the ConfigMaps with a plan.
@@ -58,10 +58,7 @@ func Pages(s *v1alpha1.ClusterSplit, which string, p *Plan) ([]object.Object, er
 	if _, err := planLimits.Check(bytes.NewReader(text)); err != nil {
 		return nil, fmt.Errorf("the plan is %w: split fewer vhosts at a time", err)
 	}
-	parts, err := pack(text, mostBytes)
-	if err != nil {
-		return nil, err
-	}
+	parts := pack(text, mostBytes)
 	var out []object.Object
 	for i, part := range parts {
 		page := Page(s, which, i, KeyPlan, part)
@@ -103,24 +100,12 @@ func (p *Plan) As(hash string) {
 }
 
 // pack a text into as many parts as it needs. Members of gzip that follow one another are read as one.
-func pack(text []byte, most int) ([][]byte, error) {
-	var out bytes.Buffer
-	w := gzip.NewWriter(&out)
-	if _, err := w.Write(text); err != nil {
-		return nil, err
+func pack(text []byte, most int) [][]byte {
+	out := textfile.Gzip(text)
+	if len(out) <= most || len(text) < 2 {
+		return [][]byte{out}
 	}
-	if err := w.Close(); err != nil {
-		return nil, err
-	}
-	if out.Len() <= most || len(text) < 2 {
-		return [][]byte{out.Bytes()}, nil
-	}
-	first, err := pack(text[:len(text)/2], most)
-	if err != nil {
-		return nil, err
-	}
-	second, err := pack(text[len(text)/2:], most)
-	return append(first, second...), err
+	return append(pack(text[:len(text)/2], most), pack(text[len(text)/2:], most)...)
 }
 
 // Settled tells whether the ConfigMaps that the status names are there, with this revision, and no others.

@@ -9,10 +9,7 @@ import (
 )
 
 func TestPagesThatUnpackToTooMuchAreRejected(t *testing.T) {
-	pages, err := pack([]byte(`{"queues":[`+strings.Repeat("{},", planLimits.Elements)+"{}]}"), mostBytes)
-	if err != nil {
-		t.Fatal(err)
-	}
+	pages := pack([]byte(`{"queues":[`+strings.Repeat("{},", planLimits.Elements)+"{}]}"), mostBytes)
 	if _, err := Unpack(pages); !errors.Is(err, broker.ErrTooLarge) {
 		t.Errorf("got %v", err)
 	}

@@ -22,10 +22,7 @@ func TestPack(t *testing.T) {
 		text[i] = "0123456789abcdef"[random.IntN(16)]
 	}
 	const most = 50_000
-	parts, err := pack(text, most)
-	if err != nil {
-		t.Fatal(err)
-	}
+	parts := pack(text, most)
 	for _, part := range parts {
 		if len(part) > most {
 			t.Errorf("a part has %d bytes", len(part))

@@ -1,8 +1,6 @@
 package job
 
 import (
-	"bytes"
-	"compress/gzip"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -10,6 +8,7 @@ import (
 	"github.com/warren-mq/warren/internal/bench"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
+	"github.com/warren-mq/warren/internal/textfile"
 )
 
 // Part is what one pod measured of one run of a scenario.
@@ -172,15 +171,7 @@ func pack(v any) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	var out bytes.Buffer
-	w := gzip.NewWriter(&out)
-	if _, err := w.Write(text); err != nil {
-		return nil, err
-	}
-	if err := w.Close(); err != nil {
-		return nil, err
-	}
-	return out.Bytes(), nil
+	return textfile.Gzip(text), nil
 }
 
 func unpack(packed []byte, into any, limits broker.JSONLimits) error {

@@ -1,8 +1,6 @@
 package job
 
 import (
-	"bytes"
-	"compress/gzip"
 	"errors"
 	"fmt"
 	"slices"
@@ -11,6 +9,7 @@ import (
 	"github.com/warren-mq/warren/internal/bench"
 	"github.com/warren-mq/warren/internal/bench/plan"
 	"github.com/warren-mq/warren/internal/bench/report"
+	"github.com/warren-mq/warren/internal/textfile"
 )
 
 // KeyReport of the ConfigMap with the report of a run.
@@ -72,16 +71,9 @@ func encodeReport(in report.Input, most int) ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
-		var packed bytes.Buffer
-		w := gzip.NewWriter(&packed)
-		if _, err := w.Write(page); err != nil {
-			return nil, err
-		}
-		if err := w.Close(); err != nil {
-			return nil, err
-		}
-		if packed.Len() <= most {
-			return packed.Bytes(), nil
+		packed := textfile.Gzip(page)
+		if len(packed) <= most {
+			return packed, nil
 		}
 	}
 	return nil, fmt.Errorf("%d scenarios: %w", len(in.Results), ErrReportTooLarge)
