@@ -1,6 +1,7 @@
 package queuemigration
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -30,11 +31,7 @@ func (r *Reconciler) handOver(ctx context.Context, m *v1alpha1.QueueMigration, h
 		var well bool
 		if well, err = r.do(within, m, deed, h, h.Within-r.Now().Sub(began), source, target); err == nil && !well {
 			missed, pause = deed, pause || deed == migration.Tell
-			select {
-			case <-within.Done():
-				err = within.Err()
-			case <-time.After(tellEvery):
-			}
+			err = cmp.Or(wait(within, tellEvery), err)
 		}
 		deed = deed.Next(well)
 	}

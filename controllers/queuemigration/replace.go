@@ -66,12 +66,8 @@ func (r *Reconciler) replace(ctx context.Context, m *v1alpha1.QueueMigration, ro
 		if stage == migration.Open && next > stage {
 			opened = r.Now()
 		}
-		if next == stage {
-			select {
-			case <-ctx.Done():
-				return 0, fmt.Errorf("vhost %s is closed to connections and cannot be reopened yet: %w", m.Spec.VHost, errors.Join(err, ctx.Err()))
-			case <-time.After(tellEvery):
-			}
+		if next == stage && wait(ctx, tellEvery) != nil {
+			return 0, fmt.Errorf("vhost %s is closed to connections and cannot be reopened yet: %w", m.Spec.VHost, errors.Join(err, ctx.Err()))
 		}
 		stage = next
 	}

@@ -49,7 +49,7 @@ func allResponded(s *state) bool {
 func inFlux(s *state) bool {
 	resting := []gate.ScaleVerb{"", gate.ScaleRest, gate.ScaleRefuse, gate.ScaleClean}
 	scalesIn := !slices.Contains(resting, s.Scale.Verb) && s.Object.Spec.ScaleIn.Mode != v1alpha1.ScaleInDryRun
-	unready := slices.ContainsFunc(s.Pods, func(pod corev1.Pod) bool { return !hasReadyCondition(pod) || pod.DeletionTimestamp != nil })
+	unready := slices.ContainsFunc(s.Pods, func(pod corev1.Pod) bool { return !gate.HasReadyCondition(pod) || pod.DeletionTimestamp != nil })
 	revisions := common(s.Pods, func(pod corev1.Pod) string { return "revision " + pod.Labels["controller-revision-hash"] })
 	return scalesIn || unready || len(s.Pods) != HaveNodes(s) || revisions == ""
 }

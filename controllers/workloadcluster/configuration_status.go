@@ -67,7 +67,7 @@ func everyNodeHas(in state, revision string) bool {
 		return false
 	}
 	for _, pod := range in.Pods {
-		if !podReady(pod) || desired.RevisionOf(pod) != revision {
+		if !gate.Ready(&pod) || desired.RevisionOf(pod) != revision {
 			return false
 		}
 	}

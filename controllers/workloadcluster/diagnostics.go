@@ -40,7 +40,7 @@ func observeBootFailure(ctx context.Context, r observe.Reader, s *state, is desi
 		if desired.RevisionOf(*pod) != is.Wanted {
 			continue
 		}
-		if hasReadyCondition(*pod) {
+		if gate.HasReadyCondition(*pod) {
 			return BootFailure{}
 		}
 		if why := gate.BootFailure(pod, desired.ContainerName, now); why != "" {
@@ -93,7 +93,7 @@ func (r *Reconciler) QuorumCritical(ctx context.Context, s *state) map[string]bo
 	}
 	var asked []string
 	for _, pod := range s.Pods {
-		if hasReadyCondition(pod) {
+		if gate.HasReadyCondition(pod) {
 			asked = append(asked, pod.Name)
 		}
 	}

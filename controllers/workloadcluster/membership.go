@@ -32,7 +32,7 @@ func (r *Reconciler) membership(ctx context.Context, s *state) error {
 func Standings(ctx context.Context, r observe.Reader, s *state) []gate.Standing {
 	c := s.Object
 	unseen := func(pod corev1.Pod) bool {
-		return hasReadyCondition(pod) && !gate.Serves(s.Broker.Nodes, desired.NodeName(c.Namespace, c.Name, pod.Name))
+		return gate.HasReadyCondition(pod) && !gate.Serves(s.Broker.Nodes, desired.NodeName(c.Namespace, c.Name, pod.Name))
 	}
 	if silent(s.Broker) != "" || !slices.ContainsFunc(s.Pods, unseen) {
 		return nil
@@ -40,7 +40,7 @@ func Standings(ctx context.Context, r observe.Reader, s *state) []gate.Standing 
 	clients := map[string]broker.Client{}
 	var out []gate.Standing
 	for _, pod := range s.Pods {
-		if !hasReadyCondition(pod) {
+		if !gate.HasReadyCondition(pod) {
 			continue
 		}
 		target, err := nodeTarget(s, pod.Name)

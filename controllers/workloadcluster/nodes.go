@@ -13,6 +13,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/gate"
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/tuning"
 )
@@ -33,7 +34,7 @@ func (r *Reconciler) nodeRuntime(ctx context.Context, s *state) error {
 // askBroker asks the management API, if there is a ready node that could answer.
 func askBroker(ctx context.Context, r observe.Reader, s *state) Broker {
 	target, err := observe.Target(s.Object, s.Identity.Admin)
-	if err != nil || !slices.ContainsFunc(s.Pods, hasReadyCondition) {
+	if err != nil || !slices.ContainsFunc(s.Pods, gate.HasReadyCondition) {
 		return Broker{}
 	}
 	return brokerAt(ctx, r, target)
@@ -66,7 +67,7 @@ func Runtime(ctx context.Context, r observe.Reader, s *state) map[string]broker.
 		out = map[string]broker.Runtime{}
 	)
 	for _, pod := range s.Pods {
-		if !hasReadyCondition(pod) {
+		if !gate.HasReadyCondition(pod) {
 			continue
 		}
 		wg.Go(func() {
@@ -149,16 +150,10 @@ func containerLimits(pod corev1.Pod) (cpu, memory *int64) {
 
 // ReadyPod is the name of a pod that is ready; "" if none is.
 func ReadyPod(pods []corev1.Pod) string {
-	if i := slices.IndexFunc(pods, hasReadyCondition); i >= 0 {
+	if i := slices.IndexFunc(pods, gate.HasReadyCondition); i >= 0 {
 		return pods[i].Name
 	}
 	return ""
-}
-
-func hasReadyCondition(pod corev1.Pod) bool {
-	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
-	})
 }
 
 // ReadyFor is how long all pods have been ready.

@@ -69,7 +69,7 @@ func nodesReady(in state) status.Verdict {
 func starting(pods []corev1.Pod) string {
 	var names []string
 	for _, pod := range pods {
-		if !podReady(pod) && !stopping(pod) {
+		if !gate.Ready(&pod) && !stopping(pod) {
 			names = append(names, pod.Name)
 		}
 	}
@@ -245,7 +245,7 @@ func nodes(in state) []v1alpha1.NodeStatus {
 	}
 	out := make([]v1alpha1.NodeStatus, 0, len(in.Pods))
 	for _, pod := range in.Pods {
-		s := v1alpha1.NodeStatus{Name: pod.Name, HostNode: pod.Spec.NodeName, Ready: podReady(pod)}
+		s := v1alpha1.NodeStatus{Name: pod.Name, HostNode: pod.Spec.NodeName, Ready: gate.Ready(&pod)}
 		name := desired.NodeName(pod.Namespace, in.Object.Name, pod.Name)
 		if node, ok := byName[name]; ok {
 			running := node.Running
@@ -256,7 +256,7 @@ func nodes(in state) []v1alpha1.NodeStatus {
 		}
 		s.Apart = apart(in, pod, name)
 		runtime := in.Runtime[pod.Name]
-		s.Schedulers, s.SchedulersOnline = narrow(runtime.Schedulers), narrow(runtime.SchedulersOnline)
+		s.Schedulers, s.SchedulersOnline = broker.Convert[int32](runtime.Schedulers), broker.Convert[int32](runtime.SchedulersOnline)
 		out = append(out, s)
 	}
 	return out
@@ -282,29 +282,12 @@ func apart(in state, pod corev1.Pod, name string) string {
 	return ""
 }
 
-func narrow(n *int) *int32 {
-	if n == nil {
-		return nil
-	}
-	m := int32(*n)
-	return &m
-}
-
 func readyPods(pods []corev1.Pod) int32 {
 	n := int32(0)
 	for _, pod := range pods {
-		if podReady(pod) {
+		if gate.Ready(&pod) {
 			n++
 		}
 	}
 	return n
-}
-
-func podReady(pod corev1.Pod) bool {
-	if !pod.DeletionTimestamp.IsZero() {
-		return false
-	}
-	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
-	})
 }

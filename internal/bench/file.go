@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"reflect"
 	"slices"
@@ -198,7 +199,7 @@ func checkObject(path string, value any, t reflect.Type, faults *Faults) {
 			checkTree(join(path, field.name), member, field.goType, faults)
 		}
 	}
-	for _, name := range sortedKeys(object) {
+	for _, name := range slices.Sorted(maps.Keys(object)) {
 		if slices.Contains(known, name) {
 			continue
 		}
@@ -216,7 +217,7 @@ func checkArguments(path string, value any, faults *Faults) {
 		faults.add(path, "must be a map of arguments, not %s", describe(value))
 		return
 	}
-	for _, name := range sortedKeys(object) {
+	for _, name := range slices.Sorted(maps.Keys(object)) {
 		switch v := object[name].(type) {
 		case string, bool:
 		case json.Number:
@@ -274,15 +275,6 @@ func join(path, name string) string {
 		return name
 	}
 	return path + "." + name
-}
-
-func sortedKeys[V any](m map[string]V) []string {
-	keys := make([]string, 0, len(m))
-	for key := range m {
-		keys = append(keys, key)
-	}
-	slices.Sort(keys)
-	return keys
 }
 
 // field is a field of a file, in the order of its Go type.

@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"maps"
 	"math"
 	"slices"
 )
@@ -180,7 +181,7 @@ func sumOf(nodes map[string]float64) *float64 {
 		return nil
 	}
 	var sum float64
-	for _, node := range sortedKeys(nodes) { // the same order each time: floats do not add up alike in any order
+	for _, node := range slices.Sorted(maps.Keys(nodes)) { // the same order each time: floats do not add up alike in any order
 		sum += nodes[node]
 	}
 	return &sum

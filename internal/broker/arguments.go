@@ -2,6 +2,7 @@ package broker
 
 import (
 	"maps"
+	"slices"
 	"strings"
 )
 
@@ -80,7 +81,7 @@ func Overriding(t QueueType, arguments, definition map[string]any) (key, argumen
 		return "", "", false
 	}
 	settled := WithArguments(t, arguments, definition)
-	for _, key := range sortedKeys(definition) {
+	for _, key := range slices.Sorted(maps.Keys(definition)) {
 		if settledByArgument[key] && !equalValues(normalize(settled[key]), normalize(definition[key])) {
 			return key, "x-" + key, true
 		}

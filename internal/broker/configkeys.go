@@ -3,6 +3,7 @@ package broker
 import (
 	_ "embed"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -212,7 +213,7 @@ func (c Capabilities) PluginFault(name string) string {
 	in, known := plugins()[name]
 	switch {
 	case !known:
-		return fmt.Sprintf("%s does not ship with any supported RabbitMQ version%s; if your image has it, list it in uncheckedPlugins instead", name, suggestion(name, sortedKeys(plugins())))
+		return fmt.Sprintf("%s does not ship with any supported RabbitMQ version%s; if your image has it, list it in uncheckedPlugins instead", name, suggestion(name, slices.Sorted(maps.Keys(plugins()))))
 	case !in.has(c.Version):
 		return fmt.Sprintf("RabbitMQ %s has no plugin %s, and a node would run without it: it exists in %s", c.Version, name, in.instead())
 	}

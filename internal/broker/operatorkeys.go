@@ -1,6 +1,10 @@
 package broker
 
-import "fmt"
+import (
+	"fmt"
+	"maps"
+	"slices"
+)
 
 // operatorKey says in which versions a policy key may stand in an operator policy.
 type operatorKey struct {
@@ -57,7 +61,7 @@ func (c Capabilities) KnowsOperatorKey(key string) bool {
 // ValidateOperatorDefinition checks the definition of an operator policy as ValidateDefinition does that of a policy.
 func (c Capabilities) ValidateOperatorDefinition(definition map[string]any) []string {
 	var faults []string
-	for _, key := range sortedKeys(definition) {
+	for _, key := range slices.Sorted(maps.Keys(definition)) {
 		if _, known := policyKeys[key]; known && c.KnowsPolicyKey(key) && !c.KnowsOperatorKey(key) {
 			faults = append(faults, fmt.Sprintf("%q is not allowed in an operator policy of RabbitMQ %s", key, c.Version))
 		}

@@ -2,6 +2,7 @@ package broker
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 )
 
@@ -111,7 +112,7 @@ func (k policyKey) lifetime() string {
 // PolicyKeys lists the policy keys that this version knows, sorted. Keys of plugins are among them.
 func (c Capabilities) PolicyKeys() []string {
 	var keys []string
-	for _, key := range sortedKeys(policyKeys) {
+	for _, key := range slices.Sorted(maps.Keys(policyKeys)) {
 		if policyKeys[key].existsIn(c.Version) {
 			keys = append(keys, key)
 		}
@@ -120,7 +121,7 @@ func (c Capabilities) PolicyKeys() []string {
 }
 
 // AllPolicyKeys lists the policy keys of every version that Warren runs, sorted.
-func AllPolicyKeys() []string { return sortedKeys(policyKeys) }
+func AllPolicyKeys() []string { return slices.Sorted(maps.Keys(policyKeys)) }
 
 // ValidateDefinition checks a policy definition against the keys and values that this version accepts, before
 // the broker is asked. It returns one sentence per fault, in the order of the keys; none means that the broker is
@@ -131,11 +132,11 @@ func (c Capabilities) ValidateDefinition(definition map[string]any) []string {
 	}
 	definition = NormalizeDefinition(definition)
 	var faults []string
-	for _, key := range sortedKeys(definition) {
+	for _, key := range slices.Sorted(maps.Keys(definition)) {
 		known, ok := policyKeys[key]
 		switch {
 		case !ok:
-			faults = append(faults, fmt.Sprintf("%q is not a policy key of any supported RabbitMQ%s", key, suggestion(key, sortedKeys(policyKeys))))
+			faults = append(faults, fmt.Sprintf("%q is not a policy key of any supported RabbitMQ%s", key, suggestion(key, slices.Sorted(maps.Keys(policyKeys)))))
 		case !known.existsIn(c.Version):
 			faults = append(faults, fmt.Sprintf("%q is not a policy key of RabbitMQ %s%s", key, c.Version, known.lifetime()))
 		default:
@@ -154,20 +155,11 @@ func (c Capabilities) ValidateDefinition(definition map[string]any) []string {
 // SupportsDefinition tells whether a queue of type t takes part in a policy with this definition: one key that
 // its type does not support makes the broker skip the whole policy for that queue. key names the first such key.
 func (c Capabilities) SupportsDefinition(t QueueType, definition map[string]any) (supported bool, key string) {
-	for _, name := range sortedKeys(definition) {
+	for _, name := range slices.Sorted(maps.Keys(definition)) {
 		known, ok := policyKeys[name]
 		if ok && known.unsupported != nil && slices.Contains(known.unsupported(c.Version), t) {
 			return false, name
 		}
 	}
 	return true, ""
-}
-
-func sortedKeys[V any](m map[string]V) []string {
-	keys := make([]string, 0, len(m))
-	for k := range m {
-		keys = append(keys, k)
-	}
-	slices.Sort(keys)
-	return keys
 }

@@ -2,6 +2,8 @@ package broker
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 )
 
@@ -20,7 +22,7 @@ func mirrorRule(definition map[string]any) string {
 	mode, mirrored := definition["ha-mode"]
 	params, given := definition["ha-params"]
 	if !mirrored {
-		for _, key := range sortedKeys(definition) {
+		for _, key := range slices.Sorted(maps.Keys(definition)) {
 			if strings.HasPrefix(key, "ha-") {
 				return fmt.Sprintf("%q needs \"ha-mode\"", key)
 			}

@@ -228,3 +228,11 @@ type Point struct {
 	Milliseconds int64  `json:"timestamp"`
 	Count        Number `json:"sample"`
 }
+
+// Convert changes the type of a number that is nil if it is unknown.
+func Convert[To, From int | int32 | int64 | float64](n *From) *To {
+	if n == nil {
+		return nil
+	}
+	return new(To(*n))
+}

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"crypto/x509"
 	"errors"
@@ -101,8 +102,8 @@ func readCredentialFile(path string) ([]byte, error) {
 
 // credentials from flags, files and the environment.
 func (p *place) credentials(endpoint load.Endpoint) (username, password string, err error) {
-	username = firstText(p.username, os.Getenv("WARREN_BENCH_USERNAME"), endpoint.Username)
-	password = firstText(os.Getenv("WARREN_BENCH_PASSWORD"), endpoint.Password)
+	username = cmp.Or(p.username, os.Getenv("WARREN_BENCH_USERNAME"), endpoint.Username)
+	password = cmp.Or(os.Getenv("WARREN_BENCH_PASSWORD"), endpoint.Password)
 	if p.passwordFile != "" {
 		text, err := readCredentialFile(p.passwordFile)
 		if err != nil {
@@ -293,15 +294,6 @@ with --scenario FILE.`,
 			return nil
 		},
 	}
-}
-
-func firstText(texts ...string) string {
-	for _, text := range texts {
-		if text != "" {
-			return text
-		}
-	}
-	return ""
 }
 
 // maxScenarioBytes limits the file of a scenario.

@@ -49,7 +49,12 @@ func PodOf(pod *corev1.Pod, node, revision string, now time.Time) Pod {
 
 // Ready tells whether a pod is ready and stays.
 func Ready(pod *corev1.Pod) bool {
-	return pod.DeletionTimestamp.IsZero() && slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+	return pod.DeletionTimestamp.IsZero() && HasReadyCondition(*pod)
+}
+
+// HasReadyCondition is also true for a ready pod that is being deleted.
+func HasReadyCondition(pod corev1.Pod) bool {
+	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
 		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
 	})
 }

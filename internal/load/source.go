@@ -33,10 +33,10 @@ func (m Management) Sample(ctx context.Context) ([]bench.Sample, error) {
 	for _, n := range nodes {
 		samples = append(samples, bench.Sample{
 			Node:                 n.Name,
-			MemoryUsedBytes:      number(n.MemoryUsed),
-			MemoryWatermarkBytes: number(n.MemoryLimit),
-			DiskFreeBytes:        number(n.DiskFree),
-			DiskFreeLimitBytes:   number(n.DiskFreeLimit),
+			MemoryUsedBytes:      broker.Convert[float64](n.MemoryUsed),
+			MemoryWatermarkBytes: broker.Convert[float64](n.MemoryLimit),
+			DiskFreeBytes:        broker.Convert[float64](n.DiskFree),
+			DiskFreeLimitBytes:   broker.Convert[float64](n.DiskFreeLimit),
 		})
 		if untold == nil {
 			s := &samples[len(samples)-1]
@@ -56,14 +56,6 @@ func (m Management) Sample(ctx context.Context) ([]bench.Sample, error) {
 		*into = &value
 	}
 	return samples, untold
-}
-
-func number(n *int64) *float64 {
-	if n == nil {
-		return nil
-	}
-	value := float64(*n)
-	return &value
 }
 
 // raised is 1 while a node has an alarm, else 0.

@@ -18,6 +18,7 @@ import (
 	"github.com/warren-mq/warren/internal/advise/run"
 	"github.com/warren-mq/warren/internal/advise/sample"
 	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/gate"
 	"github.com/warren-mq/warren/internal/observe"
 )
 
@@ -63,7 +64,7 @@ type forwarder func(pod corev1.Pod, port uint16) (string, error)
 // that the nodes have in Kubernetes.
 func (s session) sampler(c *v1alpha1.WorkloadCluster, admin *corev1.Secret, pods []corev1.Pod, forward forwarder) (sample.Sampler, error) {
 	out := sample.Sampler{Now: s.Now, Wait: sample.Sleep}
-	if pods = slices.DeleteFunc(slices.Clone(pods), func(pod corev1.Pod) bool { return !ready(pod) }); len(pods) == 0 {
+	if pods = slices.DeleteFunc(slices.Clone(pods), func(pod corev1.Pod) bool { return !gate.HasReadyCondition(pod) }); len(pods) == 0 {
 		return out, fmt.Errorf("no node of %s is ready: check %s", c.Name, call("status", c))
 	}
 	target, err := observe.Target(c, admin)

@@ -24,6 +24,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/gate"
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/printable"
 )
@@ -84,7 +85,7 @@ func (s session) collect(ctx context.Context, a access, c *v1alpha1.WorkloadClus
 	into.miss("pods", err)
 	for _, pod := range pods {
 		a.collectLogs(ctx, pod, into)
-		if len(into.hidden) > 0 && ready(pod) {
+		if len(into.hidden) > 0 && gate.HasReadyCondition(pod) {
 			said, err := s.ask(ctx, a, c, &admin, pod)
 			into.miss("the cluster as "+pod.Name+" reports it", err)
 			into.addYAML("brokers/"+pod.Name+".yaml", said)

@@ -16,6 +16,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/gate"
 )
 
 func (s session) manageCommand() *cobra.Command {
@@ -33,7 +34,7 @@ A cluster that requires TLS serves its own certificate, which is not valid for l
 		if err != nil {
 			return err
 		}
-		i := slices.IndexFunc(pods, ready)
+		i := slices.IndexFunc(pods, gate.HasReadyCondition)
 		if i < 0 {
 			return fmt.Errorf("no node of %s is ready: check %s", c.Name, call("status", c))
 		}
@@ -47,12 +48,6 @@ A cluster that requires TLS serves its own certificate, which is not valid for l
 	})
 	command.Flags().Uint16VarP(&port, "port", "p", port, "local port; 0 picks a free one")
 	return command
-}
-
-func ready(pod corev1.Pod) bool {
-	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
-	})
 }
 
 // managementOf a pod is the port of its management pages: the one without TLS while there is one, since the way to it is encrypted by Kubernetes.

@@ -2,7 +2,6 @@ package reconciler
 
 import (
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -11,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/status"
 )
 
 // Announce says in an event that an object became ready, stopped being so, or is unready for another reason.
@@ -26,13 +26,7 @@ func Announce(recorder events.EventRecorder, object client.Object, before, after
 const noteMost = 1024
 
 // Note is text, cut so that an event may carry it.
-func Note(text string) string {
-	if len(text) <= noteMost {
-		return text
-	}
-	const more = "…"
-	return strings.ToValidUTF8(text[:noteMost-len(more)], "") + more
-}
+func Note(text string) string { return status.Cut(text, noteMost) }
 
 // routineReasons are those for which an object is not ready while work goes as planned, or because a user asked for it.
 var routineReasons = []string{

@@ -8,6 +8,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/warren-mq/warren/internal/broker"
 )
 
 // Observed are the figures of one running node; a nil pointer is a figure that the node did not give.
@@ -73,7 +75,7 @@ var readers = map[string]reader{
 	},
 	Schedulers: {
 		reading: schedulersOf,
-		holds:   func(s Settings) func(int64) bool { return exactly(wide(s.Schedulers)) },
+		holds:   func(s Settings) func(int64) bool { return exactly(broker.Convert[int64](s.Schedulers)) },
 		show:    plain,
 	},
 	MemoryAlarm: {
@@ -96,15 +98,7 @@ var readers = map[string]reader{
 
 func plain(n int64) string { return strconv.FormatInt(n, 10) }
 
-func schedulersOf(o Observed) *int64 { return wide(o.SchedulersOnline) }
-
-func wide[T int | int32](n *T) *int64 {
-	if n == nil {
-		return nil
-	}
-	w := int64(*n)
-	return &w
-}
+func schedulersOf(o Observed) *int64 { return broker.Convert[int64](o.SchedulersOnline) }
 
 func milli(q *resource.Quantity) *int64 {
 	if q == nil {

@@ -92,11 +92,11 @@ func (r nodeReply) node() broker.Node {
 	}
 	return broker.Node{
 		Name: r.Name, Running: r.Running,
-		MemoryUsed: optionalInt(r.MemoryUsed), MemoryLimit: optionalInt(r.MemoryLimit),
+		MemoryUsed: optional[int64](r.MemoryUsed), MemoryLimit: optional[int64](r.MemoryLimit),
 		// disk_free is a text when the broker cannot measure it.
-		DiskFree: optionalInt(r.DiskFree), DiskFreeLimit: optionalInt(r.DiskFreeLimit),
-		MemoryAlarm: optionalBool(r.MemoryAlarm), DiskAlarm: optionalBool(r.DiskAlarm),
-		BeingDrained: optionalBool(r.BeingDrained), Uptime: optionalInt(r.Uptime),
+		DiskFree: optional[int64](r.DiskFree), DiskFreeLimit: optional[int64](r.DiskFreeLimit),
+		MemoryAlarm: optional[bool](r.MemoryAlarm), DiskAlarm: optional[bool](r.DiskAlarm),
+		BeingDrained: optional[bool](r.BeingDrained), Uptime: optional[int64](r.Uptime),
 		EnabledPlugins: r.EnabledPlugins, Applications: applications,
 		RabbitMQVersion: version, ErlangVersion: r.ErlangVersion,
 		Files: usage(r.FilesUsed, r.FilesLimit), Sockets: usage(r.SocketsUsed, r.SocketsLimit),

@@ -14,25 +14,17 @@ var null = []byte("null")
 
 func said(raw json.RawMessage) bool { return len(raw) > 0 && !bytes.Equal(raw, null) }
 
-// optionalInt is nil for anything but a whole number that fits an int64.
-func optionalInt(raw json.RawMessage) *int64 {
-	var n int64
-	if !said(raw) || json.Unmarshal(raw, &n) != nil {
+// optional is nil for anything but a value of its type: for int64, a whole number that fits.
+func optional[T int64 | bool](raw json.RawMessage) *T {
+	var value T
+	if !said(raw) || json.Unmarshal(raw, &value) != nil {
 		return nil
 	}
-	return &n
-}
-
-func optionalBool(raw json.RawMessage) *bool {
-	var b bool
-	if !said(raw) || json.Unmarshal(raw, &b) != nil {
-		return nil
-	}
-	return &b
+	return &value
 }
 
 func isTrue(raw json.RawMessage) bool {
-	b := optionalBool(raw)
+	b := optional[bool](raw)
 	return b != nil && *b
 }
 

@@ -105,7 +105,7 @@ type pollsReply struct {
 }
 
 func (r pollsReply) addTo(q *broker.Queue) {
-	got, autoAck, empty := optionalInt(r.Got), optionalInt(r.GotAutoAck), optionalInt(r.GotEmpty)
+	got, autoAck, empty := optional[int64](r.Got), optional[int64](r.GotAutoAck), optional[int64](r.GotEmpty)
 	if q.Polled == nil && got != nil && autoAck != nil && empty != nil {
 		q.Polled, q.PolledLately = new(*got+*autoAck+*empty), r.GotRate.Rate+r.GotAutoAckRate.Rate+r.GotEmptyRate.Rate > 0
 	}
@@ -113,6 +113,6 @@ func (r pollsReply) addTo(q *broker.Queue) {
 
 func fill(into **int64, raw json.RawMessage) {
 	if *into == nil {
-		*into = optionalInt(raw)
+		*into = optional[int64](raw)
 	}
 }

@@ -11,7 +11,7 @@ import (
 // The broker's many ways to say nothing, recorded from 3.10.8 and 4.3.6 (and "" for tables from release notes).
 func TestAbsentIsNotZero(t *testing.T) {
 	for text, want := range map[string]*int64{"": nil, "null": nil, `""`: nil, `"NaN"`: nil, "1.5": nil, "[]": nil, "0": number(0), "9223372036854775807": number(1<<63 - 1)} {
-		if got := optionalInt(json.RawMessage(text)); !reflect.DeepEqual(got, want) {
+		if got := optional[int64](json.RawMessage(text)); !reflect.DeepEqual(got, want) {
 			t.Errorf("number %q: got %v", text, got)
 		}
 	}
