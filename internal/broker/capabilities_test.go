@@ -1,9 +1,6 @@
 package broker
 
-import (
-	"slices"
-	"testing"
-)
+import "testing"
 
 func capabilities(t *testing.T, text string) Capabilities {
 	t.Helper()
@@ -73,7 +70,7 @@ func TestPolicyKeysPerVersion(t *testing.T) {
 		{"4.3.1", "delayed-retry-min", true},
 		{"4.3", "delayed-retry-min", true},
 	} {
-		if got := slices.Contains(capabilities(t, c.version).PolicyKeys(), c.key); got != c.want {
+		if got := capabilities(t, c.version).KnowsPolicyKey(c.key); got != c.want {
 			t.Errorf("%s knows %q: %v", c.version, c.key, got)
 		}
 	}

@@ -109,17 +109,6 @@ func (k policyKey) lifetime() string {
 	return ""
 }
 
-// PolicyKeys lists the policy keys that this version knows, sorted. Keys of plugins are among them.
-func (c Capabilities) PolicyKeys() []string {
-	var keys []string
-	for _, key := range slices.Sorted(maps.Keys(policyKeys)) {
-		if policyKeys[key].existsIn(c.Version) {
-			keys = append(keys, key)
-		}
-	}
-	return keys
-}
-
 // AllPolicyKeys lists the policy keys of every version that Warren runs, sorted.
 func AllPolicyKeys() []string { return slices.Sorted(maps.Keys(policyKeys)) }
 

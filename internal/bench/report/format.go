@@ -34,19 +34,6 @@ func latency(seconds float64) string {
 	return numbers.Three(seconds*1e6) + space + "µs"
 }
 
-// sizeText is "1.2 GiB".
-func sizeText(v float64) string {
-	for _, unit := range []struct {
-		size float64
-		name string
-	}{{1 << 30, "GiB"}, {1 << 20, "MiB"}, {1 << 10, "KiB"}} {
-		if v >= unit.size {
-			return numbers.Three(v/unit.size) + space + unit.name
-		}
-	}
-	return numbers.Three(v) + space + "B"
-}
-
 // percent is with one digit after the point, or three significant ones: "0.7 %", "85.5 %", "103 %".
 func percent(ratio float64) string {
 	if v := math.Abs(100 * ratio); v < 100 {

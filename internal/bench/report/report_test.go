@@ -140,8 +140,8 @@ func TestPageOfLittle(t *testing.T) {
 func TestFormat(t *testing.T) {
 	for got, want := range map[string]string{
 		rate(61234, "messages/s"): "61.2k msg/s", latency(0): "0 ms", latency(0.0081): "8.1 ms", latency(1.25): "1.25 s", latency(0.00005): "50 µs",
-		latency(0.9999): "1 s", sizeText(1 << 20): "1 MiB", sizeText(100): "100 B",
-		percent(0.855): "85.5 %", percent(0.00704): "0.7 %", percent(1.234): "123 %", change(0.0211): "+2.1 %", change(-0.1): "−10.0 %", change(0.0001): "±0 %",
+		latency(0.9999): "1 s",
+		percent(0.855):  "85.5 %", percent(0.00704): "0.7 %", percent(1.234): "123 %", change(0.0211): "+2.1 %", change(-0.1): "−10.0 %", change(0.0001): "±0 %",
 		evidence(0.9, "ratio"): "90 %", evidence(1, ""): "1", evidence(50000, "messages"): "50k messages",
 	} {
 		if got = strings.ReplaceAll(got, space, " "); got != want {
