@@ -421,8 +421,8 @@ spec:
               replyExchanges:
                 description: |-
                   ReplyExchanges names exchanges through which servers reply to callers, in a split with relays. An unroutable message is forwarded to
-                  the other clusters, so that the first reply reaches a new caller there, and is not returned to a mandatory publisher. Warren
-                  recognises most such exchanges by itself once it has seen a caller. A change needs no approval.
+                  the other clusters, so that the first reply reaches a new caller there, and is not returned to a mandatory publisher. While the
+                  list is empty, Warren recognises such exchanges by the keys of their callers. A change needs no approval.
                 items:
                   maxLength: 255
                   minLength: 1
