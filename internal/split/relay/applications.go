@@ -50,12 +50,16 @@ func (d departure) consumers() []*split.Use {
 	return slices.DeleteFunc(slices.Concat(d.old.uses(), d.next.uses()), func(u *split.Use) bool { return !d.consumes(u) })
 }
 
-// owners are the applications that consume from the class and from nothing else on the previous home. Where others share their
+// owners are the applications that consume from the class or poll it, and consume nothing else on the previous home. Where others share their
 // identity, it does not show whose a connection is.
 func (d departure) owners() map[split.Identity]bool {
 	out := map[split.Identity]bool{}
 	for _, u := range d.consumers() {
 		out[u.Identity()] = true
+	}
+	ever, _ := d.polled()
+	for _, u := range slices.Concat(d.old.uses(), d.next.uses()) {
+		out[u.Identity()] = out[u.Identity()] || (ever && u.Polls > 0)
 	}
 	for _, u := range d.old.uses() {
 		if len(u.Consumes) > 0 && !d.consumes(u) {

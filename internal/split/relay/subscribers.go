@@ -59,7 +59,7 @@ func (v *vhost) findHelpers(s *site) {
 		return
 	}
 	for _, e := range s.exchanges {
-		if name := v.helperName(s, e); s.Federation && s.exchanges[name] != nil {
+		if name := v.helperName(s, e); s.Federation && (s.exchanges[name] != nil || v.expects(s, e)) {
 			s.helpers[name] = e
 		}
 	}
@@ -78,6 +78,14 @@ func (v *vhost) findHelpers(s *site) {
 			v.tap(s, sub, helper)
 		}
 	}
+}
+
+// expects reports whether subscribers of an exchange may be about to arrive on a site with their class. Their helper then runs before they do.
+func (v *vhost) expects(s *site, e *broker.Exchange) bool {
+	return !e.AutoDelete && slices.ContainsFunc(v.classes, func(c *class) bool {
+		old := v.at(c.key(other(c.want)))
+		return !c.settled() && c.key(c.want) == s.Key && old.exchanges[v.helperName(old, e)] != nil
+	})
 }
 
 func (s *site) unfederable(sub subscription) string {

@@ -59,6 +59,17 @@ func TestAHelperOutlivesItsSubscribers(t *testing.T) {
 	}
 }
 
+func TestAHelperPrecedesTheSubscribersOfAClass(t *testing.T) {
+	w := newWorld(t, true)
+	w.cluster(Source).Federation, w.cluster("a").Federation, w.cluster("b").Federation = true, true, true
+	w.subscribe(Source, "amq.gen-1", "order.*")
+	w.move(0)
+	w.pass(30 * time.Second)
+	w.expect("Source/Switching Source/Settled", linksBefore)
+	w.fixtures("a", helperSuffix, 1)
+	w.fixtures("b", helperSuffix, 0)
+}
+
 func TestSubscribersThatComeAndGoDoNotHoldACutover(t *testing.T) {
 	w := newWorld(t, false)
 	w.cluster("a").Federation = true
