@@ -133,17 +133,23 @@ func source(ctx context.Context, r observe.Reader, namespace string, from policy
 		}
 		maps.DeleteFunc(out.Unreadable, func(vhost, _ string) bool { return !slices.Contains(names, vhost) })
 	}
+	err = readAdministration(ctx, b, from, &out)
+	return out, b, err
+}
+
+// readAdministration reads the shovels of a source, and its limits if the user is an administrator.
+func readAdministration(ctx context.Context, b observe.Broker, from policy.Target, out *split.Source) error {
 	me, err := b.Client.WhoAmI(ctx)
 	if err != nil {
-		return out, b, err
+		return err
 	}
 	if !slices.Contains(me.Tags, "administrator") {
 		out.Reader = me.Name
 	}
 	if out.Shovels, err = b.Shovels(ctx); err == nil && out.Reader == "" {
-		out.Limits, err = observeLimits(ctx, b.Client, from.Cluster, facts.Nodes, false)
+		out.Limits, err = observeLimits(ctx, b.Client, from.Cluster, out.Nodes, false)
 	}
-	return out, b, err
+	return err
 }
 
 // content of some vhosts. What goes wrong with one is told.

@@ -60,12 +60,8 @@ func Send(ctx context.Context, api Client, a Action) error {
 	switch a.Verb {
 	case PutPolicy:
 		return api.PutPolicy(ctx, a.Policy)
-	case DeletePolicy:
-		return UnlessGone(api.DeletePolicy(ctx, a.Policy.VHost, a.Policy.Name))
 	case PutOperatorPolicy:
 		return api.PutOperatorPolicy(ctx, a.Policy)
-	case DeleteOperatorPolicy:
-		return UnlessGone(api.DeleteOperatorPolicy(ctx, a.Policy.VHost, a.Policy.Name))
 	case DeclareExchange:
 		return api.PutExchange(ctx, a.Exchange)
 	case DeclareQueue:
@@ -74,22 +70,33 @@ func Send(ctx context.Context, api Client, a Action) error {
 		return api.PutBinding(ctx, a.Binding)
 	case BindExclusive:
 		return api.BindExclusive(ctx, a.Binding.VHost, a.Bindings)
-	case Unbind:
-		return UnlessGone(api.DeleteBinding(ctx, a.Binding))
 	case GrowQueue:
 		return api.GrowQueue(ctx, a.Queue.VHost, a.Queue.Name, a.Node)
 	case SyncQueue:
 		return UnlessGone(api.SynchroniseQueue(ctx, a.Queue.VHost, a.Queue.Name))
 	case SetDefaultQueueType:
 		return api.SetDefaultQueueType(ctx, a.Queue.VHost, a.Queue.Type)
+	}
+	return UnlessGone(remove(ctx, api, a))
+}
+
+// remove executes an action that deletes something.
+func remove(ctx context.Context, api Client, a Action) error {
+	switch a.Verb {
+	case DeletePolicy:
+		return api.DeletePolicy(ctx, a.Policy.VHost, a.Policy.Name)
+	case DeleteOperatorPolicy:
+		return api.DeleteOperatorPolicy(ctx, a.Policy.VHost, a.Policy.Name)
+	case Unbind:
+		return api.DeleteBinding(ctx, a.Binding)
 	case DeleteQueue:
-		return UnlessGone(api.DeleteEmptyQueue(ctx, a.Queue.VHost, a.Queue.Name))
+		return api.DeleteEmptyQueue(ctx, a.Queue.VHost, a.Queue.Name)
 	case DeleteExchange:
-		return UnlessGone(api.DeleteUnusedExchange(ctx, a.Exchange.VHost, a.Exchange.Name))
+		return api.DeleteUnusedExchange(ctx, a.Exchange.VHost, a.Exchange.Name)
 	case DropQueue:
-		return UnlessGone(api.DeleteQueue(ctx, a.Queue.VHost, a.Queue.Name))
+		return api.DeleteQueue(ctx, a.Queue.VHost, a.Queue.Name)
 	case DropExchange:
-		return UnlessGone(api.DropExchange(ctx, a.Exchange.VHost, a.Exchange.Name))
+		return api.DropExchange(ctx, a.Exchange.VHost, a.Exchange.Name)
 	}
 	return fmt.Errorf("unknown action %q", a.Verb)
 }

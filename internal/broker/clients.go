@@ -5,7 +5,8 @@ import "context"
 // The limits of ClientReader.
 const (
 	// MostConnections and MostChannels that a cluster may have for its clients to be read.
-	MostConnections, MostChannels = 25_000, 50_000
+	MostConnections = 25_000
+	MostChannels    = 50_000
 	// MostChannelDetails is how many channels are read one by one.
 	MostChannelDetails = 200
 )

@@ -2,6 +2,7 @@ package desired
 
 import (
 	"bytes"
+	"compress/gzip"
 	"errors"
 	"fmt"
 	"slices"
@@ -13,7 +14,6 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/schedule"
-	"github.com/warren-mq/warren/internal/textfile"
 )
 
 // IsBackup tells whether an object is a Secret with saved definitions. It is no part of the cluster that Build knows of.
@@ -34,14 +34,21 @@ var ErrTooLarge = errors.New("the definitions are too large")
 
 // Backup is the Secret for an export of definitions, in the form that definitionsFrom reads.
 func Backup(c *v1alpha1.WorkloadCluster, export []byte, now time.Time) (*corev1.Secret, error) {
-	packed := textfile.Gzip(export)
-	if len(packed) > corev1.MaxSecretSize {
+	var packed bytes.Buffer
+	writer := gzip.NewWriter(&packed)
+	if _, err := writer.Write(export); err != nil {
+		return nil, err
+	}
+	if err := writer.Close(); err != nil {
+		return nil, err
+	}
+	if packed.Len() > corev1.MaxSecretSize {
 		return nil, fmt.Errorf("%w: they are %d KiB compressed, and a Secret holds at most %d KiB. Back them up yourself, for example with rabbitmqctl "+
-			"export_definitions", ErrTooLarge, len(packed)>>10, corev1.MaxSecretSize>>10)
+			"export_definitions", ErrTooLarge, packed.Len()>>10, corev1.MaxSecretSize>>10)
 	}
 	m := keptMeta(Input{Cluster: c}, c.Name+"-definitions-"+now.UTC().Format("20060102-150405"))
 	m.Labels[v1alpha1.LabelBackup] = "definitions"
-	return secret(m, map[string]string{definitionsEntry: string(packed)}), nil
+	return secret(m, map[string]string{definitionsEntry: packed.String()}), nil
 }
 
 // UnlabelBackups removes the instance label that an older operator put on backups: see keptMeta.

@@ -171,10 +171,8 @@ func (p *planner) demands(i int, has []broker.Queue) map[string]demand {
 		}
 		d := v.linkDemand(i)
 		for _, q := range v.queues {
-			if i != onSource && (q.target == i || q.shared || q.Relay == Everywhere || q.Relay == LocalCopies) {
-				if !there[Object{q.VHost, q.Name}] {
-					d.missing++
-				}
+			if q.copiedTo(i) && !there[Object{q.VHost, q.Name}] {
+				d.missing++
 			}
 			if q.target == i && q.Consumers != nil {
 				d.arriving += int(*q.Consumers)
@@ -186,6 +184,22 @@ func (p *planner) demands(i int, has []broker.Queue) map[string]demand {
 	return out
 }
 
+// copiedTo reports whether target number i gets the queue, or a relay of it.
+func (q *Queue) copiedTo(i int) bool {
+	return i != onSource && (q.target == i || q.shared || q.Relay == Everywhere || q.Relay == LocalCopies)
+}
+
+// linksOn counts the links of a queue that have an end on target number i or on the source, at the worst time.
+func (q *Queue) linksOn(i, targets int) int {
+	switch home := i == onSource || (q.target == i && q.Fate != Stays); {
+	case q.Relay == Everywhere && home:
+		return targets
+	case q.Relay == Everywhere, home && (q.Relay == SourceAndTarget || q.Relay == SharedCopies):
+		return 1
+	}
+	return 0
+}
+
 // linkDemand counts the connections and the helper queues on target number i or on the source.
 func (v *vhost) linkDemand(i int) (d demand) {
 	if v.plan.Relays == nil {
@@ -193,16 +207,8 @@ func (v *vhost) linkDemand(i int) (d demand) {
 	}
 	targets := len(v.plan.Targets)
 	for at, q := range v.queues {
-		home := i == onSource || (q.target == i && q.Fate != Stays) // at some time
-		switch {
-		case q.Relay == Everywhere && home:
-			d.links += targets
-		case q.Relay == Everywhere, home && (q.Relay == SourceAndTarget || q.Relay == SharedCopies):
-			d.links++
-		default:
-			continue
-		}
-		if NeedsOutbox(&v.has.Queues[at]) != "" { // its outbox, with both ends of a shovel
+		links := q.linksOn(i, targets)
+		if d.links += links; links > 0 && NeedsOutbox(&v.has.Queues[at]) != "" { // its outbox, with both ends of a shovel
 			d.links, d.helpers = d.links+2, d.helpers+1
 		}
 	}

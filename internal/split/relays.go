@@ -285,6 +285,14 @@ func (v *vhost) judgeRelay(q *Queue, has *broker.Queue) {
 		return
 	}
 	v.count(q)
+	v.judgeArguments(q, has)
+	if q.Relay == SourceAndTarget {
+		v.note(q, NotRelayedEverywhere, "")
+	}
+}
+
+// judgeArguments reports the settings of a queue that affect its relays or links.
+func (v *vhost) judgeArguments(q *Queue, has *broker.Queue) {
 	switch argument, plugins := NeedsOutbox(has), v.in.Source.Plugins; {
 	case argument == "":
 	case q.Fate != Stays && plugins != nil && !HasAll(plugins, ShovelPlugins):
@@ -300,9 +308,6 @@ func (v *vhost) judgeRelay(q *Queue, has *broker.Queue) {
 			v.note(q, RelayLimited, argument)
 			break
 		}
-	}
-	if q.Relay == SourceAndTarget {
-		v.note(q, NotRelayedEverywhere, "")
 	}
 }
 
