@@ -29,6 +29,7 @@ func oneClass(t *testing.T, name string, plugins ...string) (*mesh, *tenant) {
 
 // An unmirrored queue is at home on the second node of the source. That node is lost while messages are published on a target.
 func TestRelaysKeepMessagesWhileTheNodeOfTheirHomeIsDown(t *testing.T) {
+	t.Parallel()
 	m, from := oneClass(t, "home-down")
 	second, err := brokers.Start("3.10.8", fmt.Sprint("home-down-second-", os.Getpid()), "--join", m.brokers[source].Name)
 	t.Cleanup(func() { must(t, second.Stop()) })
@@ -70,6 +71,7 @@ func TestRelaysKeepMessagesWhileTheNodeOfTheirHomeIsDown(t *testing.T) {
 
 // A publisher sends nothing while sourceRetention ends.
 func TestRelaysStayForASilentPublisher(t *testing.T) {
+	t.Parallel()
 	m, from := oneClass(t, "silent")
 	from.queue("q", nil, "ev", "#")
 	_, disconnect := from.channel()
@@ -90,6 +92,7 @@ func TestRelaysStayForASilentPublisher(t *testing.T) {
 
 // The source loses a transient exchange in a restart, and its publisher declares only the exchange again.
 func TestRelaysRestoreTheBindingOfATransientExchange(t *testing.T) {
+	t.Parallel()
 	m, from := oneClass(t, "transient")
 	from.queue("q", nil, "ev", "key")
 	front := broker.Exchange{VHost: from.vhost, Name: "front", Type: "fanout"}

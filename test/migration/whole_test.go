@@ -183,6 +183,7 @@ func (s *wholeScene) work(apps map[string]*plainApp, cluster, other string) {
 
 // All applications have the same user and address. They move from 3.10 to 4.3 and back.
 func TestApplicationsMoveWhole(t *testing.T) {
+	t.Parallel()
 	s := &wholeScene{mesh: newMesh(t, "whole", "3.10.8", nil,
 		v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, QueueType: v1alpha1.SplitToClassic})}
 	t.Cleanup(s.running.Wait)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/split"
 )
@@ -123,6 +124,19 @@ func (p *pass) leftBehind(c *class) string {
 		return "the connections of the class's applications to be closed"
 	}
 	return ""
+}
+
+// reportRemaining names a connection that an application of a moved class still has on the source. Relays serve it.
+func (p *pass) reportRemaining(c *class) {
+	if !c.settled() || c.Home != v1alpha1.HomeTarget {
+		return
+	}
+	for _, d := range c.departures(Source, c.Target) {
+		owners := d.owners()
+		if at := slices.IndexFunc(d.old.uses(), func(u *split.Use) bool { return owners[u.Identity()] && len(u.Consumes) == 0 }); at >= 0 {
+			p.warn("an application of class %s is still connected to %s, such as by %s", c.Name, d.old.Cluster.Name, d.old.uses()[at].Describe())
+		}
+	}
 }
 
 // exclusive reports whether an application has locked everything else out of a queue on a cluster.

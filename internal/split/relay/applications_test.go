@@ -55,7 +55,10 @@ func TestACutoverClosesTheWholeApplicationAndNoOther(t *testing.T) {
 	w.pass(80 * time.Second)
 	w.hasClosed("caller/direct", "caller/queue", "server/publisher", "server/consumer")
 	w.disconnect(Source, "server/consumer")
+	w.disconnect(Source, "server/publisher")
+	w.connect("a", broker.ClientConnection{Name: "server/again"}, "a.q")
 	w.settle()
+	w.reports("an application of class a is still connected to old, such as by connection server/unconfirmed")
 	w.hasClosed("caller/direct", "caller/queue", "server/publisher", "server/consumer")
 	w.expect(half, linksHalf)
 }

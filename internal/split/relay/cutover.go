@@ -34,6 +34,7 @@ func (p *pass) advance() {
 	}
 	busy := p.busy()
 	for i, c := range p.classes {
+		p.reportRemaining(c)
 		home, phase, waits := p.next(c, busy)
 		if p.in.Split.Spec.Paused && p.in.Split.DeletionTimestamp.IsZero() && (phase != c.Phase || waits != "") {
 			waits = "spec.paused to be unset"
