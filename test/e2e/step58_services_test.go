@@ -48,12 +48,14 @@ func TestStockApplicationsFollowASplit(t *testing.T) {
 	source.Spec.Replicas = new(int32(3))
 	createAll(t, source)
 	installStock(t)
-	s := newServiceSplit(t, k.Rabbit(namespace, source.Name), springOrders.class, nodeNotify.class, celeryTasks.class)
+	s := newServiceSplit(t, k.Rabbit(namespace, source.Name), springOrders.class, nodeNotify.class, celeryTasks.class, "producer")
 	s.put("policies/%2F/ha-all", cluster.Policy{Pattern: ".*", ApplyTo: "queues", Definition: map[string]any{"ha-mode": "all", "ha-sync-mode": "automatic"}})
 	s.create(map[string]string{"managementUri": fmt.Sprintf("http://legacy.%s.svc:15672", namespace)},
 		classWithService(springOrders.class, templateOf(3)), classWithService(nodeNotify.class, templateOf(1)),
 		classWithService(celeryTasks.class, templateOf(1)))
-	run := startStock(t, func(class string) []string { return []string{s.address("amqp", class, 5672)} }, applications...)
+	// Celery's publisher stays on the source, so that the links from there always have traffic.
+	stays := fmt.Sprintf("SOURCE_URL=amqp://producer:%s@legacy.%s.svc:5672", stockPassword, namespace)
+	run := startStock(t, func(class string) []string { return []string{s.address("amqp", class, 5672), stays} }, applications...)
 	run.openLedger()
 
 	began := time.Now()

@@ -1,4 +1,4 @@
-"""The class "tasks": `celery -A tasks worker` consumes, and `python tasks.py` publishes. See ./install."""
+"""The class "tasks": `celery -A tasks worker` consumes, and `python tasks.py` publishes to SOURCE_URL. See ./install."""
 
 import itertools
 import os
@@ -11,7 +11,7 @@ from kombu import Exchange, Queue, binding
 from lines import report
 
 events = Exchange("events", type="topic")
-app = Celery("tasks", broker=os.environ["AMQP_URL"])
+app = Celery("tasks", broker=os.environ["SOURCE_URL" if __name__ == "__main__" else "AMQP_URL"])
 app.conf.update(
     broker_transport_options={"confirm_publish": True},
     task_acks_late=True,
