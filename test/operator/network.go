@@ -126,7 +126,11 @@ func (n *Network) Front(c *v1alpha1.WorkloadCluster, b *brokers.Broker) error {
 
 // Add a broker for a cluster: its nodes run, tuned as Warren wants them.
 func (n *Network) Add(c *v1alpha1.WorkloadCluster) error {
-	server, err := brokertest.Start(brokertest.V4)
+	version := brokertest.V4
+	if c.Spec.Version == "3.10" {
+		version = brokertest.V3
+	}
+	server, err := brokertest.Start(version)
 	if err != nil {
 		return err
 	}
