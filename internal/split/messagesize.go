@@ -78,7 +78,7 @@ func (p *planner) messageSizes() {
 		switch {
 		case has == 0:
 			p.find(MessageSizeDiffers, fmt.Sprintf("%s (check that its configuration has %s = %d)", sent.Name, messageSizeKey, largest))
-		case has < largest && p.underWay(i):
+		case has < largest && (p.underWay(i) || (p.plan.Relays == nil && !p.in.Options.Shovel)): // no shovel can stop
 			p.find(MessageSizeDiffers, example)
 		case has < largest:
 			p.find(MessagesTooLarge, example)

@@ -35,6 +35,7 @@ func TestTargetsAcceptTheMessagesOfTheSource(t *testing.T) {
 		"approved": {func(in *Input) {
 			in.Accepted, in.Options.Relays = map[Object]bool{{"/", "worker.a"}: true}, RelaysAlways
 		}, "", low},
+		"no shovels":          {func(in *Input) { in.Options.Relays, in.Source.Has.Bindings = RelaysNever, nil }, "", low},
 		"other configuration": {target(func(t *Target) { t.MessageLimit.Hidden = true }), "", "check that"},
 		"the way back":        {target(func(t *Target) { t.MessageLimit.Configured = 256 << 20 }), "", "and the source 134217728"},
 	} {
@@ -47,7 +48,7 @@ func TestTargetsAcceptTheMessagesOfTheSource(t *testing.T) {
 			(note == "") != (c.note == "") {
 			t.Errorf("%s: %+v", name, p.Findings)
 		}
-		if in.Targets["worker"].Identity != "" && p.Hash != hash {
+		if in.Targets["worker"].Identity != "" && p.Relays != nil && p.Hash != hash {
 			t.Errorf("%s: the hash has changed", name)
 		}
 	}
