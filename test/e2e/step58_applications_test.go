@@ -116,6 +116,7 @@ func wholeClusters(t *testing.T, namespace string) (source, first, second *clust
 		c.Spec.Config = []v1alpha1.ConfigLine{
 			{Key: "quorum_queue.property_equivalence.relaxed_checks_on_redeclaration", Value: "true"},
 			{Key: "deprecated_features.permit.transient_nonexcl_queues", Value: "true"},
+			{Key: "max_message_size", Value: "134217728"},
 		}
 		createAll(t, c)
 	}
