@@ -65,13 +65,11 @@ func TestOneClusterBecomesFour(t *testing.T) {
 	s.planOnline()
 	s.deploy()
 	s.bursts("one cluster of 3 nodes", figures.Goal{})
-	t.Parallel() // the other splits run during the move, which mostly waits
 	s.targets()
 	s.move()
 	s.settled()
 	s.compareWithBrokers()
 	s.removeOld()
-	takeMachine(t)
 	s.bursts("four clusters of 1 node", figures.AtMost(unchanged))
 	s.judge()
 }
