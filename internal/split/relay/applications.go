@@ -3,6 +3,7 @@ package relay
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
@@ -11,6 +12,9 @@ import (
 
 // No broker reports which name a client has dialled, so Warren cannot tell who uses a class Service. It closes the connections that
 // have to leave in every round, and those that may belong to the class only in the first: one that does not use the Service returns.
+
+// reconnectsWithin is how long a closed caller takes to reconnect, to call, and to appear in the statistics.
+const reconnectsWithin = 20 * time.Second
 
 // uses are the connections of applications to a site.
 func (s *site) uses() []*split.Use {
@@ -119,6 +123,11 @@ func (p *pass) leftBehind(c *class) string {
 			return fmt.Sprintf("the RPC callers of class %s to leave %s: %s. Point them at the class, or set its allowSeparating",
 				c.Name, d.old.Cluster.Name, callers[0].Describe())
 		}
+	}
+	// A caller whose DNS cache still names the previous home returns there, which shows only after some statistics.
+	if closed := p.out.Memory.closing[c.Name+"/"+string(c.Phase)].began; len(p.out.Memory.callers) > 0 &&
+		p.in.Now.Sub(closed) < reconnectsWithin {
+		return "the RPC callers to reconnect"
 	}
 	if len(p.out.Close[old]) > 0 {
 		return "the connections of the class's applications to be closed"

@@ -150,6 +150,32 @@ func TestACallerThatReturnsIsNamed(t *testing.T) {
 	}
 }
 
+// Its DNS cache still names the source. There it gets no replies, which alone would make it a publisher.
+func TestADirectCallerThatReturnsIsClosedAgain(t *testing.T) {
+	w := newWorld(t, true)
+	w.connect(Source, broker.ClientConnection{Name: "server", Delivered: 9, Published: 9}, "a.q")
+	w.connect(Source, broker.ClientConnection{Name: "other"}, "b.q")
+	w.connect(Source, broker.ClientConnection{Name: "caller:0", Published: 9, DirectReplies: new(true)})
+	w.cluster(Source).Clients.ByVHost["/"][2].User = "caller"
+	w.move(0)
+	for len(w.closed) == 0 {
+		w.step()
+	}
+	w.disconnect(Source, "server")
+	w.disconnect(Source, "caller:0")
+	w.pass(10 * time.Second)
+	w.reports("the RPC callers to reconnect")
+	w.connect("a", broker.ClientConnection{Name: "server", Delivered: 1, Published: 1, Dropped: 1}, "a.q")
+	w.connect(Source, broker.ClientConnection{Name: "caller:1", Published: 1, DirectReplies: new(false)})
+	w.cluster(Source).Clients.ByVHost["/"][1].User = "caller"
+	w.pass(time.Minute)
+	w.hasClosed("caller:0", "server", "caller:1")
+	w.reports("the RPC callers of class a to leave old: connection caller:1")
+	w.disconnect(Source, "caller:1")
+	w.settle()
+	w.expect(half, linksHalf)
+}
+
 func TestAServerWhoseRepliesAreDroppedIsSuspected(t *testing.T) {
 	w := newWorld(t, true)
 	w.connect(Source, broker.ClientConnection{Name: "server", Delivered: 9, Published: 9, Dropped: 9, PublishRate: 1, DropRate: 1}, "a.q")

@@ -3,6 +3,7 @@ package relay
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
@@ -32,16 +33,50 @@ type separation struct {
 	allowed bool
 }
 
+// client is who makes a connection. Libraries number the names of their connections, so the name is left out.
+type client struct{ vhost, user, address string }
+
+// callerFor is how long a caller by direct reply-to is remembered without a connection.
+const callerFor = 10 * time.Minute
+
+// rememberCallers notes the clients that call by direct reply-to. Only replies show that, and one that reconnects to the wrong cluster
+// gets none. One that has a connection with replies is served, and one that is connected to several clusters may be several applications.
+func (v *vhost) rememberCallers() {
+	v.unanswered = map[client]bool{}
+	answered, at := map[client]bool{}, map[client]*site{}
+	for _, s := range v.readable() {
+		for _, u := range s.uses() {
+			who := client{v.name, u.User, u.Host}
+			if _, known := v.in.Memory.callers[who]; known || u.CallsDirectly() {
+				v.out.Memory.callers[who] = v.in.Now
+			}
+			answered[who], at[who] = answered[who] || u.CallsDirectly() || (at[who] != nil && at[who] != s), s
+		}
+	}
+	for who, seen := range v.in.Memory.callers {
+		if _, connected := v.out.Memory.callers[who]; who.vhost == v.name && !connected && v.in.Now.Sub(seen) < callerFor {
+			v.out.Memory.callers[who] = seen
+		}
+		v.unanswered[who] = !answered[who]
+	}
+}
+
+// calledBefore reports whether a connection only publishes, and belongs to a caller by direct reply-to that gets no replies now.
+func (v *vhost) calledBefore(u *split.Use) bool {
+	return v.unanswered[client{v.name, u.User, u.Host}] && u.Published > 0 && len(u.Consumes)+len(u.Temporary) == 0
+}
+
 // separations returns the callers of a cluster that get no replies. It takes two signs of these three: the caller's cluster has no
 // server, the caller has never been answered, and a server elsewhere publishes to no queue.
 func (v *vhost) separations(s *site) (out []separation) {
-	if !slices.ContainsFunc(s.uses(), (*split.Use).Calls) {
+	calls := func(u *split.Use) bool { return u.Calls() || v.calledBefore(u) }
+	if !slices.ContainsFunc(s.uses(), calls) {
 		return nil
 	}
 	local, remote, dropping := v.servers(s)
 	losing := slices.DeleteFunc(slices.Clone(dropping), func(at server) bool { return at.DropRate == 0 && at.Dropped < at.Published/2 })
 	for _, u := range s.uses() {
-		if !u.Calls() || slices.ContainsFunc(u.Replies, func(q *broker.Queue) bool { return q.PublishRate != nil && *q.PublishRate > 0 }) {
+		if !calls(u) || slices.ContainsFunc(u.Replies, func(q *broker.Queue) bool { return q.PublishRate != nil && *q.PublishRate > 0 }) {
 			continue
 		}
 		if servers := serversOf(u, local, remote, dropping, losing); len(servers) > 0 {
@@ -94,6 +129,7 @@ func (v *vhost) separable(u *split.Use) bool {
 
 // watchCallers reports the callers of a vhost that are on the wrong cluster.
 func (v *vhost) watchCallers() {
+	v.rememberCallers()
 	out := &v.out.Callers
 	for _, s := range v.readable() {
 		if s.Clients.Unknown != "" && !s.retired {

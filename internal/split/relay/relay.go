@@ -89,6 +89,8 @@ type Memory struct {
 	health map[string]link.Health
 	// closing is the state of closing the connections of each class.
 	closing map[string]closing
+	// callers by direct reply-to, with the time when they last had a connection.
+	callers map[client]time.Time
 }
 
 // Decision is what to do, in this order, and what to report.
@@ -159,7 +161,7 @@ func Next(in Input) Decision {
 	p.out = Decision{Actions: map[string][]broker.Action{}, Close: map[string][]string{}, Queues: map[string]int{}, Memory: Memory{
 		traffic: map[place]traffic{}, missing: map[place]time.Time{}, notices: map[string]time.Time{},
 		uncopied: map[place]time.Time{}, portions: map[place]time.Time{},
-		health: map[string]link.Health{}, closing: map[string]closing{},
+		health: map[string]link.Health{}, closing: map[string]closing{}, callers: map[client]time.Time{},
 	}}
 	p.out.Subscriptions = map[string][]broker.Action{}
 	p.out.Record = Record{Version: recordVersion, Booted: map[string]map[string]time.Time{}, VHosts: map[string]map[string]*Entry{}}

@@ -33,6 +33,8 @@ type vhost struct {
 	// boundQueues and lasting cache bound and lastingRouter.
 	boundQueues map[string]bool
 	lasting     *policy.Router
+	// unanswered are the remembered callers that get no replies.
+	unanswered map[client]bool
 }
 
 // site is one vhost on one cluster. VHost is nil if it could not be read.
