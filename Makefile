@@ -274,7 +274,7 @@ schedulers-long: ## Load a node whose schedulers are in mode Auto, until the sea
 	@PURPOSE=schedulers go test -v -tags e2e -timeout 30m -count 1 ./test/e2e -long -run TestSchedulersAreSearchedUnderLoad $(ARGS) 2>&1 | tee $(OUT)/schedulers-long.log
 
 .PHONY: split-long
-split-long: ## Split clusters under Celery, Spring AMQP, Node.js, pika and MQTT clients, through faults, with TLS, and as in docs/migration/splitting-a-cluster.md (about 20 minutes)
+split-long: ## Split clusters under Celery, Spring AMQP, Node.js, pika and MQTT clients, through faults, with TLS, and as in docs/migration/splitting-a-cluster.md (about 30 minutes)
 	@mkdir -p $(OUT)
 	@PURPOSE=split go test -v -tags e2e -timeout 90m -parallel 4 -count 1 ./test/e2e -long -run 'TestStockApplications|TestWholeApplications|TestAClassService|TestOneClusterBecomesFour' $(ARGS) 2>&1 | tee $(OUT)/split-long.log
 
