@@ -78,7 +78,7 @@ func (p *planner) messageSizes() {
 		switch {
 		case has == 0:
 			p.find(MessageSizeDiffers, fmt.Sprintf("%s (check that its configuration has %s = %d)", sent.Name, messageSizeKey, largest))
-		case has < largest && (p.underWay(i) || (p.plan.Relays == nil && !p.in.Options.Shovel)): // no shovel can stop
+		case has < largest && (p.underWay(i) || p.drains()):
 			p.find(MessageSizeDiffers, example)
 		case has < largest:
 			p.find(MessagesTooLarge, example)
@@ -87,6 +87,9 @@ func (p *planner) messageSizes() {
 		}
 	}
 }
+
+// drains reports whether the plan has no shovel that a large message could stop.
+func (p *planner) drains() bool { return p.plan.Relays == nil && !p.in.Options.Shovel }
 
 // underWay reports whether a queue of target number i is approved or has begun to move. A check that earlier releases did not have
 // does not stop such a move.
