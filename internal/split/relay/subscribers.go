@@ -145,17 +145,24 @@ func (v *vhost) helperPolicies(s *site) (out []broker.Policy) {
 	return out
 }
 
-// dropBuffers deletes the queues in which federation collects the messages of a site for helpers that no longer exist. One whose helper
-// is on a cluster that cannot be read expires by itself.
+// dropBuffers deletes the queues and exchanges in which federation collects the messages of a site for helpers that no longer exist. A
+// queue whose helper is on a cluster that cannot be read expires by itself.
 func (v *vhost) dropBuffers(s *site) {
+	const why = "its helper was removed"
+	abandoned := func(name string) bool {
+		helper, _, _ := strings.Cut(name[strings.LastIndex(name, ":")+1:], " ") // an exchange has a letter after it
+		return strings.HasPrefix(name, "federation: ") && v.isFixture(helper, helperSuffix) &&
+			(s.retired || !slices.ContainsFunc(v.members(), func(to *site) bool { return !to.readable() || to.helpers[helper] != nil }))
+	}
 	for i := range s.Queues {
-		q := &s.Queues[i]
-		helper := q.Name[strings.LastIndex(q.Name, ":")+1:]
-		if !strings.HasPrefix(q.Name, "federation: ") || !v.isFixture(helper, helperSuffix) ||
-			(!s.retired && slices.ContainsFunc(v.members(), func(to *site) bool { return !to.readable() || to.helpers[helper] != nil })) {
-			continue
+		if abandoned(s.Queues[i].Name) {
+			v.act(s, broker.Action{Verb: broker.DropQueue, Queue: s.Queues[i], Why: why})
 		}
-		v.act(s, broker.Action{Verb: broker.DropQueue, Queue: *q, Why: "its helper was removed"})
+	}
+	for _, e := range s.Exchanges {
+		if abandoned(e.Name) {
+			v.act(s, broker.Action{Verb: broker.DropExchange, Exchange: e, Why: why})
+		}
 	}
 }
 

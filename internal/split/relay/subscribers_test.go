@@ -53,7 +53,13 @@ func TestAHelperOutlivesItsSubscribers(t *testing.T) {
 	w.settle()
 	w.fixtures("a", tapSuffix, 0)
 	w.fixtures("a", helperSuffix, 1)
+	v := &vhost{pass: &pass{owner: Owner(w.Split)}}
+	helper := v.helperName(&site{Cluster: w.cluster("a")}, &broker.Exchange{Name: "events", Type: "topic"})
+	w.on("b").Exchanges = append(w.on("b").Exchanges, broker.Exchange{VHost: "/", Name: "federation: events -> a:" + helper + " A"})
+	w.settle()
+	w.fixtures("b", " A", 1)
 	w.leave()
+	w.fixtures("b", " A", 0)
 	if w.fixtures("a", helperSuffix, 0); len(w.on("a").Upstreams)+len(w.on("a").Policies) > 0 {
 		t.Errorf("a has %v and %+v", w.on("a").Upstreams, w.on("a").Policies)
 	}
