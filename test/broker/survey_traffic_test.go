@@ -34,6 +34,21 @@ func unreported(name string, value reflect.Value) (fields []string) {
 	return fields
 }
 
+// connectionsOf joins the two listings of connections. Only the short one, which the limits of a split use, asks for channels.
+func connectionsOf(t *testing.T, client broker.Client, vhost string) []broker.Connection {
+	all := where(t, client.ConnectionStatistics(t.Context()), func(c broker.Connection) bool { return c.VHost == vhost })
+	short, err := client.Connections(t.Context())
+	must(t, err)
+	for _, one := range short {
+		for i := range all {
+			if all[i].Name == one.Name {
+				all[i].Channels = one.Channels
+			}
+		}
+	}
+	return all
+}
+
 // testSurveyOfTraffic fails if RabbitMQ renames a field of the statistics, or the adapter does not ask for its column.
 func testSurveyOfTraffic(t *testing.T, s *subject, at *brokers.Broker) {
 	ctx, client := t.Context(), s.client(t)
@@ -70,7 +85,7 @@ func testSurveyOfTraffic(t *testing.T, s *subject, at *brokers.Broker) {
 			[]broker.Totals{totals}, nodes,
 			where(t, client.QueueStatistics(ctx), func(q broker.QueueStatistics) bool { return q.VHost == vhost }),
 			where(t, client.ExchangeStatistics(ctx), func(e broker.ExchangeStatistics) bool { return e.VHost == vhost && e.Name == "x" }),
-			where(t, client.ConnectionStatistics(ctx), func(c broker.Connection) bool { return c.VHost == vhost }),
+			connectionsOf(t, client, vhost),
 			where(t, client.ChannelStatistics(ctx), func(c broker.Channel) bool { return c.VHost == vhost }),
 			only(consumers, func(c broker.Subscription) bool { return c.Queue.VHost == vhost }),
 			only(history, func(p broker.Point) bool { return p.Count == broker.Known(1) }),
