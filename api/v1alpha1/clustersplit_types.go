@@ -56,9 +56,9 @@ type ClusterSplitSpec struct {
 	// +optional
 	ReplyExchanges []string `json:"replyExchanges,omitempty"`
 
-	// MaxMessageSize is the size of the largest message that applications publish, such as 16Mi. The plan is blocked if a target's
-	// max_message_size is lower, and clusters from a template get it. Defaults to max_message_size in the source's spec.config, or else
-	// to the default of its version: 128Mi before RabbitMQ 4.0, and 16Mi since.
+	// MaxMessageSize is the size of the largest message that applications publish, such as 16Mi. A plan with relays or shovels is blocked
+	// if a target's max_message_size is lower, and clusters from a template get it. Defaults to max_message_size in the source's
+	// spec.config, or else to the default of its version: 128Mi before RabbitMQ 4.0, and 16Mi since.
 	// +kubebuilder:validation:XValidation:rule="quantity(string(self)).compareTo(quantity('0')) > 0 && quantity(string(self)).compareTo(quantity('512Mi')) <= 0",message="maxMessageSize must be greater than 0 and at most 512Mi"
 	// +optional
 	MaxMessageSize *resource.Quantity `json:"maxMessageSize,omitempty"`

@@ -297,9 +297,9 @@ spec:
                 - type: integer
                 - type: string
                 description: |-
-                  MaxMessageSize is the size of the largest message that applications publish, such as 16Mi. The plan is blocked if a target's
-                  max_message_size is lower, and clusters from a template get it. Defaults to max_message_size in the source's spec.config, or else
-                  to the default of its version: 128Mi before RabbitMQ 4.0, and 16Mi since.
+                  MaxMessageSize is the size of the largest message that applications publish, such as 16Mi. A plan with relays or shovels is blocked
+                  if a target's max_message_size is lower, and clusters from a template get it. Defaults to max_message_size in the source's
+                  spec.config, or else to the default of its version: 128Mi before RabbitMQ 4.0, and 16Mi since.
                 pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                 x-kubernetes-int-or-string: true
                 x-kubernetes-validations:
