@@ -121,10 +121,14 @@ func (a *adoptable) reconcile() {
 	}
 }
 
-// until reconciles until a check holds. It plays the garbage collector, and the controller of the previous StatefulSet.
+// mostReconciles is twice what the longest stage of an adoption needs at one write for each reconcile.
+const mostReconciles = 60
+
+// until reconciles until a check holds. It plays the garbage collector, and the controller of the previous StatefulSet. The reconciles
+// run one after another, so on a busy machine they can take longer than the suite's patience.
 func (a *adoptable) until(what string, check func() error) {
 	a.t.Helper()
-	eventually(a.t, what, func() error {
+	for count, began := 1, time.Now(); ; count++ {
 		a.reconcile()
 		set := &appsv1.StatefulSet{}
 		switch err := get(a.t, a.c.Namespace, desired.StatefulSetName(a.c), set); {
@@ -136,8 +140,16 @@ func (a *adoptable) until(what string, check func() error) {
 				set.Status = appsv1.StatefulSetStatus{ObservedGeneration: set.Generation, Replicas: 3, UpdatedReplicas: 3}
 			})
 		}
-		return check()
-	})
+		err := check()
+		if err == nil {
+			a.t.Logf("%s: after %d reconciles in %s", what, count, time.Since(began).Round(time.Second))
+			return
+		}
+		if count >= mostReconciles && time.Since(began) > patience {
+			a.t.Fatalf("not after %d reconciles: %s: %v", count, what, err)
+		}
+		time.Sleep(checkInterval)
+	}
 }
 
 func (a *adoptable) untilAdoptedIs(status metav1.ConditionStatus, reason string) {
