@@ -75,6 +75,28 @@ func TestQueuesWithExpiryAndDeliveryLimitMove(t *testing.T) {
 	c.once(heard, "back", 20)
 }
 
+// A shovel of RabbitMQ 3 declares a missing queue without its arguments, and Warren would take that for an application's declaration.
+func TestALinkDoesNotDeclareItsMissingRelay(t *testing.T) {
+	t.Parallel()
+	m, from, _ := linked(t, "undeclared", map[string]table{"a.expires": {"x-expires": int64(600_000)}})
+	m.approve()
+	m.awaitTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionReady)
+	m.operator.Kill()
+	channel, done := from.channel()
+	defer done()
+	_, err := channel.QueueDelete("a.expires", false, false, false)
+	must(t, err)
+	sleep(t.Context(), 5*time.Second) // the intake restarts every second
+	queues, err := from.api.Queues(t.Context(), from.vhost)
+	must(t, err)
+	if slices.ContainsFunc(queues, func(q broker.Queue) bool { return q.Name == "a.expires" }) {
+		t.Fatal("the intake has declared the relay")
+	}
+	from.queue("a.expires", table{"x-expires": int64(600_000)})
+	from.send(letters(20, "", "a.expires", ""))
+	m.on("a", from).gets("a.expires", 20, "a.expires")
+}
+
 // A policy with reject-publish-dlx comes after the split. What does not fit waits in the relay, and nothing is dead-lettered again and again.
 func TestAFullQueueThatDeadLettersIsNotFlooded(t *testing.T) {
 	t.Parallel()

@@ -52,6 +52,8 @@ func (c *client) PutFetch(ctx context.Context, f broker.Fetch) error {
 	}
 	if f.Target.PredeclaredShovels { // else a queue that has gone is made anew, as a classic one
 		definition["src-predeclared"], definition["dest-predeclared"] = true, true
+	} else if f.Relay { // an argument of the wrong type makes the shovel's declaration of a missing queue fail
+		definition["src-queue-args"] = map[string]int{"x-dead-letter-exchange": 0}
 	}
 	if f.To != nil {
 		definition["dest-uri"] = f.To
