@@ -212,11 +212,7 @@ func (v *vhost) linkDemand(i int) (d demand) {
 			d.links, d.helpers = d.links+2, d.helpers+1
 		}
 	}
-	for _, code := range []Code{Federated, RepliesForwarded} {
-		if f := v.found[code]; f != nil { // an estimate: a link to and from each other cluster, for such exchanges of all vhosts
-			d.links, d.helpers = d.links+2*targets*f.Count, d.helpers+(targets+1)*f.Count
-		}
-	}
+	d.links, d.helpers = d.links+2*targets*v.linked, d.helpers+(targets+1)*v.linked // an estimate: a link to and from each other cluster
 	if d.links > 0 {
 		d.links++ // the management API opens a connection to publish or fetch a message
 	}

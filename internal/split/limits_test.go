@@ -56,6 +56,31 @@ func TestTheValueThatALimitNeedsLeadsToAnExecutablePlan(t *testing.T) {
 	}
 }
 
+func TestFederationInOneVHostUsesNoConnectionsOfAnother(t *testing.T) {
+	needs := func(subscribed bool) string {
+		subscriber, notices, binding := queue("worker.s"), exchange("notices", "fanout"), bind("notices", "worker.s", "")
+		subscriber.VHost, notices.VHost, binding.VHost, subscriber.Exclusive = "other", "other", "other", true
+		more := definitions.Document{Queues: []broker.Queue{subscriber}, Exchanges: []broker.Exchange{notices}}
+		if subscribed {
+			more.Bindings = []broker.Binding{binding}
+		}
+		in := crossing(t, more)
+		in.Source.Limits.VHosts = ofVHost(broker.MaxConnections, 1)
+		for key, target := range in.Targets {
+			target.Plugins = append(target.Plugins, FederationPlugins...)
+			in.Targets[key] = target
+		}
+		p := Make(in)
+		if (finding(p, Federated) != "") != subscribed {
+			t.Fatalf("the findings are %+v", p.Findings)
+		}
+		return finding(p, LimitTooLow)
+	}
+	if with, without := needs(true), needs(false); with != without || with == "" {
+		t.Errorf("with federation: %s; without: %s", with, without)
+	}
+}
+
 func TestARunningSplitCountsItsLinksOnce(t *testing.T) {
 	in := crossing(t, definitions.Document{})
 	in.Relayed, in.Source.Limits.VHosts = true, ofVHost(broker.MaxConnections, 9)

@@ -167,6 +167,8 @@ type vhost struct {
 	// keys of bindings by which messages come to queues, and the queues to which they come by any.
 	keys   map[string][]string
 	anyKey map[string]bool
+	// linked counts the exchanges that are federated or carry replies.
+	linked int
 	// pattern is one topic pattern with wildcards that a queue is bound by.
 	pattern map[string]string
 	joins   []broker.Binding

@@ -101,6 +101,7 @@ func (v *vhost) withoutCallers(e *broker.Exchange, all []broker.Binding) []broke
 	})
 	if len(rest) < len(all) {
 		v.find(RepliesForwarded, v.named(e.Name))
+		v.linked++
 	}
 	return rest
 }
@@ -124,6 +125,7 @@ func (v *vhost) subscribed(e *broker.Exchange, bindings []broker.Binding, own *b
 	case unfederable == "":
 		v.plan.Relays.Federation = true
 		v.find(Federated, name)
+		v.linked++
 	case bits.OnesCount64(places) > 1:
 		v.find(SubscribersSplit, name+" ("+unfederable+")")
 	default:
