@@ -67,7 +67,7 @@ func (o outcome) status(now time.Time) v1alpha1.WorkloadUserStatus {
 	u := o.object
 	o.clusters = slices.SortedFunc(slices.Values(o.clusters), func(a, b v1alpha1.ClusterUserStatus) int { return strings.Compare(a.Cluster, b.Cluster) })
 	for i, c := range o.clusters {
-		o.clusters[i].Copied = u.Status.On(c.Cluster).Copied && u.Spec.ClusterRef != nil && c.Cluster != policy.UserRefKey(u)
+		o.clusters[i].Copied = u.Status.On(c.Cluster).Copied && u.Spec.ClusterRef != nil // also while clusterRef names it
 	}
 	out := v1alpha1.WorkloadUserStatus{
 		ObservedGeneration: u.Generation, Conditions: slices.Clone(u.Status.Conditions),
