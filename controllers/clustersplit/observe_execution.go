@@ -160,6 +160,7 @@ func Wanted(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, c *
 		vhosts[needs.Queues[i].VHost] = true
 	}
 	accounts := split.Accounts(has, vhosts, me.Name)
+	accounts.Users = split.Unfenced(accounts.Users, s.Spec.Classes)
 	needs.VHosts, needs.Users, needs.Permissions, needs.TopicPermissions = accounts.VHosts, accounts.Users, accounts.Permissions, accounts.TopicPermissions
 	overview, err := api.Overview(ctx)
 	if err != nil {

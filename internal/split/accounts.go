@@ -1,9 +1,12 @@
 package split
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
 )
 
@@ -40,4 +43,16 @@ func Accounts(has definitions.Document, vhosts map[string]bool, without ...strin
 		}
 	}
 	return out
+}
+
+// Unfenced returns users without the connection limit by which a migration locks the fencedUsers of a class out of the source.
+func Unfenced(users []definitions.User, classes []v1alpha1.SplitClass) []definitions.User {
+	users = slices.Clone(users)
+	for i, u := range users {
+		if slices.ContainsFunc(classes, func(c v1alpha1.SplitClass) bool { return slices.Contains(c.FencedUsers, u.Name) }) {
+			users[i].Limits = maps.Clone(u.Limits)
+			delete(users[i].Limits, broker.MaxConnections)
+		}
+	}
+	return users
 }
