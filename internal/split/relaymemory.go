@@ -2,6 +2,7 @@ package split
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/warren-mq/warren/internal/broker"
 )
@@ -14,6 +15,8 @@ const (
 	// shovelBytes is on the cluster that runs the link, and connectionBytes on the other one.
 	shovelBytes     = 340 << 10
 	connectionBytes = 300 << 10
+	// outboxBytes is a further queue with a shovel, on the cluster of the relay.
+	outboxBytes = queueBytes + shovelBytes
 )
 
 // reservePercent of a node's memory limit is not spent on links, since its applications' use varies.
@@ -50,18 +53,35 @@ func (p *planner) relaysAhead() bool {
 	return p.plan.Relays != nil && !p.in.Relayed && p.in.Accepted == nil && len(p.in.Begun) == 0
 }
 
+func (q *Queue) hasOutbox() bool {
+	return slices.ContainsFunc(q.Reasons, func(r Reason) bool { return r.Code == UsesOutbox })
+}
+
+// outboxes counts those on all clusters, and those that the source has after the cutovers.
+func (p *planner) outboxes() (all, source int64) {
+	for at := range p.plan.Queues {
+		if q := &p.plan.Queues[at]; q.hasOutbox() {
+			if all += int64(q.linksOn(onSource, len(p.plan.Targets))); q.Fate != Stays {
+				source++
+			}
+		}
+	}
+	return all, source
+}
+
 // relayMemory estimates the memory of all relays, checks that of the source, and returns the estimate in words.
 func (p *planner) relayMemory() string {
 	r := p.plan.Relays
-	r.MemoryBytes = int64(r.Links) * (queueBytes + shovelBytes + connectionBytes)
+	outboxes, ofSource := p.outboxes()
+	r.MemoryBytes = int64(r.Links)*(queueBytes+shovelBytes+connectionBytes) + outboxes*outboxBytes
 	if p.relaysAhead() && p.in.Source.Live && r.Links > 0 {
-		p.sourceMemory()
+		p.sourceMemory(int64(r.Links)*connectionBytes + ofSource*outboxBytes)
 	}
 	return fmt.Sprintf("about %d MiB", r.MemoryBytes>>20+1)
 }
 
-// sourceMemory checks the connections that the source has before the first cutover, one for each link, spread evenly.
-func (p *planner) sourceMemory() {
+// sourceMemory checks that the source has room for bytes that are spread evenly: a connection for each link, and its outboxes.
+func (p *planner) sourceMemory(bytes int64) {
 	spare, _ := SpareMemory(p.in.Source.Nodes)
 	if spare == nil {
 		p.find(CapacityUnknown, p.plan.Source+" (memory)")
@@ -69,7 +89,7 @@ func (p *planner) sourceMemory() {
 	}
 	var source Target
 	Room(&source, p.in.Source.Nodes)
-	if needed := int64(headroom * connectionBytes * float64(p.plan.Relays.Links) / float64(*source.Nodes)); needed > *spare {
+	if needed := int64(headroom * float64(bytes) / float64(*source.Nodes)); needed > *spare {
 		p.find(SourceLacksMemory, fmt.Sprintf("%s (needs %d MiB on each node, and has %d MiB)", p.plan.Source, needed>>20+1, *spare>>20))
 	}
 }
@@ -92,7 +112,9 @@ func (p *planner) relayMemoryOn(i int, nodes float64) float64 {
 		if q.TargetType == broker.Quorum {
 			replicas = min(quorumCopies, nodes)
 		}
-		total += replicas*queueBytes + float64(shovels)*shovelBytes
+		if total += replicas*queueBytes + float64(shovels)*shovelBytes; q.hasOutbox() {
+			total += replicas*queueBytes + shovelBytes
+		}
 	}
 	return headroom * total / nodes
 }

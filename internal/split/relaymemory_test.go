@@ -50,6 +50,17 @@ func TestThePlanChecksTheMemoryOfTheSource(t *testing.T) {
 	}
 }
 
+func TestOutboxesCountTowardsTheMemoryOfRelays(t *testing.T) {
+	estimate := func(q broker.Queue) int64 {
+		in := crossing(t, definitions.Document{Queues: []broker.Queue{q}})
+		in.Options.Relays = RelaysAlways
+		return Make(in).Relays.MemoryBytes
+	}
+	if more := estimate(queue("worker.x", with("x-expires", int64(9)))) - estimate(queue("worker.x")); more != outboxBytes {
+		t.Errorf("an outbox adds %d bytes", more)
+	}
+}
+
 func TestRelaysCountTowardsTheMemoryOfATarget(t *testing.T) {
 	in := crossing(t, definitions.Document{})
 	for i := range in.Source.Has.Queues {
