@@ -6,6 +6,8 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -69,25 +71,40 @@ func TestRelaysKeepMessagesWhileTheNodeOfTheirHomeIsDown(t *testing.T) {
 	from.gets("q", confirmed, "key")
 }
 
-// A publisher sends nothing while sourceRetention ends.
+// A publisher sends nothing while sourceRetention ends. After it has left and the source is gone, a class gets another queue.
 func TestRelaysStayForASilentPublisher(t *testing.T) {
 	t.Parallel()
-	m, from := oneClass(t, "silent")
+	m := newMesh(t, "silent", "3.10.8", nil,
+		v1alpha1.SplitClass{Name: "a", Queues: []string{"^q"}, RelayEverywhere: true, QueueType: v1alpha1.SplitToClassic},
+		v1alpha1.SplitClass{Name: "b", Queues: []string{"^r"}})
+	from := newTenant(t, m.brokers[source], "silent")
+	must(t, from.api.PermitAll(t.Context(), m.brokers[source].Username, from.vhost))
+	from.exchange("ev", "topic", nil)
 	from.queue("q", nil, "ev", "#")
+	from.queue("r", nil, "ev", "other")
 	_, disconnect := from.channel()
-	m.object.Spec.Classes[0].RollBack, m.object.Spec.Classes[0].RelayEverywhere = false, true
 	m.object.Spec.SourceRetention = &metav1.Duration{}
 	m.apply()
 	m.approve()
 	m.await("the source is idle, and keeps its relays", func(s *v1alpha1.ClusterSplitStatus) bool {
 		removed := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionOldQueuesRemoved)
-		return s.Relays != nil && s.Relays.SourceIdle && removed.Reason == v1alpha1.ReasonRemoving
+		return s.Relays != nil && s.Relays.SourceIdle && removed.Reason == v1alpha1.ReasonRemoving &&
+			strings.Contains(removed.Message, "of user silent")
 	})
 	sleep(t.Context(), 4*m.settings.Poll) // the relays would be gone after two reconciles
 	from.send(letters(20, "ev", "key", ""))
 	m.on("a", from).gets("q", 20, "key")
 	disconnect()
 	m.awaitTrue(v1alpha1.ConditionOldQueuesRemoved)
+
+	must(t, m.brokers[source].Kill())
+	home, elsewhere := m.on("a", from), m.on("b", from)
+	home.queue("late", nil, "ev", "late")
+	m.edit(func(s *v1alpha1.ClusterSplit) { s.Spec.Classes[0].Queues = []string{"^q", "^late"} })
+	until(t, "the other target has the binding", func() bool { return slices.Contains(elsewhere.topology().Route("ev", "late"), "late") })
+	elsewhere.send(letters(20, "ev", "late", ""))
+	home.gets("late", 20, "late")
+	m.awaitTrue(v1alpha1.ConditionReady)
 }
 
 // The source loses a transient exchange in a restart, and its publisher declares only the exchange again.
