@@ -116,14 +116,15 @@ const (
 	ReasonRepliesDropped = "RepliesDropped"
 )
 
-// SplitSeparation is a kind of application that stops working if a split puts its parts on different clusters.
-// +kubebuilder:validation:Enum=Callers;StreamConsumers
+// SplitSeparation is a kind of application whose parts a split keeps on one cluster, unless a class allows otherwise.
+// +kubebuilder:validation:Enum=Callers;StreamConsumers;Publishers
 type SplitSeparation string
 
 // The separations that a class can allow.
 const (
 	SeparateCallers         SplitSeparation = "Callers"
 	SeparateStreamConsumers SplitSeparation = "StreamConsumers"
+	SeparatePublishers      SplitSeparation = "Publishers"
 )
 
 // AnnotationRemoveRelays set to "true" makes the deletion of a ClusterSplit remove its relays, once they are empty and unused.

@@ -92,15 +92,18 @@ spec:
                       description: |-
                         AllowSeparating lifts blockers for this class. With Callers, it moves although an RPC caller and its server end up on different
                         clusters, where replies by the default exchange or direct reply-to are lost. With StreamConsumers, it moves although its
-                        applications consume from a stream, which stays on the source. A change needs no new approval.
+                        applications consume from a stream, which stays on the source. With Publishers, a cutover neither closes nor waits for the
+                        connections that its applications only publish on, and relays carry their messages. A change needs no new approval.
                       items:
-                        description: SplitSeparation is a kind of application that
-                          stops working if a split puts its parts on different clusters.
+                        description: SplitSeparation is a kind of application whose
+                          parts a split keeps on one cluster, unless a class allows
+                          otherwise.
                         enum:
                         - Callers
                         - StreamConsumers
+                        - Publishers
                         type: string
-                      maxItems: 2
+                      maxItems: 3
                       type: array
                       x-kubernetes-list-type: set
                     clientsDeclareQuorum:

@@ -90,6 +90,7 @@ func (p *planner) applications() {
 		calls := CallsOf(&v.has, uses)
 		v.judgeCalls(calls)
 		v.judgeStreams(uses)
+		v.judgePublishers(uses)
 		v.list(uses, calls)
 	}
 }

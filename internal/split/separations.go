@@ -13,14 +13,16 @@ const (
 	CallersSeparated  Code = "CallersSeparated"
 	StreamStaysBehind Code = "StreamStaysBehind"
 
-	CallersMustFollow   Code = "CallersMustFollow"
-	SeparationAllowed   Code = "SeparationAllowed"
-	ApplicationsUnknown Code = "ApplicationsUnknown"
+	CallersMustFollow     Code = "CallersMustFollow"
+	SeparationAllowed     Code = "SeparationAllowed"
+	ApplicationsUnknown   Code = "ApplicationsUnknown"
+	PublishersUnconfirmed Code = "PublishersUnconfirmed"
 )
 
 const (
 	callers = "callers"
 	streams = "streams"
+	senders = "publishers"
 )
 
 func init() { maps.Copy(meanings, separationMeanings) }
@@ -39,6 +41,9 @@ var separationMeanings = map[Code]meaning{
 		"connect callers to the cluster of their server, and the clients of streams to the source"},
 	ApplicationsUnknown: {clusters, Notes, "the plan cannot check their RPC callers, and a cutover cannot find their polling workers: " +
 		"fix the named cause, or check these applications yourself"},
+	PublishersUnconfirmed: {senders, Notes, "they publish without confirms, so they can lose the messages that are in flight when the " +
+		"cutover closes their connections, as at a restart of the broker: enable publisher confirms. To keep connections open that only " +
+		"publish, add Publishers to allowSeparating of the class"},
 }
 
 // classOfQueue returns the class that a queue moves with; nil for one that stays on the source.
@@ -137,6 +142,34 @@ func (v *vhost) describeCall(c Call, server Served, homes []string) string {
 	}
 	return fmt.Sprintf("%s %s %s, which %s serves on %s", caller, calls, v.named(server.Queue.Name), server.By.Identity(),
 		v.homeOf(server.Queue.Name))
+}
+
+// judgePublishers names the applications that a cutover disconnects while they publish without confirms.
+func (v *vhost) judgePublishers(uses []*Use) {
+	served := func(u *Use) *Class {
+		for _, q := range u.Consumes {
+			if class := v.classOfQueue(q.Name); class != nil && class.Service && !v.in.Begun[Object{v.has.Name, q.Name}] {
+				return class
+			}
+		}
+		return nil
+	}
+	followers, reported := map[Identity]*Class{}, map[Identity]bool{}
+	for _, u := range uses {
+		if class := served(u); class != nil && !class.SeparatesPublishers && u.Identity().Distinct() {
+			followers[u.Identity()] = class
+		}
+	}
+	for _, u := range uses {
+		class := served(u)
+		if len(u.Consumes) == 0 {
+			class = followers[u.Identity()]
+		}
+		if class != nil && u.Unconfirmed && !reported[u.Identity()] {
+			reported[u.Identity()] = true
+			v.find(PublishersUnconfirmed, fmt.Sprintf("%s, of class %s", u.Identity(), class.Name))
+		}
+	}
 }
 
 // judgeStreams blocks a class whose applications would lose a stream. The broker does not report who declares one, so a stream that

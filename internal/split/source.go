@@ -81,6 +81,8 @@ type Class struct {
 	RelayEverywhere bool
 	// SeparatesCallers and SeparatesStreams lift the blockers CallersSeparated and StreamStaysBehind.
 	SeparatesCallers, SeparatesStreams bool
+	// SeparatesPublishers: a cutover does not close the connections that only publish.
+	SeparatesPublishers bool
 	// PeakRate is how many messages a second are published to it at its peak; nil when nobody said.
 	PeakRate *float64
 	// SeenRate is the highest that was seen earlier; nil for none.

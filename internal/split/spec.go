@@ -34,6 +34,7 @@ func Read(spec v1alpha1.ClusterSplitSpec, namespace string) Input {
 		class.Service, class.RelayEverywhere = c.Service, c.RelayEverywhere
 		class.SeparatesCallers = slices.Contains(c.AllowSeparating, v1alpha1.SeparateCallers)
 		class.SeparatesStreams = slices.Contains(c.AllowSeparating, v1alpha1.SeparateStreamConsumers)
+		class.SeparatesPublishers = slices.Contains(c.AllowSeparating, v1alpha1.SeparatePublishers)
 		in.Classes = append(in.Classes, class)
 		target := in.Targets[class.Target]
 		target.Name = RefOf(c).Name

@@ -27,7 +27,9 @@ type plainApp struct {
 	done, missed atomic.Int64
 	// cluster is where it last connected, and reason why the broker last closed its connection.
 	cluster, reason atomic.Value
-	stop            context.CancelFunc
+	// closes counts how often the broker has closed its connection.
+	closes atomic.Int64
+	stop   context.CancelFunc
 }
 
 // behaviour runs until its channel fails.
@@ -37,6 +39,20 @@ type wholeScene struct {
 	*mesh
 	from    *tenant
 	running sync.WaitGroup
+}
+
+// newWholeScene has a source of 3.10, and a class a without a Service.
+func newWholeScene(t *testing.T, namespace string) *wholeScene {
+	s := &wholeScene{mesh: newMesh(t, namespace, "3.10.8", nil,
+		v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, QueueType: v1alpha1.SplitToClassic})}
+	t.Cleanup(s.running.Wait)
+	s.from = newTenant(t, s.brokers[source], namespace)
+	must(t, s.from.api.PermitAll(t.Context(), s.brokers[source].Username, s.from.vhost))
+	s.from.exchange("ev", "direct", nil)
+	for _, name := range []string{"stays", "a.polled", "a.exclusive", "a.rpc"} {
+		s.from.queue(name, nil, "ev", name)
+	}
+	return s
 }
 
 // start runs an application that dials a cluster, or the Service of class a if cluster is "".
@@ -66,6 +82,7 @@ func (s *wholeScene) start(name, cluster string, run behaviour) *plainApp {
 			_ = connection.Close()
 			if why := <-closed; why != nil {
 				a.reason.Store(why.Reason)
+				a.closes.Add(1)
 			}
 		}
 	})
@@ -184,21 +201,14 @@ func (s *wholeScene) work(apps map[string]*plainApp, cluster, other string) {
 // All applications have the same user and address. They move from 3.10 to 4.3 and back.
 func TestApplicationsMoveWhole(t *testing.T) {
 	t.Parallel()
-	s := &wholeScene{mesh: newMesh(t, "whole", "3.10.8", nil,
-		v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, QueueType: v1alpha1.SplitToClassic})}
-	t.Cleanup(s.running.Wait)
-	s.from = newTenant(t, s.brokers[source], "whole")
-	must(t, s.from.api.PermitAll(t.Context(), s.brokers[source].Username, s.from.vhost))
-	s.from.exchange("ev", "direct", nil)
-	for _, name := range []string{"stays", "a.polled", "a.exclusive", "a.rpc"} {
-		s.from.queue(name, nil, "ev", name)
-	}
+	s := newWholeScene(t, "whole")
 	apps := map[string]*plainApp{}
 	for name, run := range map[string]behaviour{
 		"poller": polling, "exclusive": consumingExclusively, "server": serving, "caller": calling(""), "direct": calling(directReplyTo),
 	} {
 		apps[name] = s.start(name, "", run)
 	}
+	apps["server's publisher"] = s.start("server", "", publishing)
 	publisher := s.start("publisher", source, publishing)
 	s.reports(source, tellsApart)
 

@@ -13,7 +13,7 @@ import (
 // No broker reports which name a client has dialled, so Warren cannot tell who uses a class Service. It closes the connections that
 // have to leave in every round, and those that may belong to the class only in the first: one that does not use the Service returns.
 
-// reconnectsWithin is how long a closed caller takes to reconnect, to call, and to appear in the statistics.
+// reconnectsWithin is how long a closed client takes to reconnect, to publish, and to appear in the statistics.
 const reconnectsWithin = 20 * time.Second
 
 // uses are the connections of applications to a site.
@@ -33,12 +33,15 @@ type departure struct {
 	*vhost
 	old, next *site
 	queues    map[string]*queue
+	// publishersMove: the class has a Service, and does not allow its publishers to stay.
+	publishersMove bool
 }
 
 func (c *class) departures(old, next string) (out []departure) {
 	for _, q := range c.queues { // they are sorted by vhost
 		if len(out) == 0 || out[len(out)-1].vhost != q.vhost {
-			out = append(out, departure{q.vhost, q.at(old), q.at(next), map[string]*queue{}})
+			out = append(out, departure{q.vhost, q.at(old), q.at(next), map[string]*queue{},
+				c.Service && !allows(q.in.Split, c.Name, v1alpha1.SeparatePublishers)})
 		}
 		out[len(out)-1].queues[q.queue.name] = q.queue
 	}
@@ -74,6 +77,32 @@ func (d departure) owners() map[split.Identity]bool {
 	return out
 }
 
+// publishers are the connections on the previous home that neither consume, poll nor call, and certainly belong to an application of
+// the class: their identity is distinct, and no consumer of another class has it.
+func (d departure) publishers() (out []*split.Use) {
+	if !d.publishersMove {
+		return nil
+	}
+	certain := map[split.Identity]bool{}
+	for _, u := range d.consumers() {
+		certain[u.Identity()] = true
+	}
+	ever, _ := d.polled()
+	for _, u := range d.next.uses() {
+		certain[u.Identity()] = certain[u.Identity()] || (ever && u.Polls > 0)
+	}
+	for _, s := range d.readable() {
+		for _, u := range s.uses() {
+			if len(u.Consumes) > 0 && !d.consumes(u) {
+				delete(certain, u.Identity())
+			}
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(d.old.uses()), func(u *split.Use) bool {
+		return !certain[u.Identity()] || !u.Identity().Distinct() || len(u.Consumes) > 0 || u.Polls > 0 || u.Calls()
+	})
+}
+
 // polled reports whether a queue of the class has ever been polled on the previous home, and whether one still is.
 func (d departure) polled() (ever, still bool) {
 	for name, q := range d.queues {
@@ -89,20 +118,25 @@ func (d departure) companions(first bool) (names []string) {
 	ever, still := d.polled()
 	owners, consumers := d.owners(), d.consumers()
 	serves, mayServe := slices.ContainsFunc(consumers, (*split.Use).Serves), slices.ContainsFunc(consumers, (*split.Use).MayServe)
-	stranded := d.stranded()
+	certain := append(d.stranded(), d.publishers()...)
 	guessed := func(u *split.Use) bool {
 		switch {
 		case u.Polls > 0 && ever, mayServe && (len(u.Replies) > 0 || u.CallsDirectly()), serves && u.MayCallDirectly():
 			return true
 		}
-		return owners[u.Identity()] && (!u.Unconfirmed || len(u.Temporary) > 0) // a close can lose what is not confirmed
+		return owners[u.Identity()] && d.closesOnAGuess(u)
 	}
 	for _, u := range d.old.uses() {
-		if len(u.Consumes) == 0 && ((u.Polls > 0 && still) || slices.Contains(stranded, u) || (first && guessed(u))) {
+		if len(u.Consumes) == 0 && ((u.Polls > 0 && still) || slices.Contains(certain, u) || (first && guessed(u))) {
 			names = append(names, u.Name)
 		}
 	}
 	return names
+}
+
+// closesOnAGuess reports whether a connection may be closed although its application is uncertain. That can lose what is not confirmed.
+func (d departure) closesOnAGuess(u *split.Use) bool {
+	return d.publishersMove && (!u.Unconfirmed || len(u.Temporary) > 0)
 }
 
 // stranded are the callers on the previous home whose server belongs to the class. One that consumes from another class moves with that.
@@ -123,11 +157,19 @@ func (p *pass) leftBehind(c *class) string {
 			return fmt.Sprintf("the RPC callers of class %s to leave %s: %s. Point them at the class, or set its allowSeparating",
 				c.Name, d.old.Cluster.Name, callers[0].Describe())
 		}
+		if publishers := d.publishers(); len(publishers) > 0 {
+			return fmt.Sprintf("the publishers of class %s to leave %s: %s. Point them at its Service, or add Publishers to its "+
+				"allowSeparating", c.Name, d.old.Cluster.Name, publishers[0].Describe())
+		}
 	}
-	// A caller whose DNS cache still names the previous home returns there, which shows only after some statistics.
-	if closed := p.out.Memory.closing[c.Name+"/"+string(c.Phase)].began; len(p.out.Memory.callers) > 0 &&
-		p.in.Now.Sub(closed) < reconnectsWithin {
-		return "the RPC callers to reconnect"
+	// A client whose DNS cache still names the previous home returns there, which shows only after some statistics.
+	if round := p.out.Memory.closing[c.Name+"/"+string(c.Phase)]; p.in.Now.Sub(round.began) < reconnectsWithin {
+		if len(p.out.Memory.callers) > 0 {
+			return "the RPC callers to reconnect"
+		}
+		if round.publishers {
+			return "the publishers to reconnect"
+		}
 	}
 	if len(p.out.Close[old]) > 0 {
 		return "the connections of the class's applications to be closed"

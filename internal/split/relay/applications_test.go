@@ -53,14 +53,69 @@ func TestACutoverClosesTheWholeApplicationAndNoOther(t *testing.T) {
 	w.connect(Source, broker.ClientConnection{Name: "publisher", Published: 9, DirectReplies: new(false)})
 	w.move(0)
 	w.pass(80 * time.Second)
-	w.hasClosed("caller/direct", "caller/queue", "server/publisher", "server/consumer")
-	w.disconnect(Source, "server/consumer")
-	w.disconnect(Source, "server/publisher")
+	closed := []string{"caller/direct", "caller/queue", "server/publisher", "server/unconfirmed", "server/consumer"}
+	w.hasClosed(closed...)
+	for _, name := range closed {
+		w.disconnect(Source, name)
+	}
 	w.connect("a", broker.ClientConnection{Name: "server/again"}, "a.q")
 	w.settle()
-	w.reports("an application of class a is still connected to old, such as by connection server/unconfirmed")
-	w.hasClosed("caller/direct", "caller/queue", "server/publisher", "server/consumer")
+	w.hasClosed(closed...)
 	w.expect(half, linksHalf)
+}
+
+// withPublisher has an application with a consumer of class a and a publisher without confirms. Its consumer follows the cutover.
+func withPublisher(t *testing.T, arrange func(*world)) *world {
+	w := newWorld(t, true)
+	w.connect(Source, broker.ClientConnection{Name: "app/consumer"}, "a.q")
+	w.connect(Source, broker.ClientConnection{Name: "app/publisher", Published: 9, DirectReplies: new(false), Unconfirmed: true})
+	arrange(w)
+	consumer := w.cluster(Source).Clients.ByVHost["/"][0]
+	for w.move(0); len(w.closed) == 0; {
+		w.step()
+	}
+	w.disconnect(Source, consumer.Name)
+	w.connect("a", consumer, "a.q")
+	w.cluster("a").Clients.ByVHost["/"][0] = consumer
+	return w
+}
+
+func TestAPublisherThatReturnsKeepsItsClassFromSettling(t *testing.T) {
+	w := withPublisher(t, func(*world) {})
+	publisher := w.cluster(Source).Clients.ByVHost["/"][0]
+	w.disconnect(Source, publisher.Name)
+	w.pass(10 * time.Second)
+	w.reports("the publishers to reconnect")
+	w.connect(Source, publisher)
+	w.settle()
+	w.hasClosed("app/publisher", "app/consumer", "app/publisher", "app/publisher")
+	w.expect("Target/Draining Source/Settled", linksHalf)
+	w.reports("the publishers of class a to leave old: connection app/publisher")
+	w.Split.Spec.Classes[0].AllowSeparating = []v1alpha1.SplitSeparation{v1alpha1.SeparatePublishers}
+	w.settle()
+	w.expect(half, linksHalf)
+}
+
+func TestAPublisherThatStaysOpenIsNamed(t *testing.T) {
+	for name, arrange := range map[string]func(*world){
+		"the class allows it": func(w *world) {
+			w.Split.Spec.Classes[0].AllowSeparating = []v1alpha1.SplitSeparation{v1alpha1.SeparatePublishers}
+		},
+		"a sidecar proxy hides whose it is": func(w *world) {
+			for i := range 2 {
+				c := &w.cluster(Source).Clients.ByVHost["/"][i]
+				c.Host, c.ClientName = "127.0.0.6", ""
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := withPublisher(t, arrange)
+			w.settle()
+			w.hasClosed("app/consumer")
+			w.expect(half, linksHalf)
+			w.reports("an application of class a is still connected to old, such as by connection app/publisher")
+		})
+	}
 }
 
 func TestAnIdentityThatSeveralClassesShareClosesOnlyConsumers(t *testing.T) {

@@ -119,11 +119,9 @@ func (v *vhost) servers(s *site) (local []*split.Use, remote, dropping []server)
 
 // separable reports whether a connection consumes from a class that may be separated from its callers and servers.
 func (v *vhost) separable(u *split.Use) bool {
-	return slices.ContainsFunc(v.in.Split.Spec.Classes, func(c v1alpha1.SplitClass) bool {
-		return slices.Contains(c.AllowSeparating, v1alpha1.SeparateCallers) && slices.ContainsFunc(u.Consumes, func(q *broker.Queue) bool {
-			class, _ := v.classify(split.Object{VHost: v.name, Name: q.Name})
-			return class != nil && class.Name == c.Name
-		})
+	return slices.ContainsFunc(u.Consumes, func(q *broker.Queue) bool {
+		class, _ := v.classify(split.Object{VHost: v.name, Name: q.Name})
+		return class != nil && allows(v.in.Split, class.Name, v1alpha1.SeparateCallers)
 	})
 }
 

@@ -60,6 +60,13 @@ func Wanted(s *v1alpha1.ClusterSplit, class string) v1alpha1.SplitHome {
 	return v1alpha1.HomeTarget
 }
 
+// allows reports whether the spec of a class allows a separation.
+func allows(s *v1alpha1.ClusterSplit, class string, separation v1alpha1.SplitSeparation) bool {
+	return slices.ContainsFunc(s.Spec.Classes, func(c v1alpha1.SplitClass) bool {
+		return c.Name == class && slices.Contains(c.AllowSeparating, separation)
+	})
+}
+
 // Announced is the cluster that applications are sent to.
 func Announced(c v1alpha1.SplitClassStatus) v1alpha1.SplitHome {
 	if c.Phase == v1alpha1.CutoverSwitching {
@@ -90,7 +97,7 @@ func (p *pass) resume() (recorded bool) {
 		is, to := Recorded(p.in.Split, c.Name), leads[c.Name]
 		switch {
 		case is != nil && (unknown >= 0 || is.Phase == v1alpha1.CutoverDraining || to[is.Home] || !to[other(is.Home)]):
-		case unknown >= 0:
+		case unknown >= 0 && !p.added(c):
 			p.out.Classes = nil
 			p.problem("cannot read %s: %s", p.in.Clusters[1+unknown].Name, p.in.Clusters[1+unknown].Unreadable)
 			return false
@@ -108,6 +115,11 @@ func (p *pass) resume() (recorded bool) {
 		p.wait("the next reconcile, which checks the relays")
 	}
 	return recorded
+}
+
+// added reports whether a class without a status is new in a running split. It begins on the source, also while its target is down.
+func (p *pass) added(c *class) bool {
+	return len(p.in.Split.Status.Classes) > 0 && !p.in.Departed[c.Name]
 }
 
 // leads returns the homes that the links of each class lead to.

@@ -25,6 +25,8 @@ type closing struct {
 	rounds int
 	began  time.Time
 	left   []string
+	// publishers: it includes connections that only publish.
+	publishers bool
 }
 
 // advance takes each class to its next phase, or records what that waits for. One class moves to its target at a time.
@@ -204,6 +206,7 @@ func (p *pass) close(c *class) {
 	if len(round.left) == 0 && round.rounds < closeRounds && p.in.Now.Sub(round.began) >= p.in.Split.Spec.Migration.Quiet.Duration {
 		if names := c.connections(old, round.rounds == 0); len(names) > 0 {
 			round = closing{rounds: round.rounds + 1, began: p.in.Now, left: names}
+			round.publishers = slices.ContainsFunc(c.departures(old, c.key(to)), func(d departure) bool { return len(d.publishers()) > 0 })
 		}
 	}
 	if n := min(len(round.left), closeAtOnce); n > 0 {

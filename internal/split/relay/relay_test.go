@@ -91,6 +91,19 @@ func TestARestoreNeverReverses(t *testing.T) {
 	}
 }
 
+func TestAnAddedClassWhoseTargetIsDownDoesNotStopTheOthers(t *testing.T) {
+	w := newWorld(t, true)
+	w.move(0)
+	w.settle()
+	w.cluster("b").Unreadable, w.Split.Status.Classes = "no answer", w.Split.Status.Classes[:1]
+	w.Split.Spec.Classes[0].RollBack = true
+	w.pass(5 * time.Minute)
+	if classes := w.Split.Status.Classes; len(classes) != 2 || classes[0].Home != v1alpha1.HomeSource {
+		t.Errorf("the classes are %+v", classes)
+	}
+	w.reports("cannot read b")
+}
+
 func TestAClassReturnsFromATargetThatIsDown(t *testing.T) {
 	w := newWorld(t, true)
 	w.move(0)
