@@ -372,6 +372,17 @@ func (p *planner) existing(i int, queues []broker.Queue) {
 	}
 }
 
+// runningRelays are those of a target's queues that follow the declarations of applications, whatever the plan would have made of them.
+func (p *planner) runningRelays(queues []broker.Queue) map[Object]bool {
+	out := map[Object]bool{}
+	for at := range queues {
+		if q := &queues[at]; p.in.Relayed && q.IsRelay() {
+			out[Object{q.VHost, q.Name}] = true
+		}
+	}
+	return out
+}
+
 // concludeRelays sums up their cost.
 func (p *planner) concludeRelays() {
 	r := p.plan.Relays

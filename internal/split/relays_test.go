@@ -100,6 +100,13 @@ func TestWhatRelaysCannotKeep(t *testing.T) {
 		Bindings: []broker.Binding{bind("notices", "runtime.s", ""), bind("notices", "worker.s", "")},
 	}
 	queues := func(all ...broker.Queue) definitions.Document { return definitions.Document{Queues: all} }
+	classicOnTarget := func(policy *string) func(*Input) {
+		return func(in *Input) {
+			target, there := in.Targets["runtime"], queue("runtime.a")
+			there.Policy, target.Has, in.Relayed = policy, &definitions.Document{}, true
+			target.Has.Queues, in.Targets["runtime"] = []broker.Queue{there}, target
+		}
+	}
 	for name, c := range map[string]struct {
 		more    definitions.Document
 		change  func(*Input)
@@ -152,6 +159,10 @@ func TestWhatRelaysCannotKeep(t *testing.T) {
 			target.Has = &definitions.Document{Queues: in.Source.Has.Queues[1:2]}
 			in.Targets["runtime"] = target
 		}},
+		"a queue of another type on the target": {change: classicOnTarget(nil),
+			code: DiffersOnTarget, example: "runtime.a (exists with type classic instead of quorum)", blocked: true},
+		"a relay that an application has declared again": {change: classicOnTarget(new("warren-0123456789ab-0123456789abcdef-relay")),
+			code: RelayRedeclared, example: "runtime.a on runtime (exists with type classic instead of quorum)"},
 		"one connection for two classes": {code: SharedConnection, blocked: true, example: "connection c of user u consumes from classes runtime and worker",
 			change: func(in *Input) {
 				one := []broker.Consumer{{Connection: "c", User: "u"}}

@@ -189,8 +189,13 @@ func (p *planner) compare(i int, want definitions.Document, has *definitions.Doc
 		p.existing(i, has.Queues)
 	}
 	differs := definitions.Compare(want, *has)
+	relays := p.runningRelays(has.Queues)
 	for _, finding := range differs.Fixed {
-		p.fixed(i, finding)
+		if finding.Kind == definitions.KindQueue && relays[Object{finding.VHost, finding.Name}] {
+			p.find(RelayRedeclared, finding.Name+" on "+p.plan.Targets[i].Name+" ("+finding.What+")")
+		} else {
+			p.fixed(i, finding)
+		}
 	}
 	for _, finding := range differs.Why {
 		isPolicy := finding.Kind == definitions.KindPolicy || finding.Kind == definitions.KindOperatorPolicy
