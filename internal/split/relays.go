@@ -372,15 +372,21 @@ func (p *planner) existing(i int, queues []broker.Queue) {
 	}
 }
 
-// runningRelays are those of a target's queues that follow the declarations of applications, whatever the plan would have made of them.
-func (p *planner) runningRelays(queues []broker.Queue) map[Object]bool {
-	out := map[Object]bool{}
+// allFixed reports what target number i cannot change. Its running relays follow the declarations of applications, and block nothing.
+func (p *planner) allFixed(i int, findings []definitions.Finding, queues []broker.Queue) {
+	relays := map[Object]bool{}
 	for at := range queues {
 		if q := &queues[at]; p.in.Relayed && q.IsRelay() {
-			out[Object{q.VHost, q.Name}] = true
+			relays[Object{q.VHost, q.Name}] = true
 		}
 	}
-	return out
+	for _, finding := range findings {
+		if finding.Kind == definitions.KindQueue && relays[Object{finding.VHost, finding.Name}] {
+			p.find(RelayRedeclared, finding.Name+" on "+p.plan.Targets[i].Name+" ("+finding.What+")")
+		} else {
+			p.fixed(i, finding)
+		}
+	}
 }
 
 // concludeRelays sums up their cost.

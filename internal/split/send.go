@@ -189,14 +189,7 @@ func (p *planner) compare(i int, want definitions.Document, has *definitions.Doc
 		p.existing(i, has.Queues)
 	}
 	differs := definitions.Compare(want, *has)
-	relays := p.runningRelays(has.Queues)
-	for _, finding := range differs.Fixed {
-		if finding.Kind == definitions.KindQueue && relays[Object{finding.VHost, finding.Name}] {
-			p.find(RelayRedeclared, finding.Name+" on "+p.plan.Targets[i].Name+" ("+finding.What+")")
-		} else {
-			p.fixed(i, finding)
-		}
-	}
+	p.allFixed(i, differs.Fixed, has.Queues)
 	for _, finding := range differs.Why {
 		isPolicy := finding.Kind == definitions.KindPolicy || finding.Kind == definitions.KindOperatorPolicy
 		if isPolicy && finding.What != "is missing" {
