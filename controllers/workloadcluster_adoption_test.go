@@ -148,7 +148,7 @@ func (a *adoptable) until(what string, check func() error) {
 		if count >= mostReconciles && time.Since(began) > patience {
 			a.t.Fatalf("not after %d reconciles: %s: %v", count, what, err)
 		}
-		time.Sleep(checkInterval)
+		time.Sleep(checkInterval) // the reconciler reads informers, which have to see the last write
 	}
 }
 
