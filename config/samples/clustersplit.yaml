@@ -32,7 +32,7 @@ spec:
     - name: admin
       queues: ['.*']
       target: {clusterRef: {name: admin}}
-      allowSeparating: [Callers]         # you move the RPC callers of this class yourself, so they do not block the plan
+      # allowSeparating: [Callers]       # only if you move the RPC callers of this class yourself
   sharedQueues: ['^dead-letters$']       # every cluster gets one
   maxMessageSize: 16Mi                   # no message is larger; by default, the targets must accept all that the source does
   migration:
