@@ -325,3 +325,28 @@ func TestARecordedRevocationClosesConnections(t *testing.T) {
 	})
 	deleteUser(t, u)
 }
+
+// The status records a copy that a split has made. The copy stays after clusterRef has named its cluster, and then another one.
+func TestACopiedUserSurvivesChangesOfClusterRef(t *testing.T) {
+	t.Parallel()
+	namespace := newNamespace(t)
+	source, target := oneNodeCluster(namespace, "source"), oneNodeCluster(namespace, "target")
+	startCluster(t, source, brokertest.V4)
+	server := startCluster(t, target, brokertest.V4)
+	u := newWorkloadUser(namespace, "app", source)
+	must(t, kube.Create(t.Context(), u))
+	userIs(t, u, v1alpha1.ReasonReady)
+	editStatus(t, u, func() {
+		u.Status.Clusters = append(u.Status.Clusters, v1alpha1.ClusterUserStatus{
+			Cluster: namespace + "/target", OwnedIn: string(target.UID), Copied: true, Reason: v1alpha1.ReasonPending})
+	})
+	publishedIsOn(t, namespace, "app-binding", server)
+	for _, name := range []string{"target", "source"} {
+		edit(t, u, func() { u.Spec.ClusterRef.Name = name })
+		userIs(t, u, v1alpha1.ReasonReady)
+		if loginOn(t, server, "app").Hash == "" {
+			t.Fatalf("the copy is deleted after clusterRef has changed to %s: the status is %+v", name, u.Status)
+		}
+	}
+	deleteUser(t, u)
+}
