@@ -89,7 +89,7 @@ func TestRelaysStayForASilentPublisher(t *testing.T) {
 	m.await("the source is idle, and keeps its relays", func(s *v1alpha1.ClusterSplitStatus) bool {
 		removed := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionOldQueuesRemoved)
 		return s.Relays != nil && s.Relays.SourceIdle && removed.Reason == v1alpha1.ReasonRemoving &&
-			strings.Contains(removed.Message, "of user silent")
+			strings.Contains(removed.Message, "of user "+from.target.Username)
 	})
 	sleep(t.Context(), 4*m.settings.Poll) // the relays would be gone after two reconciles
 	from.send(letters(20, "ev", "key", ""))

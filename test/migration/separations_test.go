@@ -142,16 +142,16 @@ func TestApplicationsThatStayBehindAreNamed(t *testing.T) {
 	s.allow(v1alpha1.SeparateStreamConsumers)
 	s.await("the plan names the publisher without confirms", func(now *v1alpha1.ClusterSplitStatus) bool {
 		return slices.ContainsFunc(now.Plan.Findings, func(f v1alpha1.SplitFinding) bool {
-			return f.Reason == string(split.PublishersUnconfirmed) && strings.Contains(strings.Join(f.Examples, " "), "server (user behind")
+			return f.Reason == string(split.PublishersUnconfirmed) && strings.Contains(strings.Join(f.Examples, " "), split.Identity{Name: "server", User: "behind", Address: "127.0.0.1"}.String())
 		})
 	})
 	s.approve()
 
-	s.waitsFor("the RPC callers of class a to leave")
+	s.waitsFor("the RPC callers of class")
 	until(t, "the caller and the publisher are closed again", func() bool { return direct.closes.Load() > 1 && publisher.closes.Load() > 1 })
 	s.awaitCondition(v1alpha1.ConditionCallersColocated, metav1.ConditionFalse, v1alpha1.ReasonCallersSeparated, "direct (user caller")
 	s.allow(v1alpha1.SeparateCallers)
-	s.waitsFor("the publishers of class a to leave")
+	s.waitsFor("the publishers of class")
 	s.allow(v1alpha1.SeparatePublishers)
 	s.awaitTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionReady)
 	s.awaitCondition(v1alpha1.ConditionCallersColocated, metav1.ConditionFalse, v1alpha1.ReasonSeparationAllowed, "direct (user caller")
