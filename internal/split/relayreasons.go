@@ -67,8 +67,8 @@ var relayMeanings = map[Code]meaning{
 		"about a second with rabbitmq_event_exchange on its cluster"},
 	RepliesForwarded: {exchanges, Notes, "temporary queues are bound to them as those of callers are. An unroutable message that may be a " +
 		"reply is forwarded to the other clusters, and is not returned to a mandatory publisher"},
-	RelayRedeclared: {queues, Notes, "their copies on the target differ from the plan, because an application has declared them again, " +
-		"or the queueType of their class has changed. A queue keeps the type of its copy when it moves: declare it with the wanted type"},
+	RelayRedeclared: {queues, Notes, "their copies on the target differ from the plan, because an application has declared them again. " +
+		"A queue keeps the type of its copy when it moves: declare it with the wanted type"},
 	UsesOutbox: {queues, Notes, "their relays have the same argument, so a local shovel empties each into an outbox without it. The " +
 		"source needs rabbitmq_shovel and rabbitmq_shovel_management for those that move"},
 	HashOrder: {exchanges, Notes, "their hash ring depends on the order of bindings. The targets agree with each other, but a key that " +

@@ -136,17 +136,28 @@ func withoutDeleted(approved, now *split.Plan, begun map[Queue]bool) map[Queue]b
 	return out
 }
 
-// Reassigned returns why a plan cannot replace the approved one: it would change the home of a queue without a cutover. "" if it can.
+// Reassigned returns why a plan cannot replace the approved one: it would change the home of a queue without a cutover, or the type of
+// a queue that exists on its target. "" if it can.
 func Reassigned(s *v1alpha1.ClusterSplit, kept, now *split.Plan) string {
 	if kept == nil || kept.Relays == nil || now.Relays == nil {
 		return ""
 	}
+	differs := slices.ContainsFunc(now.Findings, func(f split.Finding) bool { return f.Code == split.RelayRedeclared })
 	for _, was := range kept.Relays.Classes {
 		same := func(c split.RelayClass) bool { return c.Name == was.Name && c.Target == was.Target }
 		if left(s, was.Name) && !slices.ContainsFunc(now.Relays.Classes, same) {
 			return fmt.Sprintf("class %s has moved to %s: restore it in the spec, and roll it back before you change its target", was.Name, was.Target)
 		}
+		if at := slices.IndexFunc(now.Relays.Classes, same); at >= 0 && now.Relays.Classes[at].QueueType != was.QueueType && differs {
+			return fmt.Sprintf("the queues of class %s exist on %s with their earlier type: restore its queueType, or give it another target",
+				was.Name, was.Target)
+		}
 	}
+	return reclassified(s, kept, now)
+}
+
+// reclassified names a queue that would change its class after one of the two has moved.
+func reclassified(s *v1alpha1.ClusterSplit, kept, now *split.Plan) string {
 	classify := kept.Relays.Classifier()
 	for _, q := range now.Queues {
 		at, was := Queue{VHost: q.VHost, Name: q.Name}, ""

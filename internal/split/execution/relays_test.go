@@ -105,6 +105,18 @@ func TestAClassThatHasMovedKeepsItsQueuesAndItsTarget(t *testing.T) {
 	}
 }
 
+func TestAClassKeepsTheTypeOfItsRelays(t *testing.T) {
+	s, kept := relayedSplit(v1alpha1.HomeSource, v1alpha1.CutoverSettled)
+	_, now := relayedSplit(v1alpha1.HomeSource, v1alpha1.CutoverSettled)
+	now.Findings = []split.Finding{{Code: split.RelayRedeclared}}
+	if why := Reassigned(s, kept, now); why != "" {
+		t.Errorf("an application has declared a relay again: %s", why)
+	}
+	if now.Relays.Classes[0].QueueType = "another"; Reassigned(s, kept, now) == "" {
+		t.Error("the plan is accepted with another queueType than its relays have")
+	}
+}
+
 func TestAlias(t *testing.T) {
 	for host, want := range map[string]string{
 		"Rabbit.example.org:5671": "rabbit.example.org", "old.legacy.svc:5672": "old.legacy.svc.k8s", "old": "old.n.svc.k8s",
