@@ -147,8 +147,12 @@ func (v *vhost) describeCall(c Call, server Served, homes []string) string {
 // judgePublishers names the applications that a cutover disconnects while they publish without confirms.
 func (v *vhost) judgePublishers(uses []*Use) {
 	served := func(u *Use) *Class {
+		names := slices.Clone(u.MayPoll(&v.has))
 		for _, q := range u.Consumes {
-			if class := v.classOfQueue(q.Name); class != nil && class.Service && !v.in.Begun[Object{v.has.Name, q.Name}] {
+			names = append(names, q.Name)
+		}
+		for _, name := range names {
+			if class := v.classOfQueue(name); class != nil && class.Service && !v.in.Begun[Object{v.has.Name, name}] {
 				return class
 			}
 		}
@@ -162,7 +166,7 @@ func (v *vhost) judgePublishers(uses []*Use) {
 	}
 	for _, u := range uses {
 		class := served(u)
-		if len(u.Consumes) == 0 {
+		if class == nil && len(u.Consumes) == 0 {
 			class = followers[u.Identity()]
 		}
 		if class != nil && u.Unconfirmed && !reported[u.Identity()] {

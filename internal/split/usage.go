@@ -85,6 +85,19 @@ func (u *Use) Serves() bool {
 // MayServe reports whether it consumes, and nothing rules out that it replies.
 func (u *Use) MayServe() bool { return u.Serves() || (len(u.Consumes) > 0 && u.Delivered == 0) }
 
+// MayPoll returns the queues that it may have polled. Without details, the broker counts polls by queue and by channel, but not by both.
+func (u *Use) MayPoll(v *policy.Vhost) (names []string) {
+	if u.Polls == 0 || u.Detailed {
+		return u.Polled
+	}
+	for i := range v.Queues {
+		if q := &v.Queues[i]; q.Polled != nil && *q.Polled > 0 {
+			names = append(names, q.Name)
+		}
+	}
+	return names
+}
+
 // Uses joins the connections of a vhost with its consumers, sorted by name. A connection that only the consumers name has no counters.
 func Uses(v *policy.Vhost, connections []broker.ClientConnection, consumers func(queue string) []broker.Consumer) []*Use {
 	all, bound := map[string]*Use{}, map[string]bool{}

@@ -58,23 +58,36 @@ func (d departure) consumers() []*split.Use {
 	return slices.DeleteFunc(slices.Concat(d.old.uses(), d.next.uses()), func(u *split.Use) bool { return !d.consumes(u) })
 }
 
-// owners are the applications that consume from the class or poll it, and consume nothing else on the previous home. Where others share their
-// identity, it does not show whose a connection is.
-func (d departure) owners() map[split.Identity]bool {
+// applications are the identities of the class's consumers and of these pollers, unless a consumer of another class on these sites has
+// the same identity.
+func (d departure) applications(pollers []*split.Use, sites ...*site) map[split.Identity]bool {
 	out := map[split.Identity]bool{}
-	for _, u := range d.consumers() {
+	for _, u := range slices.Concat(d.consumers(), pollers) {
 		out[u.Identity()] = true
 	}
-	ever, _ := d.polled()
-	for _, u := range slices.Concat(d.old.uses(), d.next.uses()) {
-		out[u.Identity()] = out[u.Identity()] || (ever && u.Polls > 0)
-	}
-	for _, u := range d.old.uses() {
-		if len(u.Consumes) > 0 && !d.consumes(u) {
-			delete(out, u.Identity())
+	for _, s := range sites {
+		for _, u := range s.uses() {
+			if len(u.Consumes) > 0 && !d.consumes(u) {
+				delete(out, u.Identity())
+			}
 		}
 	}
 	return out
+}
+
+// owners are the applications that may consume from the class or poll it, and consume nothing else on the previous home.
+func (d departure) owners() map[split.Identity]bool {
+	ever, _ := d.polled()
+	pollers := slices.DeleteFunc(slices.Concat(d.old.uses(), d.next.uses()), func(u *split.Use) bool { return !ever || u.Polls == 0 })
+	return d.applications(pollers, d.old)
+}
+
+// arrivedPollers are the connections on the new home that can only be polling the class.
+func (d departure) arrivedPollers() []*split.Use {
+	return slices.DeleteFunc(slices.Clone(d.next.uses()), func(u *split.Use) bool {
+		polled := u.MayPoll(d.next.Vhost)
+		return len(polled) == 0 || slices.ContainsFunc(polled, func(name string) bool { return d.queues[name] == nil })
+	})
 }
 
 // publishers are the connections on the previous home that neither consume, poll nor call, and certainly belong to an application of
@@ -83,21 +96,7 @@ func (d departure) publishers() (out []*split.Use) {
 	if !d.publishersMove {
 		return nil
 	}
-	certain := map[split.Identity]bool{}
-	for _, u := range d.consumers() {
-		certain[u.Identity()] = true
-	}
-	ever, _ := d.polled()
-	for _, u := range d.next.uses() {
-		certain[u.Identity()] = certain[u.Identity()] || (ever && u.Polls > 0)
-	}
-	for _, s := range d.readable() {
-		for _, u := range s.uses() {
-			if len(u.Consumes) > 0 && !d.consumes(u) {
-				delete(certain, u.Identity())
-			}
-		}
-	}
+	certain := d.applications(d.arrivedPollers(), d.readable()...)
 	return slices.DeleteFunc(slices.Clone(d.old.uses()), func(u *split.Use) bool {
 		return !certain[u.Identity()] || !u.Identity().Distinct() || len(u.Consumes) > 0 || u.Polls > 0 || u.Calls()
 	})

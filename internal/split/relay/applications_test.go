@@ -96,6 +96,19 @@ func TestAPublisherThatReturnsKeepsItsClassFromSettling(t *testing.T) {
 	w.expect(half, linksHalf)
 }
 
+func TestOnlyAPollerOfTheClassTakesItsPublisherAlong(t *testing.T) {
+	for queue, closed := range map[string]bool{"a.q": true, "b.q": false} {
+		w := newWorld(t, true)
+		w.queue(Source, "a.q").Polled, w.queue("a", queue).Polled = new(int64(9)), new(int64(9))
+		w.connect(Source, broker.ClientConnection{Name: "app/publisher", Published: 9, DirectReplies: new(false), Unconfirmed: true})
+		w.connect("a", broker.ClientConnection{Name: "app/poller", Polls: 9})
+		w.move(0)
+		if w.pass(80 * time.Second); slices.Contains(w.closed, "app/publisher") != closed {
+			t.Errorf("with a poller of %s, closed are %q", queue, w.closed)
+		}
+	}
+}
+
 func TestAPublisherThatStaysOpenIsNamed(t *testing.T) {
 	for name, arrange := range map[string]func(*world){
 		"the class allows it": func(w *world) {
