@@ -13,7 +13,7 @@ import (
 )
 
 // relayTurns is how many pairs of backlogs a round has. A backlog moves within seconds, so single ones vary widely.
-const relayTurns = 3
+const relayTurns = 10
 
 // rate compares the running link of a vhost with a running bare shovel, in turns that change places, after a pair that is not counted.
 // Both get their backlog in the same way, and nothing is created or deleted between the turns.
