@@ -46,6 +46,11 @@ type ClusterSplitSpec struct {
 	// +optional
 	Relays SplitRelayMode `json:"relays,omitempty"`
 
+	// AllowUnmirrored accepts relays for unmirrored classic queues on a cluster with several nodes before RabbitMQ 3.11.28. Such a cluster
+	// can confirm and drop the messages that a link delivers just as the queue's node stops. A change needs no new approval.
+	// +optional
+	AllowUnmirrored bool `json:"allowUnmirrored,omitempty"`
+
 	// ReplyExchanges names exchanges through which servers reply to callers, in a split with relays. An unroutable message is forwarded to
 	// the other clusters, so that the first reply reaches a new caller there, and is not returned to a mandatory publisher. While the
 	// list is empty, Warren recognises such exchanges by the keys of their callers. A change needs no approval.

@@ -73,6 +73,11 @@ spec:
             description: ClusterSplitSpec specifies how to distribute the queues of
               one RabbitMQ cluster across several.
             properties:
+              allowUnmirrored:
+                description: |-
+                  AllowUnmirrored accepts relays for unmirrored classic queues on a cluster with several nodes before RabbitMQ 3.11.28. Such a cluster
+                  can confirm and drop the messages that a link delivers just as the queue's node stops. A change needs no new approval.
+                type: boolean
               approvedPlan:
                 description: |-
                   ApprovedPlan is the hash of the plan to execute, from status.plan.hash. Queues start to move when it matches the current plan. If a

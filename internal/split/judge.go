@@ -12,10 +12,10 @@ import (
 // judge finds what would go wrong with queues that could be made on their targets.
 func (v *vhost) judge() {
 	for i, q := range v.queues {
-		if q.TargetType == "" {
+		has := &v.has.Queues[i]
+		if v.judgeHomes(q, has); q.TargetType == "" {
 			continue
 		}
-		has := &v.has.Queues[i]
 		if shovel := v.shovels[q.Name]; shovel != "" {
 			v.block(q, HasShovel, "shovel "+shovel)
 		}

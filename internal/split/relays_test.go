@@ -179,6 +179,38 @@ func TestWhatRelaysCannotKeep(t *testing.T) {
 	}
 }
 
+func TestUnmirroredHomesBlockRelays(t *testing.T) {
+	mirror := func(in *Input) {
+		in.Source.Has.Policies = []broker.Policy{{VHost: "/", Name: "ha", Pattern: ".", ApplyTo: broker.ApplyToQueues,
+			Definition: map[string]any{"ha-mode": "all"}}}
+	}
+	oldTarget := func(in *Input) {
+		target := in.Targets["runtime"]
+		target.Capabilities, target.Nodes = in.Source.Capabilities, new(2)
+		in.Targets["runtime"], in.Classes[0].QueueType, in.Source.Nodes = target, broker.Classic, nil
+	}
+	for name, c := range map[string]struct {
+		change  func(*Input)
+		example string
+	}{
+		"on the source":        {func(*Input) {}, "runtime.a on old, worker.a on old, worker.plain on old"},
+		"on a target":          {oldTarget, "runtime.a on runtime"},
+		"mirrored":             {change: mirror},
+		"mirrored on a target": {change: func(in *Input) { oldTarget(in); mirror(in) }},
+		"one node":             {change: func(in *Input) { in.Source.Nodes = in.Source.Nodes[:1] }},
+		"a later version":      {change: func(in *Input) { in.Source.Capabilities.HidesBindings = false }},
+		"allowed":              {change: func(in *Input) { in.Options.AllowUnmirrored = true }},
+		"under way":            {change: func(in *Input) { in.Relayed = true }},
+	} {
+		in := crossing(t, definitions.Document{})
+		in.Source.Nodes = []broker.Node{{Name: "one"}, {Name: "two"}}
+		c.change(&in)
+		if p := Make(in); finding(p, UnmirroredHome) != c.example || p.Executable != (c.example == "") {
+			t.Errorf("%s: the finding is %q; blockers: %s", name, finding(p, UnmirroredHome), codes(p, Blocks))
+		}
+	}
+}
+
 func TestTooManyRelays(t *testing.T) {
 	var more definitions.Document
 	for i := range MostLinks / 2 {

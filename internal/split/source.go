@@ -134,6 +134,8 @@ type Options struct {
 	// Throttled: the move has a rate limit.
 	Throttled bool
 	Relays    RelayMode
+	// AllowUnmirrored lifts the blocker UnmirroredHome.
+	AllowUnmirrored bool
 	// MessageSize is the size of the largest message in bytes; 0 for the limit of the source.
 	MessageSize int64
 	// MessagesPerSecond and BytesPerSecond are what a move is assumed to reach.

@@ -51,6 +51,7 @@ func Read(spec v1alpha1.ClusterSplitSpec, namespace string) Input {
 		BytesPerSecond:    cmp.Or(spec.Estimate.BytesPerSecond.AsApproximateFloat64(), usualBytes),
 		Throttled:         spec.Migration.MessagesPerSecond != nil, Relays: relayMode(spec), MaxInFlight: int(spec.Migration.MaxInFlight),
 	}
+	in.Options.AllowUnmirrored = spec.AllowUnmirrored
 	if spec.MaxMessageSize != nil {
 		in.Options.MessageSize = spec.MaxMessageSize.Value()
 	}

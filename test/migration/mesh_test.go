@@ -172,6 +172,15 @@ func (m *mesh) approve() {
 	m.edit(func(s *v1alpha1.ClusterSplit) { s.Spec.ApprovedPlan = s.Status.Plan.Hash })
 }
 
+func (m *mesh) awaitCondition(condition string, is metav1.ConditionStatus, reason string, names ...string) {
+	m.t.Helper()
+	m.await(fmt.Sprint(condition, " is ", is, " with ", reason, names), func(now *v1alpha1.ClusterSplitStatus) bool {
+		c := meta.FindStatusCondition(now.Conditions, condition)
+		return c != nil && c.Status == is && c.Reason == reason &&
+			!slices.ContainsFunc(names, func(name string) bool { return !strings.Contains(c.Message, name) })
+	})
+}
+
 func (m *mesh) remove() {
 	m.t.Helper()
 	must(m.t, lab.Kube.Delete(m.t.Context(), m.object))

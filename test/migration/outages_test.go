@@ -17,6 +17,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/test/brokers"
 )
 
@@ -29,7 +30,8 @@ func oneClass(t *testing.T, name string, plugins ...string) (*mesh, *tenant) {
 	return m, from
 }
 
-// An unmirrored queue is at home on the second node of the source. That node is lost while messages are published on a target.
+// A mirrored and an unmirrored queue are at home on the second node of the source. That node is lost while messages are published on a
+// target. The unmirrored queue gets messages only once the node is down, because RabbitMQ can drop those that arrive as it stops.
 func TestRelaysKeepMessagesWhileTheNodeOfTheirHomeIsDown(t *testing.T) {
 	t.Parallel()
 	m, from := oneClass(t, "home-down")
@@ -38,37 +40,63 @@ func TestRelaysKeepMessagesWhileTheNodeOfTheirHomeIsDown(t *testing.T) {
 	must(t, err)
 	at := second.Target()
 	at.Username, at.Password = from.target.Username, from.target.Password
-	(&tenant{t: t, vhost: from.vhost, api: connect(t, at)}).queue("q", nil, "ev", "#")
+	home := &tenant{t: t, vhost: from.vhost, api: connect(t, at)}
+	must(t, home.api.PutPolicy(t.Context(), broker.Policy{VHost: from.vhost, Name: "ha", Pattern: "mirrored$", ApplyTo: broker.ApplyToQueues,
+		Definition: map[string]any{"ha-mode": "all", "ha-sync-mode": "automatic"}}))
+	home.queue("q", nil, "ev", "plain")
+	home.queue("q.mirrored", nil, "ev", "mirrored")
 	m.apply()
+	m.awaitCondition(v1alpha1.ConditionExecutable, metav1.ConditionFalse, v1alpha1.ReasonInTheWay, string(split.UnmirroredHome), "1 queue")
+	m.edit(func(s *v1alpha1.ClusterSplit) { s.Spec.AllowUnmirrored = true })
 	m.approve()
 	m.awaitTrue(v1alpha1.ConditionRelaysHealthy)
-
-	ctx, stop := context.WithCancel(t.Context())
-	defer stop()
-	to, confirmed := m.on("a", from), 0
-	var publishing sync.WaitGroup
-	publishing.Go(func() {
-		for sleep(ctx, 100*time.Millisecond) {
-			all := letters(5, "ev", "key", "")
-			for i := range all {
-				all[i].MessageId = fmt.Sprint(confirmed + i)
-			}
-			to.send(all)
-			confirmed += len(all)
-		}
+	m.await("the status names the unmirrored queue", func(s *v1alpha1.ClusterSplitStatus) bool {
+		return s.Relays != nil && strings.Contains(strings.Join(s.Relays.Warnings, " "), "without mirrors, such as")
 	})
+
+	to, plain, mirrored := m.on("a", from), 0, 0
+	stop := to.keepSending("mirrored", &mirrored)
+	defer stop()
 	shutdown := func() error { _, err := second.Run("rabbitmqctl", "stop_app"); return err }
 	for _, lose := range []func() error{shutdown, second.Kill} {
 		must(t, lose())
+		until(t, "the source has hidden the bindings", func() bool { return len(from.topology().Route("ev", "plain")) == 0 })
+		sleep(t.Context(), time.Second) // the inlet's binding can be the last that Mnesia deletes
+		pause := to.keepSending("plain", &plain)
+		defer pause()
 		m.await("the outage is reported", func(s *v1alpha1.ClusterSplitStatus) bool {
 			return meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionRelaysHealthy).Reason == v1alpha1.ReasonRelaysDegraded
 		})
 		must(t, second.Restart())
 		m.awaitTrue(v1alpha1.ConditionRelaysHealthy)
+		pause()
+		until(t, "the queue has the backlog of its relay", func() bool {
+			channel, disconnect := from.channel()
+			defer disconnect()
+			ready, err := brokers.Ready(channel, "q")
+			return err == nil && ready >= plain
+		})
 	}
 	stop()
-	publishing.Wait()
-	from.gets("q", confirmed, "key")
+	from.gets("q", plain, "plain")
+	from.gets("q.mirrored", mirrored, "mirrored")
+}
+
+// keepSending publishes to exchange ev until it is stopped. It numbers the messages with the count of those that were confirmed.
+func (v *tenant) keepSending(key string, confirmed *int) (stop func()) {
+	ctx, cancel := context.WithCancel(v.t.Context())
+	var publishing sync.WaitGroup
+	publishing.Go(func() {
+		for sleep(ctx, 100*time.Millisecond) {
+			all := letters(5, "ev", key, "")
+			for i := range all {
+				all[i].MessageId = fmt.Sprint(*confirmed + i)
+			}
+			v.send(all)
+			*confirmed += len(all)
+		}
+	})
+	return func() { cancel(); publishing.Wait() }
 }
 
 // A publisher sends nothing while sourceRetention ends. After it has left and the source is gone, a class gets another queue.

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
@@ -146,15 +145,6 @@ func calling(replyTo string) behaviour {
 }
 
 const directReplyTo = "amq.rabbitmq.reply-to"
-
-func (s *wholeScene) awaitCondition(condition string, is metav1.ConditionStatus, reason string, names ...string) {
-	s.t.Helper()
-	s.await(fmt.Sprint(condition, " is ", is, " with ", reason, names), func(now *v1alpha1.ClusterSplitStatus) bool {
-		c := meta.FindStatusCondition(now.Conditions, condition)
-		return c != nil && c.Status == is && c.Reason == reason &&
-			!slices.ContainsFunc(names, func(name string) bool { return !strings.Contains(c.Message, name) })
-	})
-}
 
 // reports waits until a cluster tells the applications apart.
 func (s *wholeScene) reports(cluster string, holds func(map[string]broker.ClientConnection) bool) {

@@ -5,11 +5,15 @@ import (
 
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/link"
+	"github.com/warren-mq/warren/internal/split"
 )
 
 // Some versions hide the bindings of a classic queue while its node is down. Its inlet would then confirm and drop every message. So
 // inlets have an alternate exchange there, which leads to a mirrored queue that is always full. The link gets a nack, and the message
 // stays in its relay.
+//
+// That leaves one gap. Mnesia deletes the queue's record and its bindings one by one, in no fixed order. A message that finds the binding
+// but not the record is confirmed and dropped. Only a mirrored queue keeps its record.
 
 func (v *vhost) guardName() string { return v.policyName(digest(8, "guard")) + "-guard" }
 
@@ -28,6 +32,21 @@ func (v *vhost) guardPolicies(s *site) []broker.Policy {
 			Priority: highest, Definition: map[string]any{"alternate-exchange": name}},
 		{VHost: v.name, Name: name, Pattern: "^" + name + "$", ApplyTo: broker.ApplyToQueues, Priority: highest,
 			Definition: map[string]any{"ha-mode": "all", "ha-sync-mode": "automatic", "ha-promote-on-shutdown": "always"}},
+	}
+}
+
+// reportUnmirrored warns of the queues at home on a site that the guard cannot fully protect.
+func (v *vhost) reportUnmirrored(s *site) {
+	if !v.guarded(s) {
+		return
+	}
+	exposed := slices.DeleteFunc(slices.Clone(v.queues), func(q *queue) bool {
+		has := s.queues[q.name]
+		return q.home != s || has == nil || !slices.ContainsFunc(v.sites, q.relayed) || !split.Unmirrored(has, s.base(0, has).Definition)
+	})
+	if len(exposed) > 0 {
+		v.warn("%s can drop relayed messages when a node stops, because of %s without mirrors, such as %s: mirror them with a policy",
+			s.Cluster.Name, split.Counted(len(exposed), "queues"), v.named(exposed[0].name))
 	}
 }
 

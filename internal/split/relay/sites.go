@@ -201,6 +201,7 @@ func (v *vhost) tend() {
 		v.findHelpers(s)
 		v.protect(s)
 		v.guard(s)
+		v.reportUnmirrored(s)
 		v.copyTo(s)
 	}
 	for _, q := range v.queues {
