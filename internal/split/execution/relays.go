@@ -1,6 +1,7 @@
 package execution
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -142,18 +143,34 @@ func Reassigned(s *v1alpha1.ClusterSplit, kept, now *split.Plan) string {
 	if kept == nil || kept.Relays == nil || now.Relays == nil {
 		return ""
 	}
-	differs := slices.ContainsFunc(now.Findings, func(f split.Finding) bool { return f.Code == split.RelayRedeclared })
 	for _, was := range kept.Relays.Classes {
 		same := func(c split.RelayClass) bool { return c.Name == was.Name && c.Target == was.Target }
 		if left(s, was.Name) && !slices.ContainsFunc(now.Relays.Classes, same) {
 			return fmt.Sprintf("class %s has moved to %s: restore it in the spec, and roll it back before you change its target", was.Name, was.Target)
 		}
-		if at := slices.IndexFunc(now.Relays.Classes, same); at >= 0 && now.Relays.Classes[at].QueueType != was.QueueType && differs {
-			return fmt.Sprintf("the queues of class %s exist on %s with their earlier type: restore its queueType, or give it another target",
-				was.Name, was.Target)
+	}
+	return cmp.Or(reclassified(s, kept, now), retyped(s, kept, now))
+}
+
+// retyped names a queue that a new queueType would convert, although its target has a copy of the earlier type.
+func retyped(s *v1alpha1.ClusterSplit, kept, now *split.Plan) string {
+	before, types, changed := kept.Relays.Classes, map[Queue]broker.QueueType{}, map[string]bool{}
+	for _, q := range kept.Queues {
+		types[Queue{VHost: q.VHost, Name: q.Name}] = q.TargetType
+	}
+	for _, c := range now.Relays.Classes {
+		changed[c.Name] = relay.Recorded(s, c.Name) != nil &&
+			slices.ContainsFunc(before, func(was split.RelayClass) bool { return was.Name == c.Name && was.QueueType != c.QueueType }) &&
+			slices.ContainsFunc(before, func(was split.RelayClass) bool { return was.Target == c.Target })
+	}
+	for _, q := range now.Queues {
+		at := Queue{VHost: q.VHost, Name: q.Name}
+		if was := types[at]; changed[q.Class] && was != "" && q.TargetType != "" && was != q.TargetType {
+			return fmt.Sprintf("the relays of %s have type %s: restore the queueType of class %s, or give it a target without relays",
+				named("queue", at), was, q.Class)
 		}
 	}
-	return reclassified(s, kept, now)
+	return ""
 }
 
 // reclassified names a queue that would change its class after one of the two has moved.

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/routes"
 	"github.com/warren-mq/warren/internal/split"
 )
@@ -108,12 +109,16 @@ func TestAClassThatHasMovedKeepsItsQueuesAndItsTarget(t *testing.T) {
 func TestAClassKeepsTheTypeOfItsRelays(t *testing.T) {
 	s, kept := relayedSplit(v1alpha1.HomeSource, v1alpha1.CutoverSettled)
 	_, now := relayedSplit(v1alpha1.HomeSource, v1alpha1.CutoverSettled)
-	now.Findings = []split.Finding{{Code: split.RelayRedeclared}}
+	kept.Queues[0].TargetType, now.Queues[0].TargetType = broker.Classic, broker.Quorum
 	if why := Reassigned(s, kept, now); why != "" {
-		t.Errorf("an application has declared a relay again: %s", why)
+		t.Errorf("an application has declared a queue again: %s", why)
 	}
 	if now.Relays.Classes[0].QueueType = "another"; Reassigned(s, kept, now) == "" {
 		t.Error("the plan is accepted with another queueType than its relays have")
+	}
+	now.Relays.Classes[0].Target = "n/new"
+	if why := Reassigned(s, kept, now); why != "" {
+		t.Errorf("with a target that has no relays: %s", why)
 	}
 }
 
