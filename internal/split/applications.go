@@ -106,12 +106,7 @@ func (v *vhost) list(uses []*Use, calls []Call) {
 	for _, c := range calls {
 		servers[c.Caller] = c.Servers
 	}
-	var polled []string
-	for i := range v.has.Queues {
-		if q := &v.has.Queues[i]; q.Polled != nil && *q.Polled > 0 {
-			polled = append(polled, q.Name)
-		}
-	}
+	polled := PolledQueues(&v.has)
 	out := v.plan.Applications
 	for _, id := range slices.SortedFunc(maps.Keys(groups), func(a, b Identity) int {
 		return cmp.Or(cmp.Compare(a.User, b.User), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Address, b.Address))

@@ -144,20 +144,35 @@ func (v *vhost) describeCall(c Call, server Served, homes []string) string {
 		v.homeOf(server.Queue.Name))
 }
 
-// judgePublishers names the applications that a cutover disconnects while they publish without confirms.
-func (v *vhost) judgePublishers(uses []*Use) {
-	served := func(u *Use) *Class {
-		names := slices.Clone(u.MayPoll(&v.has))
-		for _, q := range u.Consumes {
-			names = append(names, q.Name)
+// servedClass returns the first class among those of these queues that has a Service and has yet to move; nil for none.
+func (v *vhost) servedClass(queues ...string) *Class {
+	for _, name := range queues {
+		if class := v.classOfQueue(name); class != nil && class.Service && !v.in.Begun[Object{v.has.Name, name}] {
+			return class
 		}
-		for _, name := range names {
-			if class := v.classOfQueue(name); class != nil && class.Service && !v.in.Begun[Object{v.has.Name, name}] {
+	}
+	return nil
+}
+
+// servedBy returns a function that finds the class whose Service a connection follows, by the queues that it consumes or may poll.
+func (v *vhost) servedBy() func(*Use) *Class {
+	polled := v.servedClass(PolledQueues(&v.has)...)
+	return func(u *Use) *Class {
+		for _, q := range u.Consumes {
+			if class := v.servedClass(q.Name); class != nil {
 				return class
 			}
 		}
-		return nil
+		if u.Polls > 0 && !u.Detailed {
+			return polled
+		}
+		return v.servedClass(u.Polled...)
 	}
+}
+
+// judgePublishers names the applications that a cutover disconnects while they publish without confirms.
+func (v *vhost) judgePublishers(uses []*Use) {
+	served := v.servedBy()
 	followers, reported := map[Identity]*Class{}, map[Identity]bool{}
 	for _, u := range uses {
 		if class := served(u); class != nil && !class.SeparatesPublishers && u.Identity().Distinct() {

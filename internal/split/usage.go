@@ -85,11 +85,8 @@ func (u *Use) Serves() bool {
 // MayServe reports whether it consumes, and nothing rules out that it replies.
 func (u *Use) MayServe() bool { return u.Serves() || (len(u.Consumes) > 0 && u.Delivered == 0) }
 
-// MayPoll returns the queues that it may have polled. Without details, the broker counts polls by queue and by channel, but not by both.
-func (u *Use) MayPoll(v *policy.Vhost) (names []string) {
-	if u.Polls == 0 || u.Detailed {
-		return u.Polled
-	}
+// PolledQueues returns the names of the queues of a vhost that have been polled. A poller without details may poll any of them.
+func PolledQueues(v *policy.Vhost) (names []string) {
 	for i := range v.Queues {
 		if q := &v.Queues[i]; q.Polled != nil && *q.Polled > 0 {
 			names = append(names, q.Name)

@@ -84,10 +84,14 @@ func (d departure) owners() map[split.Identity]bool {
 
 // arrivedPollers are the connections on the new home that can only be polling the class.
 func (d departure) arrivedPollers() []*split.Use {
-	return slices.DeleteFunc(slices.Clone(d.next.uses()), func(u *split.Use) bool {
-		polled := u.MayPoll(d.next.Vhost)
-		return len(polled) == 0 || slices.ContainsFunc(polled, func(name string) bool { return d.queues[name] == nil })
-	})
+	if !d.next.readable() {
+		return nil
+	}
+	own := func(names []string) bool {
+		return len(names) > 0 && !slices.ContainsFunc(names, func(name string) bool { return d.queues[name] == nil })
+	}
+	onlyOwn := own(split.PolledQueues(d.next.Vhost))
+	return slices.DeleteFunc(slices.Clone(d.next.uses()), func(u *split.Use) bool { return u.Polls == 0 || (!onlyOwn && !own(u.Polled)) })
 }
 
 // publishers are the connections on the previous home that neither consume, poll nor call, and certainly belong to an application of
