@@ -34,6 +34,7 @@ func TestThePlanChecksTheMemoryOfTheSource(t *testing.T) {
 			change: func(in *Input) { in.Begun = map[Object]bool{{"/", "worker.a"}: true} }},
 	} {
 		in := crossing(t, definitions.Document{})
+		in.Options.AllowUnmirrored = true
 		in.Options.Relays, in.Source.Live, in.Source.Nodes = RelaysAlways, true, c.nodes
 		if c.change != nil {
 			c.change(&in)

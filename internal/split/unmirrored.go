@@ -10,9 +10,10 @@ func init() {
 		"messages that a link delivers just as their node stops: mirror them with a policy, upgrade RabbitMQ, or set allowUnmirrored"}
 }
 
-// Unmirrored reports whether a queue is durable and has no replicas, if this definition is in force on it.
-func Unmirrored(q *broker.Queue, definition map[string]any) bool {
-	return q.Durable && typeOf(q) == broker.Classic && definition["ha-mode"] == nil
+// Unmirrored reports whether a queue is a durable classic one that none of these policies mirrors. Any ha-mode keeps the queue's record
+// while its node is down, even one that selects no other node.
+func Unmirrored(q *broker.Queue, user, operator map[string]any) bool {
+	return q.Durable && typeOf(q) == broker.Classic && user["ha-mode"] == nil && operator["ha-mode"] == nil
 }
 
 // judgeHomes checks both homes of a queue with links. Once a split is under way, its status has a warning instead.
@@ -20,7 +21,7 @@ func (v *vhost) judgeHomes(q *Queue, has *broker.Queue) {
 	if q.Relay == "" || q.Relay == LocalCopies || v.in.Options.AllowUnmirrored || !v.relaysAhead() {
 		return
 	}
-	if source := &v.in.Source; source.Capabilities.HidesBindings && len(source.Nodes) > 1 && Unmirrored(has, has.EffectiveDefinition) {
+	if source := &v.in.Source; source.Capabilities.HidesBindings && len(source.Nodes) > 1 && Unmirrored(has, has.EffectiveDefinition, nil) {
 		v.find(UnmirroredHome, v.named(q.Name)+" on "+v.plan.Source)
 		return
 	}
@@ -30,7 +31,8 @@ func (v *vhost) judgeHomes(q *Queue, has *broker.Queue) {
 	}
 	then := *has
 	then.Type = q.TargetType
-	if user, _ := v.rankings[q.target][0].OnQueue(&then); Unmirrored(&then, definitionOf(user)) {
+	user, _ := v.rankings[q.target][0].OnQueue(&then)
+	if operator, _ := v.rankings[q.target][1].OnQueue(&then); Unmirrored(&then, definitionOf(user), definitionOf(operator)) {
 		v.find(UnmirroredHome, v.named(q.Name)+" on "+v.plan.Targets[q.target].Name)
 	}
 }

@@ -42,7 +42,8 @@ func (v *vhost) reportUnmirrored(s *site) {
 	}
 	exposed := slices.DeleteFunc(slices.Clone(v.queues), func(q *queue) bool {
 		has := s.queues[q.name]
-		return q.home != s || has == nil || !slices.ContainsFunc(v.sites, q.relayed) || !split.Unmirrored(has, s.base(0, has).Definition)
+		return q.home != s || has == nil || !slices.ContainsFunc(v.sites, q.relayed) ||
+			!split.Unmirrored(has, s.base(0, has).Definition, s.base(1, has).Definition)
 	})
 	if len(exposed) > 0 {
 		v.warn("%s can drop relayed messages when a node stops, because of %s without mirrors, such as %s: mirror them with a policy",
