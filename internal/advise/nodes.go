@@ -226,7 +226,7 @@ func walSize(c *check) {
 	}
 	wal, severity, assumed := float64(c.target.WALBytes), c.causeOf(memoryAlarm), ""
 	if wal == 0 {
-		c.skip("RabbitMQ does not report raft.wal_max_size_bytes: set --wal-size")
+		c.skip("RabbitMQ does not report " + c.Capabilities.WALSizeKey + ": set --wal-size")
 		wal, severity, assumed = defaultWAL, Notice, " This assumes the default WAL size: set --wal-size if you changed it."
 	}
 	var subjects []Subject
@@ -243,8 +243,8 @@ func walSize(c *check) {
 		Severity: severity, Title: "The write-ahead log is large for the memory watermark", Subjects: subjects,
 		Evidence: "Quorum queues keep the WAL in memory until it is full, and the watermark is less than three times its size." + assumed,
 		Effect:   "Avoids a memory alarm that blocks publishers while the queues are empty.",
-		Remedy: Remedy{Text: fmt.Sprintf("Set raft.wal_max_size_bytes = %.0f, a quarter of the watermark. "+
-			"A WorkloadCluster does so unless its configuration sets that key.", least/4)},
+		Remedy: Remedy{Text: fmt.Sprintf("Set %s = %.0f, a quarter of the watermark. "+
+			"A WorkloadCluster does so unless its configuration sets that key.", c.Capabilities.WALSizeKey, least/4)},
 	})
 }
 

@@ -64,9 +64,18 @@ type Capabilities struct {
 	HidesBindings bool
 	// RepliesCountAsUnroutable: the counter of dropped messages includes each direct reply, although it is delivered (up to 4.1).
 	RepliesCountAsUnroutable bool
+	// WALSizeKey is the key of rabbitmq.conf for the size of the quorum queues' write-ahead log. RabbitMQ 4.3 accepts the earlier key, and
+	// ignores it.
+	WALSizeKey string
 	// MaxMessageSize is the default of max_message_size in bytes.
 	MaxMessageSize int64
 }
+
+// The values of WALSizeKey.
+const (
+	KeyRaftWALSize   = "raft.wal_max_size_bytes"
+	KeyQuorumWALSize = "quorum_queue.wal_max_size_bytes"
+)
 
 // ConfigLine is one line of rabbitmq.conf.
 type ConfigLine struct{ Key, Value string }
@@ -108,6 +117,7 @@ func CapabilitiesOf(v Version) (Capabilities, error) {
 		TransientQueues:          !v.atLeast(4, 3, 0),
 		HidesBindings:            !v.atLeast(3, 11, 28),
 		RepliesCountAsUnroutable: !v.atLeast(4, 2, 0),
+		WALSizeKey:               KeyRaftWALSize,
 		MaxMessageSize:           128 << 20,
 		KubernetesPeerDiscovery:  "kubernetes",
 		LeaderLocatorConfig:      ConfigLine{Key: "queue_leader_locator", Value: "balanced"},
@@ -122,6 +132,9 @@ func CapabilitiesOf(v Version) (Capabilities, error) {
 	if v.atLeast(4, 0, 0) {
 		limit := 20
 		c.DefaultDeliveryLimit, c.MaxMessageSize = &limit, 16<<20
+	}
+	if v.atLeast(4, 3, 0) {
+		c.WALSizeKey = KeyQuorumWALSize
 	}
 	return c, nil
 }

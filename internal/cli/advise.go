@@ -66,7 +66,7 @@ to every vhost.
 	flags.StringArrayVar(&f.cgroups, "cgroup", nil,
 		"NODE=DIRECTORY: the cgroup (v2) of a node on this machine, for its CPU limit and throttling")
 	flags.StringVar(&f.cpus, "cpus", "", "CPUs that each node may use, such as 8 or 500m")
-	flags.StringVar(&f.walSize, "wal-size", "", "raft.wal_max_size_bytes of the nodes, such as 512Mi")
+	flags.StringVar(&f.walSize, "wal-size", "", "size of the quorum queues' write-ahead log on each node, such as 512Mi")
 	flags.Int64Var(&f.target.MaxConnections, "max-connections", 0, "connection_max of the nodes")
 	flags.StringVar(&f.target.Secret, "connection-secret", "rabbitmq", "connection Secret that the manifests refer to")
 	flags.StringVar(&f.target.Cluster, "cluster", "", "WorkloadCluster that the manifests refer to, instead of a connection Secret")

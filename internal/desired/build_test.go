@@ -509,6 +509,7 @@ var knownConfig = map[string]string{
 	"vm_memory_high_watermark.absolute":          "3.10",
 	"disk_free_limit.absolute":                   "3.10",
 	"raft.wal_max_size_bytes":                    "3.10",
+	"quorum_queue.wal_max_size_bytes":            "4.3",
 	"default_user":                               "3.10",
 	"default_pass":                               "3.10",
 	"anonymous_login_user":                       "4.0",

@@ -170,7 +170,7 @@ func config(in Input) []broker.ConfigLine {
 		lines = append(lines, broker.ConfigLine{Key: "disk_free_limit.absolute", Value: strconv.FormatInt(*n, 10)})
 	}
 	if n := in.Tuning.WALSize; n != nil {
-		lines = append(lines, broker.ConfigLine{Key: tuning.KeyWALSize, Value: strconv.FormatInt(*n, 10)})
+		lines = append(lines, broker.ConfigLine{Key: c.WALSizeKey, Value: strconv.FormatInt(*n, 10)})
 	}
 	return withAddresses(in, slices.Concat(lines, in.Tuning.Lines, in.TLS.lines(in.Cluster.Spec, c), publicLines(in.Cluster.Spec)))
 }

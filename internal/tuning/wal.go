@@ -2,13 +2,12 @@ package tuning
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
 )
-
-// KeyWALSize is the key of rabbitmq.conf for the size of the write-ahead log.
-const KeyWALSize = "raft.wal_max_size_bytes"
 
 const (
 	walDefault = 512 * mebi
@@ -22,11 +21,17 @@ const (
 
 // decideWAL returns the size that the nodes will have.
 func (s *Settings) decideWAL(spec v1alpha1.WorkloadClusterSpec) int64 {
-	for _, line := range spec.Config {
-		own, err := strconv.ParseInt(line.Value, 10, 62)
-		if err != nil || (line.Key != KeyWALSize && line.Key != "quorum_queue.wal_max_size_bytes") {
+	for _, key := range []string{broker.KeyQuorumWALSize, broker.KeyRaftWALSize} { // RabbitMQ 4.3 gets either value under its own key
+		i := slices.IndexFunc(spec.Config, func(line v1alpha1.ConfigLine) bool { return line.Key == key })
+		if i < 0 {
 			continue
 		}
+		line := spec.Config[i]
+		own, err := strconv.ParseInt(line.Value, 10, 62)
+		if err != nil {
+			continue
+		}
+		s.WALSize = &own
 		s.choose(WALSize, line.Value, "bytes: the config line "+line.Key)
 		if alarm := s.MemoryHighWatermark; alarm != nil && own > *alarm/3 {
 			s.Warnings = append(s.Warnings, line.Key+" is more than a third of the memory alarm: quorum queues may block publishers "+

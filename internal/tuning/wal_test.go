@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
 )
 
 func TestTheWALFitsTheMemoryAlarmAndTheDiskLimitFitsTheWAL(t *testing.T) {
@@ -21,9 +22,9 @@ func TestTheWALFitsTheMemoryAlarmAndTheDiskLimitFitsTheWAL(t *testing.T) {
 
 func TestAWALSizeOfTheSpecWins(t *testing.T) {
 	s := Decide(spec(func(s *v1alpha1.WorkloadClusterSpec) {
-		s.Config = []v1alpha1.ConfigLine{{Key: KeyWALSize, Value: "1073741824"}}
+		s.Config = []v1alpha1.ConfigLine{{Key: broker.KeyRaftWALSize, Value: "1073741824"}}
 	}))
-	if s.WALSize != nil || *s.DiskFreeLimit != 2*gi || len(s.Warnings) != 1 {
-		t.Errorf("WAL %v, disk limit %d, warnings %q", s.WALSize, *s.DiskFreeLimit, s.Warnings)
+	if *s.WALSize != gi || *s.DiskFreeLimit != 2*gi || len(s.Warnings) != 1 {
+		t.Errorf("WAL %d, disk limit %d, warnings %q", *s.WALSize, *s.DiskFreeLimit, s.Warnings)
 	}
 }

@@ -105,7 +105,9 @@ var nodeRounds = [][]fault{
 	{
 		ofNode("wal-size", func(l *loop) cure {
 			return func(r advise.Remedy) {
-				l.restart(l.erlArgs + " -ra wal_max_size_bytes " + l.printed(r.Text, `raft.wal_max_size_bytes = (\d+)`))
+				line := l.printed(r.Text, `Set (\S+ = \d+)`)
+				l.must(os.WriteFile(filepath.Join(l.broker.Dir, "etc", "conf.d", "20-advice.conf"), []byte(line+"\n"), 0o644))
+				l.restart(l.erlArgs)
 				l.setWatermark(1 << 30)
 				l.target.WALBytes = l.number(`maps:get(wal_max_size_bytes, ra_system:fetch(quorum_queues)).`)
 			}

@@ -36,5 +36,6 @@ func CheckNode(object *v1alpha1.WorkloadCluster, n Node) error {
 	compare("scheduler bind type", n.BindType, bindWords[tuning["schedulerBindType"]])
 	compare("memory alarm", strconv.FormatInt(n.MemoryLimit, 10), tuning["memoryHighWatermark"])
 	compare("disk alarm", strconv.FormatInt(n.DiskFreeLimit, 10), tuning["diskFreeLimit"])
+	compare("WAL size", strconv.FormatInt(n.WALSize, 10), tuning["raftWALSize"])
 	return errors.Join(faults...)
 }

@@ -263,15 +263,17 @@ type Node struct {
 	Schedulers, Online         int
 	BindType                   string
 	MemoryLimit, DiskFreeLimit int64 // bytes at which the alarms go off
+	WALSize                    int64 // of the quorum queues, in bytes
 }
 
 const (
 	// cpuQuota prints quota and period of either version of control groups.
 	cpuQuota = "cat /sys/fs/cgroup/cpu.max 2>/dev/null || cat /sys/fs/cgroup/cpu/cpu.cfs_quota_us /sys/fs/cgroup/cpu/cpu.cfs_period_us"
 
-	nodeFacts = `io:format("~s ~b ~b ~s ~b ~b~n", [rabbit:product_version(), erlang:system_info(schedulers), ` +
+	nodeFacts = `io:format("~s ~b ~b ~s ~b ~b ~b~n", [rabbit:product_version(), erlang:system_info(schedulers), ` +
 		`erlang:system_info(schedulers_online), erlang:system_info(scheduler_bind_type), ` +
-		`vm_memory_monitor:get_memory_limit(), rabbit_disk_monitor:get_disk_free_limit()]).`
+		`vm_memory_monitor:get_memory_limit(), rabbit_disk_monitor:get_disk_free_limit(), ` +
+		`maps:get(wal_max_size_bytes, ra_system:fetch(quorum_queues))]).`
 )
 
 // Nodes asks every pod at once.
@@ -302,7 +304,7 @@ func (r *Rabbit) node(ctx context.Context, pod corev1.Pod) (Node, error) {
 	if err != nil {
 		return n, err
 	}
-	_, err = fmt.Sscan(facts, &n.Version, &n.Schedulers, &n.Online, &n.BindType, &n.MemoryLimit, &n.DiskFreeLimit)
+	_, err = fmt.Sscan(facts, &n.Version, &n.Schedulers, &n.Online, &n.BindType, &n.MemoryLimit, &n.DiskFreeLimit, &n.WALSize)
 	if err != nil {
 		return n, fmt.Errorf("pod %s says %q: %w", pod.Name, facts, err)
 	}

@@ -83,7 +83,7 @@ data:
     log.console = true
     vm_memory_high_watermark.absolute = 2061584302
     disk_free_limit.absolute = 1073741824
-    raft.wal_max_size_bytes = 515396075
+    quorum_queue.wal_max_size_bytes = 515396075
   enabled_plugins: |
     [rabbitmq_management,rabbitmq_peer_discovery_k8s,rabbitmq_prometheus].
 kind: ConfigMap
@@ -316,7 +316,7 @@ spec:
     metadata:
       annotations:
         example.com/scrape: "true"
-        rabbitmq.warren.dev/config: 9521f684abb688f0
+        rabbitmq.warren.dev/config: 0a49918d778a5dec
       labels:
         app.kubernetes.io/component: rabbitmq
         app.kubernetes.io/instance: edge

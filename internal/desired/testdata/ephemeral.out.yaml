@@ -85,7 +85,7 @@ data:
     log.console = true
     vm_memory_high_watermark.absolute = 2061584302
     disk_free_limit.absolute = 1030792150
-    raft.wal_max_size_bytes = 515396075
+    quorum_queue.wal_max_size_bytes = 515396075
   enabled_plugins: |
     [rabbitmq_management,rabbitmq_peer_discovery_k8s,rabbitmq_prometheus].
 kind: ConfigMap
@@ -283,7 +283,7 @@ spec:
   template:
     metadata:
       annotations:
-        rabbitmq.warren.dev/config: 11318eea5a576103
+        rabbitmq.warren.dev/config: b3ca1e53b958318e
       labels:
         app.kubernetes.io/component: rabbitmq
         app.kubernetes.io/instance: scratch

@@ -34,7 +34,7 @@ data:
     log.console = true
     vm_memory_high_watermark.absolute = 2061584302
     disk_free_limit.absolute = 1073741824
-    raft.wal_max_size_bytes = 515396075
+    quorum_queue.wal_max_size_bytes = 515396075
     ssl_options.cacertfile = /etc/warren-tls/ca.crt
     ssl_options.certfile = /etc/warren-tls/tls.crt
     ssl_options.keyfile = /etc/warren-tls/tls.key
@@ -289,7 +289,7 @@ kind: StatefulSet
 metadata:
   annotations:
     rabbitmq.warren.dev/line: "4.3"
-    rabbitmq.warren.dev/rendering: test/0/15f0652fd006/445f7ddab999
+    rabbitmq.warren.dev/rendering: test/0/15f0652fd006/d37ffd26ebd7
   labels:
     app.kubernetes.io/component: rabbitmq
     app.kubernetes.io/instance: runtime
@@ -322,7 +322,7 @@ spec:
   template:
     metadata:
       annotations:
-        rabbitmq.warren.dev/config: 628847091f6236c9
+        rabbitmq.warren.dev/config: 695dcabc20d81249
       labels:
         app.kubernetes.io/component: rabbitmq
         app.kubernetes.io/instance: runtime

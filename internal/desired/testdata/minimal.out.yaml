@@ -71,7 +71,7 @@ data:
     log.console = true
     vm_memory_high_watermark.absolute = 2061584302
     disk_free_limit.absolute = 1073741824
-    raft.wal_max_size_bytes = 515396075
+    quorum_queue.wal_max_size_bytes = 515396075
   enabled_plugins: |
     [rabbitmq_management,rabbitmq_peer_discovery_k8s,rabbitmq_prometheus].
 kind: ConfigMap
@@ -272,7 +272,7 @@ spec:
   template:
     metadata:
       annotations:
-        rabbitmq.warren.dev/config: 2fd309c12ad89a43
+        rabbitmq.warren.dev/config: 903de45a0f691bef
       labels:
         app.kubernetes.io/component: rabbitmq
         app.kubernetes.io/instance: runtime

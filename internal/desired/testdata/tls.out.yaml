@@ -97,7 +97,7 @@ data:
     log.console = true
     vm_memory_high_watermark.absolute = 2061584302
     disk_free_limit.absolute = 1073741824
-    raft.wal_max_size_bytes = 515396075
+    quorum_queue.wal_max_size_bytes = 515396075
     ssl_options.cacertfile = /etc/warren-tls/ca.crt
     ssl_options.certfile = /etc/warren-tls/tls.crt
     ssl_options.keyfile = /etc/warren-tls/tls.key
@@ -334,7 +334,7 @@ spec:
   template:
     metadata:
       annotations:
-        rabbitmq.warren.dev/config: 47e92b7ae2a75b35
+        rabbitmq.warren.dev/config: 4b2aae25e16f513e
       labels:
         app.kubernetes.io/component: rabbitmq
         app.kubernetes.io/instance: runtime
