@@ -307,7 +307,7 @@ func wantRestoredData(t *testing.T, original, c *v1alpha1.WorkloadCluster) {
 	}
 }
 
-// wantLinksHeld checks that a migration does not use a restored cluster until its links are released.
+// wantLinksHeld checks that no migration uses a restored cluster until its links are released, whichever way it names the cluster.
 func wantLinksHeld(t *testing.T, c *v1alpha1.WorkloadCluster) {
 	t.Helper()
 	restored := func(reason string) func() error {
@@ -322,7 +322,12 @@ func wantLinksHeld(t *testing.T, c *v1alpha1.WorkloadCluster) {
 	})
 	must(t, kube.Create(t.Context(), m))
 	healthBecomes(t, m, gitops.Failed, v1alpha1.ReasonLinksHeld)
-	edit(t, c, func() { c.Annotations = map[string]string{v1alpha1.AnnotationResumeLinks: "b"} })
+	old, _ := twoOutside(t, c.Namespace)
+	old.SetNodes(brokertest.Node(desired.NodeAt(c, 0)))
+	bySecret := newMigration(c.Namespace, func(m *v1alpha1.QueueMigration) { m.Name = "by-secret" })
+	must(t, kube.Create(t.Context(), bySecret))
+	healthBecomes(t, bySecret, gitops.Failed, v1alpha1.ReasonLinksHeld)
+	edit(t, c, func() { c.Annotations = map[string]string{v1alpha1.AnnotationResumeLinks: string(c.UID)} })
 	eventually(t, "the links are released", restored(v1alpha1.ReasonAsExpected))
 	healthBecomes(t, m, gitops.Progressing, "")
 }
@@ -363,6 +368,9 @@ func TestASplitWaitsForABackupAndForARestoredCluster(t *testing.T) {
 		_, err := r.apis["runtime"].Queue(t.Context(), "/", "runtime.a")
 		return err
 	})
+	// The source is known only by its connection Secret.
+	r.servers["outside"].SetNodes(brokertest.Node(desired.NodeAt(r.rest, 0)))
+	says("Secret outside: WorkloadCluster rest was restored from backup b")
 }
 
 // The API server of the lab has no snapshot API.

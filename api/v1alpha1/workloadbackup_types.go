@@ -14,8 +14,10 @@ const (
 	LabelBackupSchedule = "rabbitmq.warren.dev/backup-schedule"
 	// AnnotationRestore of a PersistentVolumeClaim records the progress of the restore that created it.
 	AnnotationRestore = "rabbitmq.warren.dev/restore"
-	// AnnotationResumeLinks of a restored WorkloadCluster, set to the name of the backup, lets splits and migrations use it again.
+	// AnnotationResumeLinks of a restored WorkloadCluster, set to its UID, lets splits and migrations use it again.
 	AnnotationResumeLinks = "rabbitmq.warren.dev/resume-links"
+	// AnnotationSkipElection of a WorkloadCluster, set to its UID, lets a restore start the last node although a queue has no leader.
+	AnnotationSkipElection = "rabbitmq.warren.dev/skip-election"
 )
 
 // ConditionRestored is True once a WorkloadCluster has been restored from a backup.

@@ -105,6 +105,9 @@ func source(ctx context.Context, r observe.Reader, namespace string, from policy
 			facts, _, err = b.Facts(ctx)
 		}
 	}
+	if err == nil {
+		_, err = r.Behind(ctx, from, facts)
+	}
 	if err != nil {
 		return split.Source{}, b, err
 	}

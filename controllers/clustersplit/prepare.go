@@ -15,6 +15,7 @@ import (
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/split/relay"
 	"github.com/warren-mq/warren/internal/status"
 	"github.com/warren-mq/warren/internal/writelog"
 )
@@ -60,6 +61,9 @@ func (r *Reconciler) prepareTarget(ctx context.Context, s *v1alpha1.ClusterSplit
 			continue
 		}
 		if c = policy.Named(s.Namespace, split.RefOf(class), clusters).Cluster; c == nil && class.Target.Template != nil {
+			if home := relay.Recorded(s, class.Name); home != nil && home.Home == v1alpha1.HomeTarget { // an empty one could not be restored
+				return fmt.Sprintf("WorkloadCluster %s, the home of class %s, to be restored or created again", key, class.Name), nil
+			}
 			return r.make(ctx, s, class, plan)
 		}
 		break

@@ -160,7 +160,7 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 func (r *Reconciler) holdForBackups(ctx context.Context, all members, hold string) (string, error) {
 	var clusters []*v1alpha1.WorkloadCluster
 	for _, m := range all {
-		clusters = append(clusters, m.At.Cluster)
+		clusters = append(clusters, cmp.Or(m.At.Cluster, m.Behind))
 	}
 	running, err := r.RunningBackup(ctx, clusters...)
 	return cmp.Or(hold, running), err

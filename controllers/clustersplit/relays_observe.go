@@ -89,6 +89,9 @@ func (r *Reconciler) read(ctx context.Context, s *v1alpha1.ClusterSplit, plan *s
 	}
 	m.Broker, m.Where = b, reconciler.Where(b, m.At, s.Namespace)
 	facts, _, err := b.Facts(ctx)
+	if err == nil {
+		m.Behind, err = r.Reader.Behind(ctx, m.At, facts)
+	}
 	if err != nil {
 		return err
 	}

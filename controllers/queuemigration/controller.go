@@ -159,7 +159,7 @@ func (r *Reconciler) observe(ctx context.Context, m *v1alpha1.QueueMigration, so
 	if err != nil {
 		return in, err
 	}
-	if in.Backup, err = r.RunningBackup(ctx, source.At.Cluster, target.At.Cluster); err != nil {
+	if in.Backup, err = r.RunningBackup(ctx, source.Behind, target.Behind); err != nil {
 		return in, err
 	}
 	others, rivals, err := OtherMigrations(ctx, r.Reader, m, source, target)

@@ -27,7 +27,7 @@ func (r *Reconciler) finalize(ctx context.Context, m *v1alpha1.QueueMigration) (
 	var gone *status.Problem
 	waited := r.Now().Sub(m.DeletionTimestamp.Time)
 	switch {
-	case err == nil || errors.As(err, &gone) && gone.Reason != v1alpha1.ReasonStopped: // which comes back
+	case err == nil || errors.As(err, &gone) && gone.Reason != v1alpha1.ReasonStopped && gone.Reason != v1alpha1.ReasonRestoring: // these come back
 	case errors.Is(err, errReturning) && m.Annotations[v1alpha1.AnnotationOrphan] != "true": // however long it takes: they are in no other queue
 		return ctrl.Result{RequeueAfter: reconciler.Jitter(min(migrationLook, r.PollInterval))}, nil
 	case m.Annotations[v1alpha1.AnnotationOrphan] == "true" || (waited > policy.Patience(err) && !migration.Keeps(m)):

@@ -59,22 +59,29 @@ func Ends(ctx context.Context, r observe.Reader, m *v1alpha1.QueueMigration) (so
 }
 
 func end(ctx context.Context, r observe.Reader, m *v1alpha1.QueueMigration, ref v1alpha1.SplitSource, which string, clusters []*v1alpha1.WorkloadCluster) (reconciler.End, error) {
-	at := policy.From(m.Namespace, ref, clusters)
-	if at.Reason != "" {
+	at, leaving := policy.From(m.Namespace, ref, clusters), !m.DeletionTimestamp.IsZero()
+	if at.Reason != "" && (!leaving || at.Reason != v1alpha1.ReasonLinksHeld) { // a cleanup starts no link
 		return reconciler.End{}, &status.Problem{Reason: at.Reason, Message: which + ": " + at.Message}
 	}
 	b, err := r.Open(ctx, m.Namespace, at, false)
-	if errors.Is(err, policy.ErrNoSecret) && !m.DeletionTimestamp.IsZero() { // as when the namespace is deleted
+	if errors.Is(err, policy.ErrNoSecret) && leaving { // as when the namespace is deleted
 		b, err = r.OpenToLeave(ctx, m.Namespace, at)
 	}
+	var facts observe.ClusterFacts
 	if err == nil {
-		if _, _, err = b.Facts(ctx); broker.KindOf(err) == broker.Unauthorized && at.Secret != "" { // it may have changed since it was read
-			b, err = r.Open(ctx, m.Namespace, at, true)
+		if facts, _, err = b.Facts(ctx); broker.KindOf(err) == broker.Unauthorized && at.Secret != "" { // it may have changed since it was read
+			if b, err = r.Open(ctx, m.Namespace, at, true); err == nil {
+				facts, _, err = b.Facts(ctx)
+			}
 		}
+	}
+	behind, held := r.Behind(ctx, at, facts)
+	if held != nil && !leaving {
+		return reconciler.End{}, held
 	}
 	where := reconciler.Where(b, at, m.Namespace)
 	where.VHost = m.Spec.VHost
-	return reconciler.End{Broker: b, Where: where, At: at}, err
+	return reconciler.End{Broker: b, Where: where, At: at, Behind: behind}, err
 }
 
 // OtherMigrations are all QueueMigrations, and the rivals of m among them, which name a queue of it on one of its clusters. One whose cluster does not

@@ -30,7 +30,7 @@ func (r *Reconciler) schedule(ctx context.Context, s *v1alpha1.WorkloadBackup) (
 		return reconciler.AfterWrite(err)
 	}
 	if err == nil && len(d.Delete) > 0 {
-		err = r.prune(writelog.WithReason(ctx, "schedule.keep"), s, d)
+		err = r.prune(writelog.WithReason(ctx, "the retention of the schedule"), s, d)
 	}
 	if err != nil {
 		return ctrl.Result{}, err

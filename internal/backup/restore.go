@@ -142,9 +142,14 @@ func (f RestoreFacts) pending(source string, progress *v1alpha1.RestoreStatus) R
 	return f.start(*progress)
 }
 
+// asks reports whether an annotation has the cluster's UID. One that a manifest has kept from an earlier restore does not count.
+func (f RestoreFacts) asks(annotation string) bool {
+	return f.Cluster.Annotations[annotation] == string(f.Cluster.UID)
+}
+
 // completed keeps the result of a restore, and releases its links when the annotation asks for that.
 func (f RestoreFacts) completed(p v1alpha1.RestoreStatus) Restore {
-	p.LinksHeld = p.LinksHeld && f.Cluster.Annotations[v1alpha1.AnnotationResumeLinks] != p.Backup
+	p.LinksHeld = p.LinksHeld && !f.asks(v1alpha1.AnnotationResumeLinks)
 	return Restore{Status: &p, Edits: recording(f.Claims, &p)}
 }
 
@@ -251,14 +256,14 @@ func (f RestoreFacts) start(p v1alpha1.RestoreStatus) Restore {
 	if p.Phase == v1alpha1.RestoreStartingMajority {
 		majority, elect, first := p.Nodes/2+1, desired.ElectLeaders(c), podAt(c, f.Pods, 0)
 		switch {
-		case majority == p.Nodes, f.succeeded(elect) && firstReady(c, f.Pods, int(majority)):
+		case majority == p.Nodes, (f.succeeded(elect) || f.asks(v1alpha1.AnnotationSkipElection)) && firstReady(c, f.Pods, int(majority)):
 			p.Phase = v1alpha1.RestoreStartingAll
 		case first != nil && rabbitStatus(first).State.Running != nil && !f.succeeded(elect):
 			out.Action = &elect
 			fallthrough
 		default:
 			out.Nodes = majority
-			doing = fmt.Sprintf("starting the %d nodes with the newest copies, until their queues have leaders", majority)
+			doing = fmt.Sprintf("starting the %d nodes with the newest copies, until their queues have leaders%s", majority, f.wayOut(elect))
 		}
 	} else if unlink := desired.Unlink(c); f.succeeded(unlink) {
 		p.Phase, p.LinksHeld, doing = v1alpha1.RestoreCompleted, p.LinksHeld || f.Moves.Named, "opening the client Service"
@@ -269,9 +274,20 @@ func (f RestoreFacts) start(p v1alpha1.RestoreStatus) Restore {
 	return out
 }
 
-func (f RestoreFacts) succeeded(action desired.Action) bool {
+// wayOut continues a message with what a user can do after the election has failed; "" before that.
+func (f RestoreFacts) wayOut(elect desired.Action) string {
+	if !f.ended(elect, true) {
+		return ""
+	}
+	return fmt.Sprintf(" (the annotation %s=%s starts the last node now, which can damage a queue that has no leader)",
+		v1alpha1.AnnotationSkipElection, f.Cluster.UID)
+}
+
+func (f RestoreFacts) succeeded(action desired.Action) bool { return f.ended(action, false) }
+
+func (f RestoreFacts) ended(action desired.Action, inFailure bool) bool {
 	return slices.ContainsFunc(f.Jobs, func(job batchv1.Job) bool {
 		ended, failed := desired.JobEnd(&job)
-		return job.Name == desired.ActionName(f.Cluster.Name, action) && !ended.IsZero() && !failed
+		return job.Name == desired.ActionName(f.Cluster.Name, action) && !ended.IsZero() && failed == inFailure
 	})
 }

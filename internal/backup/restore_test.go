@@ -97,6 +97,20 @@ func TestTheNewestCopiesStartFirst(t *testing.T) {
 	}
 }
 
+func TestAFailedElectionCanBeSkipped(t *testing.T) {
+	r := newRestoring(3)
+	r.settle()
+	r.Pods = readyPods(r.Cluster, 2)
+	r.end(r.settle().Action, batchv1.JobFailed)
+	if next := r.settle(); next.Nodes != 2 || !strings.Contains(next.Problem.Message, v1alpha1.AnnotationSkipElection+"=cluster") {
+		t.Errorf("after the failure: %d nodes, %v", next.Nodes, next.Problem)
+	}
+	r.Cluster.Annotations = map[string]string{v1alpha1.AnnotationSkipElection: "cluster"}
+	if next := r.settle(); next.Nodes != 3 {
+		t.Errorf("with the annotation: %d nodes", next.Nodes)
+	}
+}
+
 func TestRestoredObjects(t *testing.T) {
 	r := newRestoring(2)
 	r.Stored.Snapshots[1].Status.RestoreSize = new(resource.MustParse("2Gi"))
@@ -160,7 +174,7 @@ func TestARestoreThatCannotWorkCreatesNothing(t *testing.T) {
 	}
 }
 
-func TestLinksAreHeldUntilTheAnnotationNamesTheBackup(t *testing.T) {
+func TestLinksAreHeldUntilTheAnnotationNamesTheCluster(t *testing.T) {
 	linked := newWorld(3)
 	linked.Linked = new(true)
 	for name, change := range map[string]func(*restoring){
@@ -169,11 +183,11 @@ func TestLinksAreHeldUntilTheAnnotationNamesTheBackup(t *testing.T) {
 	} {
 		r := newRestoring(3)
 		change(r)
-		r.Cluster.Annotations = map[string]string{v1alpha1.AnnotationResumeLinks: "older"}
+		r.Cluster.Annotations = map[string]string{v1alpha1.AnnotationResumeLinks: "of an earlier restore"}
 		if done := r.finish().Status; done.Phase != v1alpha1.RestoreCompleted || !done.LinksHeld {
 			t.Errorf("%s: %+v", name, done)
 		}
-		r.Cluster.Annotations[v1alpha1.AnnotationResumeLinks] = "b"
+		r.Cluster.Annotations[v1alpha1.AnnotationResumeLinks] = string(r.Cluster.UID)
 		r.settle()
 		if r.Cluster.Annotations = nil; r.settle().Status.LinksHeld {
 			t.Errorf("%s: the links are held after their release", name)

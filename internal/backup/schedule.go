@@ -48,17 +48,23 @@ func NextScheduled(f ScheduleFacts) ScheduleDecision {
 		covered, ready = takenAt(backups[i]), "the latest backup is "+backups[i].Name
 	}
 	why := blocker(s, f.Cluster, f.Classes)
+	for i, b := range backups { // one that has not begun has the spec of its time, and must not outlast a pause
+		if b.Status.Phase == v1alpha1.BackupPending && (i > 0 || s.Spec.Paused) {
+			d.Delete = append(d.Delete, b)
+		}
+	}
 	switch times, err := schedule.Parse(s.Spec.Schedule.Cron); {
 	case err != nil:
 		why = problem(v1alpha1.ReasonInvalidSpec, "schedule.cron: %v", err)
 	case !s.Spec.Paused:
 		d.Next, d.Due = times.Next(f.Now.UTC()), times.Next(covered.UTC())
 		d.retain(backups, int(s.Spec.Schedule.Keep))
-		if at := lastMissed(s, times.Next, f.Now); !at.IsZero() && why == nil && !slices.ContainsFunc(backups, unfinished) {
+		if at := lastMissed(s, times.Next, f.Now); !at.IsZero() && why == nil && !slices.ContainsFunc(backups, running) {
 			d.Status.LastScheduledAt, d.Create = &metav1.Time{Time: at}, scheduled(s, at)
 		}
+		why = cmp.Or(why, lastFailure(backups, !times.Next(d.Due).After(f.Now)))
 	}
-	setReady(&d.Status, s, cmp.Or(why, lastFailure(backups)), ready, f.Now)
+	setReady(&d.Status, s, why, ready, f.Now)
 	return d
 }
 
@@ -83,10 +89,13 @@ func good(b *v1alpha1.WorkloadBackup) bool {
 	return meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionReady)
 }
 
-// unfinished reports whether a backup still has snapshots to take. One that only uploads does not delay the next.
-func unfinished(b *v1alpha1.WorkloadBackup) bool {
-	phase := b.Status.Phase
-	return phase != v1alpha1.BackupUploading && phase != v1alpha1.BackupCompleted && phase != v1alpha1.BackupFailed
+func pending(b *v1alpha1.WorkloadBackup) bool {
+	return b.Status.Phase == "" || b.Status.Phase == v1alpha1.BackupPending
+}
+
+// running reports whether a backup has begun, and still has snapshots to take. One that only uploads does not delay the next.
+func running(b *v1alpha1.WorkloadBackup) bool {
+	return b.Status.Phase == v1alpha1.BackupSyncing || b.Status.Phase == v1alpha1.BackupSnapshotting
 }
 
 // lastMissed is the latest scheduled time that has passed without a backup being created; zero if there is none.
@@ -119,7 +128,7 @@ func (d *ScheduleDecision) retain(backups []*v1alpha1.WorkloadBackup, keep int) 
 			failed++
 		}
 		switch {
-		case unfinished(b):
+		case pending(b), running(b):
 		case len(d.Keep) >= max(keep, 1), b.Status.Phase == v1alpha1.BackupFailed && failed > keepFailed:
 			d.Delete = append(d.Delete, b)
 		case good(b):
@@ -128,18 +137,21 @@ func (d *ScheduleDecision) retain(backups []*v1alpha1.WorkloadBackup, keep int) 
 	}
 }
 
-// lastFailure returns the problem of the newest backup that has ended; nil if that one is Ready.
-func lastFailure(backups []*v1alpha1.WorkloadBackup) *status.Problem {
+// lastFailure returns the problem of the newest backup that has ended, or else that of a pending one if a whole interval was skipped.
+func lastFailure(backups []*v1alpha1.WorkloadBackup, skipped bool) (waiting *status.Problem) {
 	for _, b := range backups {
 		ready := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionReady)
 		switch {
 		case good(b):
-			return nil
-		case ready != nil && (b.Status.Phase == v1alpha1.BackupFailed || b.Status.Phase == v1alpha1.BackupCompleted):
+			return waiting
+		case ready == nil:
+		case b.Status.Phase == v1alpha1.BackupFailed || b.Status.Phase == v1alpha1.BackupCompleted:
 			return problem(ready.Reason, "WorkloadBackup %s: %s", b.Name, ready.Message)
+		case skipped && pending(b):
+			waiting = cmp.Or(waiting, problem(ready.Reason, "WorkloadBackup %s: %s", b.Name, ready.Message))
 		}
 	}
-	return nil
+	return waiting
 }
 
 // Needs reports whether a cluster has yet to be restored from a backup.

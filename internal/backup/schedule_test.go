@@ -11,7 +11,8 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 )
 
-// hourly is a schedule that keeps two backups. Each letter is one of them, newest first: good, failed, damaged, uploading or pending.
+// hourly is a schedule that keeps two backups. Each letter is one of them, newest first: good, failed, damaged, uploading, syncing
+// or pending.
 func hourly(letters string) ScheduleFacts {
 	w := newWorld(3)
 	s := w.Backup
@@ -28,6 +29,7 @@ func hourly(letters string) ScheduleFacts {
 		b.Name, b.Status.StartedAt, b.Status.Conditions = fmt.Sprint(i), &metav1.Time{Time: at}, []metav1.Condition{ready}
 		b.Status.Phase = map[rune]v1alpha1.BackupPhase{
 			'g': v1alpha1.BackupCompleted, 'd': v1alpha1.BackupCompleted, 'f': v1alpha1.BackupFailed, 'u': v1alpha1.BackupUploading,
+			's': v1alpha1.BackupSyncing, 'p': v1alpha1.BackupPending,
 		}[letter]
 		f.Backups = append([]v1alpha1.WorkloadBackup{*b}, f.Backups...)
 	}
@@ -36,7 +38,8 @@ func hourly(letters string) ScheduleFacts {
 
 func TestOnlyGoodBackupsDisplaceGoodOnes(t *testing.T) {
 	for letters, want := range map[string]string{
-		"gg": "", "ggg": "2", "gggg": "23", "fgg": "", "dduugg": "", "pgg": "", "ggp": "", "gdgdg": "34", "fffffgg": "34", "ggfu": "23",
+		"gg": "", "ggg": "2", "gggg": "23", "fgg": "", "dduugg": "", "pgg": "", "ggs": "", "gdgdg": "34", "fffffgg": "34", "ggfu": "23",
+		"ppg": "1",
 	} {
 		got := ""
 		for _, b := range NextScheduled(hourly(letters)).Delete {
@@ -50,6 +53,10 @@ func TestOnlyGoodBackupsDisplaceGoodOnes(t *testing.T) {
 	paused.Schedule.Spec.Paused, other.Backups[0].Spec.ClusterRef.Name = true, "another"
 	if n := len(NextScheduled(paused).Delete) + len(NextScheduled(other).Delete); n > 0 {
 		t.Errorf("it deletes %d backups while it is paused, or of another cluster", n)
+	}
+	paused = hourly("pgg")
+	if paused.Schedule.Spec.Paused = true; len(NextScheduled(paused).Delete) != 1 {
+		t.Error("a pending backup outlasts the pause of its schedule")
 	}
 }
 
@@ -66,10 +73,13 @@ func TestAScheduleCreatesOneBackupForTheLastMissedTime(t *testing.T) {
 	if f.Schedule.Status = d.Status; NextScheduled(f).Create != nil {
 		t.Error("it creates the backup twice")
 	}
-	waiting, gone := hourly("pg"), hourly("g")
-	waiting.Now, gone.Now, gone.Cluster = f.Now, f.Now, nil
-	if NextScheduled(waiting).Create != nil || NextScheduled(gone).Create != nil {
-		t.Error("it creates a backup while one is pending, or without a cluster")
+	busy, stuck, gone := hourly("sg"), hourly("pg"), hourly("g")
+	busy.Now, stuck.Now, gone.Now, gone.Cluster = f.Now, f.Now, f.Now, nil
+	if NextScheduled(busy).Create != nil || NextScheduled(gone).Create != nil {
+		t.Error("it creates a backup while one is running, or without a cluster")
+	}
+	if NextScheduled(stuck).Create == nil {
+		t.Error("a pending backup stops the schedule")
 	}
 }
 
@@ -80,6 +90,7 @@ func TestReadyOfASchedule(t *testing.T) {
 	wantReady(t, ready(hourly("")), v1alpha1.ReasonReady, "not completed")
 	wantReady(t, ready(hourly("pgf")), v1alpha1.ReasonReady, "is 1")
 	wantReady(t, ready(hourly("pfg")), v1alpha1.ReasonBackupFailed, "WorkloadBackup 1")
+	wantReady(t, ready(hourly("ppg")), v1alpha1.ReasonBackupFailed, "WorkloadBackup 0")
 	f := hourly("g")
 	f.Schedule.Spec.Schedule.Cron = "61 * * * *"
 	wantReady(t, ready(f), v1alpha1.ReasonInvalidSpec, "minute")

@@ -38,6 +38,11 @@ type record struct {
 	Nodes []string `json:"nodes"`
 }
 
+// mayBeOf is false if the cluster exists, and has other node names than the backup.
+func (r record) mayBeOf(c *v1alpha1.WorkloadCluster) bool {
+	return c == nil || r.Nodes[len(r.Nodes)-1] == desired.NodeAt(c, 0)
+}
+
 // SecretName is the name of the Secret of a backup.
 func SecretName(backup string) string { return backup + "-backup" }
 

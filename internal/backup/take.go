@@ -104,7 +104,7 @@ func (d *Decision) fail(why string) *status.Problem {
 func (d *Decision) begin(f Facts) *status.Problem {
 	b, s := f.Backup, &d.Status
 	s.Phase = v1alpha1.BackupPending
-	if r, fault := f.Stored.read(); fault == nil && metav1.GetControllerOf(f.Stored.Secret) == nil {
+	if r, fault := f.Stored.read(); fault == nil && metav1.GetControllerOf(f.Stored.Secret) == nil && r.mayBeOf(f.Cluster) {
 		s.Phase, s.StartedAt, s.Version, s.Linked, s.Nodes = v1alpha1.BackupCompleted, &r.StartedAt, r.Version, r.Linked, nil
 		for i, name := range r.Nodes {
 			s.Nodes = append(s.Nodes, v1alpha1.BackupNode{Name: name, Snapshot: SnapshotName(b.Name, len(r.Nodes)-1-i)})
@@ -324,10 +324,17 @@ func (d *Decision) finish(f Facts) *status.Problem {
 	switch {
 	case why == nil:
 		d.Status.Phase = v1alpha1.BackupCompleted
-	case why.Reason == v1alpha1.ReasonBackupIncomplete && d.Status.Phase == v1alpha1.BackupUploading:
+	case d.Status.Phase == v1alpha1.BackupUploading && (why.Reason == v1alpha1.ReasonBackupIncomplete || f.uploadFailed()):
 		return d.fail(why.Message)
 	}
 	return why
+}
+
+// uploadFailed reports whether a snapshot has an error after spec.timeout. An upload without an error may take any time.
+func (f Facts) uploadFailed() bool {
+	b := f.Backup
+	return f.Now.Sub(takenAt(b)) > b.Spec.Timeout.Duration &&
+		slices.ContainsFunc(f.Stored.Snapshots[:], func(s *snapshotv1.VolumeSnapshot) bool { return s != nil && errorOf(s) != "" })
 }
 
 // Delayed is the status of a backup or a schedule whose next object could not be created. The operator tries again.

@@ -219,6 +219,8 @@ func TestFaultsOfTheJobAndTheSnapshots(t *testing.T) {
 		{4, v1alpha1.ReasonBackupFailed, "Secrets of the cluster", func(w *world) { w.Stored.Secret, w.Identity.Cookie = nil, nil }},
 		{4, v1alpha1.ReasonBackupFailed, "b-1 does not exist", func(w *world) { w.Stored.Snapshots[1] = nil }},
 		{4, v1alpha1.ReasonBackingUp, "not ready", func(w *world) { w.Cluster, w.Now = nil, noon.Add(24*time.Hour) }},
+		{4, v1alpha1.ReasonBackingUp, "quota", func(w *world) { w.Stored.Snapshots[0].Status = broken }},
+		{4, v1alpha1.ReasonBackupFailed, "quota", func(w *world) { w.Stored.Snapshots[0].Status, w.Now = broken, noon.Add(time.Hour) }},
 		{7, v1alpha1.ReasonReady, "restored", func(w *world) { w.Cluster, w.Identity = nil, desired.Identity{} }},
 		{7, v1alpha1.ReasonBackupIncomplete, "b-1", func(w *world) { w.Stored.Snapshots[1] = nil }},
 		{7, v1alpha1.ReasonBackupIncomplete, "b-backup", func(w *world) { w.Stored.Secret = nil }},
@@ -253,6 +255,13 @@ func TestACopiedBackupTakesNoNewSnapshots(t *testing.T) {
 	}
 }
 
+func TestABackupDoesNotAdoptTheSnapshotsOfAnotherCluster(t *testing.T) {
+	w := newWorld(3)
+	w.Stored, w.Cluster.Name = completed(3).Stored, "another"
+	w.Stored.Secret.OwnerReferences = nil
+	wantReady(t, w.settle(), v1alpha1.ReasonNameTaken, "b-backup")
+}
+
 func TestAFailedWriteKeepsThePhase(t *testing.T) {
 	w := newWorld(3).through(1)
 	s := Delayed(w.Backup, errors.New("exceeded quota"), noon)
@@ -274,13 +283,22 @@ func TestMovesOf(t *testing.T) {
 		m.Spec.Target, m.Status.InFlightCount = ref, inFlight
 		return []v1alpha1.QueueMigration{m}
 	}
-	c := newCluster(3)
+	of := func(splits []v1alpha1.ClusterSplit, migrations []v1alpha1.QueueMigration) Moves {
+		return MovesOf(newCluster(3), splits, migrations, func(_, secret string) bool { return secret == "orders" })
+	}
+	bySecret := func(name string) []v1alpha1.QueueMigration {
+		m := migration("shop", 1)
+		m[0].Spec.Target = v1alpha1.SplitSource{ConnectionSecretRef: &v1alpha1.LocalSecretReference{Name: name}}
+		return m
+	}
 	for i, one := range []struct{ got, want Moves }{
-		{MovesOf(c, split("shop", v1alpha1.CutoverSettled), nil), Moves{Named: true}},
-		{MovesOf(c, split("shop", v1alpha1.CutoverDraining), nil), Moves{Named: true, Cutover: "ClusterSplit shop/s"}},
-		{MovesOf(c, nil, migration("shop", 0)), Moves{Named: true}},
-		{MovesOf(c, nil, migration("shop", 1)), Moves{Named: true, Cutover: "QueueMigration shop/m"}},
-		{MovesOf(c, split("stranger", v1alpha1.CutoverDraining), migration("stranger", 1)), Moves{}},
+		{of(split("shop", v1alpha1.CutoverSettled), nil), Moves{Named: true}},
+		{of(split("shop", v1alpha1.CutoverDraining), nil), Moves{Named: true, Cutover: "ClusterSplit shop/s"}},
+		{of(nil, migration("shop", 0)), Moves{Named: true}},
+		{of(nil, migration("shop", 1)), Moves{Named: true, Cutover: "QueueMigration shop/m"}},
+		{of(split("stranger", v1alpha1.CutoverDraining), migration("stranger", 1)), Moves{}},
+		{of(nil, bySecret("orders")), Moves{Named: true, Cutover: "QueueMigration shop/m"}},
+		{of(nil, bySecret("elsewhere")), Moves{Named: true}},
 	} {
 		if one.got != one.want {
 			t.Errorf("case %d: %+v, want %+v", i, one.got, one.want)

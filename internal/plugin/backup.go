@@ -66,6 +66,9 @@ func (a access) awaitBackup(ctx context.Context, b *v1alpha1.WorkloadBackup, lim
 		case ready == nil:
 		case meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionStalled):
 			return fmt.Errorf("WorkloadBackup %s: %s", b.Name, ready.Message)
+		case len(b.Status.Nodes) > 0 && b.Status.Nodes[0].Instance == "": // it has observed no running node
+			return fmt.Errorf("WorkloadBackup %s took no snapshots, because those of %s exist under its name: use another name", b.Name,
+				b.Status.StartedAt)
 		case ready.Message != last:
 			last = ready.Message
 			if _, err := fmt.Fprintln(out, last); err != nil || ready.Status == metav1.ConditionTrue {

@@ -10,11 +10,11 @@ import (
 func LinksHeld(c *v1alpha1.WorkloadCluster, backup string) string {
 	return fmt.Sprintf("WorkloadCluster %s was restored from backup %s without the links of splits and migrations. Resuming them moves "+
 		"live messages to it, and its restored messages to other clusters: kubectl annotate -n %s workloadcluster %s --overwrite %s=%s",
-		c.Name, backup, c.Namespace, c.Name, v1alpha1.AnnotationResumeLinks, backup)
+		c.Name, backup, c.Namespace, c.Name, v1alpha1.AnnotationResumeLinks, c.UID)
 }
 
-// unlessRestored keeps a split or a migration from a restored cluster until a user has released it.
-func unlessRestored(t Target) Target {
+// UnlessRestored keeps a split or a migration from a restored cluster until a user has released it.
+func UnlessRestored(t Target) Target {
 	switch c := t.Cluster; {
 	case c == nil:
 	case c.Restoring():

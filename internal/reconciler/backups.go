@@ -12,6 +12,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/backup"
 	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/policy"
 )
 
 // StoredBackup reads the objects of a backup from the API server. VolumeSnapshots have no informer, because their API may be missing.
@@ -37,7 +38,7 @@ func StoredBackup(ctx context.Context, r observe.Reader, namespace, name string)
 	return out, nil
 }
 
-// MovesOf finds the splits and migrations that name a cluster.
+// MovesOf finds the splits and migrations of a cluster.
 func MovesOf(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster) (backup.Moves, error) {
 	var splits v1alpha1.ClusterSplitList
 	var migrations v1alpha1.QueueMigrationList
@@ -49,7 +50,14 @@ func MovesOf(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster)
 			return backup.Moves{}, fmt.Errorf("list %ss: %w", kind, err)
 		}
 	}
-	return backup.MovesOf(c, splits.Items, migrations.Items), nil
+	return backup.MovesOf(c, splits.Items, migrations.Items, func(namespace, secret string) bool {
+		b, err := r.Open(ctx, namespace, policy.Target{Secret: secret}, false)
+		if err != nil { // the cutover cannot use the Secret either
+			return false
+		}
+		facts, _, _ := b.Facts(ctx)
+		return facts.Is(c)
+	}), nil
 }
 
 // RunningBackup names a WorkloadBackup for which one of the clusters must not change now; "" if there is none. A cluster may be nil.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/policy"
@@ -15,6 +16,8 @@ type End struct {
 	observe.Broker
 	Where routes.Where
 	At    policy.Target
+	// Behind is the WorkloadCluster, also if a connection Secret leads to it; nil if Warren does not run the broker.
+	Behind *v1alpha1.WorkloadCluster
 }
 
 // WhereOf a cluster applications find it, which an object in a namespace names. One of another namespace has that in its name.

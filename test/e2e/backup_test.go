@@ -4,6 +4,7 @@ package e2e_test
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"net"
 	"net/http"
@@ -82,12 +83,18 @@ func (b *backupRun) cluster(from string, links bool) *v1alpha1.WorkloadCluster {
 	return c
 }
 
-// declare creates three queues of each type, whose leaders RabbitMQ spreads over the nodes.
+// declare creates three queues of each type, whose leaders RabbitMQ spreads over the nodes. On 3.10, three more are mirrored.
 func (b *backupRun) declare() {
-	for _, kind := range []string{"quorum", "classic", "stream"} {
+	kinds := []string{"quorum", "classic", "stream"}
+	if b.version == "3.10" {
+		kinds = append(kinds, "mirrored")
+		b.must(b.rabbit.Call(b.Context(), http.MethodPut, "policies/%2F/ha-two", json.RawMessage(
+			`{"pattern": "^mirrored", "definition": {"ha-mode": "exactly", "ha-params": 2, "ha-sync-mode": "automatic"}}`), nil))
+	}
+	for _, kind := range kinds {
 		for i := range 3 {
 			name := fmt.Sprintf("%s.%d", kind, i)
-			b.must(b.rabbit.Declare(b.Context(), kind, name))
+			b.must(b.rabbit.Declare(b.Context(), strings.Replace(kind, "mirrored", "classic", 1), name))
 			b.ledgers = append(b.ledgers, &queueLedger{queue: name, stream: kind == "stream", open: map[int]bool{}})
 		}
 	}
