@@ -284,7 +284,7 @@ faults-cluster: ## Test under traffic: scaling to five nodes and back, lost disk
 .PHONY: scaling-long
 scaling-long: ## Scale a cluster under traffic from 3 to 12 nodes and back; needs an otherwise idle machine
 	@mkdir -p $(OUT)
-	@PURPOSE=scaling go test -v -tags e2e -timeout 75m -count 1 ./test/e2e -long -run TestTwelveNodesUnderTraffic $(ARGS) 2>&1 | tee $(OUT)/scaling-long.log
+	@PURPOSE=scaling go test -v -tags e2e -timeout 100m -count 1 ./test/e2e -long -run TestTwelveNodesUnderTraffic $(ARGS) 2>&1 | tee $(OUT)/scaling-long.log
 
 .PHONY: schedulers-long
 schedulers-long: ## Load a node whose schedulers are in mode Auto, until the search has ended (about 10 minutes, on a quiet machine)

@@ -44,9 +44,17 @@ func TestRemediesForANode(t *testing.T) {
 func (l *loop) restart(erlArgs string) {
 	l.Helper()
 	l.erlArgs = erlArgs
+	l.stopGracefully()
 	l.must(l.broker.RestartWith(erlArgs))
 	l.setWatermark(2 << 30)
 	l.setCPUs(l.target.CPUs)
+}
+
+// stopGracefully precedes a restart, which kills the process. RabbitMQ loses a quorum queue that was declared just before a kill.
+func (l *loop) stopGracefully() {
+	l.Helper()
+	_, err := l.broker.Run("rabbitmqctl", "stop_app")
+	l.must(err)
 }
 
 func (l *loop) setCPUs(cpus float64) {
@@ -86,6 +94,7 @@ func (l *loop) withPatchedCPUs(r advise.Remedy) {
 
 // restartWithFiles restarts the node with a lower limit of open files than it inherits from this process.
 func (l *loop) restartWithFiles(files int) {
+	l.stopGracefully()
 	root, err := brokers.Root()
 	l.must(err)
 	command := exec.Command("prlimit", fmt.Sprint("--nofile=", files), filepath.Join(root, "out", "local"),

@@ -46,6 +46,10 @@ func TestTwelveNodesUnderTraffic(t *testing.T) {
 		return spreadOver(ctx, rabbit, nodes)
 	})
 	declareAll(t, rabbit, "stream", "twelve.late") // RabbitMQ gives it a member on every node
+	for i := 0; i < len(names); i += 2 { // most of these connect to nodes that will leave
+		declareAll(t, rabbit, "quorum", names[i]+".late")
+		flows = append(flows, startTraffic(t, rabbit, names[i]+".late"))
+	}
 
 	scaleAndSettle(t, rabbit, 3, flows)
 	for _, flow := range flows {
@@ -77,7 +81,7 @@ func scaleAndSettle(t *testing.T, r *cluster.Rabbit, nodes int, flows []*traffic
 	t.Helper()
 	began, last := time.Now(), ""
 	patch(t, r.Namespace, r.Name, `{"replicas":%d}`, nodes)
-	eventually(t, 3*patience, fmt.Sprintf("scaling to %d nodes", nodes), func(ctx context.Context) (string, error) {
+	eventually(t, 5*patience, fmt.Sprintf("scaling to %d nodes", nodes), func(ctx context.Context) (string, error) {
 		object, err := r.Object(ctx)
 		if err != nil {
 			return "no WorkloadCluster", err
@@ -86,7 +90,7 @@ func scaleAndSettle(t *testing.T, r *cluster.Rabbit, nodes int, flows []*traffic
 			t.Logf("%4.0f s: %s", time.Since(began).Seconds(), now)
 			last = now
 		}
-		if object.Status.Scaling != nil {
+		if object.Status.Scaling != nil || len(object.Status.Nodes) != nodes {
 			return last, nil
 		}
 		return readiness(object, object.Status.Conditions), nil
