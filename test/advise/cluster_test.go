@@ -102,6 +102,7 @@ var clusterRounds = [][]fault{
 	},
 	{{rule: "queue-down", provoke: func(a *application) cure { // the vhost has failed on a running node
 		a.leadingOn(2, "jobs.classic", nil)
+		a.eval(`rpc:multicall(application, set_env, [rabbit, vhost_process_reconciliation_enabled, false]).`) // 4.3 would restart it
 		_, err := a.loop.nodes[2].Run("rabbitmqctl", "eval", fmt.Sprintf(
 			`[Row] = ets:lookup(rabbit_vhost_sup_sup, <<%q>>),
 			supervisor:terminate_child(rabbit_vhost_sup_sup, element(4, Row)).`, a.vhost))
