@@ -61,9 +61,6 @@ func (r *Reconciler) prepareTarget(ctx context.Context, s *v1alpha1.ClusterSplit
 			continue
 		}
 		if c = policy.Named(s.Namespace, split.RefOf(class), clusters).Cluster; c == nil && class.Target.Template != nil {
-			if home := relay.Recorded(s, class.Name); home != nil && home.Home == v1alpha1.HomeTarget { // an empty one could not be restored
-				return fmt.Sprintf("WorkloadCluster %s, the home of class %s, to be restored or created again", key, class.Name), nil
-			}
 			return r.make(ctx, s, class, plan)
 		}
 		break
@@ -146,6 +143,9 @@ func (r *Reconciler) give(ctx context.Context, s *v1alpha1.ClusterSplit, i *reco
 
 // make the WorkloadCluster that a template describes. It belongs to nobody, since it will hold queues.
 func (r *Reconciler) make(ctx context.Context, s *v1alpha1.ClusterSplit, class v1alpha1.SplitClass, plan *split.Plan) (waits string, err error) {
+	if home := relay.Recorded(s, class.Name); home != nil && home.Home == v1alpha1.HomeTarget { // an empty one could not be restored
+		return fmt.Sprintf("WorkloadCluster %s, the home of its class, to be restored or created again", class.Name), nil
+	}
 	c, err := FromTemplate(r.Reader, s, class)
 	if err != nil {
 		return "", err

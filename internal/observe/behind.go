@@ -8,7 +8,6 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/policy"
-	"github.com/warren-mq/warren/internal/status"
 )
 
 // Is reports whether the nodes are those of a WorkloadCluster. Their names tell that, whichever address a connection Secret has.
@@ -28,8 +27,5 @@ func (r Reader) Behind(ctx context.Context, t policy.Target, facts ClusterFacts)
 	if i < 0 {
 		return nil, err
 	}
-	if held := policy.UnlessRestored(policy.Target{Cluster: clusters[i]}); held.Reason != "" {
-		err = &status.Problem{Reason: held.Reason, Message: "Secret " + t.Secret + ": " + held.Message}
-	}
-	return clusters[i], err
+	return clusters[i], policy.HeldBehind(t.Secret, clusters[i])
 }

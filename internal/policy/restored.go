@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/status"
 )
 
 // LinksHeld explains why splits and migrations do not use a cluster that was restored from a backup.
@@ -13,8 +14,8 @@ func LinksHeld(c *v1alpha1.WorkloadCluster, backup string) string {
 		c.Name, backup, c.Namespace, c.Name, v1alpha1.AnnotationResumeLinks, c.UID)
 }
 
-// UnlessRestored keeps a split or a migration from a restored cluster until a user has released it.
-func UnlessRestored(t Target) Target {
+// unlessRestored keeps a split or a migration from a restored cluster until a user has released it.
+func unlessRestored(t Target) Target {
 	switch c := t.Cluster; {
 	case c == nil:
 	case c.Restoring():
@@ -23,4 +24,12 @@ func UnlessRestored(t Target) Target {
 		t.Reason, t.Message = v1alpha1.ReasonLinksHeld, LinksHeld(c, c.Status.Restore.Backup)
 	}
 	return t
+}
+
+// HeldBehind returns a Problem if a split or a migration must not use the restored cluster that its connection Secret leads to.
+func HeldBehind(secret string, c *v1alpha1.WorkloadCluster) error {
+	if held := unlessRestored(Target{Cluster: c}); held.Reason != "" {
+		return &status.Problem{Reason: held.Reason, Message: "Secret " + secret + ": " + held.Message}
+	}
+	return nil
 }

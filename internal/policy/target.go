@@ -69,7 +69,7 @@ func From(namespace string, ref v1alpha1.SplitSource, clusters []*v1alpha1.Workl
 
 // Named is the WorkloadCluster that a migration or a split in a namespace names, out of all. One in another namespace has to grant it.
 func Named(from string, ref v1alpha1.PolicyClusterReference, clusters []*v1alpha1.WorkloadCluster) Target {
-	return UnlessRestored(granted(from, ref, clusters, "migrationNamespaces", (*v1alpha1.WorkloadCluster).GrantsMigrations))
+	return unlessRestored(granted(from, ref, clusters, "migrationNamespaces", (*v1alpha1.WorkloadCluster).GrantsMigrations))
 }
 
 // granted finds a cluster whose field of spec.access grants the namespace.

@@ -46,7 +46,7 @@ func TestTwelveNodesUnderTraffic(t *testing.T) {
 		return spreadOver(ctx, rabbit, nodes)
 	})
 	declareAll(t, rabbit, "stream", "twelve.late") // RabbitMQ gives it a member on every node
-	for i := 0; i < len(names); i += 2 { // most of these connect to nodes that will leave
+	for i := 0; i < len(names); i += 2 {           // most of these connect to nodes that will leave
 		declareAll(t, rabbit, "quorum", names[i]+".late")
 		flows = append(flows, startTraffic(t, rabbit, names[i]+".late"))
 	}
