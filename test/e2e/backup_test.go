@@ -47,8 +47,11 @@ func TestBackupsAreRestored(t *testing.T) {
 				}
 				b.wantMembersAlike()
 			}
-			b.disableSync()
-			lost := b.round(0)
+			var lost []string
+			for n := *rounds + 1; n <= *rounds+3 && len(lost) == 0; n++ { // the kernel may happen to write the pages back in time
+				b.disableSync()
+				lost = b.round(-n)
+			}
 			if t.Logf("without sync: %s", strings.Join(lost, "; ")); len(lost) == 0 {
 				t.Error("no message was lost without sync, so the snapshots contain the page cache")
 			}
@@ -100,9 +103,10 @@ func (b *backupRun) declare() {
 	}
 }
 
-// round backs up, deletes and restores the cluster, and describes the promised messages that are missing.
+// round backs up, deletes and restores the cluster, and describes the promised messages that are missing. A round without sync has a
+// negative number.
 func (b *backupRun) round(n int) (lost []string) {
-	began, name, kill := time.Now(), fmt.Sprint("round-", n), n == 3 && b.version == "4.3"
+	began, name, kill := time.Now(), fmt.Sprint("round-", max(n, -n)), n == 3 && b.version == "4.3"
 	var peer *linkPeer
 	if n == 1 {
 		peer = b.addLinks()
@@ -247,10 +251,11 @@ func (b *backupRun) wantMembersAlike() {
 	})
 }
 
-// disableSync puts a program named sync that does nothing first into the PATH of each node.
+// disableSync puts a program named sync that does nothing first into the PATH of each node. It flushes the volumes first: the
+// kernel writes a file back 30 seconds after its first change, which should be one of the next round.
 func (b *backupRun) disableSync() {
 	const replace = `[{ok, true}] = lists:usort(erpc:multicall([node() | nodes()], os, putenv, ["PATH", "/tmp:" ++ os:getenv("PATH")])).`
-	commands := [][]string{{"ln", "-s", "/bin/true", "/tmp/sync"}}
+	commands := [][]string{{"sh", "-ec", "sync; ln -s /bin/true /tmp/sync"}}
 	for i := 2; i >= 0; i-- {
 		if i == 0 {
 			commands = append(commands, []string{"rabbitmqctl", "eval", replace})
