@@ -9,8 +9,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	mathrand "math/rand/v2"
-	"net"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -145,7 +143,7 @@ func open(name string) (dir string, unlock func(), err error) {
 // prepare chooses ports and writes the broker's files. Nodes of one cluster find each other by one epmd, which the first of
 // them to start runs, and know each other by one cookie.
 func prepare(built rabbit.Built, opts Options, dir string, seed record) (record, error) {
-	free, err := freePorts(8)
+	free, err := freePorts(filepath.Dir(dir), 8)
 	if err != nil {
 		return record{}, err
 	}
@@ -354,25 +352,6 @@ func List(owner string) ([]Broker, error) {
 		}
 	}
 	return mine, nil
-}
-
-// freePorts finds ports that nothing listens on, holding all of them until the last is found. They are none of those that the
-// kernel gives to outgoing connections: while a broker is down one of these would take its port.
-func freePorts(count int) ([]int, error) {
-	const low, high = 10000, 30000
-	found := make([]int, 0, count)
-	for tries := 0; len(found) < count; tries++ {
-		listener, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", low+mathrand.IntN(high-low)))
-		if err != nil {
-			if tries > 1000 {
-				return nil, err
-			}
-			continue
-		}
-		defer func() { _ = listener.Close() }()
-		found = append(found, listener.Addr().(*net.TCPAddr).Port)
-	}
-	return found, nil
 }
 
 // secret is a random text of hexadecimal digits.

@@ -57,12 +57,16 @@ func TestAMemberSharesWhatAClusterNeeds(t *testing.T) {
 }
 
 func TestFreePortsDiffer(t *testing.T) {
-	found, err := freePorts(20)
-	if err != nil {
-		t.Fatal(err)
+	var found []int
+	for dir := t.TempDir(); len(found) < 2000; {
+		more, err := freePorts(dir, 100)
+		if err != nil {
+			t.Fatal(err)
+		}
+		found = append(found, more...)
 	}
 	slices.Sort(found)
-	if len(slices.Compact(found)) != 20 {
-		t.Errorf("ports repeat: %v", found)
+	if len(slices.Compact(found)) != 2000 {
+		t.Error("a port was handed out twice")
 	}
 }
