@@ -102,7 +102,7 @@ func (ch channel) rate(before, after Number) float64 { return rate(before, after
 
 func (q *queue) has(keys ...string) bool {
 	for _, key := range keys {
-		if _, set := q.settings[key]; set {
+		if _, set := q.settings[key]; set || q.Arguments["x-"+key] != nil {
 			return true
 		}
 	}

@@ -132,6 +132,7 @@ func deadLettersUnroutable(c *check) {
 	}
 	var subjects []Subject
 	var changes []change
+	kind := c.deadLetterType()
 	for _, q := range c.configured() {
 		r, set := q.deadLetterRoute()
 		cause, broken := dead.broken[r]
@@ -145,7 +146,7 @@ func deadLettersUnroutable(c *check) {
 		}
 		subjects = append(subjects, q.subject(q.Messages.Value, "%s", cause))
 		if r.exchange != "" && (!r.hasKey || r.key != "") {
-			to := v1alpha1.DeadLetterSpec{Exchange: r.exchange, RoutingKey: r.key,
+			to := v1alpha1.DeadLetterSpec{Exchange: r.exchange, RoutingKey: r.key, QueueType: kind,
 				Queue: strings.TrimPrefix(r.exchange, "amq.") + "." + deadLetterName}
 			changes = append(changes, deadLetterTo(q, to))
 		}
@@ -155,8 +156,18 @@ func deadLettersUnroutable(c *check) {
 		Evidence: "The dead-letter exchange of " + count(len(subjects), "queue") +
 			" leads nowhere, so rejected and expired messages are not kept.",
 		Effect: "Dead-lettered messages are kept, and can be inspected and replayed.",
-		Remedy: c.override(changes, "Create the missing exchange, queue or binding."),
+		Remedy: c.override(changes, "Create the missing exchange, queue or binding. If an application is meant to declare them, "+
+			"correct it instead of applying a manifest: that creates a missing exchange with the type direct, "+
+			"and sets a dead-letter routing key for queues that have none."),
 	})
+}
+
+// deadLetterType is that of a proposed dead-letter queue: the default, a quorum queue, unless the nodes are too small for their first one.
+func (c *check) deadLetterType() v1alpha1.DeadLetterQueueType {
+	if c.beforeQuorumQueues() != "" {
+		return v1alpha1.DeadLetterClassic
+	}
+	return ""
 }
 
 func deadLetterTo(q *queue, to v1alpha1.DeadLetterSpec) change {
@@ -179,14 +190,14 @@ func (q *queue) keepsNewest() bool {
 // returns whether to include the queue in the remedy.
 func (c *check) withoutDeadLetters(visit func(*queue) bool) Remedy {
 	var changes []change
-	skips := c.skips()
+	skips, to := c.skips(), v1alpha1.DeadLetterSpec{Exchange: deadLetterName, Queue: deadLetterName, QueueType: c.deadLetterType()}
 	for _, q := range c.configured() {
 		if s, found := c.skipped(q, skips[key{q.VHost, string(q.Type)}]); found && slices.Contains(s.lost, deadLetterExchange) {
 			continue // the remedy of skippedPolicy gives it the exchange that its owner chose
 		}
 		if q.permanent() && q.Type != broker.Stream && !q.has(deadLetterExchange) && !q.keepsNewest() &&
 			!c.holdsDeadLetters(q) && visit(q) {
-			changes = append(changes, deadLetterTo(q, v1alpha1.DeadLetterSpec{Exchange: deadLetterName, Queue: deadLetterName}))
+			changes = append(changes, deadLetterTo(q, to))
 		}
 	}
 	return c.override(changes, "Give these queues a dead-letter exchange that leads to a queue with a length limit, "+

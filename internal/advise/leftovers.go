@@ -107,3 +107,28 @@ func queueChurn(c *check) {
 		})
 	}
 }
+
+func streamRetention(c *check) {
+	var subjects []Subject
+	for _, q := range c.configured() {
+		switch {
+		case q.Type != broker.Stream || q.has("max-age", "max-length-bytes"):
+		case !q.Messages.Known:
+			c.skip("the broker did not report the length of some streams")
+		case q.Messages.Value >= minBacklog:
+			subjects = append(subjects, q.subject(q.Messages.Value, "%s", count(int(q.Messages.Value), "message")))
+		}
+	}
+	severity := Notice
+	if c.causeOf(diskAlarm) == Critical {
+		severity = c.severityOfBacklogs(subjects)
+	}
+	c.report(Finding{
+		Severity: severity, Title: "Streams have no retention limit", Subjects: subjects,
+		Evidence: "A stream keeps its messages after they are consumed, and neither max-age nor max-length-bytes applies to " +
+			count(len(subjects), "stream") + ".",
+		Effect: "The streams stop growing before they raise the disk alarm, which blocks the publishers of the whole cluster.",
+		Remedy: Remedy{Text: "Decide how far back consumers must be able to read, and add max-age or max-length-bytes to the policy " +
+			"of each stream. RabbitMQ then deletes older messages, whether or not they were consumed."},
+	})
+}

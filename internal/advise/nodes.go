@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"math"
-	"slices"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
@@ -16,9 +15,6 @@ const (
 	maxUse                  = 0.7
 	maxRunQueuePerScheduler = 4
 	maxThrottled            = 0.05
-	defaultWAL              = 512 * mebi
-	// walsPerWatermark is the least memory that RabbitMQ recommends, in WALs.
-	walsPerWatermark = 3
 	// A node has too many leaders with this multiple of its share, and at least minExcessLeaders more than its share.
 	maxLeaderShare   = 1.5
 	minExcessLeaders = 5
@@ -117,7 +113,7 @@ func (c *check) moreCPU() Remedy {
 	if c.target.CPUs == 0 {
 		return Remedy{Text: text}
 	}
-	return c.patch(fmt.Sprintf(`{"resources":{"limits":{"cpu":"%.0f"}}}`, math.Ceil(c.target.CPUs/maxUse)), text)
+	return c.rollingPatch(fmt.Sprintf(`{"resources":{"limits":{"cpu":"%.0f"}}}`, math.Ceil(c.target.CPUs/maxUse)), text)
 }
 
 func unreported(n node) string { return "node " + n.Name + " reported no statistics" }
@@ -147,7 +143,7 @@ func memoryHeadroom(c *check) {
 	f.Effect = "Avoids the memory alarm, which blocks the publishers of the whole cluster."
 	f.Remedy.Text = "Reduce backlogs and unacknowledged messages, or give the nodes more memory."
 	if limit := c.target.MemoryBytes; limit > 0 {
-		f.Remedy = c.patch(fmt.Sprintf(`{"resources":{"limits":{"memory":"%s"}}}`, withHeadroom(limit)), f.Remedy.Text)
+		f.Remedy = c.rollingPatch(fmt.Sprintf(`{"resources":{"limits":{"memory":"%s"}}}`, withHeadroom(limit)), f.Remedy.Text)
 	}
 	c.report(f)
 }
@@ -195,15 +191,16 @@ func connectionLimit(c *check) {
 		}
 		return high
 	}
-	remedy := Remedy{Text: "Share connections between the threads of an application, or raise the limit: " +
-		"connection_max and the limit of open files for a node, max-connections for a vhost."}
+	const text = "Share connections between the threads of an application, or raise the limit: " +
+		"connection_max and the limit of open files for a node, max-connections for a vhost."
+	remedy := Remedy{Text: text}
 	for _, n := range c.nodes {
 		limit := float64(c.target.MaxConnections)
 		if limit == 0 {
 			c.skip("RabbitMQ does not report connection_max: set --max-connections")
 		}
 		if add("node", n.Name, onNode[n.Name], limit) {
-			remedy = c.patch(fmt.Sprintf(`{"connections":{"maxPerNode":%.0f}}`, min(math.Ceil(limit/maxUse), math.MaxInt32)), remedy.Text)
+			remedy = c.rollingPatch(fmt.Sprintf(`{"connections":{"maxPerNode":%.0f}}`, min(math.Ceil(limit/maxUse), math.MaxInt32)), text)
 		} else {
 			add("node", n.Name, n.SocketsUsed.Value, n.SocketsLimit.Value)
 		}
@@ -217,34 +214,6 @@ func connectionLimit(c *check) {
 		Severity: Warning, Title: "Connections are close to a limit", Subjects: subjects, Remedy: remedy,
 		Evidence: "More than 70 % of the allowed connections are open.",
 		Effect:   "Clients can still connect during a deployment, or after a node fails.",
-	})
-}
-
-func walSize(c *check) {
-	if !slices.ContainsFunc(c.queues, func(q *queue) bool { return q.Type == broker.Quorum }) {
-		return
-	}
-	wal, severity, assumed := float64(c.target.WALBytes), c.causeOf(memoryAlarm), ""
-	if wal == 0 {
-		c.skip("RabbitMQ does not report " + c.Capabilities.WALSizeKey + ": set --wal-size")
-		wal, severity, assumed = defaultWAL, Notice, " This assumes the default WAL size: set --wal-size if you changed it."
-	}
-	var subjects []Subject
-	least := math.Inf(1)
-	for _, n := range c.nodes {
-		if !n.MemoryLimit.Known {
-			c.skip(unreported(n))
-		} else if n.MemoryLimit.Value < walsPerWatermark*wal {
-			subjects = append(subjects, n.subject(-n.MemoryLimit.Value, "watermark %s, WAL %s", size(n.MemoryLimit.Value), size(wal)))
-			least = min(least, n.MemoryLimit.Value)
-		}
-	}
-	c.report(Finding{
-		Severity: severity, Title: "The write-ahead log is large for the memory watermark", Subjects: subjects,
-		Evidence: "Quorum queues keep the WAL in memory until it is full, and the watermark is less than three times its size." + assumed,
-		Effect:   "Avoids a memory alarm that blocks publishers while the queues are empty.",
-		Remedy: Remedy{Text: fmt.Sprintf("Set %s = %.0f, a quarter of the watermark. "+
-			"A WorkloadCluster does so unless its configuration sets that key.", c.Capabilities.WALSizeKey, least/4)},
 	})
 }
 
@@ -299,7 +268,8 @@ func manyNodes(c *check) {
 			Effect: "An alarm, a partition or a rolling update affects one workload class instead of all.",
 			Remedy: Remedy{Text: fmt.Sprintf("Move each workload class to a cluster of its own with a ClusterSplit; "+
 				"warren plan shows the plan. "+
-				"Then scale this cluster in to at most %d nodes.", v1alpha1.AdvisedMaxReplicas)},
+				"Then scale this cluster in to at most %d nodes. Move the classic queues and the members of quorum queues and streams "+
+				"off each node first, or their messages are lost; a WorkloadCluster checks that.", v1alpha1.AdvisedMaxReplicas)},
 		})
 	}
 }

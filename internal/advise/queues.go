@@ -4,8 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strings"
+
+	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
@@ -109,7 +112,10 @@ func deprecatedFeatures(c *check) {
 	for _, feature := range features {
 		detail := "deprecated"
 		if denied, _ := next.Denies(feature); denied && upgradable {
-			severity, detail = Warning, "RabbitMQ "+next.Version.Line()+" does not start while it is in use"
+			detail = "RabbitMQ " + next.Version.Line() + " does not start while it is in use"
+			if feature != transient { // stock Celery declares such queues
+				severity = Warning
+			}
 		}
 		subjects = append(subjects, Subject{Kind: "feature", Name: feature, Detail: detail, weight: 1})
 	}
@@ -121,11 +127,12 @@ func deprecatedFeatures(c *check) {
 	})
 }
 
-// protective are the policy keys whose absence a user would notice.
-var protective = []string{
-	"dead-letter-exchange", "dead-letter-routing-key", "delivery-limit", "expires", "federation-upstream", "federation-upstream-set",
-	"max-age", "max-length", "max-length-bytes", "message-ttl", "overflow",
-}
+var (
+	// bounds are the policy keys that limit a queue. No remedy changes one that is in effect.
+	bounds = []string{"delivery-limit", "expires", "max-age", "max-length", "max-length-bytes", "message-ttl", "overflow"}
+	// protective are the policy keys whose absence a user would notice.
+	protective = append([]string{deadLetterExchange, deadLetterKey, "federation-upstream", "federation-upstream-set"}, bounds...)
+)
 
 // skip is a policy that a queue type ignores because of one key, although the type supports the keys of lost.
 type skip struct {
@@ -199,7 +206,11 @@ func skippedPolicy(c *check) {
 		subjects = append(subjects, q.subject(q.Messages.Value, "%s queues do not support %s of policy %q, so this one lacks %s",
 			q.Type, s.culprit, s.policy.Name, strings.Join(s.lost, ", ")))
 		changes = append(changes, change{q, string(q.Type) + s.policy.Name, func(_ *v1alpha1.QueuePolicySpec, definition map[string]any) {
-			maps.Copy(definition, c.supported(q.Type, s.policy.Definition))
+			for key, value := range c.supported(q.Type, s.policy.Definition) {
+				if definition[key] == nil || !slices.Contains(bounds, key) {
+					definition[key] = value
+				}
+			}
 		}})
 	}
 	c.report(Finding{
@@ -214,8 +225,7 @@ func skippedPolicy(c *check) {
 
 func unboundedBacklog(c *check) {
 	var subjects []Subject
-	var changes []change
-	longest := 0.0
+	var growing []*queue
 	for _, q := range c.configured() {
 		if q.Type == broker.Stream || q.ofWarren() || q.has("max-length", "max-length-bytes", "message-ttl") {
 			continue
@@ -224,15 +234,18 @@ func unboundedBacklog(c *check) {
 			c.skip("the broker did not report the length of some queues in both readings")
 		} else if growth := q.rate(q.before.Ready, q.Ready); growth >= minBacklogGrowth && q.Ready.Value >= minBacklog {
 			subjects = append(subjects, q.subject(growth, "%.0f messages ready, growing by %s", q.Ready.Value, perSecond(growth)))
-			if !c.Inputs[Bindings].Read || c.holdsDeadLetters(q) {
-				continue // a full dead-letter queue would lose what it rejects
+			if c.Inputs[Bindings].Read && !c.holdsDeadLetters(q) { // a full dead-letter queue would lose what it rejects
+				growing = append(growing, q)
 			}
-			longest = max(longest, q.Ready.Value)
-			changes = append(changes, change{q, "", func(spec *v1alpha1.QueuePolicySpec, definition map[string]any) {
-				delete(definition, "overflow")
-				spec.Limits = &v1alpha1.QueueLimits{MaxLength: new(max(backlogLimit, 10*int64(longest))), Overflow: v1alpha1.RejectPublish}
-			}})
 		}
+	}
+	var changes []change
+	limits := c.limitsFor(growing)
+	for _, q := range growing {
+		changes = append(changes, change{q, "", func(spec *v1alpha1.QueuePolicySpec, definition map[string]any) {
+			delete(definition, "overflow")
+			spec.Limits = &limits
+		}})
 	}
 	c.report(Finding{
 		Severity: Warning, Title: "Backlogs grow without a limit", Subjects: subjects,
@@ -242,6 +255,25 @@ func unboundedBacklog(c *check) {
 			"Publishers must use confirms first: without them, a rejected message is lost. "+
 			"For a dead-letter queue, fix the cause instead."),
 	})
+}
+
+// limitsFor lies above the backlogs of the queues. If that many of their messages would take more than half of the free disk space, it
+// limits the bytes too.
+func (c *check) limitsFor(queues []*queue) v1alpha1.QueueLimits {
+	length, largest, mean, room := float64(backlogLimit), 0.0, 0.0, math.Inf(1)
+	for _, q := range queues {
+		length, largest, mean = max(length, 10*q.Ready.Value), max(largest, q.Bytes.Value), max(mean, q.Bytes.Value/max(q.Messages.Value, 1))
+	}
+	for _, n := range c.nodes {
+		if n.DiskFree.Known {
+			room = min(room, max(n.DiskFree.Value-n.DiskFreeLimit.Value, 0)/2/float64(max(len(queues), 1)))
+		}
+	}
+	limits := v1alpha1.QueueLimits{MaxLength: new(int64(length)), Overflow: v1alpha1.RejectPublish}
+	if length*mean > largest+room {
+		limits.MaxLengthBytes = resource.NewQuantity(int64(math.Ceil((largest+room)/mebi))*mebi, resource.BinarySI)
+	}
+	return limits
 }
 
 func largeMessages(c *check) {

@@ -42,6 +42,15 @@ func (c *check) patch(spec, text string) Remedy {
 		Command: command + " --type merge -p '" + patch + "'"}
 }
 
+// rollingPatch is a patch that changes the pods.
+func (c *check) rollingPatch(spec, text string) Remedy {
+	remedy := c.patch(spec, text)
+	if remedy.Patch != "" {
+		remedy.Text += " It restarts the nodes one at a time; a queue without replicas is unavailable while its node restarts."
+	}
+	return remedy
+}
+
 func (c *check) source() v1alpha1.SplitSource {
 	if c.target.Cluster != "" {
 		return v1alpha1.SplitSource{ClusterRef: &v1alpha1.PolicyClusterReference{Name: c.target.Cluster}}
@@ -232,7 +241,7 @@ func (c *check) toQuorum(queues []*queue) Remedy {
 	}
 	return m.remedy("Convert the queues to quorum queues; priority, transient and auto-delete queues cannot be converted. "+
 		"A QueueMigration needs the shovel plugins, closes all connections of the vhost's users, "+
-		"and waits for spec.approved: true.", len(queues))
+		"and waits for spec.approved: true."+c.beforeQuorumQueues(), len(queues))
 }
 
 // simpleLabel matches the prefixes that can name a class and its WorkloadCluster as they are.

@@ -115,3 +115,28 @@ func TestNoLimitIsProposedForDeadLettersThatAQueueHolds(t *testing.T) {
 		t.Errorf("got\n%s", manifest)
 	}
 }
+
+func TestLargeMessagesGetALimitOfBytes(t *testing.T) {
+	o := advisetest.Load(t, v4, "applications").Observe(t)
+	eachQueue("backlog", func(q *advise.Queue) { q.Bytes = broker.Known(1 << 30) })(o, nil)
+	eachNode(func(n *advise.Node) { n.DiskFree, n.DiskFreeLimit = broker.Known(9<<30), broker.Known(1<<30) })(o, nil)
+	if manifest := finding(advise.Evaluate(o, external), "unbounded-backlog").Remedy.Manifest; !strings.Contains(manifest, "Bytes: 5Gi") {
+		t.Errorf("got\n%s", manifest)
+	}
+}
+
+func TestRemediesMindTheFirstQuorumQueueOfSmallNodes(t *testing.T) {
+	for watermark, want := range map[float64]bool{400 << 20: true, 4 << 30: false} {
+		o := advisetest.Load(t, v3, "applications").Observe(t)
+		eachQueue("", func(q *advise.Queue) { q.Type = broker.Classic })(o, nil)
+		eachNode(func(n *advise.Node) { n.MemoryLimit = broker.Known(watermark) })(o, nil)
+		result := advise.Evaluate(o, external)
+		for rule, says := range map[string]string{
+			"ttl-drops": "queueType: Classic", "dead-letters-unroutable": "queueType: Classic", "mirrored-queues": "wal_max_size_bytes",
+		} {
+			if remedy := finding(result, rule).Remedy; strings.Contains(remedy.Text+remedy.Manifest, says) != want {
+				t.Errorf("with a watermark of %.0f, %s has the remedy %+v", watermark, rule, remedy)
+			}
+		}
+	}
+}

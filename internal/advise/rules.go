@@ -22,6 +22,7 @@ var rules = []rule{
 	{"requeue-loop", "clients", []Input{Queues, Rates}, nil, requeueLoop},
 	{"stuck-consumers", "clients", []Input{Queues, Rates}, nil, stuckConsumers},
 	{"no-consumers", "queues", []Input{Queues, Rates, Policies, Exchanges, Bindings}, nil, noConsumers},
+	{"stream-retention", "queues", []Input{Queues}, nil, streamRetention},
 	{"abandoned-queues", "queues", []Input{Queues, Rates}, nil, abandonedQueues},
 	{"untruncated-log", "queues", []Input{Nodes, Queues}, []Input{Runtime}, untruncatedLog},
 	{"connection-leak", "clients", []Input{Connections}, []Input{Channels}, connectionLeak},

@@ -182,6 +182,12 @@ func ruleCases(t *testing.T) []ruleCase {
 	waiting := func(n float64) func(*advise.Queue) {
 		return func(q *advise.Queue) { q.Messages, q.Ready = known(n), known(n) }
 	}
+	large := func(q *advise.Queue) { q.Messages, q.Bytes = known(500), known(7e9) }
+	stream := func(argument string) func(*advise.Queue) {
+		return func(q *advise.Queue) {
+			q.Type, q.Messages, q.Arguments = broker.Stream, known(5000), broker.Table{argument: "7D"}
+		}
+	}
 	return []ruleCase{
 		{"partition", "reported", v3, "healthy", eachNode(func(n *advise.Node) { n.Partitions = []string{"other"} }), "critical"},
 		{"node-down", "in both readings", v4, "healthy", stopped(true, true), "warning"},
@@ -220,6 +226,14 @@ func ruleCases(t *testing.T) []ruleCase {
 			both(alarm, inBoth("parked", waiting(5000))), "passed"},
 		{"no-consumers", "a large dead-letter queue during an alarm", v4, "healthy", both(alarm,
 			inBoth("parked", func(q *advise.Queue) { q.Messages, q.Bytes = known(5000), known(1<<30) })), "critical"},
+		{"no-consumers", "few large messages during an alarm", v4, "healthy", both(alarm, inBoth("parked", large)), "critical"},
+		{"no-consumers", "a small backlog during an alarm", v4, "applications", alarm, "critical"},
+		{"stuck-consumers", "a small backlog beside a large one during an alarm", v4, "applications",
+			both(alarm, inBoth("orders.polled", large)), "warning"},
+		{"stream-retention", "none", v4, "healthy", inBoth("parked", stream("x-other")), "notice"},
+		{"stream-retention", "none during an alarm", v4, "healthy", both(alarm, inBoth("parked", stream("x-other"))), "critical"},
+		{"stream-retention", "by age", v4, "healthy", inBoth("parked", stream("x-max-age")), "passed"},
+		{"deprecated-features", "Celery's transient queues", v4, "healthy", runs(t, "4.2.5", "transient_nonexcl_queues"), "notice"},
 		{"queue-churn", "a queue for each call", v4, "healthy", func(o *advise.Observation, _ *advise.Target) {
 			o.After.Totals.Churn.QueuesCreated.Value += 5000
 			o.After.Totals.Churn.QueuesDeleted.Value += 5000

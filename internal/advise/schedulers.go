@@ -30,8 +30,8 @@ func schedulers(c *check) {
 	c.report(Finding{
 		Severity: Warning, Title: "More Erlang schedulers than the CPUs can run", Subjects: subjects,
 		Evidence: fmt.Sprintf("More than %d schedulers per CPU are online on %s.", maxSchedulersPerCPU, count(len(subjects), "node")),
-		Effect:   "Matching the schedulers to the CPUs gave 1.5 times the throughput in benchmarks.",
-		Remedy: c.patch(`{"erlang":{"schedulers":{"mode":"FromCPULimit","count":null,"min":null,"max":null}}}`,
+		Effect:   "Matching the schedulers to the CPUs gave up to 1.5 times the throughput in benchmarks.",
+		Remedy: c.rollingPatch(`{"erlang":{"bindType":"Unbound","schedulers":{"mode":"FromCPULimit","count":null,"min":null,"max":null}}}`,
 			fmt.Sprintf("Run one unbound scheduler per CPU: +S %.0f:%.0f +stbt u in RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS. "+
 				"Without +stbt u, all nodes on a host bind their schedulers to its first CPUs.", whole, whole)),
 	})
@@ -64,7 +64,7 @@ func boundSchedulers(c *check) {
 		Severity: Warning, Title: "Schedulers are bound to CPUs that the node shares", Subjects: subjects,
 		Evidence: "Each Erlang VM on a machine binds its schedulers to the same first CPUs, and cannot move them when those are busy.",
 		Effect:   "The kernel runs the schedulers on any idle CPU.",
-		Remedy: c.patch(`{"erlang":{"bindType":"Unbound"}}`,
+		Remedy: c.rollingPatch(`{"erlang":{"bindType":"Unbound"}}`,
 			"Unbind the schedulers: +stbt u in RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS."),
 	})
 }

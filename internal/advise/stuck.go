@@ -15,7 +15,7 @@ const (
 	minRequeueRounds = 3
 	// maxRetryShare is how many redeliveries for each acknowledgement can be retries that succeed.
 	maxRetryShare = 1
-	// minAlarmBytes is the size from which an intended backlog, such as that of a dead-letter queue, may explain an alarm.
+	// minAlarmBytes is the size from which a short or intended backlog, such as that of a dead-letter queue, may explain an alarm.
 	minAlarmBytes = 100 * mebi
 	// A backlog of minSlowBacklog messages is slow if a message waits longer than maxWaitSeconds, and the backlog lasts longer than
 	// maxDrainSeconds.
@@ -66,7 +66,7 @@ func requeueLoop(c *check) {
 	})
 }
 
-// backlogs visits the queues that held at least minBacklog messages in both readings. A stream keeps what was consumed, and
+// backlogs visits the queues that held minBacklog messages, or minAlarmBytes, in both readings. A stream keeps what was consumed, and
 // splits and migrations report the backlogs of their own queues.
 func (c *check) backlogs(visit func(*queue)) {
 	for _, q := range c.configured() {
@@ -74,7 +74,7 @@ func (c *check) backlogs(visit func(*queue)) {
 		case q.Type == broker.Stream || q.ofWarren():
 		case !q.Messages.Known || !q.before.Messages.Known || !q.Consumers.Known || !q.before.Consumers.Known:
 			c.skip("the broker did not report the length of some queues in both readings")
-		case min(q.before.Messages.Value, q.Messages.Value) >= minBacklog:
+		case min(q.before.Messages.Value, q.Messages.Value) >= minBacklog, min(q.before.Bytes.Value, q.Bytes.Value) >= minAlarmBytes:
 			visit(q)
 		}
 	}
@@ -98,9 +98,18 @@ func (c *check) causeOf(symptom func(node) bool) Severity {
 	return Warning
 }
 
+// severityOfBacklogs is that of causeOf, except that small backlogs do not explain an alarm while another queue holds a large one.
+func (c *check) severityOfBacklogs(subjects []Subject) Severity {
+	large := func(q *queue) bool { return q.Bytes.Value >= minAlarmBytes }
+	if slices.ContainsFunc(c.queues, large) &&
+		!slices.ContainsFunc(subjects, func(s Subject) bool { return large(c.queueByName[key{s.VHost, s.Name}]) }) {
+		return Warning
+	}
+	return c.causeOf(anyAlarm)
+}
+
 func stuckConsumers(c *check) {
 	var subjects []Subject
-	severity := c.causeOf(anyAlarm)
 	waiting := false
 	c.backlogs(func(q *queue) {
 		before, after := q.held()
@@ -115,6 +124,7 @@ func stuckConsumers(c *check) {
 			waiting = waiting || q.Ready.Value > 0
 		}
 	})
+	severity := c.severityOfBacklogs(subjects)
 	if !waiting && severity == Warning {
 		severity = Notice // Celery's workers hold their scheduled tasks
 	}
@@ -153,7 +163,7 @@ func noConsumers(c *check) {
 		subjects = append(subjects, q.subject(q.Bytes.Value+q.Messages.Value, "%s", detail))
 	})
 	c.report(Finding{
-		Severity: c.causeOf(anyAlarm), Title: "Backlogs have no consumer", Subjects: subjects,
+		Severity: c.severityOfBacklogs(subjects), Title: "Backlogs have no consumer", Subjects: subjects,
 		Evidence: "Nothing consumed from " + count(len(subjects), "queue") + " with a backlog during the sample. " +
 			"That can be intended for a queue of failed or delayed messages.",
 		Effect: "The messages are processed, and no longer take disk space and memory.",
@@ -175,7 +185,7 @@ func slowConsumers(c *check) {
 		}
 	})
 	c.report(Finding{
-		Severity: c.causeOf(anyAlarm), Title: "Consumers do not keep up", Subjects: subjects,
+		Severity: c.severityOfBacklogs(subjects), Title: "Consumers do not keep up", Subjects: subjects,
 		Evidence: "At the rates of the sample, the backlog of " + count(len(subjects), "queue") + " lasts for more than 15 minutes.",
 		Effect:   "Messages wait less, and no longer take disk space and memory.",
 		Remedy:   Remedy{Text: "Add consumers, or speed up what their handlers wait for, such as a database."},

@@ -72,8 +72,15 @@ func (s *stage) handle(ctx context.Context, queue string, prefetch int, handler 
 	s.subscribe(channel, queue, handler)
 }
 
+// streamName is the name of every stream, which subscribe reads from its start.
+const streamName = "history"
+
 func (s *stage) subscribe(channel *amqp.Channel, queue string, handler func(amqp.Delivery)) {
-	deliveries, err := channel.Consume(queue, "", false, false, false, false, nil)
+	var arguments amqp.Table
+	if queue == streamName {
+		arguments = amqp.Table{"x-stream-offset": "first"}
+	}
+	deliveries, err := channel.Consume(queue, "", false, false, false, false, arguments)
 	s.must(err)
 	go func() {
 		for delivery := range deliveries {

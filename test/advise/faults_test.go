@@ -169,7 +169,7 @@ var queueFaults = []fault{
 		}
 	}},
 	{rule: "skipped-policy", provoke: func(a *application) cure {
-		a.policy("lazy", "^mail", 1, map[string]any{"queue-mode": "lazy", "dead-letter-exchange": "dlx"})
+		a.policy("lazy", "^mail", 1, map[string]any{"queue-mode": "lazy", "dead-letter-exchange": "dlx", "max-length": 1000000})
 		a.policy("mail", "^mail", 0, map[string]any{"max-length": 500, "overflow": "reject-publish"})
 		a.queue("mail", amqp.Table{"x-queue-type": "quorum"})
 		return a.rejectsAfter("mail")
@@ -241,6 +241,11 @@ var alarmFaults = []fault{
 	{rule: "no-consumers", provoke: func(a *application) cure {
 		a.backlog("jobs", 20000)
 		return a.restarted
+	}},
+	{rule: "stream-retention", provoke: func(a *application) cure {
+		a.queue(streamName, amqp.Table{"x-queue-type": "stream"})
+		a.backlog(streamName, 2000)
+		return func(advise.Remedy) { a.policy("retention", streamName, 0, map[string]any{"max-age": "7D"}) }
 	}},
 	{rule: "slow-consumers", provoke: func(a *application) cure {
 		a.backlog("jobs", 12000)
