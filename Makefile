@@ -304,7 +304,7 @@ upgrade-long: ## Upgrade a cluster under traffic from 3.12 to 4.3, one release s
 .PHONY: backup-long
 backup-long: ## Back up three nodes of 3.10 and 4.3 under traffic, delete and restore them five times, and once without sync (ARGS="-rounds 1")
 	@mkdir -p $(OUT)
-	@SNAPSHOTS=1 PURPOSE=backup go test -v -tags e2e -timeout 90m -count 1 ./test/e2e -long -rounds 5 -run TestBackupsAreRestored $(ARGS) 2>&1 | tee $(OUT)/backup-long.log
+	@SNAPSHOTS=1 PURPOSE=backup go test -v -tags e2e -timeout 90m -count 1 ./test/e2e -long -rounds 5 -run TestBackups $(ARGS) 2>&1 | tee $(OUT)/backup-long.log
 
 .PHONY: bench-client
 bench-client: ## Measure the client library against amqp091-go on a real RabbitMQ (ARGS="--help")

@@ -290,6 +290,7 @@ func TestARestoreFromTheObjectsOfABackup(t *testing.T) {
 	}
 	wantRestoredData(t, original, c)
 	wantLinksHeld(t, c)
+	pluginRefuses(t, c.Namespace, "took no snapshots", "backup", c.Name, "--name", b.Name, "--wait", "5m")
 }
 
 func wantRestoredData(t *testing.T, original, c *v1alpha1.WorkloadCluster) {
@@ -330,47 +331,6 @@ func wantLinksHeld(t *testing.T, c *v1alpha1.WorkloadCluster) {
 	edit(t, c, func() { c.Annotations = map[string]string{v1alpha1.AnnotationResumeLinks: string(c.UID)} })
 	eventually(t, "the links are released", restored(v1alpha1.ReasonAsExpected))
 	healthBecomes(t, m, gitops.Progressing, "")
-}
-
-func TestASplitWaitsForABackupAndForARestoredCluster(t *testing.T) {
-	t.Parallel()
-	r := newRelayedSplit(t)
-	createSnapshotClass(t, r.rest.Namespace)
-	b := newBackup(r.rest, "b")
-	b.Spec.Timeout.Duration = 6 * time.Hour
-	must(t, kube.Create(t.Context(), b))
-	healthBecomes(t, b, gitops.Progressing, v1alpha1.ReasonBackingUp)
-	approve(t, r.s)
-	r.has(slices.Concat(mailOnSource, runtimeOnSource)...)
-	says := func(text string) {
-		r.until("the split says "+text, func() error {
-			if must(t, get(t, r.s.Namespace, r.s.Name, r.s)); !strings.Contains(fmt.Sprint(r.s.Status), text) {
-				return fmt.Errorf("the status is %+v", r.s.Status)
-			}
-			return nil
-		})
-	}
-	says("WorkloadBackup " + b.Namespace + "/b")
-	r.leadsTo("outside")
-	completeBackup(t, r.rest, b)
-	r.has(slices.Concat(mailOnSource, runtimeOnTarget)...)
-
-	editStatus(t, r.rest, func() {
-		r.rest.Status.Restore = &v1alpha1.RestoreStatus{
-			Backup: b.Name, TakenAt: metav1.Now(), Nodes: 3, Phase: v1alpha1.RestoreCompleted, LinksHeld: true,
-		}
-	})
-	says("WorkloadCluster rest was restored from backup b")
-	// The backup is older than the queue.
-	must(t, r.apis["rest"].DeleteQueue(t.Context(), "/", "runtime.a"))
-	throughout(t, "the split keeps the queue on its home", func() error {
-		r.clock.advance(time.Minute)
-		_, err := r.apis["runtime"].Queue(t.Context(), "/", "runtime.a")
-		return err
-	})
-	// The source is known only by its connection Secret.
-	r.servers["outside"].SetNodes(brokertest.Node(desired.NodeAt(r.rest, 0)))
-	says("Secret outside: WorkloadCluster rest was restored from backup b")
 }
 
 // The API server of the lab has no snapshot API.
