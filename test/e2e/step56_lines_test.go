@@ -54,7 +54,7 @@ func TestUpgradesFromLineToLine(t *testing.T) {
 	}
 	for i, next := range linesToGo[1:] {
 		if next != newest {
-			u.refused(newest, linesToGo[i], next, newest)
+			u.refused(newest, linesToGo[i], linesToGo[len(linesToGo)-2], newest) // every path leads through the series before the newest
 		}
 		if next == "4.0" { // which has no mirrored queues any more
 			const blockers = "policies %s; queues %s."
