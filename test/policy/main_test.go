@@ -13,6 +13,7 @@ import (
 	"os"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -39,9 +40,9 @@ var (
 	long   = flag.Bool("long", false, "300 queues in waves, and more messages")
 	report = flag.String("report", "", "file for the figures")
 
-	lab     *operator.Lab
-	found   figureList
-	started brokerList
+	lab      *operator.Lab
+	found    figureList
+	clusters atomic.Int32
 )
 
 func TestMain(m *testing.M) {
@@ -52,7 +53,6 @@ func TestMain(m *testing.M) {
 		code = m.Run()
 		err = lab.Close()
 	}
-	err = errors.Join(err, started.stop())
 	if *report != "" {
 		err = errors.Join(err, found.write(*report))
 	}
@@ -69,26 +69,6 @@ func size(short, whole int) int {
 		return whole
 	}
 	return short
-}
-
-// brokerList is what has to be stopped.
-type brokerList struct {
-	mu  sync.Mutex
-	all []*brokers.Broker
-}
-
-func (l *brokerList) add(b *brokers.Broker) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.all = append(l.all, b)
-}
-
-func (l *brokerList) stop() error {
-	var errs []error
-	for _, b := range l.all {
-		errs = append(errs, b.Stop())
-	}
-	return errors.Join(errs...)
 }
 
 // figureList is what the report tells.
@@ -116,12 +96,21 @@ func (l *figureList) write(file string) error { return figures.Write(os.Stdout, 
 type cluster struct {
 	nodes []*brokers.Broker
 	api   broker.Client
+	// number is in the names of its nodes, because starting a name again would reuse the broker of another test.
+	number int32
 }
 
 // newCluster starts nodes one after the other, as an operator of RabbitMQ would let them join.
 func newCluster(t *testing.T, version string, nodes int) *cluster {
 	t.Helper()
-	c := &cluster{}
+	c := &cluster{number: clusters.Add(1)}
+	t.Cleanup(func() {
+		for _, node := range c.nodes {
+			if err := node.Stop(); err != nil {
+				t.Error(err)
+			}
+		}
+	})
 	for range nodes {
 		c.join(t, version)
 	}
@@ -133,15 +122,14 @@ func newCluster(t *testing.T, version string, nodes int) *cluster {
 
 func (c *cluster) join(t *testing.T, version string) {
 	t.Helper()
-	name := fmt.Sprintf("qp-%s-%d-%d", strings.ReplaceAll(version, ".", "-"), len(c.nodes)+1, os.Getpid())
+	name := fmt.Sprintf("qp-%d-%d-%d", c.number, len(c.nodes)+1, os.Getpid())
 	arguments := []string{"--plugins", "rabbitmq_management,rabbitmq_prometheus"}
 	if len(c.nodes) > 0 {
 		arguments = append(arguments, "--join", c.nodes[0].Name)
 	}
 	b, err := brokers.Start(version, name, arguments...)
-	started.add(b)
-	must(t, err)
 	c.nodes = append(c.nodes, b)
+	must(t, err)
 }
 
 func (c *cluster) target() broker.Target {
