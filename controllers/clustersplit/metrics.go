@@ -2,6 +2,7 @@ package clustersplit
 
 import (
 	"errors"
+	"sync"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -10,29 +11,48 @@ import (
 )
 
 // Metrics are gauges of each relay.
-type Metrics struct{ up, backlog, rate, idle *prometheus.GaugeVec }
+type Metrics struct {
+	up, backlog, rate, idle *prometheus.GaugeVec
+	replacing               sync.Mutex
+}
+
+// guarded is collected only while no series are being replaced. A scrape that missed a series would reset its pending alert.
+type guarded struct {
+	prometheus.Collector
+	lock *sync.Mutex
+}
+
+func (g guarded) Collect(out chan<- prometheus.Metric) {
+	g.lock.Lock()
+	defer g.lock.Unlock()
+	g.Collector.Collect(out)
+}
 
 // NewMetrics registers the gauges.
 func NewMetrics(registry prometheus.Registerer) (*Metrics, error) {
 	var failures error
+	m := &Metrics{}
 	gauge := func(name, help string) *prometheus.GaugeVec {
 		out := prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "warren_clustersplit_relay_" + name, Help: help},
 			[]string{"namespace", "name", "from", "to", "vhost", "queue"})
-		failures = errors.Join(failures, registry.Register(out))
+		failures = errors.Join(failures, registry.Register(guarded{out, &m.replacing}))
 		return out
 	}
-	m := &Metrics{
-		up:      gauge("up", "1 if the link of a relay runs, and 0 if it does not; absent if the cluster that runs it cannot be read."),
-		backlog: gauge("backlog_messages", "Messages in a relay; absent if the broker does not report them."),
-		rate:    gauge("messages_per_second", "Messages per second that leave a relay; absent until measured."),
-		idle:    gauge("idle_seconds", "How long the running operator has seen a relay empty and unused."),
-	}
+	m.up = gauge("up", "1 if the link of a relay runs, and 0 if it does not; absent if the cluster that runs it cannot be read.")
+	m.backlog = gauge("backlog_messages", "Messages in a relay; absent if the broker does not report them.")
+	m.rate = gauge("messages_per_second", "Messages per second that leave a relay; absent until measured.")
+	m.idle = gauge("idle_seconds", "How long the running operator has seen a relay empty and unused.")
 	return m, failures
 }
 
 func (m *Metrics) show(s *v1alpha1.ClusterSplit, links []relay.LinkState) {
-	if m.forget(s); m == nil {
+	if m == nil {
 		return
+	}
+	m.replacing.Lock()
+	defer m.replacing.Unlock()
+	for _, gauge := range []*prometheus.GaugeVec{m.up, m.backlog, m.rate, m.idle} {
+		gauge.DeletePartialMatch(prometheus.Labels{"namespace": s.Namespace, "name": s.Name})
 	}
 	for _, l := range links {
 		labels := []string{s.Namespace, s.Name, l.From, l.To, l.VHost, l.Queue}
@@ -53,11 +73,4 @@ func (m *Metrics) show(s *v1alpha1.ClusterSplit, links []relay.LinkState) {
 	}
 }
 
-func (m *Metrics) forget(s *v1alpha1.ClusterSplit) {
-	if m == nil {
-		return
-	}
-	for _, gauge := range []*prometheus.GaugeVec{m.up, m.backlog, m.rate, m.idle} {
-		gauge.DeletePartialMatch(prometheus.Labels{"namespace": s.Namespace, "name": s.Name})
-	}
-}
+func (m *Metrics) forget(s *v1alpha1.ClusterSplit) { m.show(s, nil) }
