@@ -306,6 +306,11 @@ backup-long: ## Back up three nodes of 3.10 and 4.3 under traffic, delete and re
 	@mkdir -p $(OUT)
 	@SNAPSHOTS=1 PURPOSE=backup go test -v -tags e2e -timeout 90m -count 1 ./test/e2e -long -rounds 5 -run TestBackups $(ARGS) 2>&1 | tee $(OUT)/backup-long.log
 
+.PHONY: neighbours-long
+neighbours-long: ## Run Warren beside cert-manager, Flux's apply library and Prometheus (ARGS="-run TestNeighbourFlux")
+	@mkdir -p $(OUT)
+	@PURPOSE=neighbours go test -v -tags e2e -timeout 60m -count 1 ./test/e2e -long -parallel 4 -run TestNeighbour $(ARGS) 2>&1 | tee $(OUT)/neighbours-long.log
+
 .PHONY: bench-client
 bench-client: ## Measure the client library against amqp091-go on a real RabbitMQ (ARGS="--help")
 	@go run ./test/bench/client --out $(OUT)/bench/bench-client.json $(ARGS)

@@ -32,6 +32,7 @@ jobs:
           - faults-nodes
           - load-long
           - migration-long
+          - neighbours-long
           - policy-long
           - scaling-long
           - schedulers-long

@@ -51,6 +51,9 @@ var catalogue = map[string]Tool{
 	"syft":                    {Conda: []string{"syft=1.44.0"}},
 	"shellcheck":              {Conda: []string{"shellcheck=0.11.0"}, Debian: "shellcheck"},
 	"escript":                 {Conda: []string{"erlang=25.3.2.21"}, Debian: "erlang-base"},
+	"prometheus":              {Conda: []string{"prometheus=2.34.0"}, Debian: "prometheus"},
+	"certmanager":             {Module: "neighbours", Package: "./certmanager", Takes: "about 2 minutes"},
+	"fluxapply":               {Module: "neighbours", Package: "./fluxapply", Takes: "about 1 minute"},
 	"snapshot-controller": {
 		Module: "snapshots", Package: "github.com/kubernetes-csi/external-snapshotter/v8/cmd/snapshot-controller", Takes: "about 2 minutes",
 	},
@@ -96,7 +99,8 @@ func Find(program string) (Tool, error) {
 // All returns every tool, the longest build first.
 func All() []Tool {
 	order := []string{"kube", "containerd", "containerd-shim-runc-v2", "ctr", "etcd", "coredns", "kube-router", "localvolumes",
-		"snapshot-controller", "blockvolumes", "controller-gen", "helm", "golangci-lint", "shellcheck", "escript", "goreleaser", "syft"}
+		"snapshot-controller", "blockvolumes", "controller-gen", "helm", "golangci-lint", "shellcheck", "escript", "goreleaser", "syft",
+		"certmanager", "fluxapply", "prometheus"}
 	all := make([]Tool, 0, len(order))
 	for _, name := range order {
 		tool := catalogue[name]
