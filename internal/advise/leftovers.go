@@ -14,6 +14,8 @@ const (
 	minIdleConnections = 500
 	// minQueueChurn is in queues per second.
 	minQueueChurn = 10
+	// minDelayed is how many messages an exchange of the delayed-message plugin must hold.
+	minDelayed = 10_000
 )
 
 func abandonedQueues(c *check) {
@@ -120,8 +122,8 @@ func streamRetention(c *check) {
 		}
 	}
 	severity := Notice
-	if c.causeOf(diskAlarm) == Critical {
-		severity = c.severityOfBacklogs(subjects)
+	if c.causeOf(diskAlarm) == Critical { // the broker does not report a stream's size, so any of them can be the cause
+		severity = Critical
 	}
 	c.report(Finding{
 		Severity: severity, Title: "Streams have no retention limit", Subjects: subjects,
@@ -130,5 +132,28 @@ func streamRetention(c *check) {
 		Effect: "The streams stop growing before they raise the disk alarm, which blocks the publishers of the whole cluster.",
 		Remedy: Remedy{Text: "Decide how far back consumers must be able to read, and add max-age or max-length-bytes to the policy " +
 			"of each stream. RabbitMQ then deletes older messages, whether or not they were consumed."},
+	})
+}
+
+func delayedMessages(c *check) {
+	var subjects []Subject
+	for _, e := range c.After.Exchanges {
+		if e.Delayed.Value >= minDelayed {
+			subjects = append(subjects, Subject{Kind: "exchange", VHost: e.VHost, Name: e.Name, weight: e.Delayed.Value,
+				Detail: count(int(e.Delayed.Value), "delayed message")})
+		}
+	}
+	severity := Notice
+	if c.causeOf(memoryAlarm) == Critical {
+		severity = Critical
+	}
+	c.report(Finding{
+		Severity: severity, Title: "The delayed-message plugin holds many messages", Subjects: subjects,
+		Evidence: "The plugin keeps each delayed message in the memory of one node, without a replica, and no queue shows it. " +
+			"The counts are those of the node that answered.",
+		Effect: "Waiting messages are stored on disk, and no longer raise the memory alarm.",
+		Remedy: Remedy{Text: "Publish new delayed messages to a queue with a message TTL whose dead-letter exchange leads to their " +
+			"destination, one queue for each delay, or keep them in a database. Keep the exchange and the plugin until " +
+			"the held messages are due on every node: removing either loses them."},
 	})
 }

@@ -113,7 +113,7 @@ func (c *check) moreCPU() Remedy {
 	if c.target.CPUs == 0 {
 		return Remedy{Text: text}
 	}
-	return c.rollingPatch(fmt.Sprintf(`{"resources":{"limits":{"cpu":"%.0f"}}}`, math.Ceil(c.target.CPUs/maxUse)), text)
+	return c.largerLimit("cpu", fmt.Sprintf("%.0f", math.Ceil(c.target.CPUs/maxUse)), text)
 }
 
 func unreported(n node) string { return "node " + n.Name + " reported no statistics" }
@@ -143,7 +143,7 @@ func memoryHeadroom(c *check) {
 	f.Effect = "Avoids the memory alarm, which blocks the publishers of the whole cluster."
 	f.Remedy.Text = "Reduce backlogs and unacknowledged messages, or give the nodes more memory."
 	if limit := c.target.MemoryBytes; limit > 0 {
-		f.Remedy = c.rollingPatch(fmt.Sprintf(`{"resources":{"limits":{"memory":"%s"}}}`, withHeadroom(limit)), f.Remedy.Text)
+		f.Remedy = c.largerLimit("memory", withHeadroom(limit), f.Remedy.Text)
 	}
 	c.report(f)
 }

@@ -51,6 +51,15 @@ func (c *check) rollingPatch(spec, text string) Remedy {
 	return remedy
 }
 
+// largerLimit is a patch of one resource limit.
+func (c *check) largerLimit(resource, limit, text string) Remedy {
+	remedy := c.rollingPatch(fmt.Sprintf(`{"resources":{"limits":{%q:%q}}}`, resource, limit), text)
+	if remedy.Patch != "" {
+		remedy.Text += " Check first that the larger pods fit on your Kubernetes nodes: requests default to the limits."
+	}
+	return remedy
+}
+
 func (c *check) source() v1alpha1.SplitSource {
 	if c.target.Cluster != "" {
 		return v1alpha1.SplitSource{ClusterRef: &v1alpha1.PolicyClusterReference{Name: c.target.Cluster}}

@@ -23,6 +23,7 @@ var rules = []rule{
 	{"stuck-consumers", "clients", []Input{Queues, Rates}, nil, stuckConsumers},
 	{"no-consumers", "queues", []Input{Queues, Rates, Policies, Exchanges, Bindings}, nil, noConsumers},
 	{"stream-retention", "queues", []Input{Queues}, nil, streamRetention},
+	{"delayed-messages", "queues", []Input{Exchanges}, nil, delayedMessages},
 	{"abandoned-queues", "queues", []Input{Queues, Rates}, nil, abandonedQueues},
 	{"untruncated-log", "queues", []Input{Nodes, Queues}, []Input{Runtime}, untruncatedLog},
 	{"connection-leak", "clients", []Input{Connections}, []Input{Channels}, connectionLeak},

@@ -159,6 +159,10 @@ func unreadQueues(prefix string, n int) edit {
 	}
 }
 
+func delayed(messages float64) edit {
+	return func(o *advise.Observation, _ *advise.Target) { o.After.Exchanges[0].Delayed = broker.Known(messages) }
+}
+
 func bound(cpus float64, nodes ...string) edit {
 	return func(o *advise.Observation, t *advise.Target) {
 		o.After.Nodes[0].Metrics.ProcessorsAvailable = broker.Known(4)
@@ -232,6 +236,13 @@ func ruleCases(t *testing.T) []ruleCase {
 			both(alarm, inBoth("orders.polled", large)), "warning"},
 		{"stream-retention", "none", v4, "healthy", inBoth("parked", stream("x-other")), "notice"},
 		{"stream-retention", "none during an alarm", v4, "healthy", both(alarm, inBoth("parked", stream("x-other"))), "critical"},
+		{"stream-retention", "none, beside a large backlog during an alarm", v4, "applications",
+			both(both(alarm, inBoth("orders.polled", large)), inBoth("parked", stream("x-other"))), "critical"},
+		{"delayed-messages", "a few", v3, "healthy", delayed(500), "passed"},
+		{"delayed-messages", "many", v3, "healthy", delayed(50_000), "notice"},
+		{"delayed-messages", "many during a memory alarm", v3, "healthy",
+			both(delayed(50_000), eachNode(func(n *advise.Node) { n.MemoryUsed = n.MemoryLimit })), "critical"},
+		{"unroutable", "an exchange that delays", v3, "healthy", drops("later", "x-delayed-message", 8000, 0), "notice"},
 		{"stream-retention", "by age", v4, "healthy", inBoth("parked", stream("x-max-age")), "passed"},
 		{"deprecated-features", "Celery's transient queues", v4, "healthy", runs(t, "4.2.5", "transient_nonexcl_queues"), "notice"},
 		{"queue-churn", "a queue for each call", v4, "healthy", func(o *advise.Observation, _ *advise.Target) {

@@ -41,7 +41,7 @@ func (c *check) mayReply(vhost string, unrouted float64) bool {
 type shortfall struct {
 	// subjects are the exchanges that routed fewer messages than they received.
 	subjects []Subject
-	// harmless is how many unroutable messages can be direct replies, or events without a subscriber.
+	// harmless is how many unroutable messages can be direct replies, delayed messages, or events without a subscriber.
 	harmless float64
 	// other is the number of the other messages that subjects did not route, and severity that of dropping them.
 	other    float64
@@ -59,6 +59,8 @@ func (c *check) shortfall() shortfall {
 		switch {
 		case hasOptionalSubscribers(e.Name):
 			s.harmless, detail = s.harmless+in, detail+", which is usual for this exchange"
+		case e.Type == "x-delayed-message":
+			s.harmless, detail = s.harmless+max(in-out, 0), "delays messages, which the broker counts as unroutable"
 		case e.Name == "" && in > out && c.mayReply(e.VHost, in-out):
 			detail = "probably carried direct replies, which look like unroutable messages"
 			if c.Capabilities.RepliesCountAsUnroutable {

@@ -189,7 +189,9 @@ type ExchangeStatistics struct {
 	Type      string `json:"type"`
 	Arguments Table  `json:"arguments"`
 	Policy    string `json:"policy"`
-	Stats     struct {
+	// Delayed is how many messages the delayed-message plugin holds for the exchange, on the node that answers.
+	Delayed Number `json:"messages_delayed"`
+	Stats   struct {
 		In  Number `json:"publish_in"`
 		Out Number `json:"publish_out"`
 	} `json:"message_stats"`

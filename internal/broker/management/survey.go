@@ -33,7 +33,8 @@ func (c *client) QueueStatistics(ctx context.Context) broker.Pages[broker.QueueS
 
 // ExchangeStatistics implements broker.Surveyor.
 func (c *client) ExchangeStatistics(ctx context.Context) broker.Pages[broker.ExchangeStatistics] {
-	return paged[broker.ExchangeStatistics](ctx, c, survey("exchanges", "vhost,name,type,arguments,policy", "publish_in", "publish_out"))
+	return paged[broker.ExchangeStatistics](ctx, c, survey("exchanges",
+		"vhost,name,type,arguments,policy,messages_delayed", "publish_in", "publish_out"))
 }
 
 // ConnectionStatistics implements broker.Surveyor.
