@@ -24,6 +24,9 @@ func TestRemediesForApplications(t *testing.T) {
 	onEachVersion(t, "applications", arguments, func(l *loop) {
 		l.withOperator(nil)
 		l.round(slices.Concat(clientFaults, queueFaults)...)
+		l.target.WALBytes = 512 << 20
+		l.setWatermark(1 << 30)
+		l.round(smallNodeFaults...)
 		l.round(mirroredQueues)
 	})
 }
@@ -34,16 +37,23 @@ func TestRemediesForChurn(t *testing.T) {
 
 func TestCausesRankAboveAlarms(t *testing.T) {
 	onEachVersion(t, "alarms", nil, func(l *loop) {
-		l.symptoms = func() ([]string, func()) {
-			l.setWatermark(32 << 20)
-			l.eval(`rabbit_disk_monitor:set_disk_free_limit(2 * rabbit_disk_monitor:get_disk_free()).`)
-			return []string{"memory-headroom", "disk-headroom"}, func() {
-				l.setWatermark(2 << 30)
-				l.eval(`rabbit_disk_monitor:set_disk_free_limit(50000000).`)
-			}
-		}
+		l.symptoms = l.alarms()
 		l.round(alarmFaults...)
+		l.symptoms = l.alarms("stuck-consumers")
+		l.round(fewLargeMessages, endlessStream)
 	})
+}
+
+// alarms raises the memory alarm and the disk alarm. The faults must rank above those, and above the other rules.
+func (l *loop) alarms(others ...string) func() ([]string, func()) {
+	return func() ([]string, func()) {
+		l.setWatermark(32 << 20)
+		l.eval(`rabbit_disk_monitor:set_disk_free_limit(2 * rabbit_disk_monitor:get_disk_free()).`)
+		return append(others, "memory-headroom", "disk-headroom"), func() {
+			l.setWatermark(2 << 30)
+			l.eval(`rabbit_disk_monitor:set_disk_free_limit(50000000).`)
+		}
+	}
 }
 
 func withLimits(definition map[string]any) map[string]any {
@@ -175,17 +185,11 @@ var queueFaults = []fault{
 		return a.rejectsAfter("mail")
 	}},
 	{rule: "unbounded-backlog", provoke: func(a *application) cure {
-		a.queue("mail", amqp.Table{"x-dead-letter-exchange": "dlx"})
-		a.backlog("mail", 1000)
-		a.handle(a.lasting, "mail", 10, func(d amqp.Delivery) { time.Sleep(200 * time.Millisecond); a.acknowledge(d) })
-		a.send(a.lasting, "", "mail", 24)
+		a.growingBacklog(smallBody)
 		return a.loop.apply
 	}},
 	{rule: "large-messages", provoke: func(a *application) cure {
-		a.setUp(func(channel *amqp.Channel) {
-			a.must(channel.Confirm(false))
-			a.post(channel, "", "jobs", 2<<20)()
-		})
+		a.backlogOfSize("jobs", 1, 2<<20)
 		return func(r advise.Remedy) { a.restarted(r); a.corrected(r) }
 	}},
 	{rule: "wide-fanout", provoke: func(a *application) cure {
@@ -220,11 +224,60 @@ var queueFaults = []fault{
 	}},
 }
 
-// mirroredQueues has a round of its own, because its remedy closes the connections of all applications with the same user.
+// smallNodeFaults run on a node whose watermark is too low for the default write-ahead log. A quorum queue would be a new finding there.
+var smallNodeFaults = []fault{
+	{rule: "no-dead-letters", provoke: func(a *application) cure {
+		a.queue("mail", nil)
+		return a.rejectsAfter("mail")
+	}},
+	{rule: "unbounded-backlog", provoke: func(a *application) cure { // a million of these messages would fill the disk
+		const size, room = 32 << 10, 4 << 30
+		a.eval(fmt.Sprintf(`rabbit_disk_monitor:set_disk_free_limit(rabbit_disk_monitor:get_disk_free() - %d).`, room))
+		a.growingBacklog(size)
+		return func(r advise.Remedy) {
+			a.loop.apply(r)
+			limit := a.number(fmt.Sprintf(`{ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<%q>>, queue, <<"mail">>)),
+				rabbit_policy:get(<<"max-length-bytes">>, Q).`, a.vhost))
+			if limit <= 1000*size || limit >= room {
+				a.Errorf("the limit of %d bytes is not between the backlog and the disk alarm", limit)
+			}
+		}
+	}},
+}
+
+// growingBacklog fills the queue mail, which has no limit, faster than its consumer empties it.
+func (a *application) growingBacklog(size int) {
+	a.queue("mail", amqp.Table{"x-dead-letter-exchange": "dlx"})
+	a.backlogOfSize("mail", 1000, size)
+	a.handle(a.lasting, "mail", 10, func(d amqp.Delivery) { time.Sleep(200 * time.Millisecond); a.acknowledge(d) })
+	a.send(a.lasting, "", "mail", 24)
+}
+
+// mirroredQueues has a round of its own, because its remedy closes the connections of all applications with the same user. It runs on
+// a small node, so the remedy first sets the size of the write-ahead log.
 var mirroredQueues = fault{rule: "mirrored-queues", only: "3.", provoke: func(a *application) cure {
+	a.eval(`rabbit_disk_monitor:set_disk_free_limit(50000000).`)
 	a.policy("ha", "^jobs", 1, withLimits(map[string]any{"ha-mode": "exactly", "ha-params": 2}))
 	a.backlog("jobs", 500)
-	return a.loop.apply
+	return func(r advise.Remedy) {
+		a.loop.withPrintedWAL(r)
+		a.loop.apply(r)
+	}
+}}
+
+var endlessStream = fault{rule: "stream-retention", provoke: func(a *application) cure {
+	a.queue(streamName, amqp.Table{"x-queue-type": "stream"})
+	a.backlog(streamName, 2000)
+	return func(advise.Remedy) { a.policy("retention", streamName, 0, map[string]any{"max-age": "7D"}) }
+}}
+
+// fewLargeMessages explain an alarm better than the many small ones that a stuck consumer holds up.
+var fewLargeMessages = fault{rule: "no-consumers", provoke: func(a *application) cure {
+	a.backlogOfSize("jobs", 30, 4<<20)
+	a.queue("jobs.small", nil)
+	a.backlog("jobs.small", 2000)
+	a.handle(a.faulty, "jobs.small", 250, func(amqp.Delivery) {})
+	return func(r advise.Remedy) { a.restarted(r); a.work(a.lasting, "jobs.small") }
 }}
 
 var alarmFaults = []fault{
@@ -242,11 +295,7 @@ var alarmFaults = []fault{
 		a.backlog("jobs", 20000)
 		return a.restarted
 	}},
-	{rule: "stream-retention", provoke: func(a *application) cure {
-		a.queue(streamName, amqp.Table{"x-queue-type": "stream"})
-		a.backlog(streamName, 2000)
-		return func(advise.Remedy) { a.policy("retention", streamName, 0, map[string]any{"max-age": "7D"}) }
-	}},
+	endlessStream,
 	{rule: "slow-consumers", provoke: func(a *application) cure {
 		a.backlog("jobs", 12000)
 		a.handle(a.lasting, "jobs", 10, func(d amqp.Delivery) { time.Sleep(200 * time.Millisecond); a.acknowledge(d) })

@@ -47,7 +47,9 @@ func (l *loop) restart(erlArgs string) {
 	l.stopGracefully()
 	l.must(l.broker.RestartWith(erlArgs))
 	l.setWatermark(2 << 30)
-	l.setCPUs(l.target.CPUs)
+	if l.target.CPUs > 0 {
+		l.setCPUs(l.target.CPUs)
+	}
 }
 
 // stopGracefully precedes a restart, which kills the process. RabbitMQ loses a quorum queue that was declared just before a kill.
@@ -88,6 +90,15 @@ const erlFlags = `((?:\+\w+ [\w:]+ ?)+) in RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS`
 
 func (l *loop) withPrintedFlags(r advise.Remedy) { l.restart(l.printed(r.Text, erlFlags)) }
 
+// withPrintedWAL restarts a node whose watermark is 1 GiB with the size of the write-ahead log that a remedy names.
+func (l *loop) withPrintedWAL(r advise.Remedy) {
+	line := l.printed(r.Text, `[Ss]et (\S+ = \d+)`)
+	l.must(os.WriteFile(filepath.Join(l.broker.Dir, "etc", "conf.d", "20-advice.conf"), []byte(line+"\n"), 0o644))
+	l.restart(l.erlArgs)
+	l.setWatermark(1 << 30)
+	l.target.WALBytes = l.number(`maps:get(wal_max_size_bytes, ra_system:fetch(quorum_queues)).`)
+}
+
 func (l *loop) withPatchedCPUs(r advise.Remedy) {
 	l.setCPUs(l.patched(r, "cpu").AsApproximateFloat64())
 }
@@ -112,15 +123,7 @@ var nodeRounds = [][]fault{
 		return l.withPrintedFlags
 	})},
 	{
-		ofNode("wal-size", func(l *loop) cure {
-			return func(r advise.Remedy) {
-				line := l.printed(r.Text, `Set (\S+ = \d+)`)
-				l.must(os.WriteFile(filepath.Join(l.broker.Dir, "etc", "conf.d", "20-advice.conf"), []byte(line+"\n"), 0o644))
-				l.restart(l.erlArgs)
-				l.setWatermark(1 << 30)
-				l.target.WALBytes = l.number(`maps:get(wal_max_size_bytes, ra_system:fetch(quorum_queues)).`)
-			}
-		}),
+		ofNode("wal-size", func(l *loop) cure { return l.withPrintedWAL }),
 		{rule: "open-files", provoke: func(a *application) cure {
 			a.queue("jobs.quorum", amqp.Table{"x-queue-type": "quorum"})
 			a.backlog("jobs.quorum", 200)

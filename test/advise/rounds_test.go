@@ -57,12 +57,16 @@ func onEachVersion(t *testing.T, name string, arguments []string, rounds func(*l
 	for _, version := range advisetest.Versions {
 		t.Run(version, func(t *testing.T) {
 			t.Parallel()
-			l := &loop{stage: newStage(t, version, name, arguments...), namespace: name, beforeSample: func() {}}
-			l.target.Secret, l.nodes = "rabbitmq", cluster{l.broker}
-			l.setWatermark(2 << 30)
-			rounds(l)
+			rounds(newLoop(t, version, name, arguments...))
 		})
 	}
+}
+
+func newLoop(t *testing.T, version, name string, arguments ...string) *loop {
+	l := &loop{stage: newStage(t, version, name, arguments...), namespace: name, beforeSample: func() {}}
+	l.target.Secret, l.nodes = "rabbitmq", cluster{l.broker}
+	l.setWatermark(2 << 30)
+	return l
 }
 
 func (l *loop) setWatermark(bytes int64) {
@@ -295,31 +299,31 @@ func (a *application) queue(name string, arguments amqp.Table) {
 	a.setUp(func(setup *amqp.Channel) { a.declare(setup, name, arguments) })
 }
 
-// post publishes a persistent message on a channel in confirm mode. The returned function waits for the confirm, and notes it.
-func (a *application) post(channel *amqp.Channel, exchange, key string, size int) (wait func()) {
-	a.mu.Lock()
-	a.published++
-	id := fmt.Sprint(a.published)
-	a.mu.Unlock()
-	confirmation, err := channel.PublishWithDeferredConfirm(exchange, key, false, false,
-		amqp.Publishing{MessageId: id, DeliveryMode: amqp.Persistent, Body: make([]byte, size)})
-	return func() {
-		if err == nil && confirmation.Wait() {
-			a.mu.Lock()
-			defer a.mu.Unlock()
-			a.confirmed[id] = true
-		}
-	}
+// smallBody is the size of most messages.
+const smallBody = 16
+
+func (a *application) batch(channel *amqp.Channel, exchange, key string, n int) {
+	a.batchOf(channel, exchange, key, n, amqp.Publishing{Body: make([]byte, smallBody)})
 }
 
-// batch publishes n messages, and then waits for their confirms.
-func (a *application) batch(channel *amqp.Channel, exchange, key string, n int) {
-	waits := make([]func(), n)
-	for i := range waits {
-		waits[i] = a.post(channel, exchange, key, 16)
+// batchOf publishes n persistent copies of a message on a channel in confirm mode, and then waits for their confirms and notes them.
+func (a *application) batchOf(channel *amqp.Channel, exchange, key string, n int, message amqp.Publishing) {
+	pending := map[string]*amqp.DeferredConfirmation{}
+	for range n {
+		a.mu.Lock()
+		a.published++
+		message.MessageId, message.DeliveryMode = fmt.Sprint(a.published), amqp.Persistent
+		a.mu.Unlock()
+		if confirmation, err := channel.PublishWithDeferredConfirm(exchange, key, false, false, message); err == nil {
+			pending[message.MessageId] = confirmation
+		}
 	}
-	for _, wait := range waits {
-		wait()
+	for id, confirmation := range pending {
+		if confirmation.Wait() {
+			a.mu.Lock()
+			a.confirmed[id] = true
+			a.mu.Unlock()
+		}
 	}
 }
 
@@ -335,11 +339,13 @@ func (a *application) send(ctx context.Context, exchange, key string, perSecond 
 	every(ctx, 500*time.Millisecond, func() { a.batch(channel, exchange, key, perSecond/2) })
 }
 
-func (a *application) backlog(queue string, n int) {
+func (a *application) backlog(queue string, n int) { a.backlogOfSize(queue, n, smallBody) }
+
+func (a *application) backlogOfSize(queue string, n, size int) {
 	a.setUp(func(channel *amqp.Channel) {
 		a.must(channel.Confirm(false))
 		for ; n > 0; n -= 1000 {
-			a.batch(channel, "", queue, min(n, 1000))
+			a.batchOf(channel, "", queue, min(n, 1000), amqp.Publishing{Body: make([]byte, size)})
 		}
 	})
 }
@@ -393,7 +399,7 @@ func (a *application) finish() {
 
 func TestEveryRuleHasAFault(t *testing.T) {
 	all := slices.Concat(clientFaults, queueFaults, alarmFaults, churnFaults, slices.Concat(nodeRounds...), slices.Concat(clusterRounds...),
-		[]fault{mirroredQueues, mixedClasses})
+		[]fault{mirroredQueues, mixedClasses, delayedMessages})
 	for _, rule := range advise.RuleNames() {
 		if !slices.ContainsFunc(all, func(f fault) bool { return f.rule == rule }) {
 			t.Errorf("no fault provokes %s", rule)
