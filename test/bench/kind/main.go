@@ -1,6 +1,6 @@
 // Command kind measures with the Kind Benchmark on a real Kubernetes: the matrix of built-in scenarios on both version lines,
-// and what schedulers, mirrors and prefetch are worth, before and after changes that are made by Warren's own Kinds. It also
-// compares Warren's configuration with RabbitMQ's defaults.
+// and what schedulers, mirrors and prefetch are worth, in alternating runs. It also compares
+// Warren's configuration with RabbitMQ's defaults.
 package main
 
 import (

@@ -17,7 +17,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
@@ -95,11 +94,6 @@ func unready(object client.Object, conditions []metav1.Condition) string {
 		return c.Reason + ": " + c.Message
 	}
 	return ""
-}
-
-// patch merges JSON into the spec of an object.
-func (j *job) patch(ctx context.Context, object client.Object, spec string) error {
-	return j.k.Client.Patch(ctx, object, client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"spec":%s}`, spec)))
 }
 
 // benchmark of scenarios on a cluster. It needs no permission: nobody else is there.
