@@ -99,6 +99,8 @@ func testSurveyOfTraffic(t *testing.T, s *subject, at *brokers.Broker) {
 		missing = slices.DeleteFunc(missing, func(field string) bool { // the queue has no replicas; test/advise covers these fields
 			return field == "QueueStatistics.Members" || strings.HasSuffix(field, "Mirrors")
 		})
+		// Only the delayed-message plugin reports this field; TestRemedyForDelayedMessages covers it.
+		missing = slices.DeleteFunc(missing, func(field string) bool { return field == "ExchangeStatistics.Delayed" })
 		if s.version.Major >= 4 { // 4.3 denies global QoS by default, and omits its field
 			missing = slices.DeleteFunc(missing, func(field string) bool { return field == "Channel.GlobalPrefetch" })
 		}
