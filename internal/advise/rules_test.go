@@ -187,6 +187,7 @@ func ruleCases(t *testing.T) []ruleCase {
 		return func(q *advise.Queue) { q.Messages, q.Ready = known(n), known(n) }
 	}
 	large := func(q *advise.Queue) { q.Messages, q.Bytes = known(500), known(7e9) }
+	delays := drops("later", "x-delayed-message", 8000, 0)
 	stream := func(argument string) func(*advise.Queue) {
 		return func(q *advise.Queue) {
 			q.Type, q.Messages, q.Arguments = broker.Stream, known(5000), broker.Table{argument: "7D"}
@@ -242,7 +243,12 @@ func ruleCases(t *testing.T) []ruleCase {
 		{"delayed-messages", "many", v3, "healthy", delayed(50_000), "notice"},
 		{"delayed-messages", "many during a memory alarm", v3, "healthy",
 			both(delayed(50_000), eachNode(func(n *advise.Node) { n.MemoryUsed = n.MemoryLimit })), "critical"},
-		{"unroutable", "an exchange that delays", v3, "healthy", drops("later", "x-delayed-message", 8000, 0), "notice"},
+		{"unroutable", "an exchange that delays", v3, "healthy", both(delays, func(o *advise.Observation, _ *advise.Target) {
+			o.Bindings = append(o.Bindings, broker.Binding{VHost: "other", Source: "later", Destination: "jobs"})
+		}), "notice"},
+		{"unroutable", "an exchange that delays, without a binding", v3, "healthy", delays, "critical"},
+		{"unroutable", "an exchange that delays, with unknown bindings", v3, "healthy",
+			both(delays, func(o *advise.Observation, _ *advise.Target) { delete(o.Inputs, advise.Bindings) }), "notice"},
 		{"stream-retention", "by age", v4, "healthy", inBoth("parked", stream("x-max-age")), "passed"},
 		{"deprecated-features", "Celery's transient queues", v4, "healthy", runs(t, "4.2.5", "transient_nonexcl_queues"), "notice"},
 		{"queue-churn", "a queue for each call", v4, "healthy", func(o *advise.Observation, _ *advise.Target) {

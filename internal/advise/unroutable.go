@@ -3,11 +3,16 @@ package advise
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
+
+	"github.com/warren-mq/warren/internal/broker"
 )
 
 // maxCounterLag is how many seconds the two counters of an exchange can be apart: RabbitMQ collects them separately.
 const maxCounterLag = 10
+
+const delayedExchange = "x-delayed-message"
 
 // hasOptionalSubscribers reports whether frameworks and plugins publish to an exchange whether or not a client subscribes: Celery's
 // events and control commands, MQTT's and STOMP's topics, and the broker's own events.
@@ -36,6 +41,12 @@ func (c *check) mayReply(vhost string, unrouted float64) bool {
 	return !c.Inputs[Channels].Read || 2*replies >= unrouted
 }
 
+// lacksBindings reports whether an exchange is known to have no binding.
+func (c *check) lacksBindings(e Exchange) bool {
+	return c.Inputs[Bindings].Read &&
+		!slices.ContainsFunc(c.Bindings, func(b broker.Binding) bool { return b.VHost == e.VHost && b.Source == e.Name })
+}
+
 // shortfall is what the counters of the exchanges show about unroutable messages. The broker does not count those by exchange, so an
 // exchange that also routes messages to several queues can hide them.
 type shortfall struct {
@@ -59,7 +70,9 @@ func (c *check) shortfall() shortfall {
 		switch {
 		case hasOptionalSubscribers(e.Name):
 			s.harmless, detail = s.harmless+in, detail+", which is usual for this exchange"
-		case e.Type == "x-delayed-message":
+		case e.Type == delayedExchange && out == 0 && c.lacksBindings(e):
+			s.other, level, detail = s.other+in, Critical, "has no binding, so it drops each delayed message when it is due"
+		case e.Type == delayedExchange:
 			s.harmless, detail = s.harmless+max(in-out, 0), "delays messages, which the broker counts as unroutable"
 		case e.Name == "" && in > out && c.mayReply(e.VHost, in-out):
 			detail = "probably carried direct replies, which look like unroutable messages"
