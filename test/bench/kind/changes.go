@@ -99,6 +99,9 @@ func (j *job) mirrors(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if !strings.Contains(seen, "4") || !strings.Contains(seen, "1") {
+		return fmt.Errorf("the queues under load had %s mirrors, instead of 4 and 1", seen)
+	}
 	before, after := results[0], results[1]
 	j.rows = append(j.rows,
 		ratio("ha-mode: all -> HATwo on 5 nodes, throughput", after, before, throughputs, 1.7, "mirrors seen of a queue under load: "+seen),
@@ -106,10 +109,10 @@ func (j *job) mirrors(ctx context.Context) error {
 	return nil
 }
 
-// policy creates a QueuePolicy for one queue of the cluster mirrors, and waits until it is ready.
-func (j *job) policy(ctx context.Context, queue string, spec v1alpha1.QueuePolicySpec) error {
-	spec.ClusterRef, spec.Pattern = &v1alpha1.PolicyClusterReference{Name: "mirrors"}, "^"+queue+"$"
-	p := &v1alpha1.QueuePolicy{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: queue}, Spec: spec}
+// policy creates a QueuePolicy for the queues with a name prefix in the cluster mirrors, and waits until it is ready.
+func (j *job) policy(ctx context.Context, prefix string, spec v1alpha1.QueuePolicySpec) error {
+	spec.ClusterRef, spec.Pattern = &v1alpha1.PolicyClusterReference{Name: "mirrors"}, "^"+prefix
+	p := &v1alpha1.QueuePolicy{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: prefix}, Spec: spec}
 	if err := j.k.Client.Create(ctx, p); err != nil {
 		return err
 	}
