@@ -30,7 +30,7 @@ func schedulers(c *check) {
 	c.report(Finding{
 		Severity: Warning, Title: "More Erlang schedulers than the CPUs can run", Subjects: subjects,
 		Evidence: fmt.Sprintf("More than %d schedulers per CPU are online on %s.", maxSchedulersPerCPU, count(len(subjects), "node")),
-		Effect:   "Matching the schedulers to the CPUs gave up to 1.5 times the throughput in benchmarks.",
+		Effect:   "Matching the schedulers to the CPUs gave about 1.3 times the throughput in benchmarks.",
 		Remedy: c.rollingPatch(`{"erlang":{"bindType":"Unbound","schedulers":{"mode":"FromCPULimit","count":null,"min":null,"max":null}}}`,
 			fmt.Sprintf("Run one unbound scheduler per CPU: +S %.0f:%.0f +stbt u in RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS. "+
 				"Without +stbt u, all nodes on a host bind their schedulers to its first CPUs.", whole, whole)),
