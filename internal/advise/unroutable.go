@@ -41,9 +41,9 @@ func (c *check) mayReply(vhost string, unrouted float64) bool {
 	return !c.Inputs[Channels].Read || 2*replies >= unrouted
 }
 
-// lacksBindings reports whether an exchange is known to have no binding.
-func (c *check) lacksBindings(e Exchange) bool {
-	return c.Inputs[Bindings].Read &&
+// dropsDelayed reports whether an exchange of the delayed-message plugin routed no message, and is known to have no binding.
+func (c *check) dropsDelayed(e Exchange, routed float64) bool {
+	return e.Type == delayedExchange && routed == 0 && c.Inputs[Bindings].Read &&
 		!slices.ContainsFunc(c.Bindings, func(b broker.Binding) bool { return b.VHost == e.VHost && b.Source == e.Name })
 }
 
@@ -70,7 +70,7 @@ func (c *check) shortfall() shortfall {
 		switch {
 		case hasOptionalSubscribers(e.Name):
 			s.harmless, detail = s.harmless+in, detail+", which is usual for this exchange"
-		case e.Type == delayedExchange && out == 0 && c.lacksBindings(e):
+		case c.dropsDelayed(e, out):
 			s.other, level, detail = s.other+in, Critical, "has no binding, so it drops each delayed message when it is due"
 		case e.Type == delayedExchange:
 			s.harmless, detail = s.harmless+max(in-out, 0), "delays messages, which the broker counts as unroutable"
