@@ -247,6 +247,8 @@ func ruleCases(t *testing.T) []ruleCase {
 			o.Bindings = append(o.Bindings, broker.Binding{VHost: "other", Source: "later", Destination: "jobs"})
 		}), "notice"},
 		{"unroutable", "an exchange that delays, without a binding", v3, "healthy", delays, "critical"},
+		{"unroutable", "an exchange that delays mandatory messages, without a binding", v3, "healthy",
+			both(delays, func(o *advise.Observation, _ *advise.Target) { o.After.Totals.Stats.Returned = known(8000) }), "critical"},
 		{"unroutable", "an exchange that delays, with unknown bindings", v3, "healthy",
 			both(delays, func(o *advise.Observation, _ *advise.Target) { delete(o.Inputs, advise.Bindings) }), "notice"},
 		{"stream-retention", "by age", v4, "healthy", inBoth("parked", stream("x-max-age")), "passed"},
