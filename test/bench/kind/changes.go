@@ -17,6 +17,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/bench"
 	"github.com/warren-mq/warren/internal/bench/plan"
+	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/test/bench/figures"
 	"github.com/warren-mq/warren/test/cluster"
 )
@@ -99,12 +100,12 @@ func (j *job) mirrors(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if !strings.Contains(seen, "4") || !strings.Contains(seen, "1") {
-		return fmt.Errorf("the queues under load had %s mirrors, instead of 4 and 1", seen)
+	if seen["all"] != 4 || seen["exactly"] != 1 {
+		return fmt.Errorf("the queues under load had up to %d and %d mirrors, instead of 4 and 1", seen["all"], seen["exactly"])
 	}
 	before, after := results[0], results[1]
 	j.rows = append(j.rows,
-		ratio("ha-mode: all -> HATwo on 5 nodes, throughput", after, before, throughputs, 1.7, "mirrors seen of a queue under load: "+seen),
+		ratio("ha-mode: all -> HATwo on 5 nodes, throughput", after, before, throughputs, 1.7, "the queues under load had 4 mirrors and 1"),
 		ratio("ha-mode: all -> HATwo on 5 nodes, P99 was so many times as long", before, after, p99s, 0, ""))
 	return nil
 }
@@ -122,36 +123,33 @@ func (j *job) policy(ctx context.Context, prefix string, spec v1alpha1.QueuePoli
 	})
 }
 
-// watchMirrors looks at the queues under load until it is told to stop, and says how many mirrors they had, in order.
-func watchMirrors(ctx context.Context, r *cluster.Rabbit) (stop func() string) {
+// watchMirrors looks at the queues under load until it is told to stop, and returns the most mirrors that one had, by ha-mode.
+func watchMirrors(ctx context.Context, r *cluster.Rabbit) (stop func() map[string]int) {
 	ctx, cancel := context.WithCancel(ctx)
-	var seen []string
+	seen := map[string]int{}
 	var running sync.WaitGroup
 	running.Go(func() {
 		_ = cluster.WaitEvery(ctx, 2*time.Second, time.Hour, func(ctx context.Context) (string, error) {
 			var queues []struct {
-				Name, VHost string
-				Mirrors     []string `json:"slave_nodes"`
+				VHost   string
+				Mirrors []string     `json:"slave_nodes"`
+				Policy  broker.Table `json:"effective_policy_definition"`
 			}
-			if err := r.Call(ctx, http.MethodGet, "queues?columns=name,vhost,slave_nodes", nil, &queues); err != nil {
+			if err := r.Call(ctx, http.MethodGet, "queues?columns=vhost,slave_nodes,effective_policy_definition", nil, &queues); err != nil {
 				return "", err
 			}
 			for _, q := range queues {
-				if !strings.HasPrefix(q.VHost, plan.TenantTag) {
-					continue
+				if mode, ok := q.Policy["ha-mode"].(string); ok && strings.HasPrefix(q.VHost, plan.TenantTag) {
+					seen[mode] = max(seen[mode], len(q.Mirrors))
 				}
-				if n := fmt.Sprint(len(q.Mirrors)); len(seen) == 0 || seen[len(seen)-1] != n {
-					seen = append(seen, n)
-				}
-				break
 			}
 			return "until it is told to stop", nil
 		})
 	})
-	return func() string {
+	return func() map[string]int {
 		cancel()
 		running.Wait()
-		return strings.Join(seen, ", ")
+		return seen
 	}
 }
 
@@ -200,7 +198,7 @@ func (j *job) prefetch(ctx context.Context) error {
 	one, some, most := results[0], results[1], results[2]
 	j.rows = append(j.rows,
 		ratio("prefetch 1 -> 200, classic, acknowledged singly", some, one, throughputs, 0, ""),
-		ratio("prefetch 200 -> 1000, classic, acknowledged singly", most, some, throughputs, 0, "more than enough brings little"))
+		ratio("prefetch 200 -> 1000, classic, acknowledged singly", most, some, throughputs, 0, ""))
 	return nil
 }
 
