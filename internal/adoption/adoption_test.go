@@ -165,6 +165,24 @@ func TestTheStepsAndTheirOrder(t *testing.T) {
 	}
 }
 
+func TestAnApprovalAndTheAlarmThresholds(t *testing.T) {
+	for name, c := range map[string]struct {
+		atApproval *int64
+		want       Phase
+	}{
+		"reported after the approval": {nil, TakingOver},
+		"changed after the approval":  {new(int64(1e9)), Unapproved},
+	} {
+		f := running(stored(t))
+		f.Inspection.Nodes[0].DiskFreeLimit = c.atApproval
+		f.approve()
+		f.Inspection.Nodes[0].DiskFreeLimit = new(int64(2e9))
+		if got := f.next().Phase; got != c.want {
+			t.Errorf("%s: the phase is %s, want %s", name, got, c.want)
+		}
+	}
+}
+
 // afterEachWrite runs a test on an adoption that has made one write, then on one that has made two, and so on.
 func afterEachWrite(t *testing.T, edit func(*Facts), test func(*testing.T, *Facts)) {
 	c := stored(t)

@@ -88,7 +88,7 @@ func (f Facts) beforeRestart() Decision {
 	switch plan := f.plan(d.Report); {
 	case len(d.Report.Blockers) > 0:
 		d.Phase = Blocked
-	case !begun && c.Annotations[v1alpha1.AnnotationApproveUpdate] != plan:
+	case !begun && !f.approved(plan):
 		d.Phase, d.Plan = Unapproved, plan
 	case c.Spec.Paused:
 		d.Step.Why = "on hold: spec.paused is true"

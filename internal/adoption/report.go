@@ -100,6 +100,17 @@ func (f Facts) plan(report *v1alpha1.AdoptionStatus) string {
 	return hex.EncodeToString(sum[:6])
 }
 
+// approved tells whether the user has approved the plan, or the same plan without the current alarm thresholds. A node reports those
+// only some seconds after its start, and the earlier report already had their new values.
+func (f Facts) approved(plan string) bool {
+	f.Inspection.Nodes = slices.Clone(f.Inspection.Nodes)
+	for i := range f.Inspection.Nodes {
+		f.Inspection.Nodes[i].MemoryLimit, f.Inspection.Nodes[i].DiskFreeLimit = nil, nil
+	}
+	approval := f.Cluster.Annotations[v1alpha1.AnnotationApproveUpdate]
+	return approval == plan || approval == f.plan(f.report())
+}
+
 func (f Facts) found() (out lines) {
 	out.add("RabbitMQ %s on %d nodes in StatefulSet %s, image %s", f.Inspection.Overview.RabbitMQVersion, len(f.Inspection.Nodes), f.Set.Name,
 		rabbit(f.Set).Image)
