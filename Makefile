@@ -165,7 +165,7 @@ test: ## Run the gate: verify, unit and API-server tests, the broker contract, o
 	@hack/verify/suites verify test-unit test-api,test-smoke+test-contract
 
 .PHONY: test-all
-test-all: ## Run the gate's checks and all other tests but the long ones; continues after a failure (about 90 minutes)
+test-all: ## Run the gate's checks and all other tests but the long ones; continues after a failure (about two hours)
 	@hack/verify/suites --keep-going verify test-unit test-browser test-api+test-broker e2e test-upgrade
 
 UPGRADES := $(addprefix test-upgrade@,$(RELEASES))
