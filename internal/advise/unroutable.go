@@ -57,9 +57,9 @@ type shortfall struct {
 	// other is the number of the other messages that subjects did not route, and severity that of dropping them.
 	other    float64
 	severity Severity
-	// dropsDelayed is whether a subject drops delayed messages. The broker returns every delayed message that is mandatory, so a
-	// publisher cannot tell from a return that the message is lost.
-	dropsDelayed bool
+	// undeliverable is how many of the other messages are delayed, and will be dropped when they are due. The broker returns every delayed
+	// message that is mandatory, so a publisher cannot tell from a return that the message is lost.
+	undeliverable float64
 }
 
 func (c *check) shortfall() shortfall {
@@ -74,7 +74,7 @@ func (c *check) shortfall() shortfall {
 		case hasOptionalSubscribers(e.Name):
 			s.harmless, detail = s.harmless+in, detail+", which is usual for this exchange"
 		case c.dropsDelayed(e, out):
-			s.dropsDelayed = s.dropsDelayed || in > 0
+			s.undeliverable += in
 			s.other, level, detail = s.other+in, Critical, "has no binding, so it drops each delayed message when it is due"
 		case e.Type == delayedExchange:
 			s.harmless, detail = s.harmless+max(in-out, 0), "delays messages, which the broker counts as unroutable"
@@ -107,7 +107,7 @@ func unroutable(c *check) {
 	}
 	// The counters of the cluster and of the exchanges cover slightly different times, so they are compared with a factor of 2.
 	s := c.shortfall()
-	if (dropped == 0 || 2*returned >= s.other) && !s.dropsDelayed {
+	if (dropped == 0 || 2*returned >= s.other) && s.undeliverable == 0 {
 		s.other, s.severity = 0, Notice
 	}
 	if exchanges := c.Inputs[Exchanges]; dropped > 2*(s.harmless+s.other) && exchanges.Read && exchanges.Gap == "" {
