@@ -45,6 +45,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker/management"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/egress"
+	"github.com/warren-mq/warren/internal/lease"
 	"github.com/warren-mq/warren/internal/notify"
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/reconciler"
@@ -179,7 +180,8 @@ func runManager(ctx context.Context, f managerFlags) error {
 	if err != nil {
 		return fmt.Errorf("--allowed-hosts: %w", err)
 	}
-	manager, err := newManager(f)
+	fence := f.fence()
+	manager, err := newManager(f, fence)
 	if err != nil {
 		return err
 	}
@@ -190,6 +192,7 @@ func runManager(ctx context.Context, f managerFlags) error {
 		CallTimeout:  f.brokerTimeout,
 		DialExternal: allowed.DialContext,
 		OnRequest:    func(method, _ string) { brokerRequests.WithLabelValues(method).Inc() },
+		BeforeWrite:  fence.Wait,
 	})
 	logs, err := observe.LogsFrom(manager.GetConfig())
 	if err != nil {
@@ -215,7 +218,9 @@ func runManager(ctx context.Context, f managerFlags) error {
 		Build:         build,
 		Manager:       own,
 	}
-	if err := f.addControllers(ctx, manager, options, notify.NewLimited(allowed)); err != nil {
+	webhook := notify.NewLimited(allowed)
+	webhook.Client.Transport = fence.Transport(webhook.Client.Transport)
+	if err := f.addControllers(ctx, manager, options, webhook); err != nil {
 		return err
 	}
 	return manager.Start(ctx)
@@ -273,7 +278,7 @@ func (f managerFlags) ownPod() (desired.Manager, error) {
 	return out, nil
 }
 
-func newManager(f managerFlags) (ctrl.Manager, error) {
+func newManager(f managerFlags, fence *lease.Fence) (ctrl.Manager, error) {
 	config, err := ctrl.GetConfig()
 	if err != nil {
 		return nil, err
@@ -292,19 +297,12 @@ func newManager(f managerFlags) (ctrl.Manager, error) {
 	}
 	caches := controllers.CacheOptions(f.namespaces)
 	caches.HTTPClient = &http.Client{Transport: undecodable.Transport{Next: transport, Scheme: scheme, Report: skipped.Report}}
-	manager, err := ctrl.NewManager(config, ctrl.Options{
-		Scheme:                        scheme,
-		Cache:                         caches,
-		Metrics:                       f.metricsOptions(),
-		PprofBindAddress:              f.profilesAddress(),
-		HealthProbeBindAddress:        f.probeAddress,
-		LeaderElection:                f.leaderElection,
-		LeaderElectionID:              "warren.rabbitmq.warren.dev",
-		LeaderElectionNamespace:       f.leaderNamespace,
-		LeaderElectionReleaseOnCancel: true,
-		LeaseDuration:                 &f.lease.duration,
-		RenewDeadline:                 &f.lease.renew,
-		RetryPeriod:                   &f.lease.retry,
+	manager, err := f.electedManager(config, fence, ctrl.Options{
+		Scheme:                 scheme,
+		Cache:                  caches,
+		Metrics:                f.metricsOptions(),
+		PprofBindAddress:       f.profilesAddress(),
+		HealthProbeBindAddress: f.probeAddress,
 	})
 	if err != nil {
 		return nil, err

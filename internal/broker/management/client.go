@@ -58,6 +58,8 @@ type call struct {
 	reads bool
 }
 
+func (c call) writes() bool { return c.method != http.MethodGet && !c.reads }
+
 // answer is the broker's own answer.
 type answer struct {
 	status int
@@ -133,7 +135,7 @@ func (c *client) send(ctx context.Context, what call, address *url.URL) (answer,
 	if err == nil && got.status == http.StatusUnauthorized && c.renew() {
 		got, err = c.sendAnyway(ctx, what, address)
 	}
-	if what.method != http.MethodGet && !what.reads {
+	if what.writes() {
 		result := cmp.Or(http.StatusText(got.status), "Failed")
 		writelog.Log(ctx, what.method, address.Host+address.EscapedPath(), result)
 	}
@@ -167,6 +169,11 @@ func (c *client) renew() bool {
 }
 
 func (c *client) sendOnce(ctx context.Context, what call, address *url.URL) (answer, error) {
+	if what.writes() && c.options.BeforeWrite != nil {
+		if err := c.options.BeforeWrite(ctx); err != nil {
+			return answer{}, &broker.Error{Kind: broker.Unavailable, Op: what.op, Reason: err.Error(), Err: err}
+		}
+	}
 	limit := c.options.CallTimeout
 	if what.long {
 		limit = c.options.ListTimeout

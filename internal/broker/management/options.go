@@ -33,6 +33,8 @@ type Options struct {
 	Renew func() (username, password string)
 	// OnRequest is told of every request before it is sent, with Target.Key ("" for Runtime). It must not block.
 	OnRequest func(method, key string)
+	// BeforeWrite may delay a request that changes the broker. If it returns an error, the request is not sent.
+	BeforeWrite func(ctx context.Context) error
 }
 
 const maxPageSize = 500
