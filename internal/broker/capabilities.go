@@ -62,6 +62,9 @@ type Capabilities struct {
 	// HidesBindings: while the node of an unmirrored durable queue is down, its bindings have no effect, and messages for it are
 	// confirmed and dropped (3.10, and early releases of 3.11).
 	HidesBindings bool
+	// MirrorsStallConfirms: a message for one queue can overtake an earlier one for several queues on its way to a mirror, which then
+	// confirms nothing more to that channel (up to 3.10.9, and 3.11.0 to 3.11.1).
+	MirrorsStallConfirms bool
 	// RepliesCountAsUnroutable: the counter of dropped messages includes each direct reply, although it is delivered (up to 4.1).
 	RepliesCountAsUnroutable bool
 	// WALSizeKey is the key of rabbitmq.conf for the size of the quorum queues' write-ahead log. RabbitMQ 4.3 accepts the earlier key, and
@@ -116,6 +119,7 @@ func CapabilitiesOf(v Version) (Capabilities, error) {
 		GlobalQoS:                !v.atLeast(4, 3, 0),
 		TransientQueues:          !v.atLeast(4, 3, 0),
 		HidesBindings:            !v.atLeast(3, 11, 28),
+		MirrorsStallConfirms:     !v.atLeast(3, 10, 10) || v.atLeast(3, 11, 0) && !v.atLeast(3, 11, 2),
 		RepliesCountAsUnroutable: !v.atLeast(4, 2, 0),
 		WALSizeKey:               KeyRaftWALSize,
 		MaxMessageSize:           128 << 20,

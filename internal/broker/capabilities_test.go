@@ -44,6 +44,14 @@ func TestCapabilitiesPerLine(t *testing.T) {
 	}
 }
 
+func TestVersionsWhoseMirrorsStallConfirms(t *testing.T) {
+	for version, want := range map[string]bool{"3.10.0": true, "3.10.9": true, "3.10.10": false, "3.10": false, "3.11.1": true, "3.11.2": false, "3.12.0": false} {
+		if got := capabilities(t, version).MirrorsStallConfirms; got != want {
+			t.Errorf("%s: got %t, want %t", version, got, want)
+		}
+	}
+}
+
 func TestUnsupportedVersionsAreRefusedByName(t *testing.T) {
 	for _, v := range []Version{{3, 9, 29}, {4, 4, 0}, {5, 0, 0}, {2, 8, 7}, {3, 14, 0}} {
 		if _, err := CapabilitiesOf(v); err == nil {

@@ -241,6 +241,10 @@ func specWarnings(p *v1alpha1.QueuePolicy, c broker.Capabilities, definition, ha
 	if _, mirrored := definition["ha-mode"]; mirrored && p.Spec.QuorumDecision == nil {
 		out = append(out, "RabbitMQ 4.0 removed mirrored queues: set quorumDecision to the date by which you will convert these to quorum queues")
 	}
+	if definition["ha-mode"] != nil && c.MirrorsStallConfirms {
+		out = append(out, fmt.Sprintf("mirrored queues of RabbitMQ %s can stop confirming to a publisher, and repeat its messages after a failover: "+
+			"upgrade to 3.10.10, or to 3.11.2 or later", c.Version))
+	}
 	if definition["consumer-timeout"] != nil && !c.ClassicConsumerTimeout && !quorumOnly(&p.Spec) {
 		out = append(out, fmt.Sprintf("the consumer timeout applies only to quorum queues in RabbitMQ %s", c.Version))
 	}
