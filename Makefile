@@ -297,7 +297,7 @@ split-long: ## Split clusters under Celery, Spring AMQP, Node.js, pika and MQTT 
 	@PURPOSE=split go test -v -tags e2e -timeout 90m -parallel 4 -count 1 ./test/e2e -long -run 'TestStockApplications|TestWholeApplications|TestAClassService|TestOneClusterBecomesFour' $(ARGS) 2>&1 | tee $(OUT)/split-long.log
 
 .PHONY: upgrade-long
-upgrade-long: ## Upgrade a cluster under traffic from 3.12 to 4.3, one release series at a time; needs micromamba or conda (about 20 minutes)
+upgrade-long: ## Upgrade a cluster under traffic from 3.12 to 4.3, one release series at a time; needs micromamba or conda (about 15 minutes)
 	@mkdir -p $(OUT)
 	@PURPOSE=upgrade go test -v -tags e2e -timeout 90m -count 1 ./test/e2e -long -run TestUpgradesFromLineToLine $(ARGS) 2>&1 | tee $(OUT)/upgrade-long.log
 
