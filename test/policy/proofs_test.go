@@ -11,16 +11,9 @@ import (
 func TestMirroredLine(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, oldVersion, 3)
-	t.Run("group", func(t *testing.T) {
-		t.Run("HATwo", func(t *testing.T) {
-			t.Parallel()
-			proveMirrors(t, c)
-		})
-		t.Run("dead letters", func(t *testing.T) {
-			t.Parallel()
-			proveDeadLetters(t, c, oldVersion)
-		})
-	})
+	// These run in turn, because the second kills a node that the first connects to.
+	t.Run("dead letters", func(t *testing.T) { proveDeadLetters(t, c, oldVersion) })
+	t.Run("HATwo", func(t *testing.T) { proveMirrors(t, c) })
 	if *long {
 		t.Run("without Warren", func(t *testing.T) { bereaveMirrors(t, c) })
 	}
