@@ -49,6 +49,7 @@ func TestAReplacedLeaderWritesNothing(t *testing.T) {
 	var lease coordinationv1.Lease
 	key := client.ObjectKey{Namespace: namespace, Name: leaseName}
 	must(t, l.Kube.Get(t.Context(), key, &lease))
+	// The pause is the fault: no replica may take a Lease before its duration has passed, and nothing signals that moment.
 	time.Sleep(time.Duration(*lease.Spec.LeaseDurationSeconds) * time.Second)
 	must(t, l.Kube.Get(t.Context(), key, &lease))
 	lease.Spec.HolderIdentity, lease.Spec.LeaseDurationSeconds = new("another replica"), new(int32(3600))

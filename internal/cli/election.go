@@ -18,7 +18,7 @@ func (f managerFlags) fence() *lease.Fence {
 	return &lease.Fence{Validity: f.lease.renew}
 }
 
-// electedManager creates a manager that takes part in leader election, if there is a fence, and whose writes to Kubernetes wait for it.
+// electedManager creates the manager. With a fence, the manager takes part in leader election, and its writes to Kubernetes wait for the fence.
 func (f managerFlags) electedManager(config *rest.Config, fence *lease.Fence, options ctrl.Options) (ctrl.Manager, error) {
 	if fence == nil {
 		return ctrl.NewManager(config, options)

@@ -83,7 +83,7 @@ func (f *Fence) Wait(ctx context.Context) error {
 	return nil
 }
 
-// Transport makes the writes that go through next Wait.
+// Transport wraps next, so that each write calls Wait before it is sent.
 func (f *Fence) Transport(next http.RoundTripper) http.RoundTripper { return transport{f, next} }
 
 type transport struct {

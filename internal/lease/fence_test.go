@@ -50,6 +50,7 @@ func allows(ctx context.Context, fence *lease.Fence) bool {
 	return fence.Wait(ctx) == nil
 }
 
+// TestWritesNeedARecentRenewal runs under synctest, so its sleeps advance a fake clock and take no real time.
 func TestWritesNeedARecentRenewal(t *testing.T) {
 	for name, c := range map[string]struct {
 		after func(context.Context, *lease.Fence, *lock)
