@@ -75,25 +75,52 @@ func TestBrokerIsSilent(t *testing.T) {
 						break
 					}
 				}
-				lost := s.events.get("disconnected publish")
-				s.events.await(t, "connected publish", lost+connections, patience) // those that a slow machine cost are back
-				if err := b.Pause(); err != nil {
-					t.Fatal(err)
-				}
-				t.Cleanup(func() { // also after a failure: others use the broker
-					if err := b.Resume(); err != nil {
-						t.Error(err)
-					}
-				})
-				s.events.await(t, "disconnected publish", lost+connections, patience)
-				connected := s.events.get("connected publish")
-				if err := b.Resume(); err != nil {
-					t.Fatal(err)
-				}
-				s.events.await(t, "connected publish", connected+1, patience)
+				s.outlastHeartbeat(b)
 			}
 		})
 	})
+}
+
+// The queue holds resent messages in order, although the broker also reads what the old connections sent. The consumers start
+// after the fault, so that no redelivery can explain a late message.
+func TestResentMessagesAreQueuedInOrder(t *testing.T) {
+	onBoth(t, [2]string{quorum, classic}, func(t *testing.T, b *brokers.Broker, kind string) {
+		s := newStage(t, b, kind, settings{})
+		l := s.publish(share(), s.everyWay()...)
+		s.events.await(t, "confirmed", 200, patience)
+		s.outlastHeartbeat(b)
+		s.consumeBoth()
+		l.finish()
+		s.finish()
+		if resent, redelivered := s.events.get("resent"), s.ledger.sums().redelivered; resent == 0 || redelivered > 0 {
+			t.Errorf("%d messages were resent and %d redelivered, want some and none", resent, redelivered)
+		}
+	})
+}
+
+// outlastHeartbeat freezes the broker until every connection is given up, and waits until a publisher has reconnected.
+// A connection that survived would add this silence to the next one.
+func (s *stage) outlastHeartbeat(b *brokers.Broker) {
+	t := s.t
+	t.Helper()
+	lost := s.events.get("disconnected publish")
+	s.events.await(t, "connected publish", lost+connections, patience) // those that a slow machine cost are back
+	consumers := s.events.get("connected consume")
+	if err := b.Pause(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { // also after a failure: others use the broker
+		if err := b.Resume(); err != nil {
+			t.Error(err)
+		}
+	})
+	s.events.await(t, "disconnected publish", lost+connections, patience)
+	s.events.await(t, "disconnected consume", consumers, patience)
+	connected := s.events.get("connected publish")
+	if err := b.Resume(); err != nil {
+		t.Fatal(err)
+	}
+	s.events.await(t, "connected publish", connected+1, patience)
 }
 
 // silent stops the broker for a while, and says for how long at most.

@@ -73,6 +73,7 @@ type track struct {
 	told  []time.Time // when it was said
 	said  []outcome
 	seen  []uint16
+	back  []bool // whether the broker redelivered a copy
 	top   map[string]int
 }
 
@@ -95,6 +96,7 @@ func (l *ledger) accept(publisher int) (seq int) {
 	defer l.mu.Unlock()
 	t := l.tracks[publisher]
 	t.said, t.seen, t.told = append(t.said, pending), append(t.seen, 0), append(t.told, time.Time{})
+	t.back = append(t.back, false)
 	l.open++
 	return len(t.said) - 1
 }
@@ -143,6 +145,7 @@ func (l *ledger) see(s sight) {
 	l.from[s.cluster]++
 	if s.redelivered {
 		l.again++
+		t.back[seq] = true
 	}
 	if t.seen[seq] > 1 {
 		l.dupes++
@@ -272,6 +275,7 @@ type sums struct {
 	accepted, consumed, missing, duplicates, redelivered int
 	said                                                 [outcomes]int
 	refusedAndConsumed                                   int // nacked, returned or refused, and consumed all the same
+	early                                                int // second copies that came before the redelivery of the first
 	faults                                               []string
 	failures                                             []string
 }
@@ -284,6 +288,12 @@ func (l *ledger) sums() sums {
 	for _, m := range l.late {
 		// One that was given up as unknown may come from the old connection at any time, and does not go before what follows it.
 		if l.tracks[m.publisher].said[m.seq] == unknown {
+			continue
+		}
+		// The broker gives messages to a consumer until it notices that the connection is lost, and redelivers them then.
+		// If the publisher has resent such a message, the second copy can arrive first, without the redelivered flag.
+		if l.tracks[m.publisher].back[m.seq] {
+			s.early++
 			continue
 		}
 		if faulty++; len(s.faults) < 10 {

@@ -73,6 +73,8 @@ func TestLedger(t *testing.T) {
 				l.see(sight{body: encode(p, seq, 20), ordered: true, redelivered: seq == 1})
 			}
 		}, "", ""},
+		"resent, and the first copy redelivered": {func(l *ledger, p int) { resend(l, p, true) }, "", ""},
+		"overtaken, and resent":                  {func(l *ledger, p int) { resend(l, p, false) }, "", "came first after 1"},
 		"changed on its way": {func(l *ledger, p int) {
 			body := encode(p, l.accept(p), 40)
 			body[30]++
@@ -92,4 +94,13 @@ func TestLedger(t *testing.T) {
 			}
 		})
 	}
+}
+
+// resend delivers message 1 and then message 0 twice. Only the last delivery can have the redelivered flag.
+func resend(l *ledger, p int, redelivered bool) {
+	l.settle(p, l.accept(p), nil)
+	l.settle(p, l.accept(p), nil)
+	l.see(sight{body: encode(p, 1, 20), ordered: true})
+	l.see(sight{body: encode(p, 0, 20), ordered: true})
+	l.see(sight{body: encode(p, 0, 20), ordered: true, redelivered: redelivered})
 }

@@ -267,6 +267,9 @@ func (s *stage) judge() {
 	}
 	s.t.Logf("%v; resent %d, redelivered %d, stale acks %d, connections lost %d", sum, s.events.get("resent"), sum.redelivered,
 		s.events.get("stale acks"), s.lost)
+	if sum.early > 0 {
+		s.t.Logf("%d resent messages came before the redelivery of their first copy", sum.early)
+	}
 	for _, text := range sum.failures {
 		s.t.Log("other outcome: ", text)
 	}
