@@ -35,7 +35,7 @@ func TestStatusAndBodyToKind(t *testing.T) {
 		{"a proxy's 404 in JSON", 404, `{"message":"no route"}`, broker.Unavailable, "path escaping broken by a proxy?"},
 		{"recorded: 400 of a wrong path", 400, ``, broker.Unavailable, "status 400, and the response is not from the broker"},
 		{"redirect", 301, ``, broker.Unavailable, "redirects are not followed"},
-		{"recorded: crash", 500, ``, broker.Unavailable, "status 500"},
+		{"recorded: crash", 500, ``, broker.Unavailable, "status 500 without a reason"},
 		{"time-out of the metadata store", 503, `{"error":"service_unavailable","reason":"timeout"}`, broker.Unavailable, "status 503: timeout"},
 		{"gateway time-out", 504, `<html>`, broker.Unavailable, "status 504"},
 		{"recorded: a tuple with characters, 3.10.8", 400, `{"error":"bad_request","reason":["amqp_error","precondition_failed",[105,110,118,97,108,105,100],"none"]}`, broker.Invalid, "op: precondition_failed: invalid"},
