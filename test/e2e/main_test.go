@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -129,6 +130,11 @@ func explainFailure(t *testing.T, namespace string) {
 		} {
 			t.Logf("$ kubectl %s\n%s", strings.Join(args, " "), lastLines(say(args...), 80))
 		}
+		for _, pod := range strings.Fields(say("get", "pods", "-n", namespace, "-o", "name")) {
+			if errs := brokerError.FindAllString(say("logs", "-n", namespace, pod), 40); len(errs) > 0 {
+				t.Logf("first errors of %s\n%s", pod, strings.Join(errs, "\n"))
+			}
+		}
 		notReady := `jsonpath={range .items[?(@.status.containerStatuses[0].ready==false)]}{.metadata.name} {end}`
 		for _, pod := range strings.Fields(say("get", "pods", "-n", namespace, "-o", notReady)) {
 			t.Logf("%s is not ready, and says\n%s", pod, lastLines(say("logs", "-n", namespace, pod, "--all-containers", "--tail", "60"), 80))
@@ -137,6 +143,9 @@ func explainFailure(t *testing.T, namespace string) {
 		}
 	})
 }
+
+// brokerError matches an error in RabbitMQ's log, up to a length that keeps a dump of a process state readable.
+var brokerError = regexp.MustCompile(`\[error\].{0,300}`)
 
 func lastLines(text string, n int) string {
 	lines := strings.Split(strings.TrimRight(text, "\n"), "\n")
