@@ -28,7 +28,8 @@ import (
 // a node that missed its pause has ended before.
 //
 // What collects a node's statistics can crash for good when nodes connect to one another anew (seen on 3.10); the node then says no figures and no
-// alarms until it is restarted. So it is started again.
+// alarms until it is restarted. So it is started again. RabbitMQ does not restart the pg scope in which the management API finds the collectors either,
+// and the API of that node then responds with status 500.
 func Watch(every time.Duration) string {
 	return render("watch.erl", values{"EVERY": strconv.FormatInt(every.Milliseconds(), 10)})
 }

@@ -563,6 +563,19 @@ spec:
             timer:sleep(Every div 10),
             case catch Outvoted() of true -> End("RabbitMQ runs in a minority and has not paused"); _ -> Sides() end
           end),
+          Statistics = fun() ->
+            case {whereis(rabbit_mgmt_agent_sup_sup), whereis(rabbitmq_management)} of
+              {Supervisor, undefined} when is_pid(Supervisor) ->
+                {ok, _} = supervisor:start_child(Supervisor, #{id => rabbitmq_management, start => {pg, start_link, [rabbitmq_management]}, restart => temporary}),
+                logger:warning("The process group of the management statistics had crashed, and is restarted");
+              _ -> ok
+            end,
+            case {whereis(rabbit_mgmt_agent_sup), whereis(rabbit_mgmt_storage), pg:get_local_members(rabbitmq_management, management_db)} of
+              {undefined, _, _} -> rabbit_mgmt_agent_sup_sup:start_child();
+              {Collector, Storage, []} when is_pid(Storage) -> pg:join(rabbitmq_management, management_db, Collector);
+              _ -> ok
+            end
+          end,
           Watch = fun Watch(Looks, Stands) ->
             timer:sleep(Every),
             Ready = (catch rabbit_boot_state:get()) =:= ready,
@@ -580,10 +593,7 @@ spec:
               {error, _} -> End("RabbitMQ could not start again");
               _ when Hangs > 9 -> End("RabbitMQ waits in vain for the names of other nodes");
               _ ->
-                case {whereis(rabbit_mgmt_agent_sup_sup), whereis(rabbit_mgmt_agent_sup)} of
-                  {Agent, undefined} when Ready, is_pid(Agent) -> catch rabbit_mgmt_agent_sup_sup:start_child();
-                  _ -> ok
-                end,
+                catch Ready andalso Statistics(),
                 Watch(Hangs, Contradicted)
             end
           end,
