@@ -22,15 +22,16 @@ func dataCheck(directory, node, report string) string {
 	return nodeops.DataCheck(directory, node, foreignPrefix, report)
 }
 
-// withDataCheck has the init container check the volume.
+// withDataCheck has the init container check the volume, and then repair the stream indexes in the directory of its own node.
 func withDataCheck(in Input, init corev1.Container) corev1.Container {
 	c := in.Cluster
 	if c.Spec.Storage.Ephemeral {
 		return init
 	}
-	init.Command[len(init.Command)-1] += dataCheck(dataFolder, NodeName(c.Namespace, c.Name, "$(hostname)"),
-		corev1.TerminationMessagePathDefault)
-	init.VolumeMounts = append(init.VolumeMounts, corev1.VolumeMount{Name: DataVolume(c), MountPath: dataFolder, ReadOnly: true})
+	node := NodeName(c.Namespace, c.Name, "$(hostname)")
+	init.Command[len(init.Command)-1] += dataCheck(dataFolder, node, corev1.TerminationMessagePathDefault) +
+		nodeops.RepairStreamIndexes(dataFolder, node)
+	init.VolumeMounts = append(init.VolumeMounts, corev1.VolumeMount{Name: DataVolume(c), MountPath: dataFolder})
 	return init
 }
 

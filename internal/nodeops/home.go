@@ -51,6 +51,13 @@ func DataCheck(directory, node, prefix, report string) string {
 	return "\n" + render("data_check.sh", values{"DIRECTORY": directory, "NODE": node, "PREFIX": prefix, "REPORT": report})
 }
 
+// RepairStreamIndexes removes an incomplete last record from each stream index of a stopped node. A volume snapshot or a power failure
+// can leave one. RabbitMQ would remove it when it starts the replica, but it reads the index before that, fails, and never starts the
+// replica. The script changes only files of format 1, which have a header of 8 bytes and records of 29 bytes.
+func RepairStreamIndexes(directory, node string) string {
+	return "\n" + render("stream_indexes.sh", values{"DIRECTORY": directory, "NODE": node})
+}
+
 // OwnVolume gives the files in directory to the user and group id. It skips the data of nodes other than node, which may belong to an
 // installation that needs them back, and the directories of the storage itself.
 func OwnVolume(directory, node string, id int64) string {

@@ -43,6 +43,7 @@ func TestASmallNode(t *testing.T) {
 			n := startSmallNode(t, version)
 			t.Run("has its open files", n.hasOpenFiles)
 			t.Run("finds no foreign data on its own volume", n.passesDataCheck)
+			t.Run("opens a stream whose index ends with an incomplete record", n.repairsStreamIndex)
 			t.Run("passes more than its memory through a quorum queue", n.passesMessages)
 			t.Run("is ready while it is full, and not while it is drained", n.isReadyWhileFull)
 			t.Run("is managed below a path prefix", n.isManagedBelowPrefix)
@@ -110,7 +111,7 @@ func (n smallNode) hasOpenFiles(t *testing.T) {
 }
 
 func (n smallNode) passesDataCheck(t *testing.T) {
-	check, own := strings.ReplaceAll(n.script(t, `own=".*done`), corev1.TerminationMessagePathDefault, "/dev/null"), n.Name+"@localhost"
+	check, own := strings.ReplaceAll(n.script(t, `own=".*?done`), corev1.TerminationMessagePathDefault, "/dev/null"), n.Name+"@localhost"
 	if out, err := n.Run("sh", "-ec", strings.ReplaceAll(check, desired.NodeName("ns", "t", "$(hostname)"), own)); err != nil ||
 		len(out) > 0 {
 		t.Errorf("under its own name: %s, %v", out, err)

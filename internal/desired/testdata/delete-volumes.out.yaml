@@ -638,6 +638,11 @@ spec:
             echo "foreign data: ${found#/var/lib/rabbitmq/mnesia/}" | tee /dev/termination-log
             [ -d "$own" ] || exit 1
           done
+          find "/var/lib/rabbitmq/mnesia/rabbit@$(hostname).scratch-nodes.messaging/stream" -name '*.index' -size +8c -exec stat -c '%s %n' {} + 2>/dev/null | while read -r size index; do
+            extra=$(((size - 8) % 29))
+            [ "$extra" != 0 ] && [ "$(od -A n -t x1 -N 8 "$index" | tr -d ' ')" = 4f53494900000001 ] || continue
+            if truncate -s $((size - extra)) "$index"; then echo "Removed an incomplete record of $extra bytes from $index"; fi
+          done
         image: rabbitmq:4.0-management
         name: erlang-cookie
         resources:
@@ -661,7 +666,6 @@ spec:
           readOnly: true
         - mountPath: /var/lib/rabbitmq/mnesia
           name: data
-          readOnly: true
       securityContext:
         fsGroup: 999
         fsGroupChangePolicy: OnRootMismatch

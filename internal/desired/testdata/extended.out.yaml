@@ -289,7 +289,7 @@ kind: StatefulSet
 metadata:
   annotations:
     rabbitmq.warren.dev/line: "4.3"
-    rabbitmq.warren.dev/rendering: test/0/15f0652fd006/5322086cd3c7
+    rabbitmq.warren.dev/rendering: test/0/15f0652fd006/55d9742de489
   labels:
     app.kubernetes.io/component: rabbitmq
     app.kubernetes.io/instance: runtime
@@ -676,6 +676,11 @@ spec:
             echo "foreign data: ${found#/var/lib/rabbitmq/mnesia/}" | tee /dev/termination-log
             [ -d "$own" ] || exit 1
           done
+          find "/var/lib/rabbitmq/mnesia/rabbit@$(hostname).runtime-nodes.messaging/stream" -name '*.index' -size +8c -exec stat -c '%s %n' {} + 2>/dev/null | while read -r size index; do
+            extra=$(((size - 8) % 29))
+            [ "$extra" != 0 ] && [ "$(od -A n -t x1 -N 8 "$index" | tr -d ' ')" = 4f53494900000001 ] || continue
+            if truncate -s $((size - extra)) "$index"; then echo "Removed an incomplete record of $extra bytes from $index"; fi
+          done
         image: rabbitmq:4.3-management
         name: erlang-cookie
         resources:
@@ -699,7 +704,6 @@ spec:
           readOnly: true
         - mountPath: /var/lib/rabbitmq/mnesia
           name: data
-          readOnly: true
       - command:
         - cp
         - -RLf

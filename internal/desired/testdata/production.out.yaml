@@ -558,6 +558,11 @@ spec:
             echo "foreign data: ${found#/var/lib/rabbitmq/mnesia/}" | tee /dev/termination-log
             [ -d "$own" ] || exit 1
           done
+          find "/var/lib/rabbitmq/mnesia/rabbit@$(hostname).runtime-nodes.messaging/stream" -name '*.index' -size +8c -exec stat -c '%s %n' {} + 2>/dev/null | while read -r size index; do
+            extra=$(((size - 8) % 29))
+            [ "$extra" != 0 ] && [ "$(od -A n -t x1 -N 8 "$index" | tr -d ' ')" = 4f53494900000001 ] || continue
+            if truncate -s $((size - extra)) "$index"; then echo "Removed an incomplete record of $extra bytes from $index"; fi
+          done
         image: registry.corp.test:5000/mq/rabbitmq:4.2.3-management@sha256:0123456789abcdef
         name: erlang-cookie
         resources:
@@ -581,7 +586,6 @@ spec:
           readOnly: true
         - mountPath: /var/lib/rabbitmq/mnesia
           name: data
-          readOnly: true
       priorityClassName: messaging
       securityContext:
         fsGroup: 999

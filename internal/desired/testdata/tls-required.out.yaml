@@ -729,6 +729,11 @@ spec:
             echo "foreign data: ${found#/var/lib/rabbitmq/mnesia/}" | tee /dev/termination-log
             [ -d "$own" ] || exit 1
           done
+          find "/var/lib/rabbitmq/mnesia/rabbit@$(hostname).legacy-nodes.messaging/stream" -name '*.index' -size +8c -exec stat -c '%s %n' {} + 2>/dev/null | while read -r size index; do
+            extra=$(((size - 8) % 29))
+            [ "$extra" != 0 ] && [ "$(od -A n -t x1 -N 8 "$index" | tr -d ' ')" = 4f53494900000001 ] || continue
+            if truncate -s $((size - extra)) "$index"; then echo "Removed an incomplete record of $extra bytes from $index"; fi
+          done
         image: rabbitmq:3.10-management
         name: erlang-cookie
         resources:
@@ -752,7 +757,6 @@ spec:
           readOnly: true
         - mountPath: /var/lib/rabbitmq/mnesia
           name: data
-          readOnly: true
       securityContext:
         fsGroup: 999
         fsGroupChangePolicy: OnRootMismatch
