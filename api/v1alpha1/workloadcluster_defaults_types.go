@@ -12,7 +12,7 @@ type ClusterDefaults struct {
 	VHosts []string `json:"vhosts,omitempty"`
 
 	// QueueType is the type of queues that clients declare without a type: Quorum or Classic. Existing queues keep their type. Quorum requires
-	// RabbitMQ 3.11.1 or later.
+	// RabbitMQ 3.11.12 or later.
 	// +optional
 	QueueType DefaultQueueType `json:"queueType,omitempty"`
 

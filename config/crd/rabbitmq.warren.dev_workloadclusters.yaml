@@ -353,7 +353,7 @@ spec:
                   queueType:
                     description: |-
                       QueueType is the type of queues that clients declare without a type: Quorum or Classic. Existing queues keep their type. Quorum requires
-                      RabbitMQ 3.11.1 or later.
+                      RabbitMQ 3.11.12 or later.
                     enum:
                     - Quorum
                     - Classic

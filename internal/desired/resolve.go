@@ -34,7 +34,7 @@ func Resolve(c *v1alpha1.WorkloadCluster, template string) (Resolved, []string) 
 		faults = append(faults, configFaults(c, resolved.Capabilities)...)
 	}
 	if d := c.Spec.Defaults; err == nil && d != nil && d.QueueType == v1alpha1.DefaultQuorum && !resolved.Capabilities.DefaultQueueType {
-		faults = append(faults, fmt.Sprintf("defaults.queueType Quorum needs RabbitMQ 3.11.1 or later, and this is %s: remove it, and have clients set x-queue-type",
+		faults = append(faults, fmt.Sprintf("defaults.queueType Quorum needs RabbitMQ 3.11.12 or later, and this is %s: remove it, and have clients set x-queue-type",
 			resolved.Capabilities.Version))
 	}
 	if err == nil && c.Spec.Storage.Ephemeral && c.Spec.Nodes() > 1 && !resolved.Capabilities.RefillsMembers {

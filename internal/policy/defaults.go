@@ -101,7 +101,7 @@ func PlanDefaults(c *v1alpha1.WorkloadCluster, seen DefaultsSeen) DefaultsPlan {
 			})
 		case kind != broker.Classic: // which is what they are where there is nothing to set
 			out.refuse(v1alpha1.ReasonUnsupportedByServer, "the broker does not support a default queue type; defaults.queueType Quorum needs RabbitMQ "+
-				"3.11.1 or later: until then, clients must set x-queue-type")
+				"3.11.12 or later: until then, clients must set x-queue-type")
 		}
 	}
 	for _, warning := range othersThan(broker.Quorum, seen.Queues) {
