@@ -294,7 +294,7 @@ func TestQueuesMoveToAnotherCluster(t *testing.T) {
 	for _, server := range []*brokertest.Server{old, target} {
 		for _, request := range server.Requests() {
 			lifted := server == target && strings.Contains(request.Path, "operator-policies/%2F/"+policy.CarriedPrefix) // the delivery limit
-			if strings.Contains(request.Path, "polic") && request.Method != http.MethodGet && !lifted {
+			if strings.Contains(request.Path, "polic") && request.Method != http.MethodGet && !lifted && !strings.Contains(request.Path, "-rehearsal-") {
 				t.Errorf("a policy was changed: %s %s", request.Method, request.Path)
 			}
 		}

@@ -24,6 +24,8 @@ const (
 	ReasonMoving = "Moving"
 	// ReasonWaiting: queues wait for their time to begin.
 	ReasonWaiting = "Waiting"
+	// ReasonRehearsalFailed: a link did not work with scratch queues, so no queue or class begins to move.
+	ReasonRehearsalFailed = "RehearsalFailed"
 	// ReasonCancelled: what had not begun stays where it is.
 	ReasonCancelled = "Cancelled"
 )

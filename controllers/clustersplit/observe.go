@@ -3,7 +3,6 @@ package clustersplit
 import (
 	"cmp"
 	"context"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -35,9 +34,6 @@ func observeSplit(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSpli
 	}
 	source, b, err := source(ctx, r, s.Namespace, from, notOlderThan)
 	if err != nil {
-		return in, err
-	}
-	if err := observeClients(ctx, s, b, &source); err != nil {
 		return in, err
 	}
 	if from.Cluster != nil {
@@ -111,48 +107,9 @@ func source(ctx context.Context, r observe.Reader, namespace string, from policy
 	if err != nil {
 		return split.Source{}, b, err
 	}
-	out := split.Source{Identity: b.UID, Name: strings.TrimPrefix(from.Key, namespace+"/"), Capabilities: facts.Capabilities, Live: true, Unreadable: map[string]string{}}
-	var nodes split.Target
-	split.Room(&nodes, facts.Nodes)
-	out.Plugins, out.Nodes = nodes.Plugins, facts.Nodes
-	names, err := b.VHosts(ctx)
-	if err != nil {
-		return out, b, err
-	}
-	gone := false
-	if err := content(ctx, b, names, notOlderThan, &out.Has, func(vhost string, err error) error {
-		if broker.KindOf(err) != broker.Unauthorized && !broker.IsNotFound(err) {
-			return err
-		}
-		gone = gone || broker.IsNotFound(err)
-		out.Unreadable[vhost] = err.Error()
-		return nil
-	}); err != nil {
-		return out, b, err
-	}
-	if gone { // 4.x says "not found" to who has no permission too
-		if names, err = b.VHosts(ctx); err != nil {
-			return out, b, err
-		}
-		maps.DeleteFunc(out.Unreadable, func(vhost, _ string) bool { return !slices.Contains(names, vhost) })
-	}
-	err = readAdministration(ctx, b, from, &out)
+	out, err := ReadSource(ctx, b, from.Cluster, notOlderThan, func(int, int) {})
+	out.Identity, out.Name = b.UID, strings.TrimPrefix(from.Key, namespace+"/")
 	return out, b, err
-}
-
-// readAdministration reads the shovels of a source, and its limits if the user is an administrator.
-func readAdministration(ctx context.Context, b observe.Broker, from policy.Target, out *split.Source) error {
-	me, err := b.Client.WhoAmI(ctx)
-	if err != nil {
-		return err
-	}
-	if !slices.Contains(me.Tags, "administrator") {
-		out.Reader = me.Name
-	}
-	if out.Shovels, err = b.Shovels(ctx); err == nil && out.Reader == "" {
-		out.Limits, err = observeLimits(ctx, b.Client, from.Cluster, out.Nodes, false)
-	}
-	return err
 }
 
 // content of some vhosts. What goes wrong with one is told.
@@ -198,7 +155,7 @@ func observeTarget(ctx context.Context, r observe.Reader, namespace string, to p
 		return fail(err)
 	}
 	t.Identity, t.Capabilities, t.Declarations = b.UID, facts.Capabilities, described.Declarations
-	t.MessageLimit = described.MessageLimit
+	t.MessageLimit, t.StatisticsOff = described.MessageLimit, facts.StatisticsOff
 	one, err := b.Is(ctx, from)
 	if err != nil {
 		return fail(err)

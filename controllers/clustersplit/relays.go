@@ -100,7 +100,7 @@ func (r relayEngine) takeOver(ctx context.Context, st *state) error {
 	default:
 		next.hold, next.prepared = e.Preparing, e.Preparing == ""
 	}
-	if st.relays = nil; st.approved != nil && st.approved.Relays != nil && (next.prepared || st.input.Relayed) {
+	if st.relays = nil; st.approved != nil && st.approved.Relays != nil && (next.prepared || r.begun(st)) {
 		st.relays = next
 	}
 	if st.relays != nil || len(st.Object.Status.Classes) > 0 {
@@ -133,7 +133,8 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 	if err != nil {
 		return nil, err
 	}
-	in := relay.Input{Split: s, Plan: approved.plan, Prepared: approved.prepared, Hold: approved.hold, Memory: is.memory, Record: is.record}
+	in := relay.Input{Split: s, Plan: approved.plan, Prepared: approved.prepared, Hold: approved.hold, Memory: is.memory, Record: is.record,
+		Rehearsal: &is.rehearsal}
 	for _, m := range all {
 		in.Clusters = append(in.Clusters, m.seen)
 	}
@@ -148,7 +149,7 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 	in.Now = r.Now()
 	out.Decision = relay.Next(in)
 	failure = cmp.Or(failure, r.rememberRelays(ctx, s, is, out.Decision))
-	if failure = cmp.Or(r.applyRelays(ctx, s, all, out.Decision), failure, r.narrowUsers(ctx, s, all)); failure != nil {
+	if failure = cmp.Or(r.applyRelays(ctx, s, all, out.Decision), failure, r.narrowUsers(ctx, s, all), r.rehearse(ctx, s, all, out)); failure != nil {
 		out.Failure = failure.Error()
 	}
 	checkLimits(ctx, all, out)
@@ -189,7 +190,7 @@ const longestPoll = 30 * time.Second
 // soon is how long the next reconcile may wait. Each reads every queue of every cluster.
 func (d *Relayed) soon(poll time.Duration) time.Duration {
 	switch {
-	case d.Writes() && d.Failure == "":
+	case (d.Writes() || d.Rehearsing) && d.Failure == "":
 		return min(poll, time.Second)
 	case !d.Settled() || d.Confirms() || d.Subscribed ||
 		slices.ContainsFunc(d.Links, func(l relay.LinkState) bool { return l.Doubtful }):

@@ -22,6 +22,7 @@ import (
 type member struct {
 	reconciler.End
 	seen *relay.Cluster
+	can  broker.Capabilities
 	// unknownPlugins: a node does not report them, as in its first seconds. The shovels and upstreams of the cluster then show them.
 	unknownPlugins bool
 	// trusts is how its nodes verify the other members, by key.
@@ -103,7 +104,7 @@ func (r *Reconciler) read(ctx context.Context, s *v1alpha1.ClusterSplit, plan *s
 	m.seen.Events = slices.Contains(has.Plugins, broker.EventPlugin)
 	m.seen.Shovelling = m.seen.Key != relay.Source || split.HasAll(has.Plugins, split.ShovelPlugins)
 	m.seen.Federation, m.seen.VHosts = split.HasAll(has.Plugins, split.FederationPlugins), map[string]*relay.VHost{}
-	m.unknownPlugins = has.Plugins == nil
+	m.unknownPlugins, m.can = has.Plugins == nil, facts.Capabilities
 	return r.readContent(ctx, s, plan, m)
 }
 
@@ -166,7 +167,7 @@ func (r *Reconciler) readVHost(ctx context.Context, s *v1alpha1.ClusterSplit, m 
 	for _, shovel := range shovels {
 		if shovel.VHost == name {
 			run := states[shovel.Name]
-			out.Shovels[shovel.Name] = relay.Shovel{Declared: true, Queue: shovel.Source.Queue, Most: shovel.Most,
+			out.Shovels[shovel.Name] = relay.Shovel{Declared: true, Queue: shovel.Source.Queue, Most: shovel.Most, FailoverSafe: shovel.FailoverSafe,
 				State: run.State, Reason: run.Reason, Since: run.Since}
 		}
 	}
@@ -179,30 +180,4 @@ func clientsOf(ctx context.Context, s *v1alpha1.ClusterSplit, b observe.Broker) 
 		return b.RecentClients(ctx)
 	}
 	return b.SharedClients(ctx)
-}
-
-// observeClients reads the connections of the source, and the consumers of each vhost that has any.
-func observeClients(ctx context.Context, s *v1alpha1.ClusterSplit, b observe.Broker, source *split.Source) error {
-	clients, err := b.SharedClients(ctx)
-	if err != nil {
-		return err
-	}
-	services := slices.ContainsFunc(s.Spec.Classes, func(c v1alpha1.SplitClass) bool { return c.Service })
-	source.Clients, source.Consumers = &clients, map[split.Object][]broker.Consumer{}
-	read := map[string]bool{}
-	for i := range source.Has.Queues {
-		vhost := source.Has.Queues[i].VHost
-		if read[vhost] || (!services && len(clients.ByVHost[vhost]) == 0) {
-			continue
-		}
-		read[vhost] = true
-		consumers, err := b.Consumers(ctx, vhost)
-		if err != nil {
-			return err
-		}
-		for queue, list := range consumers {
-			source.Consumers[split.Object{VHost: vhost, Name: queue}] = list
-		}
-	}
-	return nil
 }

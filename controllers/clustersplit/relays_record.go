@@ -10,6 +10,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/link/rehearsal"
 	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/relay"
@@ -20,6 +21,8 @@ import (
 type remembered struct {
 	memory relay.Memory
 	record relay.Record
+	// rehearsal is the last one.
+	rehearsal rehearsal.State
 	// stored is what the ConfigMap of the record holds.
 	stored []byte
 }

@@ -21,6 +21,8 @@ type Relayed struct {
 	relay.Decision
 	// Failure is the first write that failed.
 	Failure string
+	// Rehearsing: a rehearsal is running, or has just ended.
+	Rehearsing bool
 	// Retiring: sourceRetention has passed, and the split is no longer planned.
 	Retiring bool
 }
@@ -103,7 +105,7 @@ func (d *Relayed) progress(s *v1alpha1.ClusterSplit) execution.Progress {
 		}
 	}
 	out := execution.ProgressOfClasses(s, classes, queues)
-	if out.Unsettled {
+	if out.RehearsalFailure = d.RehearsalFailure; out.Unsettled {
 		out.WaitsFor = cmp.Or(out.WaitsFor, d.Pending)
 	}
 	switch {

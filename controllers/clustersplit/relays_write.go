@@ -3,7 +3,6 @@ package clustersplit
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"slices"
@@ -14,7 +13,6 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/link"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/split"
@@ -114,44 +112,33 @@ func unlessRejected(err error) error {
 	return broker.UnlessGone(err)
 }
 
-// ends are the clusters of a link.
-func (m members) ends(l relay.Link) reconciler.LinkEnds {
-	runner, peer := l.Ends()
+// between returns the clusters of a link by their keys.
+func (m members) between(runner, peer string) reconciler.LinkEnds {
 	reached := func(key string) reconciler.End {
-		if m.at(key).seen.Unreadable != "" {
-			return reconciler.End{}
+		if at := slices.IndexFunc(m, func(one *member) bool { return one.seen.Key == key }); at >= 0 && m[at].seen.Unreadable == "" {
+			return m[at].End
 		}
-		return m.at(key).End
+		return reconciler.End{}
 	}
-	out := reconciler.LinkEnds{Runner: reached(runner), Peer: reached(peer), Trust: m.at(runner).trusts[peer]}
-	if has := m.at(runner).seen.VHosts[l.VHost]; has != nil {
-		out.Can = has.Capabilities
+	out := reconciler.LinkEnds{Runner: reached(runner), Peer: reached(peer)}
+	if out.Runner.Client != nil {
+		out.Can, out.Trust = m.at(runner).can, m.at(runner).trusts[peer]
 	}
 	return out
 }
 
 // link creates a link with a user of its own, whose password is not stored.
 func (m members) link(ctx context.Context, l relay.Link) error {
-	ends := m.ends(l)
+	ends := m.between(l.Ends())
 	if !l.Federation {
 		return ends.Create(ctx, l.Shovel())
 	}
-	user, where := broker.User{Name: l.Name, Password: rand.Text()}, ends.Peer.Where
-	where.VHost = l.VHost
-	if err := ends.Peer.PutUser(ctx, user); err != nil {
-		return err
-	}
-	if err := ends.Peer.PermitFederating(ctx, user.Name, l.VHost, l.Exchange, l.Helper); err != nil {
-		return err
-	}
-	upstream := broker.Upstream{VHost: l.VHost, Name: l.Name, Exchange: l.Exchange,
-		URIs: link.Addresses(where, user.Name, user.Password, ends.Trust)}
-	return reconciler.Secretly(ends.Runner.PutUpstream(ctx, upstream))
+	return ends.Federate(ctx, broker.Upstream{VHost: l.VHost, Name: l.Name, Exchange: l.Exchange}, l.Helper)
 }
 
 // unlink removes the parts of a link from the clusters that respond.
 func (m members) unlink(ctx context.Context, l relay.Link) (err error) {
-	ends := m.ends(l)
+	ends := m.between(l.Ends())
 	if !l.Federation {
 		return ends.Remove(ctx, l.Shovel())
 	}
@@ -203,7 +190,9 @@ func (r *Reconciler) removeAccess(ctx context.Context, s *v1alpha1.ClusterSplit,
 	if err != nil {
 		return err
 	}
-	ours := func(_, name string) bool { return relay.LeavesCluster(s, name) } // a relay still needs its outbox
+	ours := func(_, name string) bool { // a relay still needs its outbox
+		return relay.LeavesCluster(s, name) || relay.Scratch(s).Owns(name)
+	}
 	if err := reconciler.RevokeLinks(ctx, reconciler.End{Broker: b}, ours); err != nil {
 		return fmt.Errorf("the cleanup is not complete: %w", err)
 	}

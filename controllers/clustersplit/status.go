@@ -149,6 +149,8 @@ func carriedOut(s *v1alpha1.ClusterSplit, e *Execution) status.Verdict {
 // underWay is the Moved condition of a plan that nothing holds. far counts its queues.
 func underWay(e *Execution, far string) status.Verdict {
 	switch {
+	case e.RehearsalFailure != "":
+		return status.No(v1alpha1.ReasonRehearsalFailed, e.RehearsalFailure+"; "+far)
 	case !e.Unsettled && e.RolledBack != "":
 		return status.No(v1alpha1.ReasonRolledBack, "class "+e.RolledBack+" is on the source because rollBack is set; "+far)
 	case !e.Unsettled && e.Left == 0 && e.Moved == e.Total && e.Preparing == "":

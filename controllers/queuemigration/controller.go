@@ -19,6 +19,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/link/rehearsal"
 	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/policy"
@@ -43,6 +44,8 @@ type Reconciler struct {
 	tried reconciler.Memo[string, migration.Tried]
 	// probed is the last test of each migration's target.
 	probed reconciler.Memo[types.UID, probe]
+	// rehearsed is the last rehearsal of each migration.
+	rehearsed reconciler.Memo[types.UID, rehearsal.State]
 }
 
 // +kubebuilder:rbac:groups=rabbitmq.warren.dev,resources=queuemigrations,verbs=list;watch;patch
@@ -130,6 +133,7 @@ func (r *Reconciler) pass(ctx context.Context, m *v1alpha1.QueueMigration, outco
 		return migration.Decision{}, err
 	}
 	in.Heard, in.Tried, in.Now = heard, maps.Collect(r.tried.All), r.Now()
+	in.TargetName, in.Rehearsal = target.Where.Name, new(r.rehearsed.Get(m.UID))
 	if !m.Spec.InPlace() {
 		in.Holders = Holders(ctx, source, m.Spec.VHost, migration.Hoarded(heard))
 	}
@@ -147,7 +151,9 @@ func (r *Reconciler) pass(ctx context.Context, m *v1alpha1.QueueMigration, outco
 		return decision, err
 	}
 	paused, err := r.pause(ctx, m, decision, source, target, in.Source.Capabilities)
-	outcome.Paused = r.longestPause(m, paused)
+	if outcome.Paused = r.longestPause(m, paused); err == nil {
+		err = r.rehearse(ctx, &decision, source, target, in)
+	}
 	return decision, err
 }
 
@@ -228,6 +234,7 @@ func (r *Reconciler) forget(m *v1alpha1.QueueMigration) {
 	r.heard.Delete(m.UID)
 	r.wrote.Delete(m.UID)
 	r.probed.Delete(m.UID)
+	r.rehearsed.Delete(m.UID)
 	r.paused.Delete(m.UID)
 	for marker := range r.tried.All {
 		if strings.HasPrefix(marker, migration.Prefix(string(m.UID))) {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/link/rehearsal"
 	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
@@ -86,7 +87,7 @@ func (r *Reconciler) leave(ctx context.Context, m *v1alpha1.QueueMigration) erro
 	if err := letIn(ctx, migration.Outside(m, in.Limits), source); err != nil || m.Spec.Strategy != v1alpha1.StrategyShovel {
 		return err
 	}
-	if err := r.release(ctx, m, source, target, in); err != nil {
+	if err := cmp.Or(r.stage(source, target, in).Clean(ctx), r.release(ctx, m, source, target, in)); err != nil {
 		return err
 	}
 	owner := migration.FindHelpers(in).Owner(m)
@@ -104,6 +105,10 @@ func (r *Reconciler) leave(ctx context.Context, m *v1alpha1.QueueMigration) erro
 // leaveOneSided cleans up one cluster of a migration when the other one cannot be reached: it may be gone for good.
 func (r *Reconciler) leaveOneSided(ctx context.Context, m *v1alpha1.QueueMigration, source, target reconciler.End) error {
 	owner, err := r.ownerByName(ctx, m)
+	if err == nil && m.Spec.Strategy == v1alpha1.StrategyShovel {
+		vhost := []string{m.Spec.VHost}
+		err = r.stage(source, target, migration.Input{Object: m}).Sweep(ctx, rehearsal.Places{migration.SourceKey: vhost, migration.TargetKey: vhost})
+	}
 	switch {
 	case err != nil:
 		return err

@@ -36,6 +36,6 @@ func (r *Reconciler) obey(ctx context.Context, m *v1alpha1.QueueMigration, o mig
 func removeAccess(ctx context.Context, m *v1alpha1.QueueMigration, end reconciler.End, owner helperOwner) error {
 	return reconciler.RevokeLinks(ctx, end, func(vhost, name string) bool {
 		_, owned := owner(name)
-		return owned && (vhost == "" || vhost == m.Spec.VHost)
+		return (owned || migration.Scratch(m).Owns(name)) && (vhost == "" || vhost == m.Spec.VHost)
 	})
 }

@@ -186,6 +186,8 @@ func moved(m *v1alpha1.QueueMigration, d *migration.Decision) status.Verdict {
 		return status.No(v1alpha1.ReasonCancelled, fmt.Sprintf("cancelled: %d queues have moved, %d remain on the source", done, waiting))
 	case m.Spec.Paused:
 		return status.No(v1alpha1.ReasonPaused, "on hold: spec.paused is true, so each queue stays at its step")
+	case d.RehearsalFailure != "":
+		return status.No(v1alpha1.ReasonRehearsalFailed, d.RehearsalFailure)
 	case len(d.InFlight) == 0 && len(d.Blocked) > 0:
 		return status.No(v1alpha1.ReasonInTheWay, fmt.Sprintf("%d queues are blocked; %s: %s", len(d.Blocked), d.Blocked[0].Name, d.Blocked[0].Why))
 	case len(d.InFlight) == 0 && d.Idle != "":

@@ -410,6 +410,9 @@ reasons:
   RefusedByServer:
     - "The broker rejected a request."
     - "Correct the cause that the message quotes."
+  RehearsalFailed:
+    - "A link did not work with scratch queues, so the move has not begun. No route, Service or home has changed."
+    - "Correct the step that the message names. Warren repeats the rehearsal 30 seconds after each failure."
   RelaysDegraded:
     - "A link is down, a cluster cannot be read, or a queue cannot get relays. Messages wait in their relays, or miss that queue."
     - "Correct the cause that the message names."

@@ -44,12 +44,14 @@ type Capabilities struct {
 	// RefillsMembers: a member of a quorum queue that comes back with an empty disk gets what the others have, also while nobody uses the queue (seen on 4.3.6; on 3.10.8 it
 	// stays empty until there is another leader).
 	RefillsMembers bool
-	// DefaultQueueType: vhosts have one (3.11; under this name in the management API since 3.11.1).
+	// DefaultQueueType: vhosts have one (3.11; under this name in the management API since 3.11.12).
 	DefaultQueueType bool
 	// QuotedConfigValues: single quotes around a value of rabbitmq.conf are not part of it (3.13.7).
 	QuotedConfigValues bool
 	// PredeclaredShovels: a shovel can be told to make no queue (4.0).
 	PredeclaredShovels bool
+	// ShovelsCancelOnFailover: a shovel accepts the consumer argument x-cancel-on-ha-failover (all versions but 4.0.0 to 4.2.4).
+	ShovelsCancelOnFailover bool
 	// RelaxedDeclarations: by a line of rabbitmq.conf, who declares a quorum queue as a classic one is not refused (3.11.16).
 	RelaxedDeclarations bool
 	// UntypedIsClassic: a declaration without x-queue-type counts as classic even in a vhost without a default queue type (4.0).
@@ -72,6 +74,10 @@ type Capabilities struct {
 	WALSizeKey string
 	// MaxMessageSize is the default of max_message_size in bytes.
 	MaxMessageSize int64
+
+	// OperatorPoliciesLocked: the management API rejects every write of an operator policy. This is a setting of the broker, so only
+	// the capabilities of a running cluster have it.
+	OperatorPoliciesLocked bool
 }
 
 // The values of WALSizeKey.
@@ -110,10 +116,11 @@ func CapabilitiesOf(v Version) (Capabilities, error) {
 		ClassicConsumerTimeout:   !v.atLeast(4, 3, 0),
 		GrowsOnRequest:           v.atLeast(3, 11, 19) && v != Version{Major: 3, Minor: 12},
 		DeprecatedFeatures:       v.atLeast(3, 13, 0),
-		DefaultQueueType:         v.atLeast(3, 11, 1),
+		DefaultQueueType:         v.atLeast(3, 11, 12),
 		RefillsMembers:           v.atLeast(4, 3, 0),
 		QuotedConfigValues:       v.atLeast(3, 13, 7),
 		PredeclaredShovels:       v.atLeast(4, 0, 0),
+		ShovelsCancelOnFailover:  !v.atLeast(4, 0, 0) || v.atLeast(4, 2, 5),
 		RelaxedDeclarations:      v.atLeast(3, 11, 16),
 		UntypedIsClassic:         v.atLeast(4, 0, 0),
 		GlobalQoS:                !v.atLeast(4, 3, 0),

@@ -5,7 +5,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"math"
+	"slices"
 )
 
 // Whole numbers up to this size are exact in a float64.
@@ -40,6 +42,21 @@ func NormalizeDefinition(definition map[string]any) map[string]any {
 		out[key] = normalize(value)
 	}
 	return out
+}
+
+// Written returns the definition of a policy without the keys that the broker added.
+func (p Policy) Written() map[string]any {
+	if len(p.Added) == 0 {
+		return p.Definition
+	}
+	out := maps.Clone(p.Definition)
+	maps.DeleteFunc(out, func(key string, _ any) bool { return slices.Contains(p.Added, key) })
+	return out
+}
+
+// Defines reports whether a policy has this definition, or what the broker made of it.
+func (p Policy) Defines(definition map[string]any) bool {
+	return EqualDefinitions(definition, p.Definition) || (len(p.Added) > 0 && EqualDefinitions(definition, p.Written()))
 }
 
 // EqualDefinitions tells whether two definitions say the same: number forms do not matter (5, 5.0, json.Number

@@ -31,6 +31,8 @@ type Policy struct {
 	ApplyTo     ApplyTo
 	Priority    int
 	Definition  map[string]any
+	// Added are the keys of Definition that the broker itself added when this process wrote the policy, as hosted brokers do.
+	Added []string
 }
 
 // Queue is what the broker said of one queue. A nil pointer, and EffectiveDefinition nil, mean that the broker
@@ -104,6 +106,8 @@ type Overview struct {
 	ErlangVersion   string `json:"erlang_version"`
 	// StatisticsOff: nobody collects what nodes, queues and connections say of themselves.
 	StatisticsOff bool `json:"disable_stats"`
+	// OperatorPoliciesWritable is nil before RabbitMQ 3.11.9, which cannot lock them.
+	OperatorPoliciesWritable *bool `json:"is_op_policy_updating_enabled,omitempty"`
 }
 
 // Runtime is what one node's Prometheus endpoint says of it; a nil pointer is a series that was absent. A node says so from its

@@ -12,7 +12,12 @@ type Shovel struct {
 	Source, Destination ShovelEnd
 	// Most messages after which it ends; 0 when it has no such number.
 	Most int64
+	// FailoverSafe: it acknowledges no wrong message after a mirror has become the leader of its queue.
+	FailoverSafe bool
 }
+
+// CancelOnFailover is the argument of a consumer that is cancelled when a mirror becomes the leader of its queue.
+const CancelOnFailover = "x-cancel-on-ha-failover"
 
 // ShovelEnd is a queue or an exchange. A destination that is neither sends each message to the exchange that it came by.
 type ShovelEnd struct {
@@ -35,7 +40,9 @@ func ShovelOf(vhost, name string, value map[string]any) Shovel {
 		return out
 	}
 	most, _ := normalize(value["src-delete-after"]).(int64) // or a word
-	return Shovel{VHost: vhost, Name: name, Source: end("src"), Destination: end("dest"), Most: most}
+	arguments, _ := value["src-consumer-args"].(map[string]any)
+	safe := arguments[CancelOnFailover] == true || normalize(value["src-prefetch-count"]) == int64(1)
+	return Shovel{VHost: vhost, Name: name, Source: end("src"), Destination: end("dest"), Most: most, FailoverSafe: safe}
 }
 
 // endAt an address of AMQP 1.0, as 4.x writes them (/queues/NAME, /exchanges/NAME/KEY) or as versions before did. Those of other brokers may be anything.
@@ -81,8 +88,8 @@ type Fetch struct {
 	Prefetch int
 	// Most messages to fetch, after which it is deleted by itself; 0 to fetch until somebody deletes it.
 	Most int64
-	// Mirrored: another replica may become the leader of the queue that is fetched from, a classic one of a version before 4.0.
-	Mirrored bool
+	// CancelOnFailover makes the shovel connect again when a mirror becomes the leader of the queue.
+	CancelOnFailover bool
 	// Target is what the fetching cluster can do.
 	Target Capabilities
 }
@@ -129,8 +136,10 @@ type Fetcher interface {
 	DeleteShovel(ctx context.Context, vhost, name string) error
 	// PermitReading lets a user consume from one queue of a vhost, and do nothing else there.
 	PermitReading(ctx context.Context, user, vhost, queue string) error
-	// Tell publishes a text to an exchange; heard says whether any queue got it. A missing exchange is an error: of kind NotFound, or Invalid where it is an old broker.
+	// Tell publishes a text to an exchange; heard says whether any queue got it. A missing exchange is an error of kind NotFound.
 	Tell(ctx context.Context, vhost, exchange, text string) (heard bool, err error)
+	// Enqueue publishes a text to a queue through the default exchange. A missing queue is an error of kind NotFound.
+	Enqueue(ctx context.Context, vhost, queue, text string) error
 	// ConsumersOf a queue, up to 5 s late. There are none where statistics are switched off.
 	ConsumersOf(ctx context.Context, vhost, queue string) ([]Consumer, error)
 	// GlobalQoS returns, by queue, one consumer whose channel has a global prefetch limit, up to 5 s late. It needs statistics.

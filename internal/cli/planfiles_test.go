@@ -254,3 +254,17 @@ func TestASuggestionIsValidWhateverTheNames(t *testing.T) {
 		t.Errorf("the plan of\n%s\nis %+v", r.out, p)
 	}
 }
+
+// The operator reads its source with the same function, so it finds the same.
+func TestALivePlanHasTheBlockersOfTheBrokersSettings(t *testing.T) {
+	server, f := liveBroker(t), files(t, "", strings.Replace(oneClass, "name: a,", "name: a, relayEverywhere: true,", 1)+"  unassignedQueues: Leave\n")
+	server.AddQueue(broker.Queue{VHost: "shop", Name: "a.3", Durable: true, Arguments: map[string]any{"x-expires": 60_000}})
+	server.SetOperatorPolicy(broker.Policy{VHost: "shop", Name: "cap", Pattern: "^a.2", Definition: map[string]any{"max-length": 9}})
+	server.SetHosting(brokertest.Hosting{LocksOperatorPolicies: true})
+	r := planned(t, "--management", server.URL(), "--split", f.split, "-o", "json")
+	for _, code := range []split.Code{split.RelayDropsMessages, split.OperatorPoliciesLocked} {
+		if p := r.plan(t); r.code != 1 || !slices.ContainsFunc(p.Findings, func(f split.Finding) bool { return f.Code == code }) {
+			t.Errorf("exit code %d, and no %s among %+v", r.code, code, p.Findings)
+		}
+	}
+}

@@ -7,11 +7,12 @@ import (
 	"io"
 	"net/url"
 	"path/filepath"
-	"slices"
 	"time"
 
+	"github.com/warren-mq/warren/controllers/clustersplit"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
+	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/printable"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/textfile"
@@ -37,11 +38,11 @@ func readSource(ctx context.Context, streams planStreams, f planFlags) (source p
 		return source, err
 	}
 	version := cmp.Or(f.sourceVersion, source.Has.Version, broker.OldestLine)
-	var supported bool
+	supported, locked := false, source.Capabilities.OperatorPoliciesLocked
 	if source.Capabilities, supported, err = capabilitiesOf(version); err != nil {
 		return source, fmt.Errorf("%s: %w; specify the version with --source-version", source.Name, err)
 	}
-	if !supported {
+	if source.Capabilities.OperatorPoliciesLocked = locked; !supported {
 		source.Export.Unsupported = version
 	}
 	return source, nil
@@ -83,7 +84,7 @@ func readExport(stdin io.Reader, f planFlags) (planSource, error) {
 // progressInterval is the least time between two lines of progress.
 const progressInterval = 2 * time.Second
 
-// readBroker sends only GET requests. It reads the same lists as the operator, which unlike an export hold no password hashes.
+// readBroker sends only GET requests. It reads what the operator reads, which unlike an export includes no password hashes.
 func readBroker(ctx context.Context, log io.Writer, f planFlags) (planSource, error) {
 	api, err := f.live.connectAlone()
 	if err != nil {
@@ -93,7 +94,7 @@ func readBroker(ctx context.Context, log io.Writer, f planFlags) (planSource, er
 	if err != nil {
 		return planSource{}, err
 	}
-	s := planSource{Source: split.Source{Name: address.Host, Live: true, Unreadable: map[string]string{}}}
+	s := planSource{Source: split.Source{Name: address.Host}}
 	err = s.read(ctx, log, api)
 	if broker.KindOf(err) == broker.Unauthorized {
 		return s, fmt.Errorf("%s: %w; check the password of user %q, and that it has the administrator tag", s.Name, err, api.username)
@@ -103,90 +104,41 @@ func readBroker(ctx context.Context, log io.Writer, f planFlags) (planSource, er
 	return s, nil
 }
 
-func (s *planSource) read(ctx context.Context, log io.Writer, api connected) error {
+func (s *planSource) read(ctx context.Context, log io.Writer, api broker.Client) error {
 	overview, err := api.Overview(ctx)
 	if err != nil {
 		return err
 	}
-	s.Has.Version = overview.RabbitMQVersion
 	if overview.StatisticsOff {
 		fmt.Fprintln(log, "Warning: the broker collects no statistics, so its consumers, message sizes and rates are unknown.")
-	} else {
-		s.Consumers = map[split.Object][]broker.Consumer{}
 	}
-	me, err := api.WhoAmI(ctx)
-	if err != nil {
-		return err
-	}
-	if !slices.Contains(me.Tags, "administrator") {
-		s.Reader = me.Name
-	}
-	if err := s.readVHosts(ctx, log, api); err != nil {
-		return err
-	}
-	clients, err := api.Clients(ctx, true)
-	if err != nil {
-		return err
-	}
-	s.Clients = &clients
-	if s.Shovels, err = api.Shovels(ctx); err == nil {
-		s.Nodes, err = api.Nodes(ctx)
-	}
-	if s.Reader != "" && broker.KindOf(err) == broker.Unauthorized {
-		return nil // the plan is blocked with NotAdministrator
-	}
-	return err
-}
-
-func (s *planSource) readVHosts(ctx context.Context, log io.Writer, api broker.Client) error {
-	names, err := api.VHosts(ctx)
-	if err != nil {
-		return err
-	}
-	var reported time.Time
-	for i, name := range names {
+	name, reported := s.Name, time.Time{}
+	s.Source, err = clustersplit.ReadSource(ctx, observe.Alone(lenient{api}, time.Now), nil, time.Time{}, func(vhost, of int) {
 		if time.Since(reported) >= progressInterval {
-			fmt.Fprintf(log, "Reading vhost %d of %d from %s\n", i+1, len(names), printable.Line(s.Name))
+			fmt.Fprintf(log, "Reading vhost %d of %d from %s\n", vhost, of, printable.Line(name))
 			reported = time.Now()
 		}
-		// RabbitMQ 4 reports a vhost as not found to a user without permissions in it.
-		if err := s.readVHost(ctx, api, name); broker.KindOf(err) == broker.Unauthorized || broker.IsNotFound(err) {
-			s.Unreadable[name] = err.Error()
-		} else if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (s *planSource) readVHost(ctx context.Context, api broker.Client, vhost string) error {
-	queues := func(ctx context.Context, vhost string) ([]broker.Queue, error) {
-		return api.Queues(ctx, vhost, broker.WithStatistics)
-	}
-	has := s.Has // a vhost is added whole or not at all
-	for _, read := range []func(context.Context, string) error{
-		appendTo(&has.Policies, api.Policies), appendTo(&has.OperatorPolicies, api.OperatorPolicies),
-		appendTo(&has.Exchanges, api.Exchanges), appendTo(&has.Bindings, api.Bindings), appendTo(&has.Queues, queues),
-	} {
-		if err := read(ctx, vhost); err != nil {
-			return err
-		}
-	}
-	s.Has = has
-	if s.Consumers == nil {
-		return nil
-	}
-	consumers, err := api.Consumers(ctx, vhost)
-	for queue, all := range consumers {
-		s.Consumers[split.Object{VHost: vhost, Name: queue}] = all
-	}
+	})
+	s.Name, s.Has.Version = name, overview.RabbitMQVersion
 	return err
 }
 
-func appendTo[T any](all *[]T, list func(context.Context, string) ([]T, error)) func(context.Context, string) error {
-	return func(ctx context.Context, vhost string) error {
-		items, err := list(ctx, vhost)
-		*all = append(*all, items...)
-		return err
+// lenient lets a broker be read that the operator would reject, so that its plan can name the version or the user as the blocker.
+type lenient struct{ broker.Client }
+
+// Overview reports the nearest supported version.
+func (a lenient) Overview(ctx context.Context) (broker.Overview, error) {
+	overview, err := a.Client.Overview(ctx)
+	can, _, _ := capabilitiesOf(overview.RabbitMQVersion)
+	overview.RabbitMQVersion = cmp.Or(can.Version, broker.Version{Major: 3, Minor: 10}).String()
+	return overview, err
+}
+
+// Nodes reports none to a user who may not list them.
+func (a lenient) Nodes(ctx context.Context) ([]broker.Node, error) {
+	nodes, err := a.Client.Nodes(ctx)
+	if broker.KindOf(err) == broker.Unauthorized {
+		return nil, nil
 	}
+	return nodes, err
 }

@@ -31,6 +31,8 @@ type Shovel struct {
 	Declared bool
 	Queue    string
 	Most     int64
+	// FailoverSafe: it may empty a mirrored queue.
+	FailoverSafe bool
 	// NoInlet: it is declared and does not publish to a bound inlet.
 	NoInlet bool
 	// State is "" if no node reports it. Reason is why it terminated, and Since when it entered its state.

@@ -4,6 +4,7 @@ package link
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/warren-mq/warren/internal/broker"
 )
@@ -36,12 +37,19 @@ type Link struct {
 	Direction   Direction
 	// Relay lets the other consumers of the queue go first. With First the shovel does, so that it stays the single active consumer.
 	Relay, First bool
-	// Mirrored: a mirror may become the leader of the queue.
+	// Mirrored: a policy mirrors the queue, so a mirror may become its leader.
 	Mirrored bool
 	// Exchange is set for a link without an inlet, which publishes to that existing exchange.
 	Exchange string
 	// Most is the number of messages after which the shovel ends; 0 for no limit.
 	Most int64
+}
+
+// Mirrored reports whether a queue is a classic one that a policy mirrors. For a queue that does not report its policies, definitions
+// are those that will apply to it.
+func Mirrored(q *broker.Queue, definitions ...map[string]any) bool {
+	return q != nil && cmp.Or(q.Type, broker.Classic) == broker.Classic &&
+		slices.ContainsFunc(append(definitions, q.EffectiveDefinition), func(one map[string]any) bool { return one["ha-mode"] != nil })
 }
 
 // Inlet returns the exchange that the shovel publishes to, and its binding.
@@ -65,10 +73,17 @@ func (l Link) User(password string) broker.User {
 }
 
 // Shovel returns the definition of the shovel. peer are the addresses of the peer, and can is what the cluster that runs it supports.
+//
+// A mirror that becomes the leader numbers its messages differently, and applies the acknowledgements of earlier deliveries to other
+// messages. So the shovel of a mirrored queue is cancelled then. Where it cannot ask for that, it takes one message at a time: the new
+// leader delivers that message again first, so a late acknowledgement cannot remove one that has not arrived.
 func (l Link) Shovel(peer []string, can broker.Capabilities) broker.Fetch {
 	out := broker.Fetch{VHost: l.VHost, Name: l.Name, From: []string{broker.Within(l.VHost)}, Queue: l.Queue,
-		Exchange: cmp.Or(l.Exchange, l.Name+InletSuffix), Relay: l.Relay, First: l.First, Mirrored: l.Mirrored, Target: can,
-		Prefetch: int(min(cmp.Or(l.Most, Prefetch), Prefetch)), Most: l.Most}
+		Exchange: cmp.Or(l.Exchange, l.Name+InletSuffix), Relay: l.Relay, First: l.First, Target: can,
+		CancelOnFailover: l.Mirrored && can.ShovelsCancelOnFailover, Prefetch: int(min(cmp.Or(l.Most, Prefetch), Prefetch)), Most: l.Most}
+	if l.Mirrored && !out.CancelOnFailover {
+		out.Prefetch = 1
+	}
 	switch l.Direction {
 	case Pull:
 		out.From = peer

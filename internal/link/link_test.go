@@ -123,3 +123,15 @@ func TestIdle(t *testing.T) {
 		}
 	}
 }
+
+func TestTheShovelOfAMirroredQueueSurvivesATakeover(t *testing.T) {
+	for _, c := range []struct {
+		mirrored, accepted, cancelled bool
+		prefetch                      int
+	}{{false, true, false, Prefetch}, {false, false, false, Prefetch}, {true, true, true, Prefetch}, {true, false, false, 1}} {
+		got := Link{Mirrored: c.mirrored}.Shovel(nil, broker.Capabilities{ShovelsCancelOnFailover: c.accepted})
+		if got.CancelOnFailover != c.cancelled || got.Prefetch != c.prefetch {
+			t.Errorf("%+v: the shovel is %+v", c, got)
+		}
+	}
+}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/link"
 )
 
 // act is what the recorded steps need to be done.
@@ -53,8 +54,8 @@ func (p *pass) tend(queue string, s Shovel) *ShovelOrder {
 		return nil // there was enough for now
 	case !s.Declared:
 		put.Why, put.Again = "moving the messages of the source queue", !heard.fetched.IsZero()
-	case s.NoInlet:
-		put.Why = "its shovel needs an exchange that preserves routing keys"
+	case unfitShovel(s, put) != "":
+		put.Why = unfitShovel(s, put)
 	case again:
 		put.Why = failing
 	case failing == "" && s.Most == 0 && p.tooLong(queue):
@@ -72,10 +73,33 @@ func (p *pass) tend(queue string, s Shovel) *ShovelOrder {
 	return &put
 }
 
+// unfitShovel returns why a declared shovel is not the one that an order would create; "" if it is.
+func unfitShovel(s Shovel, put ShovelOrder) string {
+	switch {
+	case s.NoInlet:
+		return "its shovel needs an exchange that preserves routing keys"
+	case put.Mirrored && !s.FailoverSafe:
+		return "its source queue has become mirrored"
+	}
+	return ""
+}
+
+// slowly explains a backlog whose shovel takes one message at a time; "" for any other.
+func (p *pass) slowly(queue string) string {
+	if p.shovels() && p.mirrored(queue) && !p.in.Target.Capabilities.ShovelsCancelOnFailover {
+		return ", which move one at a time because the queue is mirrored and the target runs RabbitMQ 4.0 to 4.2.4"
+	}
+	return ""
+}
+
 // mirrored tells whether a mirror may become the leader of an old queue.
 func (p *pass) mirrored(queue string) bool {
 	old := p.source[queue]
-	return old != nil && old.Type == broker.Classic && p.in.Source.Capabilities.MirroredQueues
+	if old == nil || old.Type != broker.Classic || !p.in.Source.Capabilities.MirroredQueues {
+		return false
+	}
+	policies, known := p.ranked()[0].on(old)
+	return !known || link.Mirrored(old, policies.definition())
 }
 
 // Prefix of the names of the helper objects that a migration creates.

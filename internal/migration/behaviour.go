@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -96,11 +97,16 @@ func (t transition) masked(can broker.Capabilities) bool {
 	return supported && t.after.user.ApplyTo != broker.ApplyToQuorumQueues
 }
 
-// transitionOf a queue that exists on the source.
-func (p *pass) transitionOf(i int) (t transition, known bool) {
+// ranked returns the rankings of the source and the target.
+func (p *pass) ranked() *[2]rankings {
 	if p.rankings == nil {
 		p.rankings = &[2]rankings{rank(p.in.Source), rank(p.in.Target)}
 	}
+	return p.rankings
+}
+
+// transitionOf a queue that exists on the source.
+func (p *pass) transitionOf(i int) (t transition, known bool) {
 	t.old, t.next = p.source[p.name(i)], p.target[p.name(i)]
 	if p.in.Object.Spec.InPlace() {
 		t.next = new(becomes(t.old, p.in.Source.Capabilities))
@@ -109,11 +115,11 @@ func (p *pass) transitionOf(i int) (t transition, known bool) {
 		t.next = &next
 	}
 	var sure bool
-	t.before, sure = p.rankings[0].on(t.old)
+	t.before, sure = p.ranked()[0].on(t.old)
 	if t.effective = t.old.EffectiveDefinition; t.effective == nil && sure {
 		t.effective = t.before.definition()
 	}
-	if t.after, known = p.rankings[1].on(t.next); !known && p.in.Object.Spec.InPlace() {
+	if t.after, known = p.ranked()[1].on(t.next); !known && p.in.Object.Spec.InPlace() {
 		v := *p.in.Source
 		v.Policies, v.OperatorPolicies = narrowed(v.Policies, t.old.Policy, t.old, v.Capabilities),
 			narrowed(v.OperatorPolicies, t.old.OperatorPolicy, t.old, v.Capabilities)
@@ -148,6 +154,10 @@ func (p *pass) behaviour(i int) (carry []broker.Action, blocker string) {
 		return nil, fmt.Sprintf("the new queue would drop a message after %d deliveries, the default of RabbitMQ 4: set delivery-limit "+
 			"(-1 for none) in operator policy %s or in a policy", *p.in.Target.Capabilities.DefaultDeliveryLimit, name)
 	}
+	if p.in.Target.Capabilities.OperatorPoliciesLocked {
+		return nil, fmt.Sprintf("the new queue would drop a message after %d deliveries, the default of RabbitMQ 4, and the target accepts "+
+			"no operator policy that lifts it: set delivery-limit (-1 for none) in a policy", *p.in.Target.Capabilities.DefaultDeliveryLimit)
+	}
 	unlimited := broker.Policy{Priority: policy.LowestPriority, Definition: map[string]any{deliveryLimit: int64(-1)}}
 	return append(carry, broker.Action{Verb: broker.PutOperatorPolicy, Policy: unlimited, Why: "the queue had no delivery limit"}), ""
 }
@@ -167,7 +177,7 @@ func (p *pass) carries(t transition) bool {
 	if !p.in.Object.Spec.InPlace() && (t.after.user.Name != "" || holdsMessages(t.next)) {
 		return false
 	}
-	if t.after.user.Name != "" && broker.EqualDefinitions(t.after.user.Definition, carried(t, p.in.Target.Capabilities, true).Definition) {
+	if t.after.user.Name != "" && t.after.user.Defines(carried(t, p.in.Target.Capabilities, true).Definition) {
 		return false // a policy cannot do more
 	}
 	was, will := t.was(), t.will()
@@ -253,7 +263,9 @@ func (p *pass) carryOver(queues []int) (out []broker.Action) {
 		for _, pattern := range policy.ExactPatterns(names[at]) {
 			a.Policy.VHost, a.Policy.Pattern, a.Policy.ApplyTo = p.in.Object.Spec.VHost, pattern, broker.ApplyToQueues
 			a.Policy.Name = policy.CarriedPrefix + short(pattern)
-			out = append(out, a)
+			if a.Verb != broker.PutPolicy || !policy.Same(a.Policy, policy.Find(p.in.Target.Policies, a.Policy.Name)) {
+				out = append(out, a)
+			}
 		}
 	}
 	return out
@@ -266,7 +278,18 @@ func (p *pass) uncarried(i int) string {
 	case blocker != "":
 		return "a policy change, because for " + p.name(i) + " " + blocker
 	case len(carry) > 0:
-		return "the policy that keeps the settings of " + p.name(i)
+		return "the policy that keeps the settings of " + p.name(i) + p.spoiled()
+	}
+	return ""
+}
+
+// spoiled names the keys that the target has added to a carried policy, which can keep it from applying; "" if there are none.
+func (p *pass) spoiled() string {
+	for _, one := range p.in.Target.Policies {
+		if len(one.Added) > 0 && strings.HasPrefix(one.Name, policy.CarriedPrefix) {
+			return fmt.Sprintf(": the broker added %s to policy %s, so create a policy with those settings that applies to quorum queues only",
+				strings.Join(one.Added, " and "), one.Name)
+		}
 	}
 	return ""
 }

@@ -38,7 +38,7 @@ func Declared(shovels []broker.Shovel, v *policy.Vhost) map[string]Shovel {
 	}
 	for _, s := range shovels {
 		if s.VHost == v.Name {
-			out[s.Name] = Shovel{Declared: true, Most: s.Most, NoInlet: !bound[s.Destination.Exchange]}
+			out[s.Name] = Shovel{Declared: true, Most: s.Most, FailoverSafe: s.FailoverSafe, NoInlet: !bound[s.Destination.Exchange]}
 		}
 	}
 	return out

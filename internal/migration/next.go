@@ -12,6 +12,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/link"
+	"github.com/warren-mq/warren/internal/link/rehearsal"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/schedule"
 )
@@ -66,7 +67,10 @@ type Input struct {
 	Holders map[string]string
 	// Tried are the tries of this program to hand publishers over that did not end well, by marker.
 	Tried map[string]Tried
-	Now   time.Time
+	// TargetName for people, and the last Rehearsal; nil if none is needed.
+	TargetName string
+	Rehearsal  *rehearsal.State
+	Now        time.Time
 }
 
 // Decision is what to do in this pass.
@@ -108,6 +112,9 @@ type Decision struct {
 	Heard map[string]Silence
 	// Idle says why no further queue begins, though some could; "" when it is their number, or there are none.
 	Idle string
+	// Rehearse is a rehearsal to begin, and RehearsalFailure why the last one keeps queues from beginning.
+	Rehearse         *rehearsal.Script
+	RehearsalFailure string
 	// LookAgain: when; 0 is at the next poll.
 	LookAgain time.Duration
 }
@@ -336,6 +343,9 @@ func (p *pass) begin(ready []group) {
 		if full && !g.late {
 			continue
 		}
+		if p.out.Idle = p.unrehearsed(); p.out.Idle != "" {
+			return
+		}
 		flying += len(g.queues)
 		for _, i := range g.queues {
 			p.ledger[i] = Prepares
@@ -523,7 +533,7 @@ func (p *pass) noise(name string, old *broker.Queue) string {
 		return fmt.Sprintf("consumers of %s on %s to acknowledge %d messages that they have held since %s%s: restart them if they are stuck", name, p.in.SourceName,
 			*old.Unacknowledged, p.out.Heard[name].heldSince.UTC().Format(time.RFC3339), p.in.Holders[name])
 	case *old.Messages > 0:
-		return fmt.Sprintf("%d messages of %s", *old.Messages, name)
+		return fmt.Sprintf("%d messages of %s%s", *old.Messages, name, p.slowly(name))
 	case old.State != "running":
 		return fmt.Sprintf("queue %s on %s to be running: its state is %q", name, p.in.SourceName, old.State)
 	}

@@ -104,6 +104,12 @@ func (r Reader) open(t policy.Target, target broker.Target, err error) (Broker, 
 	return Broker{Client: api, UID: uid, snapshots: r.Snapshots, shared: r.Snapshots.of(target)}, nil
 }
 
+// Alone returns a broker whose answers nothing else shares, for a command that reads it once.
+func Alone(api broker.Client, now func() time.Time) Broker {
+	snapshots := NewSnapshots(now, time.Hour)
+	return Broker{Client: api, snapshots: snapshots, shared: snapshots.of(broker.Target{})}
+}
+
 // newestAdmin is how to reach a cluster that refused the credentials that the informers have: the API server may have newer ones, and
 // those that are to follow may be in force a moment before they are the Secret's. All who were refused at once ask once.
 func (r Reader) newestAdmin(ctx context.Context, c *v1alpha1.WorkloadCluster) (broker.Target, error) {

@@ -70,6 +70,8 @@ type ClusterFacts struct {
 	Nodes        []broker.Node
 	// Name is its cluster_name.
 	Name string
+	// StatisticsOff: it collects no statistics.
+	StatisticsOff bool
 	// id of the cluster; anonymous: this user may not read it.
 	id        string
 	anonymous bool
@@ -226,6 +228,7 @@ func (b Broker) Facts(ctx context.Context) (ClusterFacts, time.Time, error) {
 		if err != nil {
 			return ClusterFacts{}, err
 		}
+		capabilities.OperatorPoliciesLocked = overview.OperatorPoliciesWritable != nil && !*overview.OperatorPoliciesWritable
 		nodes, err := b.Nodes(ctx)
 		if err == nil && slices.ContainsFunc(nodes, silentOnAlarms) {
 			b.alarmsInto(ctx, nodes)
@@ -239,7 +242,8 @@ func (b Broker) Facts(ctx context.Context) (ClusterFacts, time.Time, error) {
 			err = nil
 		}
 		id, _ := parameters[clusterID].(string)
-		return ClusterFacts{Capabilities: capabilities, Nodes: nodes, Name: overview.ClusterName, id: id, anonymous: anonymous}, err
+		return ClusterFacts{Capabilities: capabilities, Nodes: nodes, Name: overview.ClusterName, StatisticsOff: overview.StatisticsOff,
+			id: id, anonymous: anonymous}, err
 	})
 }
 

@@ -67,7 +67,7 @@ func diff(want, have broker.Policy) []string {
 	if want.Priority != have.Priority {
 		add("priority", have.Priority, want.Priority)
 	}
-	if !broker.EqualDefinitions(want.Definition, have.Definition) {
+	if !have.Defines(want.Definition) {
 		add("definition", "{"+Describe(have.Definition)+"}", "{"+Describe(want.Definition)+"}")
 	}
 	return out

@@ -30,6 +30,20 @@ func (e LinkEnds) Create(ctx context.Context, l link.Link) error {
 	return nil
 }
 
+// Federate creates the upstream of an exchange named into, with a user of its own whose password is not stored. It sets the URIs.
+func (e LinkEnds) Federate(ctx context.Context, upstream broker.Upstream, into string) error {
+	user, where := broker.User{Name: upstream.Name, Password: rand.Text()}, e.Peer.Where
+	where.VHost = upstream.VHost
+	if err := e.Peer.PutUser(ctx, user); err != nil {
+		return err
+	}
+	if err := e.Peer.PermitFederating(ctx, user.Name, upstream.VHost, upstream.Exchange, into); err != nil {
+		return err
+	}
+	upstream.URIs = link.Addresses(where, user.Name, user.Password, e.Trust)
+	return secretly(e.Runner.PutUpstream(ctx, upstream))
+}
+
 // Remove removes the parts of a link from the clusters that can be reached.
 func (e LinkEnds) Remove(ctx context.Context, l link.Link) error {
 	for _, w := range l.Removal() {
@@ -70,7 +84,7 @@ func (e LinkEnds) write(ctx context.Context, l link.Link, w link.Write, password
 	case link.PutShovel:
 		peer := e.Peer.Where
 		peer.VHost = l.VHost
-		return Secretly(at.PutFetch(ctx, l.Shovel(link.Addresses(peer, l.Name, password, e.Trust), e.Can)))
+		return secretly(at.PutFetch(ctx, l.Shovel(link.Addresses(peer, l.Name, password, e.Trust), e.Can)))
 	case link.DeleteUser:
 		return at.DeleteUser(ctx, l.Name)
 	case link.UnbindInlet:
@@ -80,13 +94,13 @@ func (e LinkEnds) write(ctx context.Context, l link.Link, w link.Write, password
 	}
 }
 
-// Secretly drops the broker's text from an error: it may quote an address with its password.
-func Secretly(err error) error {
+// secretly removes credentials from the broker's text in an error: it may quote an address with its password.
+func secretly(err error) error {
 	var failure *broker.Error
 	if !errors.As(err, &failure) {
 		return err
 	}
-	return &broker.Error{Kind: failure.Kind, Op: failure.Op, Reason: "see the broker's log"}
+	return &broker.Error{Kind: failure.Kind, Op: failure.Op, Reason: link.Redact(failure.Reason)}
 }
 
 // RevokeLinks deletes the users and then the shovels of some links from a cluster, and continues after a failure. Deleting a user closes

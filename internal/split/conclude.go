@@ -36,6 +36,7 @@ func (p *planner) conclude() {
 		p.concludeRelays()
 	}
 	p.applications()
+	p.abilities()
 	p.exportFindings()
 	if !plan.Live {
 		p.find(FromExport, plan.Source)

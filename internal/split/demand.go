@@ -8,6 +8,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
+	"github.com/warren-mq/warren/internal/link/rehearsal"
 )
 
 // Findings on the limits of vhosts and nodes.
@@ -208,13 +209,14 @@ func (v *vhost) linkDemand(i int) (d demand) {
 	targets := len(v.plan.Targets)
 	for at, q := range v.queues {
 		links := q.linksOn(i, targets)
-		if d.links += links; links > 0 && NeedsOutbox(&v.has.Queues[at]) != "" { // its outbox, with both ends of a shovel
+		if d.links += links; links > 0 && (NeedsOutbox(&v.has.Queues[at]) != "" || (i == onSource && q.hasMirrorOutbox())) { // its outbox, with both ends of a shovel
 			d.links, d.helpers = d.links+2, d.helpers+1
 		}
 	}
 	d.links, d.helpers = d.links+2*targets*v.linked, d.helpers+(targets+1)*v.linked // an estimate: a link to and from each other cluster
 	if d.links > 0 {
 		d.links++ // the management API opens a connection to publish or fetch a message
+		d.links, d.helpers = d.links+rehearsal.PerCluster, d.helpers+rehearsal.PerCluster
 	}
 	if i != onSource || v.plan.Relays != nil {
 		d.helpers += helperQueues

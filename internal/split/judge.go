@@ -13,9 +13,11 @@ import (
 func (v *vhost) judge() {
 	for i, q := range v.queues {
 		has := &v.has.Queues[i]
+		v.judgeLocks(q, has)
 		if v.judgeHomes(q, has); q.TargetType == "" {
 			continue
 		}
+		v.judgeMirrors(q, has)
 		if shovel := v.shovels[q.Name]; shovel != "" {
 			v.block(q, HasShovel, "shovel "+shovel)
 		}
@@ -107,7 +109,11 @@ func (v *vhost) policies(q *Queue, has *broker.Queue) {
 	_, limited := will["delivery-limit"]
 	_, argument := then.Arguments["x-delivery-limit"]
 	isNew := q.Type == broker.Classic || v.has.Capabilities.DefaultDeliveryLimit == nil
-	if q.TargetType == broker.Quorum && target.Capabilities.DefaultDeliveryLimit != nil && isNew && !dead && !limited && !argument {
+	switch {
+	case q.TargetType != broker.Quorum || target.Capabilities.DefaultDeliveryLimit == nil || !isNew || limited || argument:
+	case target.Capabilities.OperatorPoliciesLocked:
+		v.block(q, OperatorPoliciesLocked, "the default delivery-limit on "+v.plan.Targets[q.target].Name)
+	case !dead:
 		v.note(q, DeliveryLimit, "")
 	}
 }

@@ -83,14 +83,14 @@ func TestFederationInOneVHostUsesNoConnectionsOfAnother(t *testing.T) {
 
 func TestARunningSplitCountsItsLinksOnce(t *testing.T) {
 	in := crossing(t, definitions.Document{})
-	in.Relayed, in.Source.Limits.VHosts = true, ofVHost(broker.MaxConnections, 9)
+	in.Relayed, in.Source.Limits.VHosts = true, ofVHost(broker.MaxConnections, 13)
 	in.Source.Limits.Connections = append(connectionsOf("app", 2), connectionsOf("warren-0123456789ab-0123456789abcdef-relay-1-2", 5)...)
 	exhausted := func() string { return strings.Join(in.Source.Limits.Exhausted("old", nil, false), "") }
 	if p := Make(in); !p.Executable || finding(p, LimitIsTight) != "" || exhausted() != "" {
 		t.Errorf("%+v; %s", p.Findings, exhausted())
 	}
 	in.Source.Limits.VHosts[0].Value = 7
-	if p := Make(in); !p.Executable || !strings.Contains(finding(p, LimitIsTight), "needs 9") || !strings.Contains(exhausted(), "use 5") {
+	if p := Make(in); !p.Executable || !strings.Contains(finding(p, LimitIsTight), "needs 13") || !strings.Contains(exhausted(), "use 5") {
 		t.Errorf("%+v; %s", p.Findings, exhausted())
 	}
 	if in.Source.Limits.Connections = connectionsOf("app", 7); exhausted() != "" {
@@ -109,7 +109,7 @@ func TestTargetsGetTheLimitsOfTheSourceBesideTheirLinks(t *testing.T) {
 	in.Targets["runtime"], in.Targets["worker"] = runtime, worker
 	p := Make(in)
 	got := fmt.Sprint(p.Targets[0].Limits, p.Targets[1].Limits)
-	if want := "[{false / max-connections 117} {false / max-queues 53}] [{false / max-connections 105}]"; got != want || !p.Executable {
+	if want := "[{false / max-connections 121} {false / max-queues 57}] [{false / max-connections 109}]"; got != want || !p.Executable {
 		t.Errorf("got %s, want %s; %+v", got, want, p.Findings)
 	}
 }

@@ -163,7 +163,9 @@ type vhost struct {
 	reached, classic map[string]uint64
 	// rankings of the policies and operator policies of each target.
 	rankings [][2]*policy.Ranking
-	shovels  map[string]string // by queue
+	// operators ranks the operator policies of the source.
+	operators *policy.Ranking
+	shovels   map[string]string // by queue
 	// keys of bindings by which messages come to queues, and the queues to which they come by any.
 	keys   map[string][]string
 	anyKey map[string]bool
@@ -304,6 +306,7 @@ func (v *vhost) ownExchanges() {
 // complete says of each queue and exchange which policies are in force, where the broker did not.
 func (v *vhost) complete() {
 	users, operators := policy.Rank(v.has.Policies, v.has.Capabilities), policy.Rank(v.has.OperatorPolicies, v.has.Capabilities)
+	v.operators = operators
 	byName := func(all []broker.Policy, name *string) *broker.Policy {
 		if name == nil {
 			return nil

@@ -12,6 +12,7 @@ var noteOrder = []Code{
 	DelayedMessages, PublishersUnconfirmed, RelayLimited, DeadLettersVanish, FederatedExchange, OfFederation, LocalDelayQueue,
 	// Applications or the move can stop working.
 	SeparationAllowed, CallersMustFollow, RepliesDoNotCross, LimitIsTight, MessageSizeDiffers, ExchangeTypeUnverified, IsStream, LeftOut,
+	MirrorsMoveSlowly,
 	// Queues have no replicas, or other settings than the plan intends.
 	LosesMirrors, UnsupportedArgument, Transient, PolicyDiffers, RelayRedeclared, HoldsMessages, HashOrder,
 	// The plan is incomplete, or could not check something.
@@ -19,7 +20,7 @@ var noteOrder = []Code{
 	// Applications can notice a difference.
 	UsesRelays, BecomesQuorum, ShovelRepublishes, Federated, RepliesForwarded, ConsumersLeaveFirst, AutoDelete, TransientKept,
 	// Nothing has to be done.
-	DeliveryLimit, UsesOutbox, LimitsCopied, NotAssigned, Exclusive, ServerNamed, SettingsIgnored,
+	DeliveryLimit, UsesOutbox, MirrorsUseOutbox, LimitsCopied, NotAssigned, Exclusive, ServerNamed, SettingsIgnored,
 }
 
 // compareFindings puts the blockers first, and the notes in noteOrder. The order of the blockers, by count and then by name, enters the

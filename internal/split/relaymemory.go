@@ -57,6 +57,11 @@ func (q *Queue) hasOutbox() bool {
 	return slices.ContainsFunc(q.Reasons, func(r Reason) bool { return r.Code == UsesOutbox })
 }
 
+// hasMirrorOutbox reports whether the queue gets an outbox on the source because it is mirrored there.
+func (q *Queue) hasMirrorOutbox() bool {
+	return slices.ContainsFunc(q.Reasons, func(r Reason) bool { return r.Code == MirrorsUseOutbox })
+}
+
 // outboxes counts those on all clusters, and those that the source has after the cutovers.
 func (p *planner) outboxes() (all, source int64) {
 	for at := range p.plan.Queues {
@@ -64,6 +69,8 @@ func (p *planner) outboxes() (all, source int64) {
 			if all += int64(q.linksOn(onSource, len(p.plan.Targets))); q.Fate != Stays {
 				source++
 			}
+		} else if q.hasMirrorOutbox() {
+			all, source = all+1, source+1
 		}
 	}
 	return all, source

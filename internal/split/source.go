@@ -40,6 +40,10 @@ type Source struct {
 	Shovels []broker.Shovel
 	// Reader is the user who reads it and may not read all that is needed to carry the plan out; "" when the user may.
 	Reader string
+	// Permissions of the user who reads it; nil if they are unknown.
+	Permissions []broker.Permission
+	// StatisticsOff: it collects no statistics.
+	StatisticsOff bool
 	// Unreadable vhosts, with the reason.
 	Unreadable map[string]string
 	// MessageSize is its max_message_size, if the spec of its WorkloadCluster sets one.
@@ -111,6 +115,8 @@ type Target struct {
 	Rate *float64
 	// Plugins that all its nodes have.
 	Plugins []string
+	// StatisticsOff: it collects no statistics.
+	StatisticsOff bool
 	// Declarations that it accepts; nil if its spec is unknown.
 	Declarations *Declarations
 	// MessageLimit is nil if its spec is unknown.

@@ -63,6 +63,12 @@ func real(t *testing.T, version, variable string) *subject {
 			t.Fatal(err)
 		}
 	}
+	s.lockOperatorPolicies = func(t *testing.T, on bool) {
+		t.Helper()
+		const set = "application:set_env(rabbitmq_management, restrictions, [{operator_policy_changes, [{disabled, %v}]}])."
+		_, err := at.Run("rabbitmqctl", "eval", fmt.Sprintf(set, on))
+		must(t, err)
+	}
 	s.restart = func(t *testing.T) {
 		t.Helper()
 		must(t, at.Restart())

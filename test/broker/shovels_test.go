@@ -16,9 +16,7 @@ func testTelling(t *testing.T, s *subject) {
 	vhost := s.vhost(t, client, "/x") // 4.3 cannot say that an exchange is in use where the name is not ASCII
 	fetcher := client
 	_, err := fetcher.Tell(ctx, vhost, "x", "1")
-	if kind := broker.KindOf(err); kind != broker.NotFound && kind != broker.Invalid {
-		t.Errorf("an exchange that is not there: %v", err)
-	}
+	s.wantKind(t, err, broker.NotFound)
 	must(t, client.PutExchange(ctx, broker.Exchange{VHost: vhost, Name: "x", Type: "fanout", Durable: true, Arguments: map[string]any{"alternate-exchange": "x"}}))
 	// A policy that would have everything heard by somebody does not reach it.
 	must(t, client.PutQueue(ctx, broker.Queue{VHost: vhost, Name: "rest", Durable: true}))
@@ -66,14 +64,14 @@ func testShovels(t *testing.T, s *subject) {
 	must(t, client.PutQueue(ctx, broker.Queue{VHost: vhost, Name: "q", Durable: true}))
 	for range 2 { // it is started anew
 		must(t, fetcher.PutFetch(ctx, broker.Fetch{
-			VHost: vhost, Name: name, Queue: "q", Exchange: "amq.fanout", Prefetch: 100, Mirrored: s.caps.MirroredQueues, Target: s.caps,
+			VHost: vhost, Name: name, Queue: "q", Exchange: "amq.fanout", Prefetch: 100, CancelOnFailover: s.caps.ShovelsCancelOnFailover, Target: s.caps,
 			From: []string{"amqp://" + url.UserPassword(user, "a secret").String() + "@" + s.amqp + "/" + url.PathEscape(vhost)},
 		}))
 	}
 	declared, err := client.Shovels(ctx)
 	must(t, err)
 	if len(declared) != 1 || declared[0] != (broker.Shovel{VHost: vhost, Name: name, Source: broker.ShovelEnd{Queue: "q"},
-		Destination: broker.ShovelEnd{Exchange: "amq.fanout"}}) {
+		Destination: broker.ShovelEnd{Exchange: "amq.fanout"}, FailoverSafe: s.caps.ShovelsCancelOnFailover}) {
 		t.Errorf("declared are %+v", declared)
 	}
 	state := func() (out broker.ShovelState) {

@@ -30,6 +30,8 @@ type subject struct {
 	amqp string
 	// setStatistics turns the collection of statistics off or on.
 	setStatistics func(t *testing.T, on bool)
+	// lockOperatorPolicies makes the management API reject their writes, or accept them again.
+	lockOperatorPolicies func(t *testing.T, on bool)
 	// restart ends all nodes as a power cut does, and starts them again.
 	restart func(t *testing.T)
 	// hold takes n messages from a queue and does not acknowledge them until the restart.
@@ -63,6 +65,7 @@ func fake(t *testing.T, version string) *subject {
 	s.url, s.prometheus = server.URL(), server.URL()
 	s.username, s.password, s.amqp = "contract", "a secret", "fake:5672"
 	s.setStatistics = func(_ *testing.T, on bool) { server.SetStatistics(on) }
+	s.lockOperatorPolicies = func(_ *testing.T, on bool) { server.SetHosting(brokertest.Hosting{LocksOperatorPolicies: on}) }
 	s.restart = func(*testing.T) { server.RestartNodes() }
 	s.suspend = func(_ *testing.T, _, _ string, on bool) { server.BusyQueues(on) }
 	s.hold = func(_ *testing.T, vhost, queue string, n int) {

@@ -17,7 +17,13 @@ func (s *Server) getOverview(exchange) (reply, *refusal) {
 	if s.runtime.Schedulers != nil && s.runtime.SchedulersOnline != nil {
 		schedulers, online = *s.runtime.Schedulers, *s.runtime.SchedulersOnline
 	}
+	var writable *bool
+	if s.hosting.LocksOperatorPolicies {
+		writable = new(false)
+	}
 	return reply{http.StatusOK, map[string]any{
+		"is_op_policy_updating_enabled": writable,
+
 		"erlang_full_version": fmt.Sprintf("Erlang/OTP %s [64-bit] [smp:%d:%d]", s.overview.ErlangVersion, schedulers, online),
 		"management_version":  s.overview.RabbitMQVersion, "rabbitmq_version": s.overview.RabbitMQVersion,
 		"product_name": "RabbitMQ", "product_version": s.overview.RabbitMQVersion,

@@ -194,6 +194,8 @@ func (s *Server) postMessage(r exchange) (reply, *refusal) {
 		name = ""
 	}
 	switch _, there := v.exchanges[name]; {
+	case !there && s.crashesOnMissing():
+		return reply{}, crashed
 	case !there && !s.mirrors:
 		return reply{}, &refusal{http.StatusNotFound, "not_found", "exchange_not_found"}
 	case !there:
@@ -215,7 +217,9 @@ func (s *Server) postGet(r exchange) (reply, *refusal) {
 		return reply{}, refused
 	}
 	q := v.queues[r.names[1]]
-	if q == nil {
+	if q == nil && s.crashesOnMissing() {
+		return reply{}, crashed
+	} else if q == nil {
 		return reply{}, notFound
 	}
 	messages := []map[string]any{}

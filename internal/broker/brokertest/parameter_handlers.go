@@ -75,7 +75,7 @@ func (s *Server) listShovels(r exchange) (reply, *refusal) {
 		}
 		rows = append(rows, map[string]any{"vhost": shovel.VHost, "component": "shovel", "name": shovel.Name, "value": map[string]any{
 			"src-uri": "amqp://user:secret@a", "dest-uri": "amqp://user:secret@b", "src-queue": shovel.Source.Queue, "src-exchange": shovel.Source.Exchange, "dest-queue": shovel.Destination.Queue, "dest-exchange": shovel.Destination.Exchange,
-			"src-delete-after": deleteAfter(shovel),
+			"src-delete-after": deleteAfter(shovel), "src-consumer-args": map[string]bool{broker.CancelOnFailover: shovel.FailoverSafe},
 		}})
 	}
 	return reply{http.StatusOK, rows}, nil
@@ -90,6 +90,9 @@ func (s *Server) putShovel(r exchange) (reply, *refusal) {
 		return reply{}, badRequest("Validation failed")
 	}
 	if _, refused := s.vhostOf(r.names[1]); refused != nil {
+		return reply{}, refused
+	}
+	if refused := s.checkShovel(body.Value); refused != nil {
 		return reply{}, refused
 	}
 	wanted := broker.ShovelOf(r.names[1], r.names[2], body.Value)

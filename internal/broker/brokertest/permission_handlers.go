@@ -6,10 +6,20 @@ import (
 	"maps"
 	"net/http"
 	"regexp"
+	"slices"
 )
 
 func (s *Server) listPermissions(exchange) (reply, *refusal) {
 	return reply{http.StatusOK, sorted(s.imported.permissions)}, nil
+}
+
+// permissionsOf is GET /api/users/NAME/permissions.
+func (s *Server) permissionsOf(r exchange) (reply, *refusal) {
+	if s.users[r.names[0]] == nil {
+		return reply{}, notFound
+	}
+	others := func(row map[string]any) bool { return row["user"] != r.names[0] }
+	return reply{http.StatusOK, slices.DeleteFunc(sorted(s.imported.permissions), others)}, nil
 }
 
 func (s *Server) listTopicPermissions(exchange) (reply, *refusal) {

@@ -87,6 +87,9 @@ func (s *Server) putPolicy(r exchange) (reply, *refusal) {
 	if refused != nil {
 		return reply{}, refused
 	}
+	if policy.ApplyTo != broker.ApplyToQuorumQueues {
+		maps.Copy(policy.Definition, s.hosting.AddsToPolicies)
+	}
 	policies := v.kindOf(r)
 	_, existed := policies[policy.Name]
 	policies[policy.Name] = policy

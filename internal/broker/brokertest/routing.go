@@ -32,6 +32,9 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 		s.serveMetrics(w, r)
 		return
 	}
+	if r.Method == http.MethodPost && strings.HasSuffix(r.URL.Path, "/get") {
+		s.runRehearsals()
+	}
 	s.mu.Lock()
 	answer, refused := s.answer(r)
 	s.mu.Unlock()
@@ -55,6 +58,9 @@ func (s *Server) answer(r *http.Request) (reply, *refusal) {
 	}
 	if len(words) == 1 {
 		return reply{}, notFound
+	}
+	if words[1] == "operator-policies" && len(words) == 4 && s.hosting.LocksOperatorPolicies {
+		return reply{}, &refusal{http.StatusMethodNotAllowed, "method_not_allowed", "Broker settings disallow editing of operator policies."}
 	}
 	for _, known := range s.actions() {
 		if known.method == r.Method && shaped(known.path, words[1:]) {
@@ -91,6 +97,7 @@ func (s *Server) actions() []action {
 		{http.MethodDelete, "queues/quorum/*/*/replicas/delete", s.deleteReplica},
 		{http.MethodPut, "feature-flags/*/enable", s.enableFlag},
 		{http.MethodGet, "vhosts/*/permissions", s.listPermitted},
+		{http.MethodGet, "users/*/permissions", s.permissionsOf},
 		{http.MethodDelete, "topic-permissions/*/*/*", s.deleteTopicPermission},
 		{http.MethodGet, "consumers/*", s.listConsumers},
 		{http.MethodGet, "consumers", s.ofAllVHosts(s.listConsumers)},

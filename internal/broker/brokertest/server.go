@@ -58,6 +58,7 @@ type Server struct {
 	runtime      broker.Runtime
 	runtimeAt    map[string]broker.Runtime
 	certificate  *x509.Certificate
+	hosting      Hosting
 }
 
 // New starts a server of version V3 or V4 with the vhost "/", one node, and any credentials accepted. It ends with
@@ -102,11 +103,15 @@ func Start(version string) (*Server, error) {
 	s.runtime = broker.Runtime{Schedulers: &one, SchedulersOnline: &one}
 	s.nodes = []broker.Node{Node(node)}
 	s.http = httptest.NewServer(s)
+	running.Store(s, true)
 	return s, nil
 }
 
 // Close ends the server and its connections.
-func (s *Server) Close() { s.http.Close() }
+func (s *Server) Close() {
+	running.Delete(s)
+	s.http.Close()
+}
 
 // URL of the management API, and of the Prometheus endpoint too.
 func (s *Server) URL() string { return s.http.URL }

@@ -121,6 +121,9 @@ func (s *Server) getExchange(r exchange) (reply, *refusal) {
 		return reply{}, refused
 	}
 	e, found := v.exchanges[r.names[1]]
+	if r.names[1] == "amq.default" {
+		e, found = v.exchanges[""]
+	}
 	if !found {
 		return reply{}, notFound
 	}

@@ -36,6 +36,8 @@ type client struct {
 	// shovels are written one at a time. The broker has one lock for all of them, and a request that finds it taken sleeps for a random
 	// time of up to 8 seconds before it tries again.
 	shovels sync.Mutex
+	// additions are the keys and values that the broker added to a policy, by policyID.
+	additions sync.Map
 }
 
 type login struct{ username, password string }

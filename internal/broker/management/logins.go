@@ -127,3 +127,9 @@ func (c *client) DeleteTopicPermission(ctx context.Context, user, vhost, exchang
 	api, result := c.write(ctx, call{op: fmt.Sprintf("delete topic permissions of user %q on exchange %q in vhost %q", user, exchange, vhost)})
 	return result(api.DeleteTopicPermissionsIn(vhost, user, exchange))
 }
+
+// PermissionsOf implements broker.LoginStore.
+func (c *client) PermissionsOf(ctx context.Context, user string) (out []broker.Permission, err error) {
+	err = c.get(ctx, fmt.Sprintf("list the permissions of user %q", user), at("users").named(user).and("permissions"), nil, &out)
+	return out, err
+}

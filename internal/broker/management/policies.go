@@ -47,7 +47,7 @@ func (c *client) policiesOf(ctx context.Context, word, vhost string) ([]broker.P
 		if reply.VHost != vhost {
 			return nil, misdirected(op, reply.VHost)
 		}
-		policies = append(policies, reply.policy())
+		policies = append(policies, c.withAdditions(word, reply.policy()))
 	}
 	slices.SortFunc(policies, func(a, b broker.Policy) int { return strings.Compare(a.Name, b.Name) })
 	return policies, nil
@@ -70,23 +70,33 @@ func (c *client) OperatorPolicies(ctx context.Context, vhost string) ([]broker.P
 // PutPolicy implements broker.PolicyStore. An empty ApplyTo means all.
 func (c *client) PutPolicy(ctx context.Context, policy broker.Policy) error {
 	api, result := c.write(ctx, policyCall("put policy", policy.VHost, policy.Name))
-	return result(api.PutPolicy(policy.VHost, policy.Name, policyRequest(policy)))
+	if err := result(api.PutPolicy(policy.VHost, policy.Name, policyRequest(policy))); err != nil {
+		return err
+	}
+	c.noteAdditions(ctx, "policies", policy)
+	return nil
 }
 
 // PutOperatorPolicy implements broker.OperatorPolicyStore. An empty ApplyTo means all.
 func (c *client) PutOperatorPolicy(ctx context.Context, policy broker.Policy) error {
 	api, result := c.write(ctx, policyCall("put operator policy", policy.VHost, policy.Name))
-	return result(api.PutOperatorPolicy(policy.VHost, policy.Name, rabbithole.OperatorPolicy(policyRequest(policy))))
+	if err := result(api.PutOperatorPolicy(policy.VHost, policy.Name, rabbithole.OperatorPolicy(policyRequest(policy)))); err != nil {
+		return err
+	}
+	c.noteAdditions(ctx, "operator-policies", policy)
+	return nil
 }
 
 // DeletePolicy implements broker.PolicyStore.
 func (c *client) DeletePolicy(ctx context.Context, vhost, name string) error {
+	c.additions.Delete(policyID{"policies", vhost, name})
 	api, result := c.write(ctx, policyCall("delete policy", vhost, name))
 	return result(api.DeletePolicy(vhost, name))
 }
 
 // DeleteOperatorPolicy implements broker.OperatorPolicyStore.
 func (c *client) DeleteOperatorPolicy(ctx context.Context, vhost, name string) error {
+	c.additions.Delete(policyID{"operator-policies", vhost, name})
 	api, result := c.write(ctx, policyCall("delete operator policy", vhost, name))
 	return result(api.DeleteOperatorPolicy(vhost, name))
 }

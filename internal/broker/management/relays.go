@@ -64,31 +64,6 @@ func (c *client) DropExchange(ctx context.Context, vhost, name string) error {
 	return result(api.DeleteExchange(vhost, name))
 }
 
-// Declarations implements broker.Linker.
-func (c *client) Declarations(ctx context.Context, queue string) ([]broker.Declaration, error) {
-	op := fmt.Sprintf("read the events in queue %q", queue)
-	body, err := c.do(ctx, call{op: op, method: http.MethodPost, path: at("queues").named(broker.EventVHost, queue).and("get"), reads: true,
-		body: map[string]any{"count": broker.MostEvents, "ackmode": "ack_requeue_false", "encoding": "auto"}})
-	if err != nil {
-		return nil, err
-	}
-	var events []struct {
-		Properties struct {
-			Headers struct {
-				VHost  string `json:"vhost"`
-				Name   string `json:"name"`
-				Source string `json:"source_name"`
-			} `json:"headers"`
-		} `json:"properties"`
-	}
-	err = decode(op, body, &events)
-	var out []broker.Declaration
-	for _, e := range events {
-		out = append(out, broker.Declaration{VHost: e.Properties.Headers.VHost, Name: e.Properties.Headers.Name + e.Properties.Headers.Source})
-	}
-	return out, err
-}
-
 // Upstreams implements broker.Linker.
 func (c *client) Upstreams(ctx context.Context, vhost string) (map[string]bool, error) {
 	var declared []struct {

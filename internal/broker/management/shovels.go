@@ -3,7 +3,6 @@ package management
 import (
 	"context"
 	"fmt"
-	"net/http"
 
 	rabbithole "github.com/michaelklishin/rabbit-hole/v2"
 
@@ -65,8 +64,8 @@ func (c *client) PutFetch(ctx context.Context, f broker.Fetch) error {
 	if f.First {
 		arguments["x-priority"] = relayPriority
 	}
-	if f.Mirrored { // so that it connects anew: the new leader takes acknowledgements of what the old one gave for those of other messages
-		arguments["x-cancel-on-ha-failover"] = true
+	if f.CancelOnFailover {
+		arguments[broker.CancelOnFailover] = true
 	}
 	if len(arguments) > 0 {
 		definition["src-consumer-args"] = arguments
@@ -75,26 +74,6 @@ func (c *client) PutFetch(ctx context.Context, f broker.Fetch) error {
 	defer c.shovels.Unlock()
 	api, result := c.write(ctx, call{op: fmt.Sprintf("put shovel %q in vhost %q", f.Name, f.VHost)})
 	return result(api.PutRuntimeParameter("shovel", f.VHost, f.Name, definition)) // DeclareShovel cannot send src-predeclared
-}
-
-// Tell implements broker.Fetcher.
-func (c *client) Tell(ctx context.Context, vhost, exchange, text string) (heard bool, err error) {
-	op := fmt.Sprintf("publish to exchange %q of vhost %q", exchange, vhost)
-	body, err := c.do(ctx, call{op: op, method: http.MethodPost, path: at("exchanges").named(vhost, exchange).and("publish"),
-		body: map[string]any{"properties": struct{}{}, "routing_key": "", "payload": text, "payload_encoding": "string"}})
-	if err != nil {
-		return false, err
-	}
-	var reply struct {
-		Routed *bool `json:"routed"`
-	}
-	if err := decode(op, body, &reply); err != nil {
-		return false, err
-	}
-	if reply.Routed == nil {
-		return false, &broker.Error{Kind: broker.Unavailable, Op: op, Reason: "the response does not report whether the message was routed"}
-	}
-	return *reply.Routed, nil
 }
 
 // DeleteShovel implements broker.Fetcher.

@@ -211,19 +211,6 @@ func (c *client) DeleteEmptyQueue(ctx context.Context, vhost, name string) error
 	return err
 }
 
-// HoldsNothing implements broker.Fetcher.
-func (c *client) HoldsNothing(ctx context.Context, vhost, queue string) (bool, error) {
-	op := fmt.Sprintf("poll queue %q of vhost %q for a message", queue, vhost)
-	body, err := c.do(ctx, call{op: op, method: http.MethodPost, path: at("queues").named(vhost, queue).and("get"), reads: true,
-		body: map[string]any{"count": 1, "ackmode": "ack_requeue_true", "encoding": "auto", "truncate": 1}})
-	if err != nil {
-		return false, err
-	}
-	var messages []json.RawMessage
-	err = decode(op, body, &messages)
-	return err == nil && len(messages) == 0, err
-}
-
 // copyPatience is how long an answer is waited for that comes when all is copied.
 const copyPatience = 5 * time.Second
 

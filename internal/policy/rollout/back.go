@@ -93,7 +93,7 @@ func (f *facts) restore(before, operator *broker.Policy) *Decision {
 	if f.stored == nil {
 		return f.bring(*write, nil, policy.Removal{Leaves: leaves(nil), Next: before, Back: true})
 	}
-	if before == nil || !broker.EqualDefinitions(before.Definition, f.stored.Definition) && !halfWay(*before, f.stored) {
+	if before == nil || !f.stored.Defines(before.Definition) && !halfWay(*before, f.stored) {
 		names, pending := f.bare()
 		switch {
 		case len(names) > 0:

@@ -258,7 +258,7 @@ func (f *facts) hasIt(q *broker.Queue) bool {
 		return false
 	}
 	in := f.byName[*q.Policy]
-	return in != nil && broker.EqualDefinitions(in.Definition, f.want.Definition)
+	return in != nil && in.Defines(f.want.Definition)
 }
 
 func (f *facts) haveIt() int {

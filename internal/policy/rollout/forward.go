@@ -235,7 +235,7 @@ func (f *facts) raise() *Decision {
 	var queues []broker.Queue
 	var writes []broker.Action
 	for _, t := range f.temps {
-		if !f.holds(t) || broker.EqualDefinitions(t.policy.Definition, f.want.Definition) {
+		if !f.holds(t) || t.policy.Defines(f.want.Definition) {
 			continue
 		}
 		queues = append(queues, f.live(t.names)...)
@@ -281,7 +281,7 @@ func (f *facts) repairs() []broker.Action {
 		}
 		p := t.policy
 		p.ApplyTo, p.Priority = f.want.ApplyTo, priority
-		if !broker.EqualDefinitions(p.Definition, f.want.Definition) && !f.isFirst(p.Definition) {
+		if !p.Defines(f.want.Definition) && !f.isFirst(p.Written()) {
 			p.Definition = f.want.Definition
 			queues := f.live(t.names)
 			if first, two := f.initial(queues); two && len(f.needFirst(queues)) > 0 {

@@ -123,6 +123,8 @@ type Progress struct {
 	RolledBack string
 	// Trouble of the first that cannot go on, with its name.
 	Trouble string
+	// RehearsalFailure is why a class or a QueueMigration cannot begin; "" if no rehearsal has failed.
+	RehearsalFailure string
 	// Stalled: one of the migrations needs a user.
 	Stalled bool
 	// Old is what the first says of its old queues that still has some, else the last; nil when none says anything.
@@ -155,6 +157,7 @@ func ProgressOf(migrations []*v1alpha1.QueueMigration) Progress {
 			}
 		}
 		out.Stalled = out.Stalled || meta.IsStatusConditionTrue(m.Status.Conditions, v1alpha1.ConditionStalled)
+		out.RehearsalFailure = cmp.Or(out.RehearsalFailure, rehearsalFailure(m))
 		if out.Trouble == "" {
 			out.Trouble = trouble(m)
 		}
@@ -174,6 +177,14 @@ func trouble(m *v1alpha1.QueueMigration) string {
 	}
 	if len(m.Status.Blocked) > 0 {
 		return fmt.Sprintf("%d queues of QueueMigration %s are blocked; %s: %s", m.Status.BlockedCount, m.Name, m.Status.Blocked[0].Name, m.Status.Blocked[0].Why)
+	}
+	return ""
+}
+
+func rehearsalFailure(m *v1alpha1.QueueMigration) string {
+	if moved := meta.FindStatusCondition(m.Status.Conditions, v1alpha1.ConditionMoved); moved != nil &&
+		moved.Reason == v1alpha1.ReasonRehearsalFailed {
+		return "QueueMigration " + m.Name + ": " + moved.Message
 	}
 	return ""
 }

@@ -133,7 +133,7 @@ func (v *vhost) readQueue(q *queue) {
 // idleCopy reports whether a cluster has an empty copy that Warren recognises without a Record: a relay, or a queue that it has just
 // prepared on a target.
 func (v *vhost) idleCopy(q *queue, s *site) bool {
-	ours := v.protected(s.queues[q.name]) || (q.planned != nil && len(v.links) == 0)
+	ours := v.protected(s.queues[q.name], s) || (q.planned != nil && len(v.links) == 0)
 	return s != q.home && ours && link.Empty(s.queues[q.name])
 }
 

@@ -81,7 +81,10 @@ func (p *pass) next(c *class, busy string) (home v1alpha1.SplitHome, phase v1alp
 		p.close(c)
 		return c.Home, v1alpha1.CutoverSettled, p.undrained(c)
 	case moves:
-		return c.Home, v1alpha1.CutoverSwitching, cmp.Or(p.in.Hold, busy, p.held(c), p.unfit(c))
+		if waits = cmp.Or(p.in.Hold, busy, p.held(c), p.unfit(c)); waits == "" {
+			waits = p.unrehearsed(c)
+		}
+		return c.Home, v1alpha1.CutoverSwitching, waits
 	}
 	return c.Home, c.Phase, ""
 }

@@ -45,7 +45,7 @@ func (v *vhost) sample(l Link, q *queue, intact bool) sample {
 func (v *vhost) maintain(l Link, q *queue, intact bool) bool {
 	from := v.at(l.From)
 	there := from.queues[cmp.Or(l.Out, q.name)]
-	v.mend(l.reading(there, from), "link of "+v.named(q.name), v.sample(l, q, intact), intact, v.protected(there) && q.home.readable())
+	v.mend(l.reading(there, from), "link of "+v.named(q.name), v.sample(l, q, intact), intact, v.protected(there, from) && q.home.readable())
 	return v.out.Memory.health[l.Name].Doubtful(v.in.Now)
 }
 

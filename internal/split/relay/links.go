@@ -12,6 +12,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
 	"github.com/warren-mq/warren/internal/link"
+	"github.com/warren-mq/warren/internal/split"
 )
 
 // Link moves the messages of a relay to the queue's home, or into or out of an outbox. Without a queue it serves subscribers or replies.
@@ -36,9 +37,14 @@ type Link struct {
 // reading returns the link with what its consumer needs for a queue of a site.
 func (l Link) reading(q *broker.Queue, s *site) Link {
 	if q != nil {
-		l.Mirrored, l.SingleActive = q.Type == broker.Classic && s.Capabilities.MirroredQueues, definitions.SingleActive(q)
+		l.Mirrored, l.SingleActive = s.mirrored(q), definitions.SingleActive(q)
 	}
 	return l
+}
+
+// mirrored reports whether a policy mirrors a queue of a site, or will once the queue exists.
+func (s *site) mirrored(q *broker.Queue) bool {
+	return q != nil && s.Capabilities.MirroredQueues && link.Mirrored(q, s.base(0, q).Definition, s.base(1, q).Definition)
 }
 
 // Ends returns the cluster that runs the link, and the one that it connects to. A shovel runs at home, except on the source, which
@@ -169,6 +175,9 @@ func (v *vhost) link(q *queue, s *site) {
 	} else if v.usesOutbox(q, s) {
 		l.Out = v.outboxName(q.name)
 		v.fillOutbox(q, s)
+	} else if v.slowed(q, s, q.home) {
+		v.warn("the links of mirrored queues from %s to %s take one message at a time: enable %s on %[1]s", s.Cluster.Name,
+			q.home.Cluster.Name, strings.Join(split.ShovelPlugins, " and "))
 	}
 	v.out.Links = append(v.out.Links, v.connect(l, q, s))
 }
@@ -207,7 +216,8 @@ func (v *vhost) stateOf(l Link, q *queue, s *site) (state LinkState, intact bool
 	}
 	inlet, _ := l.Inlet()
 	shovel, declared := runner.Shovels[l.Name]
-	intact = declared && shovel.Most == 0 && shovel.Queue == cmp.Or(l.Out, l.Queue) && (!q.home.readable() || q.home.inlets[inlet.Name] == q.name)
+	intact = declared && shovel.Most == 0 && shovel.Queue == cmp.Or(l.Out, l.Queue) && (!q.home.readable() || q.home.inlets[inlet.Name] == q.name) &&
+		(shovel.FailoverSafe || !s.mirrored(s.queues[shovel.Queue]))
 	state.Running = new(intact && shovel.Runs())
 	return state, intact
 }

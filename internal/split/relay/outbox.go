@@ -13,6 +13,9 @@ import (
 // A relay has the arguments of its queue, so that applications can declare it. With x-expires it would be deleted while its link is down,
 // and with x-delivery-limit it would drop what the link has to return. So a shovel within the cluster, the intake, empties such a relay
 // at once into an outbox without those arguments, and the link takes the messages from there.
+//
+// A mirrored relay gets an outbox too if its link would otherwise take one message at a time. That outbox is a quorum queue, and only
+// the intake needs to be cancelled when a mirror takes over.
 
 const outboxSuffix = "-out"
 
@@ -72,18 +75,48 @@ func sum(a, b *int64) *int64 {
 }
 
 // usesOutbox reports whether the relay of a queue on a readable site has an outbox, or is to get one.
-func (v *vhost) usesOutbox(q *queue, s *site) bool {
+func (v *vhost) usesOutbox(q *queue, s *site) bool { return v.usesOutboxTo(q, s, q.home) }
+
+// usesOutboxTo is usesOutbox for the time when the queue has this home.
+func (v *vhost) usesOutboxTo(q *queue, s, home *site) bool {
 	there := v.copyOn(q, s)
-	return s.Shovelling && there != nil && (s.outboxes[q.name].Queue != nil || split.NeedsOutbox(there) != "")
+	return s.Shovelling && there != nil && (s.outboxes[q.name].Queue != nil || split.NeedsOutbox(there) != "" || v.slowed(q, s, home))
+}
+
+// slowed reports whether a link from the copy of a queue on a readable site to this home would take one message at a time.
+func (v *vhost) slowed(q *queue, s, home *site) bool {
+	return home.Key != Source && home.readable() && !home.Capabilities.ShovelsCancelOnFailover && s.mirrored(v.copyOn(q, s))
+}
+
+// outboxOn returns the outbox that a site has for a relay with this home, or is to get.
+func (v *vhost) outboxOn(q *queue, s, home *site) *broker.Queue {
+	if box := s.outboxes[q.name].Queue; box != nil {
+		return box
+	}
+	there := v.copyOn(q, s)
+	box := &broker.Queue{VHost: v.name, Name: v.outboxName(q.name), Type: there.Type, Durable: true, Arguments: maps.Clone(there.Arguments)}
+	if v.slowed(q, s, home) {
+		box.Type, box.Arguments = broker.Quorum, map[string]any{}
+		for _, key := range []string{"x-dead-letter-exchange", "x-dead-letter-routing-key"} { // for messages that expire there
+			if value, given := there.Arguments[key]; given {
+				box.Arguments[key] = value
+			}
+		}
+	}
+	maps.DeleteFunc(box.Arguments, func(key string, _ any) bool {
+		return key == "x-single-active-consumer" || slices.Contains(split.LimitKeys, strings.TrimPrefix(key, "x-"))
+	})
+	return box
 }
 
 // checkOutbox reports a copy that needs an outbox now or after the cutover, on a cluster that cannot run its intake.
 func (v *vhost) checkOutbox(q *queue, s *site) {
 	there := s.queues[q.name]
-	if there == nil || split.NeedsOutbox(there) == "" {
+	movesFromHere := q.class != nil && s == q.home && q.reach != split.LocalCopies
+	if there == nil || (split.NeedsOutbox(there) == "" && (!movesFromHere || !v.usesOutboxTo(q, s, v.at(q.class.Target)))) {
 		return
 	}
-	relay, movesFromHere := "the relay of "+v.named(q.name)+" on "+s.Cluster.Name, q.class != nil && s == q.home && q.reach != split.LocalCopies
+	relay := "the relay of " + v.named(q.name) + " on " + s.Cluster.Name
 	lacks := relay + " can drop messages because of its " + split.NeedsOutbox(there) + ": enable " +
 		strings.Join(split.ShovelPlugins, " and ") + " there"
 	switch {
@@ -108,12 +141,7 @@ func (v *vhost) fillOutbox(q *queue, s *site) {
 		return
 	}
 	if s.kept[name] = true; s.queues[name] == nil {
-		arguments := maps.Clone(there.Arguments)
-		maps.DeleteFunc(arguments, func(key string, _ any) bool {
-			return key == "x-single-active-consumer" || slices.Contains(limits, strings.TrimPrefix(key, "x-"))
-		})
-		v.act(s, broker.Action{Verb: broker.DeclareQueue, Why: "its relay would drop messages while the link is down",
-			Queue: broker.Queue{VHost: v.name, Name: name, Type: there.Type, Durable: true, Arguments: arguments}})
+		v.act(s, broker.Action{Verb: broker.DeclareQueue, Why: "its link cannot safely empty the relay itself", Queue: *v.outboxOn(q, s, q.home)})
 	}
 	intake := v.within(q, s, q.name, name)
 	if v.maintainWithin(intake, q, s, there); q.class != nil && !s.Shovels[intake.Name].Runs() {
@@ -132,7 +160,8 @@ func (v *vhost) maintainWithin(l Link, q *queue, s *site, from *broker.Queue) {
 		seen.Queue = box.relay
 	}
 	seen.Blocked = seen.obstacle != ""
-	v.mend(l.reading(from, s), "outbox link of "+v.named(q.name), seen, declared && s.inlets[inlet.Name] == binding.Destination, true)
+	intact := declared && s.inlets[inlet.Name] == binding.Destination && (shovel.FailoverSafe || !s.mirrored(from))
+	v.mend(l.reading(from, s), "outbox link of "+v.named(q.name), seen, intact, true)
 }
 
 // emptyOutbox returns the messages of an outbox to a relay that has become the home. A queue with x-expires keeps its intake until its

@@ -1,6 +1,7 @@
 package relay
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -8,19 +9,15 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/link"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/split"
 )
 
 const (
-	// highest is the priority of the policies of relays.
-	highest       = 2_000_000_000
+	highest       = link.Priority
 	deliveryLimit = "delivery-limit"
-	// noLimit is a length in bytes that no queue reaches. A policy needs a key, and every version and queue type accepts this one.
-	noLimit = int64(1) << 50
 )
-
-// limits are the keys with which a relay would drop messages, or be deleted, while its link is down.
-var limits = []string{"message-ttl", "max-length", "max-length-bytes", "expires", deliveryLimit}
 
 var (
 	put    = [2]broker.ActionVerb{broker.PutPolicy, broker.PutOperatorPolicy}
@@ -32,17 +29,21 @@ type groups map[string]*group
 
 type group struct {
 	definition map[string]any
+	applyTo    broker.ApplyTo
 	names      []string
 }
 
 // add a queue or its outbox. Classes have separate policies, so that a cutover changes no policy of another class.
-func (g groups) add(q *queue, name string, definition map[string]any) {
+func (g groups) add(q *queue, name string, applyTo broker.ApplyTo, definition map[string]any) {
 	id := fmt.Sprint(definition)
 	if q.class != nil {
 		id += q.class.Name
 	}
+	if applyTo != broker.ApplyToQueues {
+		id += string(applyTo)
+	}
 	if g[id] == nil {
-		g[id] = &group{definition: definition}
+		g[id] = &group{definition: definition, applyTo: applyTo}
 	}
 	g[id].names = append(g[id].names, name)
 }
@@ -52,6 +53,7 @@ func (g groups) policies(like broker.Policy, name func(hash string) string) (out
 	for _, id := range slices.Sorted(maps.Keys(g)) {
 		for _, pattern := range policy.ExactPatterns(g[id].names) {
 			like.Name, like.Pattern, like.Definition = name(digest(8, pattern, id)), pattern, g[id].definition
+			like.ApplyTo = g[id].applyTo
 			out = append(out, like)
 		}
 	}
@@ -60,17 +62,21 @@ func (g groups) policies(like broker.Policy, name func(hash string) string) (out
 
 func (v *vhost) policyName(hash string) string { return v.owner + hash + "-relay" }
 
-// protect gives the relays of a cluster a policy and an operator policy that keep all their settings but the limits.
+// protect gives the relays of a cluster a policy and an operator policy that keep all their settings but the limits. The operator policy
+// also keeps out a limit that a user adds later.
 func (v *vhost) protect(s *site) {
 	for kind, has := range s.policies() {
+		if kind == 1 && s.Capabilities.OperatorPoliciesLocked {
+			v.reportOperatorLimits(s)
+			continue
+		}
 		relays := groups{}
 		for _, q := range v.queues {
-			for _, name := range v.unlimitedOn(q, s) {
-				there := v.copyOn(q, s)
-				relays.add(q, name, unlimited(s.base(kind, there), there, s.Capabilities))
+			for _, one := range v.unlimitedOn(q, s) {
+				relays.add(q, one.Name, link.ApplyTo(one.Type, s.Capabilities), v.unlimited(kind, q, one, s))
 			}
 		}
-		wanted := relays.policies(broker.Policy{VHost: v.name, ApplyTo: broker.ApplyToQueues, Priority: highest}, v.policyName)
+		wanted := relays.policies(broker.Policy{VHost: v.name, Priority: highest}, v.policyName)
 		if kind == 0 && slices.Contains(v.members(), s) {
 			wanted = slices.Concat(wanted, v.helperPolicies(s), v.replyPolicies(), v.guardPolicies(s))
 		}
@@ -79,18 +85,47 @@ func (v *vhost) protect(s *site) {
 	v.liftDeliveryLimit(s)
 }
 
-// unlimitedOn returns the names of the relay and the outbox that a queue has on a site.
-func (v *vhost) unlimitedOn(q *queue, s *site) (names []string) {
-	if v.copyOn(q, s) == nil {
+// reportOperatorLimits names the queues of a site that an operator policy limits, or would limit as relays, where Warren cannot override it.
+func (v *vhost) reportOperatorLimits(s *site) {
+	limited := func(q *broker.Queue) string {
+		base := s.base(1, q)
+		if key := split.Limit(base.Definition); key != "" && !v.protected(q, s) {
+			return fmt.Sprintf("operator policy %s on %s sets %s for relay %s, and the broker accepts no operator policy that lifts it: "+
+				"move the limit to an ordinary policy", base.Name, s.Cluster.Name, key, v.named(q.Name))
+		}
+		return ""
+	}
+	for _, q := range v.queues {
+		for _, one := range v.unlimitedOn(q, s) {
+			if why := limited(one); why != "" {
+				v.fail("%s", why)
+			}
+		}
+		has := s.queues[q.name]
+		if has == nil || q.class == nil || s != q.home || q.reach == split.LocalCopies {
+			continue
+		}
+		q.class.blocker = cmp.Or(q.class.blocker, limited(has))
+		if name := *cmp.Or(has.OperatorPolicy, new(string)); strings.HasPrefix(name, v.owner) {
+			v.warn("operator policy %s on %s overrides yours, and the broker does not let Warren delete it: clear it with rabbitmqctl",
+				name, s.Cluster.Name)
+		}
+	}
+}
+
+// unlimitedOn returns the relay and the outbox that a queue has on a site.
+func (v *vhost) unlimitedOn(q *queue, s *site) (all []*broker.Queue) {
+	there := v.copyOn(q, s)
+	if there == nil {
 		return nil
 	}
 	if q.relayed(s) && v.needsPolicy(q, s) {
-		names = append(names, q.name)
+		all = append(all, there)
 	}
-	if s.outboxes[q.name].Queue != nil || (names != nil && v.usesOutbox(q, s)) {
-		names = append(names, v.outboxName(q.name))
+	if s.outboxes[q.name].Queue != nil || (all != nil && v.usesOutbox(q, s)) {
+		all = append(all, v.outboxOn(q, s, q.home))
 	}
-	return names
+	return all
 }
 
 // needsPolicy reports whether a relay exists or is about to.
@@ -126,12 +161,14 @@ func (s *site) base(kind int, q *broker.Queue) broker.Policy {
 	return *found
 }
 
-func unlimited(base broker.Policy, q *broker.Queue, can broker.Capabilities) map[string]any {
-	out := map[string]any{}
-	maps.Copy(out, base.Definition)
-	maps.DeleteFunc(out, func(key string, _ any) bool { return slices.Contains(limits, key) })
-	if out["max-length-bytes"] = noLimit; q.Type == broker.Quorum && can.UnlimitedDelivery {
-		out[deliveryLimit] = int64(-1)
+// unlimited returns the definition of a kind of policy for one, which is the relay of a queue on a site or its outbox.
+func (v *vhost) unlimited(kind int, q *queue, one *broker.Queue, s *site) map[string]any {
+	out, relay := link.Unlimited(one.Type, s.Capabilities), v.copyOn(q, s)
+	for key, value := range s.base(kind, relay).Definition {
+		supported, _ := s.Capabilities.SupportsDefinition(one.Type, map[string]any{key: value})
+		if !slices.Contains(split.LimitKeys, key) && (supported || one.Type == relay.Type) {
+			out[key] = value
+		}
 	}
 	return out
 }
@@ -149,9 +186,14 @@ func (v *vhost) liftDeliveryLimit(s *site) {
 				"policy %s on %s", v.named(q.name), *s.Capabilities.DefaultDeliveryLimit, name, s.Cluster.Name)
 			continue
 		}
-		lifted.add(q, q.name, map[string]any{deliveryLimit: int64(-1)})
+		if s.Capabilities.OperatorPoliciesLocked {
+			q.class.blocker = fmt.Sprintf("queue %s would drop a message after %d deliveries, and %s accepts no operator policy that lifts "+
+				"the limit: set delivery-limit (-1 for none) in a policy", v.named(q.name), *s.Capabilities.DefaultDeliveryLimit, s.Cluster.Name)
+			continue
+		}
+		lifted.add(q, q.name, broker.ApplyToQueues, map[string]any{deliveryLimit: int64(-1)})
 	}
-	like := broker.Policy{VHost: v.name, ApplyTo: broker.ApplyToQueues, Priority: policy.LowestPriority}
+	like := broker.Policy{VHost: v.name, Priority: policy.LowestPriority}
 	for _, want := range lifted.policies(like, func(hash string) string { return policy.CarriedPrefix + hash }) {
 		if policy.Find(s.OperatorPolicies, want.Name) == nil {
 			v.act(s, broker.Action{Verb: broker.PutOperatorPolicy, Policy: want, Why: "the queues had no delivery limit"})

@@ -89,7 +89,7 @@ func (v *vhost) queue(name string, planned *split.Queue, linked []string, reacha
 		q.home = v.at(q.class.key(q.class.Home))
 	}
 	for _, s := range v.sites {
-		if v.protected(s.queues[name]) {
+		if v.protected(s.queues[name], s) {
 			linked = append(linked, s.Key)
 		}
 	}
@@ -158,10 +158,12 @@ func (v *vhost) unadoptable(q *queue) string {
 	return ""
 }
 
-// protected reports whether a queue has both policies of this split's relays.
-func (v *vhost) protected(q *broker.Queue) bool {
+// protected reports whether a queue of a site has the policies of this split's relays. Where operator policies are locked, it needs
+// only the ordinary one, unless an operator policy limits it.
+func (v *vhost) protected(q *broker.Queue, s *site) bool {
 	ours := func(name *string) bool { return name != nil && strings.HasPrefix(*name, v.owner) }
-	return q != nil && ours(q.Policy) && ours(q.OperatorPolicy)
+	return q != nil && ours(q.Policy) &&
+		(ours(q.OperatorPolicy) || (s.Capabilities.OperatorPoliciesLocked && split.Limit(s.base(1, q).Definition) == ""))
 }
 
 // original is a copy in the shape that is wanted, or else any copy; nil for none. The one at home goes first.

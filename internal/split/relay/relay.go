@@ -13,6 +13,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/link"
+	"github.com/warren-mq/warren/internal/link/rehearsal"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/split"
 )
@@ -35,9 +36,11 @@ type Input struct {
 	Services map[string]v1alpha1.SplitHome
 	// Departed are the classes that the routes of applications have on their target.
 	Departed map[string]bool
-	Record   Record
-	Memory   Memory
-	Now      time.Time
+	// Rehearsal is the last one; nil if none is needed.
+	Rehearsal *rehearsal.State
+	Record    Record
+	Memory    Memory
+	Now       time.Time
 }
 
 // Cluster is what was read of one cluster.
@@ -107,6 +110,9 @@ type Decision struct {
 	Subscribed    bool
 	// Close are connections by cluster key.
 	Close map[string][]string
+	// Rehearse is a rehearsal to begin, and RehearsalFailure why the last one holds the split back.
+	Rehearse         *rehearsal.Script
+	RehearsalFailure string
 
 	// Classes to record. It is nil while the homes cannot be determined.
 	Classes []v1alpha1.SplitClassStatus
@@ -148,6 +154,8 @@ type pass struct {
 	classify func(split.Object) (*split.RelayClass, bool)
 	// broken is the first problem that keeps classes from moving to their targets.
 	broken string
+	// rehearsing is what the first class waits for that needs only its rehearsal.
+	rehearsing string
 	// idleClusters have only unused relays, by key.
 	idleClusters map[string]bool
 	// retiring: the source's relays are to be removed. leaving: all are.
@@ -166,6 +174,7 @@ func Next(in Input) Decision {
 	p.out.Subscriptions = map[string][]broker.Action{}
 	p.out.Record = Record{Version: recordVersion, Booted: map[string]map[string]time.Time{}, VHosts: map[string]map[string]*Entry{}}
 	if p.index(); !p.resume() {
+		p.rehearsePlan()
 		p.out.Record = in.Record
 		return p.out
 	}

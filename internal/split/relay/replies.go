@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/link"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/split"
 )
@@ -171,7 +172,7 @@ func (v *vhost) replyPolicies() (out []broker.Policy) {
 		return nil
 	}
 	return append([]broker.Policy{{VHost: v.name, Name: v.fixtureName(replySuffix, "queues"), Pattern: "^" + v.owner + ".*" + replySuffix + "$",
-		ApplyTo: broker.ApplyToQueues, Priority: highest, Definition: map[string]any{"max-length-bytes": noLimit}}}, out...)
+		ApplyTo: broker.ApplyToQueues, Priority: highest, Definition: link.Unlimited(broker.Classic, broker.Capabilities{})}}, out...)
 }
 
 // forwardReplies maintains the path of replies on a site, and its links to the other clusters.

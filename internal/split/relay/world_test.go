@@ -182,7 +182,7 @@ func (w *world) relink() {
 			w.on(runner).Upstreams[l.Name] = true
 			continue
 		}
-		if w.on(runner).Shovels[l.Name] = (Shovel{Queue: l.Shovel().Queue, Most: l.Most, State: broker.ShovelRunning}); l.Queue == "" {
+		if w.on(runner).Shovels[l.Name] = running(l); l.Queue == "" {
 			continue
 		}
 		if relay := w.queue(l.From, l.Shovel().Queue); (!relay.IsRelay() && l.From != l.To) || w.queue(l.To, l.Shovel().Into) == nil {
@@ -191,6 +191,10 @@ func (w *world) relink() {
 		inlet, binding := l.Inlet()
 		w.on(l.To).Exchanges, w.on(l.To).Bindings = append(w.on(l.To).Exchanges, inlet), append(w.on(l.To).Bindings, binding)
 	}
+}
+
+func running(l Link) Shovel {
+	return Shovel{Queue: l.Shovel().Queue, Most: l.Most, FailoverSafe: l.Mirrored, State: broker.ShovelRunning}
 }
 
 // match applies the policies, as a broker does.

@@ -1,0 +1,44 @@
+package clustersplit
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/definitions"
+	"github.com/warren-mq/warren/internal/link/rehearsal"
+	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/split/relay"
+)
+
+// rehearse begins or continues the rehearsal of a split. A split that is being deleted only removes its scratch objects.
+func (r *Reconciler) rehearse(ctx context.Context, s *v1alpha1.ClusterSplit, all members, out *Relayed) error {
+	stage := reconciler.Stage{Prefix: relay.Scratch(s), Ends: all.between, Seen: map[string][]*policy.Vhost{}, Now: r.Now}
+	for _, m := range all {
+		for _, v := range m.seen.VHosts {
+			stage.Seen[m.seen.Key] = append(stage.Seen[m.seen.Key], v.Vhost)
+		}
+	}
+	is := r.relays.Get(s.UID)
+	if !s.DeletionTimestamp.IsZero() {
+		is.rehearsal = rehearsal.State{}
+	}
+	out.Rehearsing = is.rehearsal.Active() || out.Rehearse != nil
+	err := stage.Rehearse(ctx, &is.rehearsal, out.Rehearse)
+	r.relays.Set(s.UID, is)
+	return err
+}
+
+// begun reports whether a split has relays to maintain or scratch objects to remove, which it does even if its approval no longer stands.
+func (r *Reconciler) begun(st *state) bool {
+	has := []*definitions.Document{&st.input.Source.Has}
+	for _, t := range st.input.Targets {
+		has = append(has, cmp.Or(t.Has, &definitions.Document{}))
+	}
+	last := r.relays.Get(st.Object.UID).rehearsal
+	return st.input.Relayed || last.Active() || slices.ContainsFunc(has, func(d *definitions.Document) bool {
+		return len(relay.Scratch(st.Object).Leftovers(&policy.Vhost{Queues: d.Queues, Exchanges: d.Exchanges, Policies: d.Policies})) > 0
+	})
+}

@@ -1,0 +1,39 @@
+package queuemigration
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/warren-mq/warren/internal/link/rehearsal"
+	"github.com/warren-mq/warren/internal/migration"
+	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/reconciler"
+)
+
+// stage returns where a migration rehearses.
+func (r *Reconciler) stage(source, target reconciler.End, in migration.Input) reconciler.Stage {
+	ends := map[string]reconciler.End{migration.SourceKey: source, migration.TargetKey: target}
+	return reconciler.Stage{
+		Prefix: migration.Scratch(in.Object), Now: r.Now,
+		Seen: map[string][]*policy.Vhost{migration.SourceKey: {in.Source}, migration.TargetKey: {in.Target}},
+		Ends: func(runner, peer string) reconciler.LinkEnds {
+			return reconciler.LinkEnds{Runner: ends[runner], Peer: ends[peer], Can: cmp.Or(in.Target, &policy.Vhost{}).Capabilities, Trust: in.Trust}
+		},
+	}
+}
+
+// rehearse begins or continues the rehearsal of a migration, and has the next reconcile follow soon. A migration that is being deleted
+// only removes its scratch objects.
+func (r *Reconciler) rehearse(ctx context.Context, d *migration.Decision, source, target reconciler.End, in migration.Input) error {
+	if !in.Object.DeletionTimestamp.IsZero() {
+		in.Rehearsal = &rehearsal.State{}
+	}
+	active := in.Rehearsal.Active() || d.Rehearse != nil
+	err := r.stage(source, target, in).Rehearse(ctx, in.Rehearsal, d.Rehearse)
+	if r.rehearsed.Set(in.Object.UID, *in.Rehearsal); active {
+		d.LookAgain = time.Second
+		r.wrote.Set(in.Object.UID, r.Now())
+	}
+	return err
+}

@@ -1,0 +1,214 @@
+package reconciler
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/client-go/util/workqueue"
+
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/link"
+	"github.com/warren-mq/warren/internal/link/rehearsal"
+	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/writelog"
+)
+
+const (
+	// rehearseFor is how long one reconcile begins further trials.
+	rehearseFor = 5 * time.Second
+	// A reconcile checks the trials that it has begun quickChecks times, checkInterval apart. Later reconciles check them once.
+	quickChecks   = 8
+	checkInterval = 250 * time.Millisecond
+	trialsAtOnce  = 4
+)
+
+// Stage is where the rehearsals of one resource take place.
+type Stage struct {
+	Prefix rehearsal.Prefix
+	// Ends returns the clusters with these keys. A cluster that does not respond has no Client.
+	Ends func(runner, peer string) LinkEnds
+	// Seen is what this reconcile has read of each cluster, by key.
+	Seen map[string][]*policy.Vhost
+	Now  func() time.Time
+}
+
+// Rehearse begins a script if there is one, and continues the rehearsal. Without a rehearsal, it removes what an earlier one has left.
+// The error is that of a cleanup, which the next reconcile repeats.
+func (s Stage) Rehearse(ctx context.Context, state *rehearsal.State, script *rehearsal.Script) error {
+	ctx = writelog.WithReason(ctx, "rehearsing a move with scratch queues")
+	if len(state.Running) == 0 {
+		if err := s.Clean(ctx); err != nil {
+			return err
+		}
+	}
+	if script != nil {
+		state.Begin(*script, s.Now())
+	}
+	for end := time.Now().Add(rehearseFor); state.Active() && time.Now().Before(end); {
+		failure := s.play(ctx, state)
+		if failure == nil && len(state.Running) > 0 {
+			return nil
+		}
+		places := state.Places
+		if failure != nil {
+			state.End(link.Redact(failure.Error()), s.Now())
+		} else if !state.Active() {
+			state.End("", s.Now())
+		}
+		if err := s.Sweep(ctx, places); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// play begins the next trials unless some are running, and removes those from Running that have passed.
+func (s Stage) play(ctx context.Context, state *rehearsal.State) error {
+	checks := 1
+	if len(state.Running) == 0 {
+		state.Take(s.Now())
+		failures := make([]error, len(state.Running))
+		workqueue.ParallelizeUntil(ctx, trialsAtOnce, len(failures), func(i int) { failures[i] = s.begin(ctx, state.Running[i]) })
+		if err := cmp.Or(append(failures, ctx.Err())...); err != nil {
+			return err
+		}
+		if err := s.checkPolicies(ctx, state.Running); err != nil {
+			return err
+		}
+		checks, state.Since = quickChecks, s.Now()
+	}
+	for ; checks > 0 && len(state.Running) > 0; checks-- {
+		var failure error
+		late := s.Now().Sub(state.Since) >= rehearsal.Within
+		state.Running = slices.DeleteFunc(slices.Clone(state.Running), func(t rehearsal.Trial) bool {
+			passed, err := s.check(ctx, t, state)
+			if !passed && late {
+				err = cmp.Or(err, undelivered(t, state.Shovels[t.Link.Name]))
+			}
+			if err != nil && failure == nil {
+				failure = fmt.Errorf("%s: %w", t, err)
+			}
+			return passed
+		})
+		if failure != nil {
+			return failure
+		}
+		if checks > 1 && len(state.Running) > 0 {
+			time.Sleep(checkInterval)
+		}
+	}
+	return nil
+}
+
+func undelivered(t rehearsal.Trial, shovel broker.ShovelRun) error {
+	runner, peer := t.Ends()
+	advice := "check the log of " + runner.Name
+	if runner.Cluster != peer.Cluster {
+		advice += ", that its nodes can connect to " + peer.Name + ", and that they trust its certificate if it requires TLS"
+	}
+	if shovel.State != "" {
+		reported := strings.TrimSuffix(string(shovel.State)+": "+shovel.Reason, ": ")
+		advice = fmt.Sprintf("%s reports the shovel as %q; %s", runner.Name, reported, advice)
+	}
+	return fmt.Errorf("its message did not arrive within %s; %s", rehearsal.Within, advice)
+}
+
+// client returns the cluster of an end.
+func (s Stage) client(of rehearsal.End) (broker.Client, error) {
+	if api := s.Ends(of.Cluster, of.Cluster).Runner.Client; api != nil {
+		return api, nil
+	}
+	return nil, errors.New(of.Name + " does not respond")
+}
+
+// begin creates the scratch objects and the link of a trial, and publishes its message.
+func (s Stage) begin(ctx context.Context, t rehearsal.Trial) (err error) {
+	step := func(on rehearsal.End, do func(broker.Client) error) {
+		if err != nil {
+			return
+		}
+		var api broker.Client
+		if api, err = s.client(on); err == nil {
+			err = do(api)
+		}
+		if err != nil {
+			err = fmt.Errorf("%s, on %s: %w", t, on.Name, err)
+		}
+	}
+	from, to := t.Scratch()
+	step(t.From, func(api broker.Client) error { return broker.SendAll(ctx, api, from) })
+	step(t.To, func(api broker.Client) error { return broker.SendAll(ctx, api, to) })
+	if !t.Federation && !t.Blocked {
+		step(t.From, func(api broker.Client) error { return api.Enqueue(ctx, t.Link.VHost, t.Link.Queue, "rehearsal") })
+	}
+	if err != nil {
+		return err
+	}
+	runner, peer := t.Ends()
+	if ends := s.Ends(runner.Cluster, peer.Cluster); t.Federation {
+		err = ends.Federate(ctx, broker.Upstream{VHost: t.Link.VHost, Name: t.Link.Name, Exchange: t.Link.Queue}, t.Link.Into)
+	} else {
+		err = ends.Create(ctx, t.Link)
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", t, err)
+	}
+	return nil
+}
+
+// checkPolicies checks that each queue that a trial empties has the policy of its name, since a link waits until its relay has its
+// policy. Before RabbitMQ 4.2, only the listing of a whole vhost reports that at once.
+func (s Stage) checkPolicies(ctx context.Context, trials []rehearsal.Trial) error {
+	listed := map[[2]string][]broker.Queue{}
+	for _, t := range trials {
+		place := [2]string{t.From.Cluster, t.Link.VHost}
+		api, err := s.client(t.From)
+		if err == nil && listed[place] == nil && !t.Federation {
+			listed[place], err = api.Queues(ctx, t.Link.VHost, broker.WithoutCounts)
+		}
+		applies := func(q broker.Queue) bool { return q.Name == t.Link.Queue && q.Policy != nil && *q.Policy == q.Name }
+		if err == nil && !t.Federation && !slices.ContainsFunc(listed[place], applies) {
+			err = fmt.Errorf("policy %q does not apply to its %s queue: check for a policy with a higher priority, and for keys that "+
+				"the broker adds", t.Link.Queue, t.From.Type)
+		}
+		if err != nil {
+			return fmt.Errorf("%s, on %s: %w", t, t.From.Name, err)
+		}
+	}
+	return nil
+}
+
+// check reports whether a trial has passed, and notes what the broker reports of a link that does not run.
+func (s Stage) check(ctx context.Context, t rehearsal.Trial, state *rehearsal.State) (passed bool, err error) {
+	runner, peer := t.Ends()
+	ends, l := s.Ends(runner.Cluster, peer.Cluster), t.Link
+	if ends.Runner.Client == nil || ends.Peer.Client == nil {
+		return false, errors.New("one of its clusters does not respond")
+	}
+	if !t.Blocked {
+		to, _ := s.client(t.To)
+		if nothing, err := to.HoldsNothing(ctx, l.VHost, l.Into); err != nil || !nothing {
+			return err == nil, err
+		}
+	}
+	if t.Federation {
+		running, err := ends.Runner.Upstreams(ctx, l.VHost)
+		if err == nil && running[l.Name] && !t.Blocked { // a message that is published before the link has bound its queue is dropped
+			_, err = ends.Peer.Tell(ctx, l.VHost, l.Queue, "rehearsal")
+		}
+		return t.Blocked && running[l.Name], err
+	}
+	runs, err := ends.Runner.RunningShovels(ctx, l.VHost)
+	for _, run := range runs {
+		if run.Name == l.Name {
+			state.Note(run)
+			passed = t.Blocked && link.Shovel{State: run.State}.Runs()
+		}
+	}
+	return passed, err
+}
