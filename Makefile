@@ -27,9 +27,11 @@ RACE ?=
 DETECTOR := $(if $(shell command -v cc),-race)
 RACED := $(if $(RACE),,$(if $(DETECTOR),./internal/broker/...))
 # RELEASED is the commit that test-upgrade starts from.
-RELEASED := c15f4b1
+RELEASED := 4e9bd59c
 # RELEASES are all released commits; test-releases and test-everything upgrade from each.
-RELEASES := a881408 c15f4b1
+RELEASES := a881408 c15f4b1 4e9bd59c
+# VERSIONS has one release of each RabbitMQ series that can be installed.
+VERSIONS := 3.10.8 3.12.13 3.13.7 4.0.5 4.1.3 4.2.5 4.3.6
 # ARGS are further arguments of go test.
 ARGS ?=
 
@@ -260,6 +262,14 @@ migration-long: ## Move queues between clusters of three nodes, with and without
 	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); \
 	go test -v -tags broker -timeout 90m -parallel 4 -count 1 ./test/migration -long -run 'TestMovesOutliveFaults|TestDifferential|TestRelaxedChecks|Relays|Link|TestSequences|TestSubscribers|TestApplications|TestQueuesWithExpiry|TestAFullQueue|TestALargeMessage' -report $(CURDIR)/$(OUT)/migration-long.json $(ARGS) 2>&1 | tee $(OUT)/migration-long.log
 
+.PHONY: versions-long
+versions-long: ## Run the broker contract on every release series, and splits, migrations and rehearsals between them; needs micromamba or conda (ARGS="-run TestVersionsInPairs")
+	@mkdir -p $(OUT)
+	@$(LOCAL) images $(VERSIONS)
+	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); \
+	(WARREN_BETWEEN="$(filter-out 3.10.% 4.3.%,$(VERSIONS))" go test -v -tags broker -timeout 30m -parallel 2 -count 1 -run '^TestContract$$' $(ARGS) ./test/broker || failed=1; \
+	go test -v -tags broker -timeout 60m -parallel 3 -count 1 ./test/migration -long -run TestVersions $(ARGS) || failed=1; [ -z "$$failed" ]) 2>&1 | tee $(OUT)/versions-long.log
+
 .PHONY: e2e
 e2e: ## Run the end-to-end tests on a real Kubernetes (NODES=3, CLUSTER=kind|current)
 	@mkdir -p $(OUT)
@@ -294,7 +304,7 @@ schedulers-long: ## Load a node whose schedulers are in mode Auto, until the sea
 .PHONY: split-long
 split-long: ## Split clusters under Celery, Spring AMQP, Node.js, pika and MQTT clients, through faults, with TLS, and as in docs/migration/splitting-a-cluster.md (about 30 minutes)
 	@mkdir -p $(OUT)
-	@PURPOSE=split go test -v -tags e2e -timeout 90m -parallel 4 -count 1 ./test/e2e -long -run 'TestStockApplications|TestWholeApplications|TestAClassService|TestOneClusterBecomesFour' $(ARGS) 2>&1 | tee $(OUT)/split-long.log
+	@PURPOSE=split go test -v -tags e2e -timeout 90m -parallel 4 -count 1 ./test/e2e -long -run 'TestStockApplications|TestWholeApplications|TestAClassService|TestARehearsal|TestOneClusterBecomesFour' $(ARGS) 2>&1 | tee $(OUT)/split-long.log
 
 .PHONY: upgrade-long
 upgrade-long: ## Upgrade a cluster under traffic from 3.12 to 4.3, one release series at a time; needs micromamba or conda (about 15 minutes)

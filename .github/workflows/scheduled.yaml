@@ -38,6 +38,7 @@ jobs:
           - schedulers-long
           - split-long
           - upgrade-long
+          - versions-long
     uses: ./.github/workflows/task.yaml
     with:
       task: ${{ matrix.task }}

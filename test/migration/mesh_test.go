@@ -40,6 +40,8 @@ type mesh struct {
 	object  *v1alpha1.ClusterSplit
 	brokers map[string]*brokers.Broker
 	lines   map[string]*brokers.Line
+	// others are the nodes of the source beside the one in brokers.
+	others []*brokers.Broker
 	*program
 }
 
@@ -52,6 +54,24 @@ func newMesh(t *testing.T, namespace, version string, plugins []string, classes 
 // newMeshWith is newMesh with only these plugins.
 func newMeshWith(t *testing.T, namespace, version string, plugins []string, classes ...v1alpha1.SplitClass) *mesh {
 	t.Helper()
+	return layout{source: version, target: "4.3.6", plugins: plugins, sourcePlugins: plugins}.start(t, namespace, classes...)
+}
+
+// layout describes the clusters of a mesh.
+type layout struct {
+	source, target         string
+	plugins, sourcePlugins []string
+	// moreNodes join the source. The operator and the links reach only its first node.
+	moreNodes int
+	// front returns a broker as the operator is to see it; nil for as it is.
+	front func(cluster string, b brokers.Broker) *brokers.Broker
+}
+
+func (l layout) start(t *testing.T, namespace string, classes ...v1alpha1.SplitClass) *mesh {
+	t.Helper()
+	if l.front == nil {
+		l.front = func(_ string, b brokers.Broker) *brokers.Broker { return &b }
+	}
 	m := &mesh{t: t, brokers: map[string]*brokers.Broker{}, lines: map[string]*brokers.Line{},
 		object: &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "split"}}}
 	m.object.Spec = v1alpha1.ClusterSplitSpec{
@@ -63,25 +83,25 @@ func newMeshWith(t *testing.T, namespace, version string, plugins []string, clas
 	network, err := operator.NewNetwork(0)
 	must(t, err)
 	t.Cleanup(network.Close)
-	m.start(source, version, network, plugins)
-	at := m.brokers[source].Target()
+	m.start(source, l.source, network, l.sourcePlugins)
+	for i := range l.moreNodes {
+		m.others = append(m.others, startNode(t, l.source, fmt.Sprint(namespace, "-", i), l.sourcePlugins, "--join", m.brokers[source].Name))
+	}
+	at := l.front(source, *m.brokers[source]).Target()
 	at.Hosts = desired.ClientHost(namespace, source) + ":5672"
 	must(t, lab.Connect(t.Context(), namespace, source, at))
 	for _, class := range classes {
 		class.Target.ClusterRef = &v1alpha1.PolicyClusterReference{Name: class.Name}
 		m.object.Spec.Classes = append(m.object.Spec.Classes, class)
-		c := &v1alpha1.WorkloadCluster{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: class.Name}, Spec: v1alpha1.WorkloadClusterSpec{
-			WorkloadClass: class.Name, Version: "4.3", Replicas: new(int32(1)), Plugins: plugins,
-			Config: []v1alpha1.ConfigLine{
-				{Key: broker.PermitKey("transient_nonexcl_queues"), Value: "true"}, {Key: broker.RelaxedRedeclarationKey, Value: "true"}}}}
-		runs := "4.3.6"
+		runs := l.target
 		if class.Name == legacyTarget {
-			runs, c.Spec.Version, c.Spec.Config = "3.10.8", "3.10", nil
+			runs = "3.10.8"
 		}
-		m.start(class.Name, runs, network, plugins)
-		must(t, errors.Join(lab.Kube.Create(t.Context(), c), network.Front(c, m.brokers[class.Name])))
+		c := targetOf(namespace, class.Name, runs, l.plugins)
+		m.start(class.Name, runs, network, l.plugins)
+		must(t, errors.Join(lab.Kube.Create(t.Context(), c), network.Front(c, l.front(class.Name, *m.brokers[class.Name]))))
 	}
-	m.introduce(slices.Collect(maps.Values(m.brokers))...)
+	m.introduce(append(slices.Collect(maps.Values(m.brokers)), m.others...)...)
 	hosts, err := lab.Hosts(network.Address, network.Hosts())
 	must(t, err)
 	pods, err := lab.Play(context.Background(), namespace)
@@ -93,11 +113,31 @@ func newMeshWith(t *testing.T, namespace, version string, plugins []string, clas
 	return m
 }
 
+// targetOf returns the WorkloadCluster that a broker of this version stands for.
+func targetOf(namespace, name, version string, plugins []string) *v1alpha1.WorkloadCluster {
+	c := &v1alpha1.WorkloadCluster{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}, Spec: v1alpha1.WorkloadClusterSpec{
+		WorkloadClass: name, Version: version[:strings.LastIndex(version, ".")], Replicas: new(int32(1)), Plugins: plugins}}
+	if c.Spec.Version == "4.3" {
+		c.Spec.Config = []v1alpha1.ConfigLine{{Key: broker.PermitKey("transient_nonexcl_queues"), Value: "true"}}
+	}
+	if c.Spec.Version != "3.10" {
+		c.Spec.Config = append(c.Spec.Config, v1alpha1.ConfigLine{Key: broker.RelaxedRedeclarationKey, Value: "true"})
+	}
+	return c
+}
+
+// startNode starts a broker that ends with the test.
+func startNode(t *testing.T, version, name string, plugins []string, arguments ...string) *brokers.Broker {
+	t.Helper()
+	b, err := brokers.Start(version, fmt.Sprintf("%s-%d", name, os.Getpid()), append(arguments,
+		"--plugins", strings.Join(append([]string{"rabbitmq_management", "rabbitmq_prometheus"}, plugins...), ","))...)
+	t.Cleanup(func() { must(t, b.Stop()) })
+	must(t, err)
+	return b
+}
+
 func (m *mesh) start(name, version string, network *operator.Network, plugins []string) {
-	b, err := brokers.Start(version, fmt.Sprintf("%s-%s-%d", m.object.Namespace, name, os.Getpid()),
-		"--plugins", strings.Join(append([]string{"rabbitmq_management", "rabbitmq_prometheus"}, plugins...), ","))
-	m.t.Cleanup(func() { must(m.t, b.Stop()) })
-	must(m.t, err)
+	b := startNode(m.t, version, m.object.Namespace+"-"+name, plugins)
 	address := fmt.Sprintf("%s%d:%d", strings.TrimSuffix(network.Address, "1"), 2+len(m.lines), desired.PortAMQP)
 	line, err := brokers.NewLineAt(address, nil, b.Target().Hosts)
 	must(m.t, err)

@@ -127,6 +127,9 @@ func (s *relayScene) declare(version string) {
 
 // tally counts what consumers have acknowledged.
 type tally struct {
+	// works reports whether a queue holds work; nil for those whose names say so.
+	works func(queue string) bool
+
 	mu   sync.Mutex
 	seen map[string]int
 }
@@ -135,7 +138,7 @@ type tally struct {
 func (a *tally) handle(queue string, d amqp.Delivery) {
 	sum := fnv.New32a()
 	_, _ = sum.Write([]byte(d.MessageId))
-	if strings.HasPrefix(queue, "work.") && sum.Sum32()%3 == 0 && !wasRejected(d) {
+	if (strings.HasPrefix(queue, "work.") || (a.works != nil && a.works(queue))) && sum.Sum32()%3 == 0 && !wasRejected(d) {
 		_ = d.Reject(false)
 		return
 	}
@@ -308,7 +311,7 @@ func (s *relayScene) later() {
 
 // subscribers have exclusive queues on each cluster, and must get each message once.
 func (s *relayScene) subscribers() {
-	clusters, heard := []string{source, "a", "b"}, &tally{}
+	clusters, heard := slices.Sorted(maps.Keys(s.brokers)), &tally{}
 	for _, cluster := range clusters {
 		channel, done := s.on(cluster, s.pairs[0].split).channel()
 		defer done()

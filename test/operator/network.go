@@ -117,6 +117,7 @@ func (n *Network) Front(c *v1alpha1.WorkloadCluster, b *brokers.Broker) error {
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	n.servers[cluster.Hostname()].Pretend(b.Version)
 	n.real[cluster.Hostname()] = &httputil.ReverseProxy{ErrorLog: log.New(io.Discard, "", 0), Rewrite: func(r *httputil.ProxyRequest) {
 		r.SetURL(at)
 		r.Out.SetBasicAuth(b.Username, b.Password)

@@ -1,0 +1,19 @@
+package brokers
+
+import "testing"
+
+func TestIncidents(t *testing.T) {
+	for line, want := range map[string]int{
+		`[info] <0.1.0> user 'warren' authenticated and granted access to vhost '/'`: 0,
+		`[error] Shovel 'a' failed to connect (URI: amqp://old:5672/%2F)`:            0,
+		`[error] <0.1.0> <<"authorization">> => <<"Basic d2FycmVuOnNlY3JldA==">>`:    1,
+		`[error] {uris,["amqp://link:pw@old:5672"]}`:                                 1,
+		`[error] {password,<<"ABCDEFGHIJKLMNOPQRSTUVWXYZ">>}`:                        1,
+		`[error] <0.1.0> hunter2`:                                                    1,
+		`[error] <0.1.0>   crasher:`:                                                 1,
+	} {
+		if got := Incidents(line, "hunter2"); len(got) != want {
+			t.Errorf("%s: %q", line, got)
+		}
+	}
+}
