@@ -292,6 +292,30 @@ func TestAWorkloadUserFromAnotherNamespace(t *testing.T) {
 	}
 }
 
+func TestAProtectedUserIsRotatedAndRevoked(t *testing.T) {
+	t.Parallel()
+	c, team := oneNodeCluster(newNamespace(t), "runtime"), newNamespace(t)
+	c.Spec.Access.UserNamespaces = []string{team}
+	server := startCluster(t, c, brokertest.V4)
+	must(t, admin(t, server).PutUser(t.Context(), broker.User{Name: "theirs", Password: "theirs", Tags: []string{broker.ProtectedTag}}))
+	adopter := newWorkloadUser(c.Namespace, "theirs", c, func(u *v1alpha1.WorkloadUser) { u.Spec.Adopt = true })
+	u := newWorkloadUser(team, "shop", c, func(u *v1alpha1.WorkloadUser) { u.Spec.Tags = []v1alpha1.UserTag{broker.ProtectedTag} })
+	must(t, errors.Join(kube.Create(t.Context(), adopter), kube.Create(t.Context(), u)))
+	userIs(t, adopter, v1alpha1.ReasonForeignUser)
+	userIs(t, u, v1alpha1.ReasonReady)
+
+	edit(t, u, func() { u.Spec.Password.None = true })
+	userIs(t, u, v1alpha1.ReasonReady)
+	if login := loginOn(t, server, "shop"); login.Hash != "" || !login.Protected() {
+		t.Errorf("after the password was removed, the user is %+v", login)
+	}
+	edit(t, c, func() { c.Spec.Access.UserNamespaces = nil })
+	userIs(t, u, v1alpha1.ReasonClusterNotFound)
+	if login := loginOn(t, server, "shop"); len(login.Tags) > 0 {
+		t.Errorf("the user outlives the grant: %+v", login)
+	}
+}
+
 // An operator that was killed after it had revoked access left only the record in the status.
 func TestARecordedRevocationClosesConnections(t *testing.T) {
 	t.Parallel()

@@ -81,6 +81,9 @@ func (p *pass) remove(ctx context.Context, target policy.Target) (departure user
 		}
 		defer api.WroteUser(p.object.Username())
 		ctx := writelog.WithReason(ctx, "the WorkloadUser is deleted, or no longer applies to the cluster")
+		if err := broker.Unprotect(ctx, api, p.object.Username(), v.in.Have); err != nil {
+			return err
+		}
 		return broker.UnlessGone(api.DeleteUser(ctx, p.object.Username()))
 	})
 	return departure, err

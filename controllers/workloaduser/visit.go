@@ -170,7 +170,7 @@ func (v *visit) act(ctx context.Context, api observe.Broker, plan users.Plan) (u
 		if plan.Withholds(action) {
 			continue
 		}
-		err := broker.SendLogin(writelog.WithReason(ctx, action.Why), api, plan.User, action)
+		err := v.send(writelog.WithReason(ctx, action.Why), api, plan.User, action)
 		api.WroteUser(plan.User.Name)
 		switch {
 		case action.Verb == broker.PutTopicPermission && broker.IsNotFound(err):
@@ -182,6 +182,16 @@ func (v *visit) act(ctx context.Context, api observe.Broker, plan users.Plan) (u
 		}
 	}
 	return plan, nil
+}
+
+// send executes one action. A write of the user itself restores the tag protected, if the spec has it.
+func (v *visit) send(ctx context.Context, api broker.Client, user broker.User, action broker.LoginAction) error {
+	if action.Verb == broker.PutUser || action.Verb == broker.PutUserHash {
+		if err := broker.Unprotect(ctx, api, user.Name, v.in.Have); err != nil {
+			return err
+		}
+	}
+	return broker.SendLogin(ctx, api, user, action)
 }
 
 // drifted reports whether a difference arose in the broker, and not from the spec or a Secret.

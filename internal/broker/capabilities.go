@@ -69,6 +69,8 @@ type Capabilities struct {
 	MirrorsStallConfirms bool
 	// RepliesCountAsUnroutable: the counter of dropped messages includes each direct reply, although it is delivered (up to 4.1).
 	RepliesCountAsUnroutable bool
+	// ProtectsUsers: the management API neither changes nor deletes a user with the tag ProtectedTag (4.2).
+	ProtectsUsers bool
 	// WALSizeKey is the key of rabbitmq.conf for the size of the quorum queues' write-ahead log. RabbitMQ 4.3 accepts the earlier key, and
 	// ignores it.
 	WALSizeKey string
@@ -128,6 +130,7 @@ func CapabilitiesOf(v Version) (Capabilities, error) {
 		HidesBindings:            !v.atLeast(3, 11, 28),
 		MirrorsStallConfirms:     !v.atLeast(3, 10, 10) || v.atLeast(3, 11, 0) && !v.atLeast(3, 11, 2),
 		RepliesCountAsUnroutable: !v.atLeast(4, 2, 0),
+		ProtectsUsers:            v.atLeast(4, 2, 0),
 		WALSizeKey:               KeyRaftWALSize,
 		MaxMessageSize:           128 << 20,
 		KubernetesPeerDiscovery:  "kubernetes",

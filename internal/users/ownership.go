@@ -106,6 +106,11 @@ func Conflict(in Input) *status.Problem {
 		"WorkloadUser %s/%s owns user %q: delete one of the two, or choose another username", holder.Namespace, holder.Name, in.Object.Username())}
 }
 
+// protectedByOthers reports whether the broker's user has the tag protected, and no WorkloadUser has ever written it.
+func (in Input) protectedByOthers() bool {
+	return in.Have.Protected() && !slices.ContainsFunc(in.Have.Tags, func(tag string) bool { return strings.HasPrefix(tag, markerPrefix) })
+}
+
 // foreign decides on the adoption of a user that no object owns. Its details are reported only to an object that knows its password.
 func foreign(in Input) *status.Problem {
 	conflict := func(detail string) *status.Problem {
@@ -113,6 +118,8 @@ func foreign(in Input) *status.Problem {
 			"the broker has a user %q that this object did not create, and %s", in.Object.Username(), detail)}
 	}
 	switch knows := in.samePassword(); {
+	case in.protectedByOthers() && (in.local() || knows):
+		return conflict("it has the tag protected: choose another username, or remove the tag with rabbitmqctl set_user_tags")
 	case in.local() && in.Object.Spec.Adopt:
 		return nil
 	case !in.local() && !KnowsPassword(in.Object): // a hash, or the lack of one, does not prove that the user is this namespace's

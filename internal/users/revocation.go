@@ -59,7 +59,7 @@ func losesTag(want, have []string) bool {
 		case v1alpha1.TagManagement, v1alpha1.TagPolicymaker, v1alpha1.TagMonitoring, v1alpha1.TagAdministrator:
 			return false
 		}
-		return !strings.HasPrefix(tag, markerPrefix) && !slices.Contains(want, tag)
+		return !strings.HasPrefix(tag, markerPrefix) && tag != broker.ProtectedTag && !slices.Contains(want, tag)
 	})
 }
 

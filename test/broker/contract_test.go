@@ -30,6 +30,7 @@ func TestContract(t *testing.T) {
 				{"accounts", testAccounts},
 				{"limits", testLimits},
 				{"permissions", testPermissions},
+				{"protected-users", testProtectedUsers},
 				{"parameters", testParameters},
 				{"queue-arguments", testQueueArguments},
 				{"shovels", testShovels},

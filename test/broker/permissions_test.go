@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/base64"
 	"maps"
+	"reflect"
 	"slices"
 	"testing"
 
@@ -88,5 +89,33 @@ func testPermissions(t *testing.T, s *subject) {
 		if got := login(); len(got.Permissions)+len(got.TopicPermissions) > 0 {
 			t.Errorf("after its %s was recreated the user is %+v", what, got)
 		}
+	}
+}
+
+// testProtectedUsers covers the only way to revoke the login of a protected user through the management API.
+func testProtectedUsers(t *testing.T, s *subject) {
+	ctx, api := context.Background(), s.client(t)
+	vhost := s.vhost(t, api, "protected")
+	for _, hash := range []string{"", base64.StdEncoding.EncodeToString(make([]byte, 68))} {
+		user := broker.User{Name: prefix + "protected é", Hash: hash, Tags: []string{broker.ProtectedTag, "warren-user:team/app"}}
+		must(t, api.PutUserHash(ctx, user))
+		must(t, api.PutPermission(ctx, user.Name, broker.Permission{VHost: vhost, Read: ".*"}))
+		must(t, api.PutLimit(ctx, broker.Limit{OfUser: true, Of: user.Name, Name: broker.MaxChannels, Value: 3}))
+		if s.caps.ProtectsUsers {
+			s.wantKind(t, api.DeleteUser(ctx, user.Name), broker.Invalid)
+			s.wantKind(t, api.PutUserHash(ctx, user), broker.Invalid)
+		} else {
+			must(t, api.PutUserHash(ctx, user))
+		}
+		before, err := api.Logins(ctx)
+		must(t, err)
+		want := before[user.Name]
+		must(t, broker.Unprotect(ctx, api, user.Name, &want))
+		after, err := api.Logins(ctx)
+		must(t, err)
+		if want.Tags = user.Tags[1:]; !reflect.DeepEqual(after[user.Name], want) {
+			t.Errorf("the user is %+v, want %+v", after[user.Name], want)
+		}
+		must(t, api.DeleteUser(ctx, user.Name))
 	}
 }

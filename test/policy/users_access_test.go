@@ -162,3 +162,23 @@ func testAllVHosts(t *testing.T, both map[string]*cluster) {
 		}
 	}
 }
+
+// testProtected changes and deletes a user that the management API of RabbitMQ 4.2 and later protects.
+func testProtected(t *testing.T, both map[string]*cluster) {
+	u := createUser(t, "tenant", v1alpha1.WorkloadUserSpec{
+		Tags: []v1alpha1.UserTag{broker.ProtectedTag}, VHosts: []v1alpha1.UserVHost{{Name: "/", Permissions: everything}},
+	})
+	changeUser(t, u, func() { u.Spec.Tags = append(u.Spec.Tags, v1alpha1.TagManagement) })
+	password := userSecret(t, "tenant-binding")["password"]
+	for _, c := range both {
+		connection, err := c.loginAs("tenant", password, "/")
+		must(t, err)
+		must(t, connection.Close())
+	}
+	removeUser(t, u)
+	for name, c := range both {
+		if _, err := c.loginAs("tenant", password, "/"); !errors.Is(err, amqp.ErrCredentials) {
+			t.Errorf("%s: the deleted user's login gives %v", name, err)
+		}
+	}
+}

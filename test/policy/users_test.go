@@ -35,6 +35,7 @@ func TestAWorkloadUserOnRealBrokers(t *testing.T) {
 	both, program := userClustersIn(t, userNamespace)
 	t.Run("revocation", func(t *testing.T) { testRevocation(t, both) })
 	t.Run("without a known password", func(t *testing.T) { testHashAndNoPassword(t, both) })
+	t.Run("protected", func(t *testing.T) { testProtected(t, both) })
 	t.Run("all vhosts", func(t *testing.T) { testAllVHosts(t, both) })
 	u := &v1alpha1.WorkloadUser{ObjectMeta: metav1.ObjectMeta{Namespace: userNamespace, Name: "shop"}, Spec: v1alpha1.WorkloadUserSpec{
 		ClusterSelector: &v1alpha1.ClusterSelector{WorkloadClass: "runtime"}, TopologyOperatorSecret: true,

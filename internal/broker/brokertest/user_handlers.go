@@ -6,6 +6,8 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+
+	"github.com/warren-mq/warren/internal/broker"
 )
 
 // account is a user. One without a known password lets anybody in who names it, unless SetCredentials was called.
@@ -103,7 +105,18 @@ func (s *Server) getUser(r exchange) (reply, *refusal) {
 	return reply{http.StatusOK, s.userReply(r.names[0])}, nil
 }
 
+// protects returns the refusal of a write to a protected user; nil for any other.
+func (s *Server) protects(name string) *refusal {
+	if user := s.users[name]; user != nil && s.caps.ProtectsUsers && slices.Contains(user.tags, broker.ProtectedTag) {
+		return badRequest("Protected users cannot be modified via the HTTP API")
+	}
+	return nil
+}
+
 func (s *Server) putUser(r exchange) (reply, *refusal) {
+	if refused := s.protects(r.names[0]); refused != nil {
+		return reply{}, refused
+	}
 	var body struct {
 		Tags, Password *string
 		Hash           string `json:"password_hash"`
@@ -130,6 +143,9 @@ func (s *Server) putUser(r exchange) (reply, *refusal) {
 func (s *Server) deleteUser(r exchange) (reply, *refusal) {
 	if s.users[r.names[0]] == nil {
 		return reply{}, notFound
+	}
+	if refused := s.protects(r.names[0]); refused != nil {
+		return reply{}, refused
 	}
 	delete(s.users, r.names[0])
 	delete(s.imported.hashes, r.names[0])
