@@ -137,7 +137,7 @@ func (d *ScheduleDecision) retain(backups []*v1alpha1.WorkloadBackup, keep int) 
 	}
 }
 
-// lastFailure returns the problem of the newest backup that has ended, or else that of a pending one if a whole interval was skipped.
+// lastFailure returns the problem of the newest backup that has ended, or else that of an unfinished one if a whole interval was skipped.
 func lastFailure(backups []*v1alpha1.WorkloadBackup, skipped bool) (waiting *status.Problem) {
 	for _, b := range backups {
 		ready := meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionReady)
@@ -147,7 +147,7 @@ func lastFailure(backups []*v1alpha1.WorkloadBackup, skipped bool) (waiting *sta
 		case ready == nil:
 		case b.Status.Phase == v1alpha1.BackupFailed || b.Status.Phase == v1alpha1.BackupCompleted:
 			return problem(ready.Reason, "WorkloadBackup %s: %s", b.Name, ready.Message)
-		case skipped && pending(b):
+		case skipped && (pending(b) || b.Status.Phase == v1alpha1.BackupUploading):
 			waiting = cmp.Or(waiting, problem(ready.Reason, "WorkloadBackup %s: %s", b.Name, ready.Message))
 		}
 	}

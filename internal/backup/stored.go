@@ -106,9 +106,22 @@ func (s Stored) Check() *status.Problem {
 }
 
 // errorOf continues a message with the error that a snapshot reports; "" if it reports none.
+//
+// No decision may depend on that error. The CSI sidecar records each failed call there, timeouts and throttling included, retries all of
+// them for ever, and clears the error only when the snapshot is ready to use.
 func errorOf(snapshot *snapshotv1.VolumeSnapshot) string {
 	if s := snapshot.Status; s != nil && s.Error != nil && s.Error.Message != nil {
-		return ": " + *s.Error.Message
+		return " (last error: " + *s.Error.Message + ")"
+	}
+	return ""
+}
+
+// untakenError is errorOf for the snapshot that has not been taken yet.
+func (s Stored) untakenError() string {
+	for _, snapshot := range s.Snapshots {
+		if snapshot != nil && snapshot.Status != nil && snapshot.Status.CreationTime == nil {
+			return errorOf(snapshot)
+		}
 	}
 	return ""
 }

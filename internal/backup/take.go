@@ -20,11 +20,7 @@ import (
 	"github.com/warren-mq/warren/internal/status"
 )
 
-const (
-	// errorPatience is how long the snapshot controller may retry a snapshot that reports an error.
-	errorPatience = 2 * time.Minute
-	defaultClass  = "snapshot.storage.kubernetes.io/is-default-class"
-)
+const defaultClass = "snapshot.storage.kubernetes.io/is-default-class"
 
 // Classes are the VolumeSnapshotClasses.
 type Classes struct {
@@ -242,7 +238,7 @@ func (f Facts) disturbed() string {
 	case f.Cluster == nil:
 		return "the cluster was deleted during the backup"
 	case !f.Backup.HoldsCluster(f.Now):
-		return "the snapshots were not taken within spec.timeout"
+		return "the snapshots were not taken within spec.timeout" + f.Stored.untakenError()
 	case f.Moves.Cutover != "":
 		return "a cutover of " + f.Moves.Cutover + " began during the backup"
 	case len(f.Pods) > len(nodes):
@@ -292,8 +288,6 @@ func (d *Decision) snapshot(f Facts) *status.Problem {
 		case !metav1.IsControlledBy(snapshot, f.Backup):
 			return d.fail("VolumeSnapshot " + name + " does not belong to this backup")
 		case snapshot.Status != nil && snapshot.Status.CreationTime != nil:
-		case errorOf(snapshot) != "" && f.Now.Sub(snapshot.CreationTimestamp.Time) > errorPatience:
-			return d.fail("VolumeSnapshot " + name + " failed" + errorOf(snapshot))
 		default:
 			return problem(v1alpha1.ReasonBackingUp, "waiting for VolumeSnapshot %s to be taken%s", name, errorOf(snapshot))
 		}
@@ -324,17 +318,14 @@ func (d *Decision) finish(f Facts) *status.Problem {
 	switch {
 	case why == nil:
 		d.Status.Phase = v1alpha1.BackupCompleted
-	case d.Status.Phase == v1alpha1.BackupUploading && (why.Reason == v1alpha1.ReasonBackupIncomplete || f.uploadFailed()):
+	case d.Status.Phase != v1alpha1.BackupUploading:
+	case why.Reason == v1alpha1.ReasonBackupIncomplete:
 		return d.fail(why.Message)
+	case f.Now.Sub(takenAt(f.Backup)) > f.Backup.Spec.Timeout.Duration: // a slow upload and a failed one look the same
+		why.Message += ". The upload has taken longer than spec.timeout: check the snapshot in your storage, and create another " +
+			"WorkloadBackup if it has failed there"
 	}
 	return why
-}
-
-// uploadFailed reports whether a snapshot has an error after spec.timeout. An upload without an error may take any time.
-func (f Facts) uploadFailed() bool {
-	b := f.Backup
-	return f.Now.Sub(takenAt(b)) > b.Spec.Timeout.Duration &&
-		slices.ContainsFunc(f.Stored.Snapshots[:], func(s *snapshotv1.VolumeSnapshot) bool { return s != nil && errorOf(s) != "" })
 }
 
 // Delayed is the status of a backup or a schedule whose next object could not be created. The operator tries again.

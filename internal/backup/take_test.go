@@ -213,14 +213,14 @@ func TestFaultsOfTheJobAndTheSnapshots(t *testing.T) {
 	}{
 		{0, v1alpha1.ReasonBackupFailed, "could not flush", func(w *world) { w.Sync = ended(w.Sync.Name, batchv1.JobFailed) }},
 		{1, v1alpha1.ReasonBackingUp, "quota", func(w *world) { w.Stored.Snapshots[2].Status = broken }},
-		{1, v1alpha1.ReasonBackupFailed, "quota", func(w *world) { w.Stored.Snapshots[2].Status, w.Now = broken, noon.Add(3*time.Minute) }},
+		{1, v1alpha1.ReasonBackupFailed, "quota", func(w *world) { w.Stored.Snapshots[2].Status, w.Now = broken, noon.Add(time.Hour) }},
 		{1, v1alpha1.ReasonBackupFailed, "does not belong", func(w *world) { w.Stored.Snapshots[2].OwnerReferences = nil }},
 		{2, v1alpha1.ReasonBackupFailed, "out of order", func(w *world) { w.Stored.Snapshots[2] = nil }},
 		{4, v1alpha1.ReasonBackupFailed, "Secrets of the cluster", func(w *world) { w.Stored.Secret, w.Identity.Cookie = nil, nil }},
 		{4, v1alpha1.ReasonBackupFailed, "b-1 does not exist", func(w *world) { w.Stored.Snapshots[1] = nil }},
 		{4, v1alpha1.ReasonBackingUp, "not ready", func(w *world) { w.Cluster, w.Now = nil, noon.Add(24*time.Hour) }},
 		{4, v1alpha1.ReasonBackingUp, "quota", func(w *world) { w.Stored.Snapshots[0].Status = broken }},
-		{4, v1alpha1.ReasonBackupFailed, "quota", func(w *world) { w.Stored.Snapshots[0].Status, w.Now = broken, noon.Add(time.Hour) }},
+		{4, v1alpha1.ReasonBackingUp, "longer",  func(w *world) { w.Stored.Snapshots[0].Status, w.Now = broken, noon.Add(time.Hour) }},
 		{7, v1alpha1.ReasonReady, "restored", func(w *world) { w.Cluster, w.Identity = nil, desired.Identity{} }},
 		{7, v1alpha1.ReasonBackupIncomplete, "b-1", func(w *world) { w.Stored.Snapshots[1] = nil }},
 		{7, v1alpha1.ReasonBackupIncomplete, "b-backup", func(w *world) { w.Stored.Secret = nil }},
@@ -232,6 +232,21 @@ func TestFaultsOfTheJobAndTheSnapshots(t *testing.T) {
 			t.Errorf("%s: it has created %v", c.says, w.created[before:])
 		}
 	}
+}
+
+// The CSI sidecar keeps the error of a failed call while it retries, and until the snapshot is ready to use.
+func TestABackupOutlastsTheErrorsOfItsDriver(t *testing.T) {
+	w := newWorld(1).through(1)
+	snapshot := w.Stored.Snapshots[0]
+	snapshot.Status = &snapshotv1.VolumeSnapshotStatus{Error: &snapshotv1.VolumeSnapshotError{Message: new("DeadlineExceeded")}}
+	w.Now = noon.Add(20 * time.Minute)
+	wantReady(t, w.settle(), v1alpha1.ReasonBackingUp, "DeadlineExceeded")
+	snapshot.Status.CreationTime = &metav1.Time{Time: w.Now}
+	w.settle()
+	w.Now = noon.Add(5 * time.Hour)
+	wantReady(t, w.settle(), v1alpha1.ReasonBackingUp, "DeadlineExceeded")
+	snapshot.Status.ReadyToUse, snapshot.Status.Error = new(true), nil
+	wantReady(t, w.settle(), v1alpha1.ReasonReady, "can be restored")
 }
 
 func TestABackupDoesNotGuessWhetherThereAreLinks(t *testing.T) {
