@@ -347,3 +347,31 @@ func TestABackupNamesTheMissingSnapshotAPI(t *testing.T) {
 		return conditionIs(b.Status.Conditions, v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonSnapshotAPIMissing)
 	})
 }
+
+// A QueuePolicy that lost its status has the same problem as one on a cluster with a new UID: it owns nothing there.
+func TestAnEditedQueuePolicyKeepsItsPolicyAfterARestore(t *testing.T) {
+	t.Parallel()
+	c := oneNodeCluster(newNamespace(t), "runtime")
+	api := admin(t, startCluster(t, c, brokertest.V4))
+	createSnapshotClass(t, c.Namespace)
+	p, b := newPolicy(c, "orders"), newBackup(c, "b")
+	p.Annotations = map[string]string{v1alpha1.AnnotationOrphan: "true"}
+	edited := p.DeepCopy()
+	must(t, kube.Create(t.Context(), p))
+	readyPolicy(t, p)
+	must(t, kube.Create(t.Context(), b))
+	completeBackup(t, c, b)
+	must(t, errors.Join(get(t, b.Namespace, b.Name, b), kube.Delete(t.Context(), p)))
+	eventually(t, "the QueuePolicy is gone", func() error { return gone(t, p) })
+
+	edited.Spec.Priority++
+	must(t, kube.Create(t.Context(), edited))
+	policyIs(t, edited, v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonForeignPolicy)
+	editStatus(t, c, func() {
+		c.Status.Restore = &v1alpha1.RestoreStatus{Backup: b.Name, TakenAt: *b.Status.StartedAt, Nodes: 1, Phase: v1alpha1.RestoreCompleted}
+	})
+	readyPolicy(t, edited)
+	if has := find(t, api, "/", edited.BrokerPolicyName()); has.Priority != int(edited.Spec.Priority) {
+		t.Errorf("the broker has %+v", has)
+	}
+}

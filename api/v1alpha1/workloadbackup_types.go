@@ -220,6 +220,17 @@ type RestoreStatus struct {
 	// LinksHeld is true while splits and migrations must not use the cluster. The annotation rabbitmq.warren.dev/resume-links clears it.
 	// +optional
 	LinksHeld bool `json:"linksHeld,omitempty"`
+	// Removed names the users and policies that the restore deleted before clients could connect, because their WorkloadUser or QueuePolicy
+	// was deleted, or left the cluster, after the backup. After 20 entries, the last one counts the rest.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=21
+	// +optional
+	Removed []string `json:"removed,omitempty"`
+	// Retained names such users and policies that the restore kept, for example because of deletionPolicy Retain.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=21
+	// +optional
+	Retained []string `json:"retained,omitempty"`
 }
 
 // Restoring reports whether the cluster is to be restored, and its status does not show the end of that.

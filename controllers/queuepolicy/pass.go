@@ -130,8 +130,10 @@ func (v *visit) observe(ctx context.Context) (err error) {
 	}
 	v.out.ReadAt = v.seen.ReadAt
 	v.mine = policy.ClaimOf(v.object, v.api.UID)
-	v.rivals, err = v.r.Reader.Rivals(ctx, v.object, v.target, v.api.UID)
-	return err
+	if v.rivals, err = v.r.Reader.Rivals(ctx, v.object, v.target, v.api.UID); err != nil {
+		return err
+	}
+	return v.inherit(ctx)
 }
 
 // look reads what the pass needs of the vhost. What nothing has to be written for costs two bulk reads that all policies of

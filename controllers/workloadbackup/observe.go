@@ -48,6 +48,9 @@ func (r *Reconciler) observePhase(ctx context.Context, f *backup.Facts) (err err
 	case phase == v1alpha1.BackupSnapshotting && f.Cluster != nil && f.Stored.Snapshots[0] != nil:
 		f.Linked = r.linked(ctx, f.Cluster)
 	case phase == v1alpha1.BackupUploading && f.Stored.Secret == nil:
+		if f.Tenants, err = reconciler.Tenants(ctx, r.Reader); err != nil {
+			return err
+		}
 		var failure error
 		f.Identity.Cookie, failure = find[corev1.Secret](ctx, r.Reader.Direct, b.Namespace, desired.CookieSecretName(cluster))
 		f.Identity.Admin, err = find[corev1.Secret](ctx, r.Reader.Direct, b.Namespace, desired.AdminSecretName(cluster))
@@ -71,7 +74,7 @@ func (r *Reconciler) observeCluster(ctx context.Context, f *backup.Facts) (err e
 		return err
 	}
 	f.Pods = pods.Items
-	f.Moves, err = reconciler.MovesOf(ctx, r.Reader, c)
+	f.Moves, err = reconciler.MovesOf(ctx, r.Reader, c, false)
 	return err
 }
 

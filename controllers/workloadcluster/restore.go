@@ -80,10 +80,13 @@ func (r *Reconciler) observeRestore(ctx context.Context, s *state) (f backup.Res
 	if f.Claims, err = r.allClaims(ctx, c); err != nil || f.Source() == "" {
 		return f, err
 	}
-	if f.Stored, err = reconciler.StoredBackup(ctx, r.Reader, c.Namespace, f.Source()); err != nil {
+	if f.Stored, err = reconciler.StoredBackup(ctx, r.Reader, c.Namespace, f.Source()); err != nil || !f.Finishing() {
 		return f, err
 	}
-	f.Moves, err = reconciler.MovesOf(ctx, r.Reader, c)
+	if f.Tenants, err = reconciler.Tenants(ctx, r.Reader); err != nil {
+		return f, err
+	}
+	f.Moves, err = reconciler.MovesOf(ctx, r.Reader, c, true)
 	return f, err
 }
 

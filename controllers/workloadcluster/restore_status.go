@@ -23,6 +23,17 @@ func setRestore(s status.Setter, in state, out *v1alpha1.WorkloadClusterStatus) 
 		s.Set(v1alpha1.ConditionRestored, status.Yes(v1alpha1.ReasonLinksHeld, policy.LinksHeld(in.Object, r.Status.Backup)))
 	default:
 		s.Set(v1alpha1.ConditionRestored, status.Yes(v1alpha1.ReasonAsExpected, "the volumes were restored from backup "+r.Status.Backup+
-			", which began at "+r.Status.TakenAt.UTC().Format(time.RFC3339)))
+			", which began at "+r.Status.TakenAt.UTC().Format(time.RFC3339)+revived(r.Status)))
 	}
+}
+
+// revived continues a message with what became of the users and policies of deleted objects; "" if the backup had none.
+func revived(r *v1alpha1.RestoreStatus) (text string) {
+	if len(r.Removed) > 0 {
+		text += "; status.restore.removed lists the users and policies that the restore deleted"
+	}
+	if len(r.Retained) > 0 {
+		text += "; status.restore.retained lists the users and policies that it kept without an owner"
+	}
+	return text
 }

@@ -2,17 +2,20 @@ package backup
 
 import (
 	"cmp"
+	"net/url"
 	"slices"
+	"strings"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/split"
 )
 
 // Moves is the part that a cluster has in splits and migrations.
 type Moves struct {
-	// Named is true if a ClusterSplit or a QueueMigration names the cluster, or has a connection Secret, which may lead to it. Nobody can
-	// tell where a Secret leads while the cluster is being restored.
+	// Named is true if a ClusterSplit or a QueueMigration names the cluster. During a restore, one whose connection Secret may lead to
+	// the cluster counts too.
 	Named bool
 	// Cutover names one that is moving queues from or to it; "" if none is.
 	Cutover string
@@ -43,20 +46,43 @@ func movesIn(splits []v1alpha1.ClusterSplit, migrations []v1alpha1.QueueMigratio
 	return out
 }
 
-// MovesOf finds the splits and migrations of a cluster. leadsHere reports whether a connection Secret leads to it. The cutovers of a
-// namespace without a grant do not count, or any namespace could block the cluster's backups.
-func MovesOf(c *v1alpha1.WorkloadCluster, splits []v1alpha1.ClusterSplit, migrations []v1alpha1.QueueMigration,
-	leadsHere func(namespace, secret string) bool,
+// Lead is where a connection Secret leads. It is the zero value for one that is missing or invalid.
+type Lead struct {
+	// URL of the management API.
+	URL string
+	// Answered: a broker has responded there. Here: it is the cluster.
+	Answered, Here bool
+}
+
+// mayLeadTo decides for a cluster whose client Service has no endpoints, so a broker that responds is another one. A load balancer that
+// does not respond could be in front of the cluster, and only a namespace with a grant gets the benefit of that doubt.
+func (l Lead) mayLeadTo(c *v1alpha1.WorkloadCluster, namespace string) bool {
+	address, err := url.Parse(l.URL)
+	if l.Answered || l.URL == "" || err != nil {
+		return l.Here
+	}
+	return c.GrantsMigrations(namespace) || strings.HasPrefix(address.Hostname()+".", desired.ClientServiceName(c.Name)+"."+c.Namespace+".")
+}
+
+// MovesOf finds the splits and migrations of a cluster. The cutovers of a namespace without a grant do not count, or any namespace could
+// block the cluster's backups. Unless the cluster is being restored, only the Secrets of cutovers are followed.
+func MovesOf(c *v1alpha1.WorkloadCluster, splits []v1alpha1.ClusterSplit, migrations []v1alpha1.QueueMigration, restoring bool,
+	follow func(namespace, secret string) Lead,
 ) (out Moves) {
 	var cutovers []string
 	for _, m := range movesIn(splits, migrations) {
 		granted := c.GrantsMigrations(m.namespace)
 		for _, end := range m.ends {
-			ref, secret := end.ClusterRef, end.ConnectionSecretRef
-			named := granted && ref != nil &&
-				policy.ClusterKey(cmp.Or(ref.Namespace, m.namespace), ref.Name) == policy.ClusterKey(c.Namespace, c.Name)
-			out.Named = out.Named || named || secret != nil
-			if m.moving && (named || (granted && secret != nil && leadsHere(m.namespace, secret.Name))) {
+			here := granted && m.names(end, c)
+			switch secret := end.ConnectionSecretRef; {
+			case secret == nil:
+				out.Named = out.Named || here
+			case restoring:
+				out.Named = out.Named || follow(m.namespace, secret.Name).mayLeadTo(c, m.namespace)
+			case granted && m.moving:
+				here = follow(m.namespace, secret.Name).Here
+			}
+			if m.moving && here {
 				cutovers = append(cutovers, m.kind+" "+m.namespace+"/"+m.name)
 			}
 		}
@@ -65,4 +91,9 @@ func MovesOf(c *v1alpha1.WorkloadCluster, splits []v1alpha1.ClusterSplit, migrat
 		out.Cutover = slices.Min(cutovers)
 	}
 	return out
+}
+
+func (m move) names(end v1alpha1.SplitSource, c *v1alpha1.WorkloadCluster) bool {
+	ref := end.ClusterRef
+	return ref != nil && policy.ClusterKey(cmp.Or(ref.Namespace, m.namespace), ref.Name) == policy.ClusterKey(c.Namespace, c.Name)
 }

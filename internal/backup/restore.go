@@ -72,9 +72,10 @@ type RestoreFacts struct {
 	Jobs           []batchv1.Job
 	// ImageTemplate resolves the version of the spec.
 	ImageTemplate string
-	// Stored and Moves are needed only if Source names a backup.
-	Stored Stored
-	Moves  Moves
+	// Stored is needed only if Source names a backup, and Moves and Tenants only if it is Finishing.
+	Stored  Stored
+	Moves   Moves
+	Tenants Tenants
 }
 
 // Restore is the next step of a restore.
@@ -106,6 +107,20 @@ func (f RestoreFacts) Source() string {
 	return ""
 }
 
+// Finishing reports whether the restore is in its last phase.
+func (f RestoreFacts) Finishing() bool {
+	p := Progress(f.Claims)
+	return p != nil && p.Phase == v1alpha1.RestoreStartingAll
+}
+
+// isFrom reports whether a claim's progress is that of a restore from a backup. A name can be reused, so the time counts too.
+func (f RestoreFacts) isFrom(p *v1alpha1.RestoreStatus, source string) bool {
+	_, unreadable := f.Stored.read()
+	// A restore that continues without storage.restoreFrom, and has all its volumes, asks for no particular backup.
+	continues := f.Cluster.Spec.Storage.RestoreFrom == nil && len(f.Claims) >= int(p.Nodes)
+	return p.Backup == source && (unreadable != nil || continues || f.Stored.isOf(p))
+}
+
 // leaving reports whether the volumes or pods of a previous cluster with this name are about to be deleted.
 func (f RestoreFacts) leaving() bool {
 	return f.Identity.Leaving || slices.ContainsFunc(f.Claims, func(claim corev1.PersistentVolumeClaim) bool {
@@ -125,7 +140,7 @@ func NextRestore(f RestoreFacts) Restore {
 	case f.leaving():
 		return Restore{Problem: problem(v1alpha1.ReasonPending, "the restore is waiting until the pods and volumes of a previous "+
 			"WorkloadCluster with this name are deleted")}
-	case progress != nil && progress.Phase == v1alpha1.RestoreCompleted && (source == "" || source == progress.Backup):
+	case progress != nil && progress.Phase == v1alpha1.RestoreCompleted && (source == "" || f.isFrom(progress, source)):
 		return f.completed(*progress)
 	}
 	return f.pending(source, progress)
@@ -161,9 +176,9 @@ func refused(format string, args ...any) *status.Problem {
 func (f RestoreFacts) refusal(source string, progress *v1alpha1.RestoreStatus) *status.Problem {
 	c := f.Cluster
 	for i := range f.Claims {
-		if p := progressOf(&f.Claims[i]); p == nil || p.Backup != source {
-			return refused("PersistentVolumeClaim %s exists, and a restore never overwrites a volume. Delete the claims of the cluster if "+
-				"their data is not needed, or remove storage.restoreFrom to use them", f.Claims[i].Name)
+		if p := progressOf(&f.Claims[i]); p == nil || !f.isFrom(p, source) {
+			return refused("PersistentVolumeClaim %s has other data than backup %s, and a restore never overwrites a volume. Delete the "+
+				"claims of the cluster if their data is not needed, or remove storage.restoreFrom to use them", f.Claims[i].Name, source)
 		}
 	}
 	switch {
@@ -265,10 +280,8 @@ func (f RestoreFacts) start(p v1alpha1.RestoreStatus) Restore {
 			out.Nodes = majority
 			doing = fmt.Sprintf("starting the %d nodes with the newest copies, until their queues have leaders%s", majority, f.wayOut(elect))
 		}
-	} else if unlink := desired.Unlink(c); f.succeeded(unlink) {
-		p.Phase, p.LinksHeld, doing = v1alpha1.RestoreCompleted, p.LinksHeld || f.Moves.Named, "opening the client Service"
-	} else if firstReady(c, f.Pods, int(p.Nodes)) {
-		out.Action, doing = &unlink, "removing the links of splits and migrations"
+	} else {
+		out.Action, doing = f.lastSteps(&p)
 	}
 	out.Edits, out.Problem = recording(f.Claims, &p), problem(v1alpha1.ReasonRestoring, "restoring backup %s: %s", p.Backup, doing)
 	return out

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -54,7 +55,7 @@ func (r *restoring) settle() (last Restore) {
 }
 
 func (r *restoring) end(action *desired.Action, as batchv1.JobConditionType) {
-	r.Jobs = []batchv1.Job{*ended(desired.ActionName(r.Cluster.Name, *action), as)}
+	r.Jobs = append(r.Jobs, *ended(desired.ActionName(r.Cluster.Name, *action), as))
 }
 
 // finish plays Kubernetes until the restore is complete.
@@ -140,6 +141,14 @@ func TestARestoreThatCannotWorkCreatesNothing(t *testing.T) {
 			r.Claims = earlier.Claims
 		}
 	}
+	reusedName := func(claims int) func(*restoring) {
+		return func(r *restoring) {
+			restoredFrom("b")(r)
+			later := newWorld(3)
+			later.Now = noon.Add(time.Hour)
+			r.Stored, r.Claims = later.through(7).Stored, r.Claims[:claims]
+		}
+	}
 	for _, c := range []struct {
 		reason, says string
 		change       func(*restoring)
@@ -152,6 +161,8 @@ func TestARestoreThatCannotWorkCreatesNothing(t *testing.T) {
 		{v1alpha1.ReasonRestoreRefused, "copy-nodes", func(r *restoring) { r.Cluster.Name = "copy" }},
 		{v1alpha1.ReasonRestoreRefused, "never overwrites", func(r *restoring) { r.Claims = []corev1.PersistentVolumeClaim{claim} }},
 		{v1alpha1.ReasonRestoreRefused, "never overwrites", restoredFrom("older")},
+		{v1alpha1.ReasonRestoreRefused, "never overwrites", reusedName(3)},
+		{v1alpha1.ReasonRestoreRefused, "never overwrites", reusedName(1)},
 		{v1alpha1.ReasonRestoreRefused, "start over", func(r *restoring) { r.HasStatefulSet = true }},
 		{v1alpha1.ReasonPending, "previous", func(r *restoring) { restoredFrom("b")(r); r.Identity.Leaving = true }},
 		{v1alpha1.ReasonInvalidSpec, "storage.size", func(r *restoring) { r.Cluster.Spec.Storage.Size = resource.Quantity{} }},

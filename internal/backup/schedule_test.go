@@ -91,6 +91,8 @@ func TestReadyOfASchedule(t *testing.T) {
 	wantReady(t, ready(hourly("pgf")), v1alpha1.ReasonReady, "is 1")
 	wantReady(t, ready(hourly("pfg")), v1alpha1.ReasonBackupFailed, "WorkloadBackup 1")
 	wantReady(t, ready(hourly("ppg")), v1alpha1.ReasonBackupFailed, "WorkloadBackup 0")
+	wantReady(t, ready(hourly("ug")), v1alpha1.ReasonReady, "is 1")
+	wantReady(t, ready(hourly("uug")), v1alpha1.ReasonBackupFailed, "WorkloadBackup 0")
 	f := hourly("g")
 	f.Schedule.Spec.Schedule.Cron = "61 * * * *"
 	wantReady(t, ready(f), v1alpha1.ReasonInvalidSpec, "minute")

@@ -40,6 +40,8 @@ type Facts struct {
 	Pods        []corev1.Pod
 	Identity    desired.Identity
 	Moves       Moves
+	// Tenants are needed only while the Secret of an uploading backup is missing.
+	Tenants Tenants
 	// Sync is the Job of SyncAction; nil if it does not exist.
 	Sync *batchv1.Job
 	// Linked is whether the broker has shovels or users of links; nil if it did not respond.
@@ -308,6 +310,9 @@ func (d *Decision) finish(f Facts) *status.Problem {
 			return d.fail("the Secrets of the cluster were deleted during the backup")
 		case secret == nil:
 			pin := cmp.Or(f.StatefulSet, &appsv1.StatefulSet{}).Annotations[v1alpha1.AnnotationImagePin]
+			if f.Cluster != nil {
+				saved[keyOwners] = f.Tenants.ownersOn(f.Cluster).encode()
+			}
 			d.Create = newSecret(f.Backup, saved, pin)
 			return problem(v1alpha1.ReasonBackingUp, "all snapshots are taken")
 		case !metav1.IsControlledBy(secret, f.Backup):

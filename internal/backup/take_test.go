@@ -220,7 +220,7 @@ func TestFaultsOfTheJobAndTheSnapshots(t *testing.T) {
 		{4, v1alpha1.ReasonBackupFailed, "b-1 does not exist", func(w *world) { w.Stored.Snapshots[1] = nil }},
 		{4, v1alpha1.ReasonBackingUp, "not ready", func(w *world) { w.Cluster, w.Now = nil, noon.Add(24*time.Hour) }},
 		{4, v1alpha1.ReasonBackingUp, "quota", func(w *world) { w.Stored.Snapshots[0].Status = broken }},
-		{4, v1alpha1.ReasonBackingUp, "longer",  func(w *world) { w.Stored.Snapshots[0].Status, w.Now = broken, noon.Add(time.Hour) }},
+		{4, v1alpha1.ReasonBackingUp, "longer", func(w *world) { w.Stored.Snapshots[0].Status, w.Now = broken, noon.Add(time.Hour) }},
 		{7, v1alpha1.ReasonReady, "restored", func(w *world) { w.Cluster, w.Identity = nil, desired.Identity{} }},
 		{7, v1alpha1.ReasonBackupIncomplete, "b-1", func(w *world) { w.Stored.Snapshots[1] = nil }},
 		{7, v1alpha1.ReasonBackupIncomplete, "b-backup", func(w *world) { w.Stored.Secret = nil }},
@@ -299,7 +299,7 @@ func TestMovesOf(t *testing.T) {
 		return []v1alpha1.QueueMigration{m}
 	}
 	of := func(splits []v1alpha1.ClusterSplit, migrations []v1alpha1.QueueMigration) Moves {
-		return MovesOf(newCluster(3), splits, migrations, func(_, secret string) bool { return secret == "orders" })
+		return MovesOf(newCluster(3), splits, migrations, false, func(_, secret string) Lead { return Lead{Here: secret == "orders"} })
 	}
 	bySecret := func(name string) []v1alpha1.QueueMigration {
 		m := migration("shop", 1)
@@ -312,11 +312,35 @@ func TestMovesOf(t *testing.T) {
 		{of(nil, migration("shop", 0)), Moves{Named: true}},
 		{of(nil, migration("shop", 1)), Moves{Named: true, Cutover: "QueueMigration shop/m"}},
 		{of(split("stranger", v1alpha1.CutoverDraining), migration("stranger", 1)), Moves{}},
-		{of(nil, bySecret("orders")), Moves{Named: true, Cutover: "QueueMigration shop/m"}},
-		{of(nil, bySecret("elsewhere")), Moves{Named: true}},
+		{of(nil, bySecret("orders")), Moves{Cutover: "QueueMigration shop/m"}},
+		{of(nil, bySecret("elsewhere")), Moves{}},
 	} {
 		if one.got != one.want {
 			t.Errorf("case %d: %+v, want %+v", i, one.got, one.want)
+		}
+	}
+}
+
+func TestOnlyASecretThatMayLeadToARestoredClusterHoldsItsLinks(t *testing.T) {
+	const outside = "https://mq.example"
+	for _, one := range []struct {
+		namespace string
+		lead      Lead
+		held      bool
+	}{
+		{"shop", Lead{}, false},
+		{"shop", Lead{URL: outside, Answered: true}, false},
+		{"shop", Lead{URL: outside}, true},
+		{"stranger", Lead{URL: outside}, false},
+		{"stranger", Lead{URL: "http://orders.shopping.svc:15672"}, false},
+		{"stranger", Lead{URL: "http://orders.shop.svc:15672"}, true},
+		{"stranger", Lead{URL: outside, Answered: true, Here: true}, true},
+	} {
+		s := v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Namespace: one.namespace}}
+		s.Spec.Source.ConnectionSecretRef = &v1alpha1.LocalSecretReference{Name: "old"}
+		got := MovesOf(newCluster(3), []v1alpha1.ClusterSplit{s}, nil, true, func(_, _ string) Lead { return one.lead })
+		if got.Named != one.held {
+			t.Errorf("%+v: the links are held: %t", one, got.Named)
 		}
 	}
 }

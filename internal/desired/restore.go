@@ -26,6 +26,25 @@ func Unlink(c *v1alpha1.WorkloadCluster) Action {
 	return Action{Name: "unlink", Commands: [][]string{{"rabbitmqctl", "-n", NodeAt(c, 0), "eval", nodeops.Unlink}, {"true", string(c.UID)}}}
 }
 
+// Removal is a user or a policy to delete.
+type Removal = nodeops.Removal
+
+// The kinds of removals.
+const (
+	RemoveUser           = nodeops.RemoveUser
+	RemovePolicy         = nodeops.RemovePolicy
+	RemoveOperatorPolicy = nodeops.RemoveOperatorPolicy
+)
+
+// RemoveRevived deletes users and policies from a restored cluster, in as many Jobs as their names need.
+func RemoveRevived(c *v1alpha1.WorkloadCluster, removals []Removal) (out []Action) {
+	for _, expression := range nodeops.Remove(removals) {
+		commands := [][]string{{"rabbitmqctl", "-n", NodeAt(c, 0), "eval", expression}, {"true", string(c.UID)}}
+		out = append(out, Action{Name: "remove", Commands: commands})
+	}
+	return out
+}
+
 // NodeAt is the name of the RabbitMQ node in the pod with an index.
 func NodeAt(c *v1alpha1.WorkloadCluster, index int) string {
 	return NodeName(c.Namespace, c.Name, PodAt(c, index))

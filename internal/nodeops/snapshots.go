@@ -1,6 +1,10 @@
 package nodeops
 
-import "strings"
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
 
 // Sync is the expression that makes each of the nodes write the file system of its data directory to disk. Classic queues and streams
 // confirm messages that are only in the page cache, which a volume snapshot does not contain. The registry of quorum queues is a
@@ -25,3 +29,40 @@ var Elect = render("elect.erl", nil)
 // It also deletes the marker exchanges of splits. Without them, a split treats the objects that the cluster lacks as lost, and not as
 // removed by an application, so it deletes nothing on the other clusters.
 var Unlink = render("unlink.erl", nil)
+
+// Removal is a user or a policy to delete.
+type Removal struct {
+	Kind RemovalKind
+	// Within is the vhost of a policy, or the tag that a user must have.
+	Name, Within string
+}
+
+// RemovalKind is an atom of remove.erl.
+type RemovalKind string
+
+// The kinds of removals. A policy is deleted with the temporary policies of its rollouts.
+const (
+	RemoveUser           RemovalKind = "user"
+	RemovePolicy         RemovalKind = "policy"
+	RemoveOperatorPolicy RemovalKind = "operator_policy"
+)
+
+// mostRemovalBytes keeps the script of a Job below Linux's limit of 128 KiB for one argument.
+const mostRemovalBytes = 100 << 10
+
+// Remove returns the expressions that delete those of the users and policies that exist. They do not depend on the order of the removals.
+func Remove(removals []Removal) (expressions []string) {
+	var terms []string
+	for _, r := range removals {
+		terms = append(terms, fmt.Sprintf("{%s,%s,%s}", r.Kind, erlangText(r.Name), erlangText(r.Within)))
+	}
+	slices.Sort(terms)
+	first, size := 0, 0
+	for i, term := range terms {
+		if size += len(term) + 1; size > mostRemovalBytes || i == len(terms)-1 {
+			expressions = append(expressions, render("remove.erl", values{"REMOVALS": strings.Join(terms[first:i+1], ",")}))
+			first, size = i+1, 0
+		}
+	}
+	return expressions
+}

@@ -3,6 +3,7 @@ package reconciler
 import (
 	"context"
 	"fmt"
+	"time"
 
 	snapshotv1 "github.com/kubernetes-csi/external-snapshotter/client/v8/apis/volumesnapshot/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -15,13 +16,21 @@ import (
 	"github.com/warren-mq/warren/internal/policy"
 )
 
+// BackupSecret is StoredBackup without the snapshots.
+func BackupSecret(ctx context.Context, r observe.Reader, namespace, name string) (backup.Stored, error) {
+	out, secret := backup.Stored{Name: name}, &corev1.Secret{}
+	found, err := r.Get(ctx, namespace, backup.SecretName(name), secret)
+	if found {
+		out.Secret = secret
+	}
+	return out, err
+}
+
 // StoredBackup reads the objects of a backup from the API server. VolumeSnapshots have no informer, because their API may be missing.
 func StoredBackup(ctx context.Context, r observe.Reader, namespace, name string) (backup.Stored, error) {
-	out, secret := backup.Stored{Name: name}, &corev1.Secret{}
-	if found, err := r.Get(ctx, namespace, backup.SecretName(name), secret); err != nil {
+	out, err := BackupSecret(ctx, r, namespace, name)
+	if err != nil {
 		return out, err
-	} else if found {
-		out.Secret = secret
 	}
 	for i := range out.Snapshots {
 		snapshot := &snapshotv1.VolumeSnapshot{}
@@ -38,25 +47,49 @@ func StoredBackup(ctx context.Context, r observe.Reader, namespace, name string)
 	return out, nil
 }
 
-// MovesOf finds the splits and migrations of a cluster.
-func MovesOf(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster) (backup.Moves, error) {
-	var splits v1alpha1.ClusterSplitList
-	var migrations v1alpha1.QueueMigrationList
-	for kind, list := range map[string]client.ObjectList{"ClusterSplit": &splits, "QueueMigration": &migrations} {
+// listServed fills the lists of those Kinds that are installed. Their items are the informers' own, and must not be changed.
+func listServed(ctx context.Context, r observe.Reader, lists map[string]client.ObjectList) error {
+	for kind, list := range lists {
 		if !r.Kinds.Has(kind) {
 			continue
 		}
 		if err := r.Cached.List(ctx, list, client.UnsafeDisableDeepCopy); err != nil {
-			return backup.Moves{}, fmt.Errorf("list %ss: %w", kind, err)
+			return fmt.Errorf("list the objects of kind %s: %w", kind, err)
 		}
 	}
-	return backup.MovesOf(c, splits.Items, migrations.Items, func(namespace, secret string) bool {
+	return nil
+}
+
+// Tenants lists all WorkloadUsers and QueuePolicies.
+func Tenants(ctx context.Context, r observe.Reader) (backup.Tenants, error) {
+	var users v1alpha1.WorkloadUserList
+	var policies v1alpha1.QueuePolicyList
+	err := listServed(ctx, r, map[string]client.ObjectList{"WorkloadUser": &users, "QueuePolicy": &policies})
+	return backup.Tenants{Users: users.Items, Policies: policies.Items}, err
+}
+
+// followTimeout bounds the time in which the connection Secrets are followed during a restore, which has to continue in that reconcile.
+const followTimeout = 10 * time.Second
+
+// MovesOf finds the splits and migrations of a cluster.
+func MovesOf(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, restoring bool) (backup.Moves, error) {
+	var splits v1alpha1.ClusterSplitList
+	var migrations v1alpha1.QueueMigrationList
+	if err := listServed(ctx, r, map[string]client.ObjectList{"ClusterSplit": &splits, "QueueMigration": &migrations}); err != nil {
+		return backup.Moves{}, err
+	}
+	asking, cancel := ctx, func() {}
+	if restoring {
+		asking, cancel = context.WithTimeout(ctx, followTimeout)
+	}
+	defer cancel()
+	return backup.MovesOf(c, splits.Items, migrations.Items, restoring, func(namespace, secret string) backup.Lead {
 		b, err := r.Open(ctx, namespace, policy.Target{Secret: secret}, false)
-		if err != nil { // the cutover cannot use the Secret either
-			return false
+		if err != nil { // the split or migration cannot use the Secret either
+			return backup.Lead{}
 		}
-		facts, _, _ := b.Facts(ctx)
-		return facts.Is(c)
+		facts, _, err := b.Facts(asking)
+		return backup.Lead{URL: b.Target().URL, Answered: err == nil, Here: facts.Is(c)}
 	}), nil
 }
 

@@ -5839,6 +5839,23 @@ spec:
                     - StartingAll
                     - Completed
                     type: string
+                  removed:
+                    description: |-
+                      Removed names the users and policies that the restore deleted before clients could connect, because their WorkloadUser or QueuePolicy
+                      was deleted, or left the cluster, after the backup. After 20 entries, the last one counts the rest.
+                    items:
+                      type: string
+                    maxItems: 21
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  retained:
+                    description: Retained names such users and policies that the restore
+                      kept, for example because of deletionPolicy Retain.
+                    items:
+                      type: string
+                    maxItems: 21
+                    type: array
+                    x-kubernetes-list-type: atomic
                   takenAt:
                     description: TakenAt is when the backup began.
                     format: date-time

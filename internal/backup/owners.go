@@ -1,0 +1,135 @@
+package backup
+
+import (
+	"bytes"
+	"compress/gzip"
+	"encoding/json"
+	"io"
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/users"
+)
+
+// A restored cluster has the users and policies of its backup, and a new UID, which no status records. So the backup lists who owned what.
+
+const (
+	keyOwners = "owners.json.gz"
+	// mostOwnersBytes bounds the uncompressed list. 10,000 QueuePolicies take about 3 MiB.
+	mostOwnersBytes = 32 << 20
+)
+
+// Tenants are the WorkloadUsers and QueuePolicies that exist now. Any of them may be for other clusters.
+type Tenants struct {
+	Users    []v1alpha1.WorkloadUser
+	Policies []v1alpha1.QueuePolicy
+}
+
+// owner is a WorkloadUser or a QueuePolicy at the time of a backup.
+type owner struct {
+	// Object is its namespace and name.
+	Object string `json:"object"`
+	// Retains is whether its deletion leaves the user or policy in the broker.
+	Retains bool `json:"retains,omitempty"`
+}
+
+func (o owner) namespace() string {
+	namespace, _, _ := strings.Cut(o.Object, "/")
+	return namespace
+}
+
+func keyOf(o metav1.Object) string { return o.GetNamespace() + "/" + o.GetName() }
+
+func ownerOf(o metav1.Object, retain bool) owner {
+	return owner{keyOf(o), retain || o.GetAnnotations()[v1alpha1.AnnotationOrphan] == "true"}
+}
+
+type ownedUser struct {
+	owner
+	Name   string `json:"name"`
+	Marker string `json:"marker"`
+	// Copied: a split has copied the user to the cluster, which the object does not name.
+	Copied bool `json:"copied,omitempty"`
+}
+
+type ownedPolicy struct {
+	owner
+	Owned v1alpha1.OwnedPolicy `json:"owned"`
+	// Rollout is nil unless one was in progress.
+	Rollout *v1alpha1.RolloutStatus `json:"rollout,omitempty"`
+}
+
+type owners struct {
+	Users    []ownedUser   `json:"users,omitempty"`
+	Policies []ownedPolicy `json:"policies,omitempty"`
+}
+
+// ownersOn lists what the tenants own on a cluster.
+func (t Tenants) ownersOn(c *v1alpha1.WorkloadCluster) (out owners) {
+	for i := range t.Users {
+		if u := &t.Users[i]; u.Status.Owns(c) {
+			by := ownerOf(u, u.Spec.DeletionPolicy == v1alpha1.RetainOnDelete)
+			out.Users = append(out.Users, ownedUser{by, u.Username(), users.Marker(u), policy.UserIsCopy(u, c)})
+		}
+	}
+	for i := range t.Policies {
+		p := &t.Policies[i]
+		if has := policy.ClaimOf(p, string(c.UID)).Has; has != nil {
+			one := ownedPolicy{owner: ownerOf(p, p.Spec.DeletionPolicy == v1alpha1.RetainOnDelete), Owned: *has.Owned}
+			if one.Owned.Written = ""; !policy.RolloutOver(has.Rollout) {
+				one.Rollout = has.Rollout
+			}
+			out.Policies = append(out.Policies, one)
+		}
+	}
+	return out
+}
+
+func (o owners) encode() []byte {
+	var out bytes.Buffer
+	zipper := gzip.NewWriter(&out)
+	_ = json.NewEncoder(zipper).Encode(o) // the API server has stored all of it as JSON, and a buffer does not fail
+	_ = zipper.Close()
+	return out.Bytes()
+}
+
+// isOf reports whether the stored backup is the one of a restore, and not a later one with its name.
+func (s Stored) isOf(p *v1alpha1.RestoreStatus) bool {
+	r, fault := s.read()
+	return fault == nil && r.StartedAt.Equal(&p.TakenAt)
+}
+
+// owners returns the list of the backup that a restore has used. Backups of earlier releases have none.
+func (s Stored) owners(p *v1alpha1.RestoreStatus) (out owners, listed bool) {
+	if !s.isOf(p) {
+		return out, false
+	}
+	zipped, err := gzip.NewReader(bytes.NewReader(s.Secret.Data[keyOwners]))
+	if err != nil || json.NewDecoder(io.LimitReader(zipped, mostOwnersBytes)).Decode(&out) != nil {
+		return owners{}, false
+	}
+	return out, true
+}
+
+// passesTo reports whether a QueuePolicy gets the policy on the restored cluster. It is the previous owner, or took over from it before
+// the restore.
+func (o ownedPolicy) passesTo(p *v1alpha1.QueuePolicy, c *v1alpha1.WorkloadCluster) bool {
+	return p.Spec.VHost == o.Owned.VHost && p.BrokerPolicyName() == o.Owned.Name &&
+		(keyOf(p) == o.Object || (!o.Retains && !c.CreationTimestamp.Before(&p.CreationTimestamp)))
+}
+
+// Predecessor returns the claim that a QueuePolicy had in the backup from which a cluster was restored. Like an owner that is being
+// deleted, it hands the policy over.
+func (s Stored) Predecessor(p *v1alpha1.QueuePolicy, c *v1alpha1.WorkloadCluster) (claim policy.Claim, found bool) {
+	all, _ := s.owners(c.Status.Restore)
+	i := slices.IndexFunc(all.Policies, func(o ownedPolicy) bool { return o.passesTo(p, c) })
+	if i < 0 {
+		return claim, false
+	}
+	has := &v1alpha1.ClusterPolicyStatus{Owned: &all.Policies[i].Owned, Rollout: all.Policies[i].Rollout}
+	return policy.Claim{Deleting: true, Owns: true, Has: has}, true
+}
