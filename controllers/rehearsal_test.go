@@ -83,3 +83,22 @@ func TestKeysThatABrokerAddsToAPolicyAreNoDrift(t *testing.T) {
 		return unless(server.Policies("/")[0].Definition["message-ttl"] == nil, "the policy has a TTL")
 	})
 }
+
+func TestAnInterruptedRehearsalLeavesNothing(t *testing.T) {
+	t.Parallel()
+	for name, interrupt := range map[string]func(r *relayedSplit){
+		"deleted":    func(r *relayedSplit) { must(r.t, kube.Delete(r.t.Context(), r.s)) },
+		"unapproved": func(r *relayedSplit) { edit(r.t, r.s, func() { r.s.Spec.ApprovedPlan = "" }) },
+		"revoked":    func(r *relayedSplit) { edit(r.t, r.rest, func() { r.rest.Spec.Access.MigrationNamespaces = nil }) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := newRelayedSplit(t)
+			r.servers["rest"].SetHosting(brokertest.Hosting{CannotConnect: true})
+			approve(t, r.s)
+			eventually(t, "a rehearsal waits for its message", func() error { return unless(r.scratch(), "there are no scratch objects") })
+			interrupt(r)
+			r.until("the scratch objects are gone", func() error { return unless(!r.scratch(), "there are scratch objects") })
+		})
+	}
+}

@@ -117,7 +117,7 @@ const (
 )
 
 // SplitSeparation is a kind of application whose parts a split keeps on one cluster, unless a class allows otherwise.
-// +kubebuilder:validation:Enum=Callers;StreamConsumers;Publishers
+// +kubebuilder:validation:Enum=Callers;StreamConsumers;Publishers;Subscribers
 type SplitSeparation string
 
 // The separations that a class can allow.
@@ -125,6 +125,7 @@ const (
 	SeparateCallers         SplitSeparation = "Callers"
 	SeparateStreamConsumers SplitSeparation = "StreamConsumers"
 	SeparatePublishers      SplitSeparation = "Publishers"
+	SeparateSubscribers     SplitSeparation = "Subscribers"
 )
 
 // AnnotationRemoveRelays set to "true" makes the deletion of a ClusterSplit remove its relays, once they are empty and unused.

@@ -235,8 +235,10 @@ type SplitClass struct {
 	// AllowSeparating lifts blockers for this class. With Callers, it moves although an RPC caller and its server end up on different
 	// clusters, where replies by the default exchange or direct reply-to are lost. With StreamConsumers, it moves although its
 	// applications consume from a stream, which stays on the source. With Publishers, a cutover neither closes nor waits for the
-	// connections that its applications only publish on, and relays carry their messages. A change needs no new approval.
-	// +kubebuilder:validation:MaxItems=3
+	// connections that its applications only publish on, and relays carry their messages. With Subscribers, it moves although the
+	// source cannot connect to the targets, so that exclusive and auto-delete queues on the source miss the messages of other clusters.
+	// A change needs no new approval.
+	// +kubebuilder:validation:MaxItems=4
 	// +listType=set
 	// +optional
 	AllowSeparating []SplitSeparation `json:"allowSeparating,omitempty"`

@@ -117,6 +117,9 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 	if revoked, err := r.revoke(ctx, s, approved.plan); revoked != "" {
 		out.Problems = []string{"the links were removed, and messages stay in their relays: " + errors.Join(errors.New(revoked), err).Error()}
 		r.Metrics.forget(s)
+		if err == nil {
+			r.abandonRehearsal(s)
+		}
 		return out, nil
 	} else if err != nil {
 		out.Failure = err.Error()

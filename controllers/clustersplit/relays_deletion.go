@@ -36,6 +36,8 @@ func (r *Reconciler) settleRelays(ctx context.Context, s *v1alpha1.ClusterSplit,
 	relayed, err := r.relay(ctx, s, &approvedRelays{plan: plan})
 	switch {
 	case err != nil:
+	case relayed.Unswept:
+		return false, ctrl.Result{RequeueAfter: reconciler.UnreadyInterval}, nil
 	case relayed.Classes != nil && (!relayed.Settled() || (removing && relayed.Left > 0)):
 		return false, ctrl.Result{RequeueAfter: min(relayed.soon(r.PollInterval), reconciler.UnreadyInterval)}, r.recordLeaving(ctx, s, plan, relayed)
 	case len(relayed.Problems) > 0 || (relayed.Classes != nil && !removing):

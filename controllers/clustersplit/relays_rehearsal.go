@@ -21,14 +21,23 @@ func (r *Reconciler) rehearse(ctx context.Context, s *v1alpha1.ClusterSplit, all
 			stage.Seen[m.seen.Key] = append(stage.Seen[m.seen.Key], v.Vhost)
 		}
 	}
-	is := r.relays.Get(s.UID)
 	if !s.DeletionTimestamp.IsZero() {
-		is.rehearsal = rehearsal.State{}
+		r.abandonRehearsal(s)
 	}
+	is := r.relays.Get(s.UID)
 	out.Rehearsing = is.rehearsal.Active() || out.Rehearse != nil
 	err := stage.Rehearse(ctx, &is.rehearsal, out.Rehearse)
 	r.relays.Set(s.UID, is)
+	out.Unswept = err != nil
 	return err
+}
+
+// abandonRehearsal forgets the rehearsal of a split, so that its scratch objects count as leftovers.
+func (r *Reconciler) abandonRehearsal(s *v1alpha1.ClusterSplit) {
+	if is, known := r.relays.Lookup(s.UID); known {
+		is.rehearsal = rehearsal.State{}
+		r.relays.Set(s.UID, is)
+	}
 }
 
 // begun reports whether a split has relays to maintain or scratch objects to remove, which it does even if its approval no longer stands.

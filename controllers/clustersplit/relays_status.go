@@ -21,8 +21,8 @@ type Relayed struct {
 	relay.Decision
 	// Failure is the first write that failed.
 	Failure string
-	// Rehearsing: a rehearsal is running, or has just ended.
-	Rehearsing bool
+	// Rehearsing: a rehearsal is running, or has just ended. Unswept: its scratch objects could not be removed.
+	Rehearsing, Unswept bool
 	// Retiring: sourceRetention has passed, and the split is no longer planned.
 	Retiring bool
 }

@@ -155,7 +155,7 @@ func (m members) unlink(ctx context.Context, l relay.Link) (err error) {
 // would keep taking messages without the operator. Messages stay in their relays.
 func (r *Reconciler) revoke(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan) (revoked string, failures error) {
 	clusters, err := r.Reader.Clusters(ctx, nil)
-	if err != nil || len(s.Status.Classes) == 0 {
+	if last := r.relays.Get(s.UID).rehearsal; err != nil || (len(s.Status.Classes) == 0 && !last.Active()) {
 		return "", err
 	}
 	ends := []v1alpha1.SplitSource{s.Spec.Source}
@@ -179,21 +179,20 @@ func (r *Reconciler) revoke(ctx context.Context, s *v1alpha1.ClusterSplit, plan 
 	}
 	for i, at := range all {
 		if at.Reason == "" && (revoked != "" || denied[i]) {
-			failures = errors.Join(failures, r.removeAccess(writelog.WithReason(ctx, "the grant was revoked"), s, at))
+			failures = errors.Join(failures, r.removeAccess(writelog.WithReason(ctx, "the grant was revoked"), s, plan, at))
 		}
 	}
 	return revoked, failures
 }
 
-func (r *Reconciler) removeAccess(ctx context.Context, s *v1alpha1.ClusterSplit, at policy.Target) error {
+func (r *Reconciler) removeAccess(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, at policy.Target) error {
 	b, err := r.Reader.Open(ctx, s.Namespace, at, false)
 	if err != nil {
 		return err
 	}
-	ours := func(_, name string) bool { // a relay still needs its outbox
-		return relay.LeavesCluster(s, name) || relay.Scratch(s).Owns(name)
-	}
-	if err := reconciler.RevokeLinks(ctx, reconciler.End{Broker: b}, ours); err != nil {
+	ours := func(_, name string) bool { return relay.LeavesCluster(s, name) } // a relay still needs its outbox
+	end := reconciler.End{Broker: b}
+	if err := errors.Join(reconciler.RevokeLinks(ctx, end, ours), reconciler.SweepOne(ctx, end, relay.Scratch(s), relay.VHosts(plan)...)); err != nil {
 		return fmt.Errorf("the cleanup is not complete: %w", err)
 	}
 	return nil

@@ -13,7 +13,6 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/link/rehearsal"
 	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
@@ -106,8 +105,7 @@ func (r *Reconciler) leave(ctx context.Context, m *v1alpha1.QueueMigration) erro
 func (r *Reconciler) leaveOneSided(ctx context.Context, m *v1alpha1.QueueMigration, source, target reconciler.End) error {
 	owner, err := r.ownerByName(ctx, m)
 	if err == nil && m.Spec.Strategy == v1alpha1.StrategyShovel {
-		vhost := []string{m.Spec.VHost}
-		err = r.stage(source, target, migration.Input{Object: m}).Sweep(ctx, rehearsal.Places{migration.SourceKey: vhost, migration.TargetKey: vhost})
+		err = reconciler.SweepOne(ctx, target, migration.Scratch(m), m.Spec.VHost) // removeAccess does it on the source
 	}
 	switch {
 	case err != nil:

@@ -1,7 +1,6 @@
 package queuemigration
 
 import (
-	"cmp"
 	"context"
 	"time"
 
@@ -18,7 +17,7 @@ func (r *Reconciler) stage(source, target reconciler.End, in migration.Input) re
 		Prefix: migration.Scratch(in.Object), Now: r.Now,
 		Seen: map[string][]*policy.Vhost{migration.SourceKey: {in.Source}, migration.TargetKey: {in.Target}},
 		Ends: func(runner, peer string) reconciler.LinkEnds {
-			return reconciler.LinkEnds{Runner: ends[runner], Peer: ends[peer], Can: cmp.Or(in.Target, &policy.Vhost{}).Capabilities, Trust: in.Trust}
+			return reconciler.LinkEnds{Runner: ends[runner], Peer: ends[peer], Can: in.Target.Capabilities, Trust: in.Trust}
 		},
 	}
 }

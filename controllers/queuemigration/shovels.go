@@ -3,6 +3,7 @@ package queuemigration
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -32,10 +33,14 @@ func (r *Reconciler) obey(ctx context.Context, m *v1alpha1.QueueMigration, o mig
 	return nil
 }
 
-// removeAccess deletes the users and shovels of a migration on one cluster.
+// removeAccess deletes the users and shovels of a migration on one cluster, and what its rehearsal has there.
 func removeAccess(ctx context.Context, m *v1alpha1.QueueMigration, end reconciler.End, owner helperOwner) error {
-	return reconciler.RevokeLinks(ctx, end, func(vhost, name string) bool {
+	err := reconciler.RevokeLinks(ctx, end, func(vhost, name string) bool {
 		_, owned := owner(name)
-		return (owned || migration.Scratch(m).Owns(name)) && (vhost == "" || vhost == m.Spec.VHost)
+		return owned && (vhost == "" || vhost == m.Spec.VHost)
 	})
+	if m.Spec.Strategy != v1alpha1.StrategyShovel {
+		return err
+	}
+	return errors.Join(err, reconciler.SweepOne(ctx, end, migration.Scratch(m), m.Spec.VHost))
 }

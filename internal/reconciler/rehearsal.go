@@ -60,7 +60,7 @@ func (s Stage) Rehearse(ctx context.Context, state *rehearsal.State, script *reh
 		} else if !state.Active() {
 			state.End("", s.Now())
 		}
-		if err := s.Sweep(ctx, places); err != nil {
+		if err := s.sweep(ctx, places); err != nil {
 			return err
 		}
 	}
@@ -114,6 +114,9 @@ func undelivered(t rehearsal.Trial, shovel broker.ShovelRun) error {
 	if shovel.State != "" {
 		reported := strings.TrimSuffix(string(shovel.State)+": "+shovel.Reason, ": ")
 		advice = fmt.Sprintf("%s reports the shovel as %q; %s", runner.Name, reported, advice)
+	}
+	if t.Waiver != "" {
+		advice += "; " + t.Waiver
 	}
 	return fmt.Errorf("its message did not arrive within %s; %s", rehearsal.Within, advice)
 }

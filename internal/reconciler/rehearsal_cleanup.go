@@ -22,12 +22,18 @@ func (s Stage) Clean(ctx context.Context) error {
 			}
 		}
 	}
-	return s.Sweep(ctx, places)
+	return s.sweep(ctx, places)
 }
 
-// Sweep removes all scratch objects from some vhosts. The links of all clusters end first, so that none fails for lack of its user or
+// SweepOne removes all scratch objects from some vhosts of one cluster, if that has a Client.
+func SweepOne(ctx context.Context, at End, prefix rehearsal.Prefix, vhosts ...string) error {
+	only := Stage{Prefix: prefix, Ends: func(_, _ string) LinkEnds { return LinkEnds{Runner: at} }}
+	return only.sweep(ctx, rehearsal.Places{"": vhosts})
+}
+
+// sweep removes all scratch objects from some vhosts. The links of all clusters end first, so that none fails for lack of its user or
 // its queue. The objects that Clean looks for go last.
-func (s Stage) Sweep(ctx context.Context, places rehearsal.Places) (failures error) {
+func (s Stage) sweep(ctx context.Context, places rehearsal.Places) (failures error) {
 	ctx = writelog.WithReason(ctx, "the rehearsal has ended")
 	failed := map[string]bool{}
 	for _, remove := range []func(context.Context, broker.Client, []string) error{s.endLinks, s.deleteUsers, s.deleteScratch} {

@@ -20,15 +20,16 @@ const (
 
 func init() {
 	meanings[OperatorPoliciesLocked] = meaning{queues, Blocks, "The named limit would drop messages of these queues or of their relays, " +
-		"and the broker rejects the operator policy that would lift it. Move the limit from its operator policy to an ordinary one, " +
-		"set delivery-limit in a policy, or set management.restrictions.operator_policy_changes.disabled to false."}
+		"and the broker rejects the operator policy that would lift it. Set management.restrictions.operator_policy_changes.disabled " +
+		"to false, which hosting providers offer in the broker's configuration. Or set the limit in an ordinary policy, and remove its " +
+		"operator policy, if it has one, with rabbitmqctl clear_operator_policy."}
 	meanings[PermissionsRestricted] = meaning{vhosts, Blocks, "Warren's user on the source cannot create, write to and read the queues " +
 		"and exchanges that links need in these vhosts. Set its three permissions there to .*."}
 	meanings[StatisticsDisabled] = meaning{clusters, Blocks, "These clusters collect no statistics, so Warren cannot see consumers " +
 		"arrive or queues fall idle. Set management_agent.disable_metrics_collector and management.disable_stats to false."}
 	meanings[MirrorsUseOutbox] = meaning{queues, Notes, "These queues are mirrored, and a shovel on RabbitMQ 4.0 to 4.2.4 does not " +
 		"notice when a mirror takes over. So a shovel on the source empties each into a quorum queue there, from which the target takes " +
-		"the messages. A source without rabbitmq_shovel and rabbitmq_shovel_management sends one message at a time instead."}
+		"the messages. That needs rabbitmq_shovel and rabbitmq_shovel_management to stay enabled on the source."}
 	meanings[MirrorsMoveSlowly] = meaning{queues, Notes, "These queues are mirrored, and a shovel on RabbitMQ 4.0 to 4.2.4 does not " +
 		"notice when a mirror takes over. To lose nothing then, it moves one message at a time, which is too slow for a busy queue. Use " +
 		"targets of 4.2.5 or later, or use relays and enable rabbitmq_shovel and rabbitmq_shovel_management on the source."}
@@ -65,27 +66,39 @@ func (p *planner) abilities() {
 		}
 	}
 	for _, v := range p.vhosts {
-		restricted := func(may broker.Permission) bool { return may.VHost == v.has.Name && !p.permitsLinks(may) }
-		if v.all != 0 && p.usesLinks() && slices.ContainsFunc(source.Permissions, restricted) {
+		at := slices.IndexFunc(source.Permissions, func(may broker.Permission) bool { return may.VHost == v.has.Name })
+		if v.all != 0 && p.usesLinks() && at >= 0 && !v.permitsLinks(source.Permissions[at]) {
 			p.find(PermissionsRestricted, v.has.Name)
 		}
 	}
 }
 
-// permitsLinks reports whether a permission covers the names of Warren's own objects. One that only the broker can evaluate does.
-func (p *planner) permitsLinks(may broker.Permission) bool {
-	const like = "warren-0123456789ab-0123456789abcdef"
-	return !slices.ContainsFunc([]string{may.Configure, may.Write, may.Read}, func(pattern string) bool {
-		matches, known := patterns{policy.NewMatcher(pattern)}.at(like)
-		return pattern == "" || (known && !matches)
-	})
+// ownName has the form of the names of Warren's objects.
+const ownName = "warren-0123456789ab-0123456789abcdef-relay"
+
+// permitsLinks reports whether a permission covers Warren's own objects, publishing to the default exchange, and the queues that get
+// relays. A pattern that only the broker can evaluate does.
+func (v *vhost) permitsLinks(may broker.Permission) bool {
+	names := []string{ownName}
+	for i := 0; v.plan.Relays != nil && i < len(v.queues); i++ {
+		if v.queues[i].Relay != "" {
+			names = append(names, v.queues[i].Name)
+		}
+	}
+	covers := func(pattern string, names ...string) bool {
+		return pattern != "" && !slices.ContainsFunc(names, func(name string) bool {
+			matches, known := v.matcher(pattern).Match(name)
+			return known && !matches
+		})
+	}
+	return covers(may.Configure, names...) && covers(may.Write, append(names, "amq.default")...) && covers(may.Read, names...)
 }
 
 // judgeMirrors notes how a mirrored queue reaches a target whose shovels cannot be cancelled when a mirror takes over.
 func (v *vhost) judgeMirrors(q *Queue, has *broker.Queue) {
 	plugins := v.in.Source.Plugins
 	switch {
-	case !v.usesLinks() || q.Relay == LocalCopies || v.in.Targets[q.Target].Capabilities.ShovelsCancelOnFailover:
+	case !v.usesLinks() || q.TargetType == "" || q.Relay == LocalCopies || v.in.Targets[q.Target].Capabilities.ShovelsCancelOnFailover:
 	case !v.has.Capabilities.MirroredQueues || !link.Mirrored(has):
 	case q.Relay != "" && (plugins == nil || HasAll(plugins, ShovelPlugins)):
 		v.note(q, MirrorsUseOutbox, "")
@@ -97,7 +110,8 @@ func (v *vhost) judgeMirrors(q *Queue, has *broker.Queue) {
 // judgeLocks blocks a queue that needs an operator policy on a cluster that accepts none.
 func (v *vhost) judgeLocks(q *Queue, has *broker.Queue) {
 	limited := func(cluster string, operators *policy.Ranking, there broker.Queue) {
-		if found, _ := operators.OnQueue(&there); found != nil && Limit(found.Definition) != "" {
+		reported := slices.ContainsFunc(q.Reasons, func(r Reason) bool { return r.Code == OperatorPoliciesLocked })
+		if found, _ := operators.OnQueue(&there); found != nil && Limit(found.Definition) != "" && !reported {
 			v.block(q, OperatorPoliciesLocked, Limit(found.Definition)+" of operator policy "+found.Name+" on "+cluster)
 		}
 	}
@@ -106,6 +120,9 @@ func (v *vhost) judgeLocks(q *Queue, has *broker.Queue) {
 	}
 	if v.has.Capabilities.OperatorPoliciesLocked && q.Fate != Stays {
 		limited(v.plan.Source, v.operators, *has)
+		if q.hasMirrorOutbox() {
+			limited(v.plan.Source, v.operators, broker.Queue{Name: ownName, Type: broker.Quorum, Durable: true})
+		}
 	}
 	for i, sent := range v.plan.Targets {
 		if there, copied := q.on(i, *has); copied && v.in.Targets[sent.Key].Capabilities.OperatorPoliciesLocked {

@@ -40,15 +40,22 @@ func TestWhatBrokersAllow(t *testing.T) {
 		"without plugins": {func(in *Input) { mirroredTo41(in); in.Source.Plugins = []string{} }, MirrorsMoveSlowly, "runtime.a"},
 		"without relays": {func(in *Input) { mirroredTo41(in); in.Source.Has.Bindings, in.Options.Shovel = nil, true },
 			MirrorsMoveSlowly, "runtime.a"},
-		"drained":          {func(in *Input) { mirroredTo41(in); in.Source.Has.Bindings = nil }, MirrorsMoveSlowly, ""},
-		"a lock":           {lockedWith(map[string]any{"queue-version": 2}), OperatorPoliciesLocked, ""},
-		"a locked limit":   {lockedWith(map[string]any{"max-length": 5}), OperatorPoliciesLocked, "runtime.a (max-length of operator policy p on old)"},
-		"a limit":          {func(in *Input) { in.Source.Has.OperatorPolicies = onQueues(map[string]any{"max-length": 5}) }, OperatorPoliciesLocked, ""},
-		"all permissions":  {permit(".*"), PermissionsRestricted, ""},
-		"some permissions": {permit("^runtime"), PermissionsRestricted, "/"},
-		"no permission":    {permit(""), PermissionsRestricted, "/"},
-		"no statistics":    {func(in *Input) { in.Source.StatisticsOff = true }, StatisticsDisabled, "old"},
-		"under way":        {func(in *Input) { in.Source.StatisticsOff, in.Relayed = true, true }, StatisticsDisabled, ""},
+		"drained":        {func(in *Input) { mirroredTo41(in); in.Source.Has.Bindings = nil }, MirrorsMoveSlowly, ""},
+		"a lock":         {lockedWith(map[string]any{"queue-version": 2}), OperatorPoliciesLocked, ""},
+		"a locked limit": {lockedWith(map[string]any{"max-length": 5}), OperatorPoliciesLocked, "runtime.a (max-length of operator policy p on old)"},
+		"a limit":        {func(in *Input) { in.Source.Has.OperatorPolicies = onQueues(map[string]any{"max-length": 5}) }, OperatorPoliciesLocked, ""},
+		"a locked limit on the outbox": {func(in *Input) {
+			mirroredTo41(in)
+			lockedWith(map[string]any{"max-length": 5})(in)
+			in.Source.Capabilities.ApplyTo = append(in.Source.Capabilities.ApplyTo, broker.ApplyToQuorumQueues)
+			in.Source.Has.OperatorPolicies[0].Pattern, in.Source.Has.OperatorPolicies[0].ApplyTo = ".*", broker.ApplyToQuorumQueues
+		}, OperatorPoliciesLocked, "runtime.a (max-length of operator policy p on old)"},
+		"only its own objects": {permit("^warren-"), PermissionsRestricted, "/"},
+		"all permissions":      {permit(".*"), PermissionsRestricted, ""},
+		"some permissions":     {permit("^runtime"), PermissionsRestricted, "/"},
+		"no permission":        {permit(""), PermissionsRestricted, "/"},
+		"no statistics":        {func(in *Input) { in.Source.StatisticsOff = true }, StatisticsDisabled, "old"},
+		"under way":            {func(in *Input) { in.Source.StatisticsOff, in.Relayed = true, true }, StatisticsDisabled, ""},
 		"a locked target": {func(in *Input) { target(in, func(t *Target) { t.Capabilities.OperatorPoliciesLocked = true }) },
 			OperatorPoliciesLocked, "runtime.a (the default delivery-limit on runtime)"},
 	} {

@@ -13,11 +13,11 @@ import (
 func (v *vhost) judge() {
 	for i, q := range v.queues {
 		has := &v.has.Queues[i]
+		v.judgeMirrors(q, has)
 		v.judgeLocks(q, has)
 		if v.judgeHomes(q, has); q.TargetType == "" {
 			continue
 		}
-		v.judgeMirrors(q, has)
 		if shovel := v.shovels[q.Name]; shovel != "" {
 			v.block(q, HasShovel, "shovel "+shovel)
 		}

@@ -45,11 +45,12 @@ func (v *tenant) synchronised(queue string) {
 	})
 }
 
-// A mirror takes over while a shovel waits for confirms, and the destination then has room for only some messages. A plain shovel loses
-// messages to its late acknowledgements. The shovel of a mirrored queue does not, whether or not its broker lets it be cancelled.
+// A mirror takes over while a shovel waits for confirms. Those arrive late, and the shovel ends before any later message is confirmed.
+// A plain shovel loses messages to its late acknowledgements. The shovel of a mirrored queue does not, whether or not its broker lets it
+// be cancelled.
 func TestVersionsOfAShovelWhenAMirrorTakesOver(t *testing.T) {
 	needsVersions(t) // it measures rates, so it runs before the parallel tests
-	const backlog, room = 300, 100
+	const early, backlog = 100, 120
 	first := startNode(t, "3.13.7", "takeover-0", split.ShovelPlugins)
 	leader := startNode(t, "3.13.7", "takeover-1", nil, "--join", first.Name)
 	startNode(t, "3.13.7", "takeover-2", nil, "--join", first.Name)
@@ -62,23 +63,36 @@ func TestVersionsOfAShovelWhenAMirrorTakesOver(t *testing.T) {
 		name := fmt.Sprint("takeover-", i)
 		from, to := newTenant(t, first, name), newTenant(t, c.target, name)
 		from.leadOn(leader, "q")
-		from.send(letters(backlog, "", "q", ""))
-		to.queue("q", nil)
-		to.policy("full", "q", map[string]any{"max-length": room, "overflow": "reject-publish"})
-		to.signal("q", "suspend")
-		to.link(from, link.Link{Queue: "q", Mirrored: c.mirrored})
-		delivers := func(onLeader bool) bool { // a listing has current counts, and a single queue those of the statistics
-			all, err := from.api.Queues(t.Context(), name)
-			return err == nil && strings.HasPrefix(all[0].Node, leader.Name) == onLeader && *cmp.Or(all[0].Unacknowledged, new(int64)) > 0
+		all := letters(backlog, "", "q", "")
+		from.send(all[:early])
+		for _, queue := range []string{"q", "never"} {
+			to.queue(queue, nil)
+			to.signal(queue, "suspend")
 		}
-		until(t, "the shovel waits for confirms", func() bool { return delivers(true) })
+		l := to.link(from, link.Link{Queue: "q", Mirrored: c.mirrored})
+		delivered := func(onLeader bool, n int64) bool { // a listing has current counts, and a single queue those of the statistics
+			if c.mirrored && c.target == rejecting {
+				n = 1
+			}
+			all, err := from.api.Queues(t.Context(), name)
+			return err == nil && strings.HasPrefix(all[0].Node, leader.Name) == onLeader && *cmp.Or(all[0].Unacknowledged, new(int64)) == n
+		}
+		until(t, "the shovel waits for confirms", func() bool { return delivered(true, early) })
+		sleep(t.Context(), time.Second) // no broker reports that the shovel has published them
+		_, inlet := l.Inlet()
+		must(t, to.api.PutBinding(t.Context(), broker.Binding{VHost: name, Source: inlet.Source, Destination: "never"}))
+		must(t, to.api.DeleteBinding(t.Context(), inlet))
 		must(t, leader.Kill())
-		until(t, "a mirror has taken over, and delivers", func() bool { return delivers(false) })
+		until(t, "a mirror has taken over", func() bool { return delivered(false, early) })
+		from.send(all[early:])
+		until(t, "the shovel has the later messages", func() bool { return delivered(false, backlog) })
 		to.signal("q", "resume")
-		until(t, "the destination accepts messages", func() bool { return to.ready("q") > 0 })
-		sleep(t.Context(), 3*time.Second) // no broker reports that the others were rejected, or that the shovel has stalled
-		must(t, to.api.DeletePolicy(t.Context(), name, "full"))
-		to.link(from, link.Link{Queue: "q", Mirrored: c.mirrored})
+		until(t, "the destination has the early messages", func() bool { return to.ready("q") > 0 })
+		sleep(t.Context(), 3*time.Second) // a late acknowledgement that has no effect leaves no trace
+		must(t, to.api.DeleteShovel(t.Context(), name, l.Name))
+		to.signal("never", "resume")
+		must(t, to.api.DeleteQueue(t.Context(), name, "never"))
+		to.link(from, l)
 		until(t, "the source is empty", func() bool {
 			all, err := from.api.Queues(t.Context(), name)
 			return err == nil && link.Empty(&all[0])
@@ -104,7 +118,7 @@ func restart(t *testing.T, node *brokers.Broker) {
 }
 
 // link creates or restarts a link that runs in this vhost, as the operator would.
-func (v *tenant) link(from *tenant, l link.Link) {
+func (v *tenant) link(from *tenant, l link.Link) link.Link {
 	v.t.Helper()
 	can, err := observe.Alone(v.api, time.Now).Capabilities(v.t.Context())
 	must(v.t, err)
@@ -112,6 +126,7 @@ func (v *tenant) link(from *tenant, l link.Link) {
 		Peer: reconciler.End{Broker: observe.Broker{Client: from.api}, Where: routes.Where{Hosts: []string{from.target.Hosts}}}}
 	l.VHost, l.Name = v.vhost, "warren-"+v.vhost+"-"+l.Queue
 	must(v.t, ends.Create(v.t.Context(), l))
+	return l
 }
 
 // compareRates logs how fast the backlog of a mirrored queue reaches a quorum queue in each way, in three rounds.

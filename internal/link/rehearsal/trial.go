@@ -81,6 +81,8 @@ type Trial struct {
 	Federation bool
 	// Blocked: an alarm would hold the message back, so the link only has to run.
 	Blocked bool
+	// Waiver is how a user can move without this link; "" if there is no way.
+	Waiver string
 }
 
 // Trial returns the trial of a link. Links that are written alike have the same name.

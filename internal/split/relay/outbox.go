@@ -143,6 +143,9 @@ func (v *vhost) fillOutbox(q *queue, s *site) {
 	if s.kept[name] = true; s.queues[name] == nil {
 		v.act(s, broker.Action{Verb: broker.DeclareQueue, Why: "its link cannot safely empty the relay itself", Queue: *v.outboxOn(q, s, q.home)})
 	}
+	if v.lockedLimit(v.outboxOn(q, s, q.home), s) != "" { // the messages stay in the relay, and the limit is reported
+		return
+	}
 	intake := v.within(q, s, q.name, name)
 	if v.maintainWithin(intake, q, s, there); q.class != nil && !s.Shovels[intake.Name].Runs() {
 		q.class.unlinked[s.Key] = true

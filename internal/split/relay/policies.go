@@ -85,19 +85,21 @@ func (v *vhost) protect(s *site) {
 	v.liftDeliveryLimit(s)
 }
 
-// reportOperatorLimits names the queues of a site that an operator policy limits, or would limit as relays, where Warren cannot override it.
-func (v *vhost) reportOperatorLimits(s *site) {
-	limited := func(q *broker.Queue) string {
-		base := s.base(1, q)
-		if key := split.Limit(base.Definition); key != "" && !v.protected(q, s) {
-			return fmt.Sprintf("operator policy %s on %s sets %s for relay %s, and the broker accepts no operator policy that lifts it: "+
-				"move the limit to an ordinary policy", base.Name, s.Cluster.Name, key, v.named(q.Name))
-		}
-		return ""
+// lockedLimit describes the limit of an operator policy that applies to a relay or an outbox, and that Warren cannot override; "" for none.
+func (v *vhost) lockedLimit(q *broker.Queue, s *site) string {
+	base := s.base(1, q)
+	if key := split.Limit(base.Definition); key != "" && s.Capabilities.OperatorPoliciesLocked && !v.protected(q, s) {
+		return fmt.Sprintf("operator policy %s on %s sets %s for %s queue %s, and the broker accepts no operator policy that lifts it: "+
+			"move the limit to an ordinary policy", base.Name, s.Cluster.Name, key, q.Type, v.named(q.Name))
 	}
+	return ""
+}
+
+// reportOperatorLimits reports the locked limits of the relays and outboxes that a site has, or will have after a cutover.
+func (v *vhost) reportOperatorLimits(s *site) {
 	for _, q := range v.queues {
 		for _, one := range v.unlimitedOn(q, s) {
-			if why := limited(one); why != "" {
+			if why := v.lockedLimit(one, s); why != "" {
 				v.fail("%s", why)
 			}
 		}
@@ -105,7 +107,10 @@ func (v *vhost) reportOperatorLimits(s *site) {
 		if has == nil || q.class == nil || s != q.home || q.reach == split.LocalCopies {
 			continue
 		}
-		q.class.blocker = cmp.Or(q.class.blocker, limited(has))
+		q.class.blocker = cmp.Or(q.class.blocker, v.lockedLimit(has, s))
+		if target := v.at(q.class.Target); v.usesOutboxTo(q, s, target) {
+			q.class.blocker = cmp.Or(q.class.blocker, v.lockedLimit(v.outboxOn(q, s, target), s))
+		}
 		if name := *cmp.Or(has.OperatorPolicy, new(string)); strings.HasPrefix(name, v.owner) {
 			v.warn("operator policy %s on %s overrides yours, and the broker does not let Warren delete it: clear it with rabbitmqctl",
 				name, s.Cluster.Name)

@@ -62,17 +62,17 @@ func (p *pass) rehearse(subject string, moves func(*queue) bool) (waits string) 
 	return verdict.WaitsFor
 }
 
-// script adds the links that some queues have with either of their homes, and the federation links of subscribers that move with them.
+// script adds the links that some queues have with either of their homes, and the federation links of their classes.
 func (v *vhost) script(script *rehearsal.Script, moves func(*queue) bool) {
-	var homes []*site
+	var classes []*class
 	for _, q := range v.queues {
 		if !moves(q) || v.original(q) == nil || q.reach == split.LocalCopies {
 			continue
 		}
+		if q.class != nil && !slices.Contains(classes, q.class) {
+			classes = append(classes, q.class)
+		}
 		for _, home := range v.homesOf(q) {
-			if !slices.Contains(homes, home) {
-				homes = append(homes, home)
-			}
 			then := *q
 			then.home = home
 			for _, s := range slices.DeleteFunc(v.members(), func(s *site) bool { return !then.relayed(s) }) {
@@ -80,10 +80,28 @@ func (v *vhost) script(script *rehearsal.Script, moves func(*queue) bool) {
 			}
 		}
 	}
+	for _, c := range classes {
+		v.scriptFederation(script, c)
+	}
+}
+
+// scriptFederation adds the links to both homes of a class if either has subscribers, which may move with the class.
+func (v *vhost) scriptFederation(script *rehearsal.Script, c *class) {
+	homes := []*site{v.at(c.Target), v.at(Source)}
+	if !slices.ContainsFunc(homes, v.hasSubscribers) {
+		return
+	}
+	if allows(v.in.Split, c.Name, v1alpha1.SeparateSubscribers) {
+		homes = homes[:1]
+	}
 	for _, home := range homes {
 		for _, s := range v.members() {
-			if s != home && home.Federation && v.hasSubscribers() {
-				script.Add(v.trial(v.plain(s, broker.Classic), v.plain(home, broker.Classic), Link{Federation: true}))
+			if s != home && home.Federation {
+				t := v.trial(v.plain(s, broker.Classic), v.plain(home, broker.Classic), Link{Federation: true})
+				if home.Key == Source {
+					t.Waiver = "if the source cannot connect to the targets, set allowSeparating: [Subscribers] on class " + c.Name
+				}
+				script.Add(t)
 			}
 		}
 	}
@@ -97,12 +115,10 @@ func (v *vhost) homesOf(q *queue) []*site {
 	return []*site{v.at(q.class.Target), v.at(Source)}
 }
 
-// hasSubscribers reports whether any cluster has a queue that federation serves.
-func (v *vhost) hasSubscribers() bool {
-	return slices.ContainsFunc(v.members(), func(s *site) bool {
-		return slices.ContainsFunc(s.subscriptions(), func(sub subscription) bool {
-			return s.unfederable(sub) == "" && !slices.ContainsFunc(v.queues, func(q *queue) bool { return q.name == sub.Destination })
-		})
+// hasSubscribers reports whether a site has a queue that federation serves.
+func (v *vhost) hasSubscribers(s *site) bool {
+	return s.readable() && slices.ContainsFunc(s.subscriptions(), func(sub subscription) bool {
+		return s.unfederable(sub) == "" && !slices.ContainsFunc(v.queues, func(q *queue) bool { return q.name == sub.Destination })
 	})
 }
 

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/link/rehearsal"
 )
@@ -94,7 +95,57 @@ func TestRelaysNeedNoOperatorPolicyUnlessOneLimitsThem(t *testing.T) {
 	w.move(0, 1)
 	w.settle()
 	w.expect("Target/Settled Source/Settled", "a.q:b>a a.q:old>a b.q:a>old b.q:b>old")
-	if w.reports("operator policy cap on old sets max-length for relay b.q"); len(old.OperatorPolicies) != 1 {
+	if w.reports("operator policy cap on old sets max-length for classic queue b.q"); len(old.OperatorPolicies) != 1 {
 		t.Errorf("the operator policies are %+v", old.OperatorPolicies)
+	}
+}
+
+func TestNoMessageEntersAnOutboxThatAnOperatorPolicyLimits(t *testing.T) {
+	w := newWorld(t, true)
+	old := w.on(Source)
+	w.on("a").Capabilities.ShovelsCancelOnFailover, w.cluster(Source).Shovelling, old.Capabilities.OperatorPoliciesLocked = false, true, true
+	limit := []broker.Policy{{VHost: "/", Name: "cap", Pattern: "^warren", ApplyTo: broker.ApplyToQueues,
+		Definition: map[string]any{"max-length": int64(5)}}}
+	old.OperatorPolicies = limit
+	w.move(0)
+	w.settle()
+	w.expect("Source/Settled Source/Settled", "a.q:a>old a.q:b>old b.q:a>old b.q:b>old")
+	w.reports("operator policy cap on old sets max-length for quorum queue")
+
+	old.OperatorPolicies = nil
+	w.settle()
+	old.OperatorPolicies = limit // a limit that is added later stops the intake
+	w.settle()
+	w.expect("Target/Settled Source/Settled", "a.q:b>a b.q:a>old b.q:b>old out:old>a")
+}
+
+func TestFederationIsRehearsedWhereTheSubscribersOfAClassCanBe(t *testing.T) {
+	for _, c := range []struct {
+		subscriberOn string
+		allowed      bool
+		runners      string
+	}{{"a", false, ""}, {Source, false, "b b old old"}, {Source, true, "b b"}, {"b", false, "b b old old"}} {
+		w := newWorld(t, true)
+		for _, one := range w.Clusters {
+			one.Federation = true
+		}
+		subscriber := durable("listener")
+		subscriber.Exclusive = true
+		on := w.on(c.subscriberOn)
+		on.Queues, on.Bindings = append(on.Queues, subscriber), append(on.Bindings, bound("listener", "#"))
+		if w.Rehearsal = (&rehearsal.State{}); c.allowed {
+			w.Split.Spec.Classes[1].AllowSeparating = []v1alpha1.SplitSeparation{v1alpha1.SeparateSubscribers}
+		}
+		w.move(1)
+		w.settle()
+		var runners []string
+		for _, trial := range w.last.Rehearse.Trials {
+			if trial.Federation {
+				runners = append(runners, trial.To.Name)
+			}
+		}
+		if got := strings.Join(runners, " "); got != c.runners {
+			t.Errorf("%+v: federation runs on %q", c, got)
+		}
 	}
 }

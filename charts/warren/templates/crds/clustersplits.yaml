@@ -101,7 +101,9 @@ spec:
                         AllowSeparating lifts blockers for this class. With Callers, it moves although an RPC caller and its server end up on different
                         clusters, where replies by the default exchange or direct reply-to are lost. With StreamConsumers, it moves although its
                         applications consume from a stream, which stays on the source. With Publishers, a cutover neither closes nor waits for the
-                        connections that its applications only publish on, and relays carry their messages. A change needs no new approval.
+                        connections that its applications only publish on, and relays carry their messages. With Subscribers, it moves although the
+                        source cannot connect to the targets, so that exclusive and auto-delete queues on the source miss the messages of other clusters.
+                        A change needs no new approval.
                       items:
                         description: SplitSeparation is a kind of application whose
                           parts a split keeps on one cluster, unless a class allows
@@ -110,8 +112,9 @@ spec:
                         - Callers
                         - StreamConsumers
                         - Publishers
+                        - Subscribers
                         type: string
-                      maxItems: 3
+                      maxItems: 4
                       type: array
                       x-kubernetes-list-type: set
                     clientsDeclareQuorum:
