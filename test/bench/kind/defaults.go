@@ -31,50 +31,82 @@ type side struct {
 	runs []string
 }
 
-// defaults compares two WorkloadClusters of one node with two plain pods that have the same image and resources. The load comes from
+// sides starts a WorkloadCluster of one node for each name, and a plain pod that has the same image and resources. The load comes from
 // this process, so the pods' addresses must be reachable from it.
-func (j *job) defaults(ctx context.Context) error {
-	var tuned, plain side
-	for _, name := range []string{"one", "two"} {
+func (j *job) sides(ctx context.Context, names ...string) (tuned, plain side, err error) {
+	for _, name := range names {
 		managed, err := j.rabbit(ctx, name, "4.3", 1, nil)
 		if err != nil {
-			return err
+			return tuned, plain, err
 		}
 		unmanaged, err := j.plainCopy(ctx, managed)
 		if err != nil {
-			return err
+			return tuned, plain, err
 		}
 		if err := errors.Join(tuned.add(ctx, managed), plain.add(ctx, unmanaged)); err != nil {
-			return err
+			return tuned, plain, err
 		}
+	}
+	return tuned, plain, nil
+}
+
+func (j *job) againstDefaults(warmUp time.Duration, seconds int) bench.Scenario {
+	return j.load("Defaults", "", func(s *bench.Scenario) {
+		s.Publishers, s.Queues.Count = bench.Publishers{Count: 4, ConfirmWindow: 100}, 4
+		s.Consumers.Count = 4
+		s.WarmUp, s.Duration = bench.Duration(warmUp), bench.Duration(time.Duration(seconds)*time.Second)
+	})
+}
+
+// defaults compares the throughput of two WorkloadClusters with that of two plain pods.
+func (j *job) defaults(ctx context.Context) error {
+	tuned, plain, err := j.sides(ctx, "one", "two")
+	if err != nil {
+		return err
 	}
 	note := fmt.Sprintf("Warren %s, defaults %s", slices.Compact(tuned.runs), slices.Compact(plain.runs))
 	progress.Say("%s", note)
-	s := j.load("Defaults", "", func(s *bench.Scenario) {
-		s.Publishers, s.Queues.Count = bench.Publishers{Count: 4, ConfirmWindow: 100}, 4
-		s.Consumers.Count = 4
-		s.WarmUp, s.Duration = bench.Duration(time.Second), bench.Duration(time.Duration(j.pairSeconds)*time.Second)
-	})
+	s := j.againstDefaults(time.Second, j.pairSeconds)
 	for _, window := range []int{500, 100} { // with the larger one, the generator leaves more of a small machine to the brokers
 		s.Publishers.ConfirmWindow = window
-		two, err := j.alternate(ctx, s, tuned.endpoints, plain.endpoints)
+		two, err := alternate(ctx, j.pairs, s, tuned.endpoints, plain.endpoints)
 		if err != nil {
 			return err
 		}
 		name := fmt.Sprintf("two clusters of 1 CPU, confirm window %d, Warren / defaults, total throughput", window)
 		j.rows = append(j.rows, two.row(name, total, figures.AtLeast(1.5), note))
 	}
-	one, err := j.alternate(ctx, s, tuned.endpoints[:1], plain.endpoints[:1])
+	one, err := alternate(ctx, j.pairs, s, tuned.endpoints[:1], plain.endpoints[:1])
 	if err != nil {
 		return err
 	}
 	j.rows = append(j.rows, one.row("one cluster of 1 CPU, Warren / defaults, throughput", total, figures.AtLeast(0.95), ""))
-	s.Load = bench.Load{Mode: bench.OpenLoop, Rate: shortRate}
-	if one, err = j.alternate(ctx, s, tuned.endpoints[:1], plain.endpoints[:1]); err != nil {
+	return nil
+}
+
+// defaultsP99 compares the latency of one node at a fixed rate. P99 is set by the few pauses of a run, so a run must be long enough to
+// contain everything periodic, such as statistics, probes and the operator's poll, on both sides. The nodes are new, so that neither
+// still works off a run at full load.
+func (j *job) defaultsP99(ctx context.Context) error {
+	tuned, plain, err := j.sides(ctx, "one")
+	if err != nil {
 		return err
 	}
-	j.rows = append(j.rows, one.row(fmt.Sprintf("one cluster of 1 CPU at %d/s, Warren / defaults, P99", shortRate), longestP99,
-		figures.AtMost(1.2), "in milliseconds"))
+	s := j.againstDefaults(5*time.Second, j.latencySeconds)
+	s.Load = bench.Load{Mode: bench.OpenLoop, Rate: shortRate}
+	first := j.againstDefaults(time.Second, 10) // a new node loads code and grows its heaps during its first run
+	first.Load = s.Load
+	if _, err := alternate(ctx, 1, first, tuned.endpoints, plain.endpoints); err != nil {
+		return err
+	}
+	one, err := alternate(ctx, j.latencyPairs, s, tuned.endpoints, plain.endpoints)
+	if err != nil {
+		return err
+	}
+	name := fmt.Sprintf("one cluster of 1 CPU at %d/s, Warren / defaults, ", shortRate)
+	median := func(nodes []bench.Figures) float64 { return 1000 * *nodes[0].Latency.P50Seconds }
+	j.rows = append(j.rows, one.row(name+"P99", longestP99, figures.AtMost(1.2), "in milliseconds"),
+		one.row(name+"P50", median, figures.Goal{}, "in milliseconds"))
 	return nil
 }
 
@@ -145,9 +177,9 @@ func (s *side) add(ctx context.Context, r *cluster.Rabbit) error {
 type pairs [][2][]bench.Figures
 
 // alternate changes the order in every pair, so that drift favours neither side.
-func (j *job) alternate(ctx context.Context, s bench.Scenario, sides ...[]load.Endpoint) (out pairs, err error) {
-	out = make(pairs, j.pairs)
-	for turn := range 2 * j.pairs {
+func alternate(ctx context.Context, count int, s bench.Scenario, sides ...[]load.Endpoint) (out pairs, err error) {
+	out = make(pairs, count)
+	for turn := range 2 * count {
 		which := (turn + turn/2) % 2
 		if out[turn/2][which], err = together(ctx, s, sides[which]); err != nil {
 			return nil, err

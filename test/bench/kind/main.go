@@ -27,18 +27,22 @@ type options struct {
 	seconds, matrixSeconds int
 	// pairs of runs against RabbitMQ's defaults, and the measured part of each run.
 	pairs, pairSeconds int
+	// latencyPairs and latencySeconds are the same for the comparison of P99.
+	latencyPairs, latencySeconds int
 }
 
 func main() {
 	var o options
 	flag.StringVar(&o.out, "out", "out/bench", "folder for bench-kind.json, the reports and results")
-	flag.StringVar(&o.only, "only", "", "parts to do, in this order, with commas between: defaults, mirrors, schedulers, prefetch, matrix-4.3, matrix-3.10 (default: all)")
+	flag.StringVar(&o.only, "only", "", "parts to do, in this order, with commas between: defaults, defaults-p99, mirrors, schedulers, prefetch, matrix-4.3, matrix-3.10 (default: all)")
 	flag.IntVar(&o.runs, "runs", 3, "runs of each scenario of the comparisons; the matrix has one")
 	flag.IntVar(&o.seconds, "seconds", 10, "measured seconds of a run of the comparisons")
 	flag.IntVar(&o.matrixSeconds, "matrix-seconds", 5, "measured seconds of a scenario of the matrix")
 	flag.IntVar(&o.pairs, "pairs", 5, "pairs of runs against RabbitMQ's defaults")
 	flag.IntVar(&o.pairSeconds, "pair-seconds", 5, "measured seconds of each of those runs, at least 4")
-	flag.DurationVar(&o.limit, "limit", 45*time.Minute, "when it is broken off")
+	flag.IntVar(&o.latencyPairs, "p99-pairs", 4, "pairs of runs of the part defaults-p99; with an even number, each side starts equally often")
+	flag.IntVar(&o.latencySeconds, "p99-seconds", 60, "measured seconds of each of those runs, at least 50")
+	flag.DurationVar(&o.limit, "limit", 60*time.Minute, "when it is broken off")
 	flag.Parse()
 	figures.Main("bench-kind", func(ctx context.Context) error { return run(ctx, o) })
 }
@@ -51,7 +55,8 @@ type part struct {
 }
 
 var parts = []part{
-	{"defaults", 6, func(ctx context.Context, j *job) error { return j.defaults(ctx) }},
+	{"defaults", 5, func(ctx context.Context, j *job) error { return j.defaults(ctx) }},
+	{"defaults-p99", 11, func(ctx context.Context, j *job) error { return j.defaultsP99(ctx) }},
 	{"mirrors", 5, func(ctx context.Context, j *job) error { return j.mirrors(ctx) }},
 	{"schedulers", 4, func(ctx context.Context, j *job) error { return j.schedulers(ctx) }},
 	{"prefetch", 4, func(ctx context.Context, j *job) error { return j.prefetch(ctx) }},
@@ -95,6 +100,9 @@ const removal = 5 * time.Minute
 func run(ctx context.Context, o options) (err error) {
 	if o.runs < 1 || o.pairs < 1 || o.pairSeconds < 4 {
 		return errors.New("--runs and --pairs must be at least 1, and --pair-seconds at least 4")
+	}
+	if least := int(bench.MinSamplesToCompare(0.99)) / shortRate; o.latencyPairs < 1 || o.latencySeconds < least {
+		return fmt.Errorf("--p99-pairs must be at least 1, and --p99-seconds at least %d: a shorter run has too few messages for P99", least)
 	}
 	todo, err := chosen(o.only)
 	if err != nil {
