@@ -139,3 +139,22 @@ func TestFindingsAreShown(t *testing.T) {
 	free.Store(*node.DiskFreeLimit * 10)
 	listed()
 }
+
+func TestDroppedMessagesAreShown(t *testing.T) {
+	t.Parallel()
+	namespace, now := newNamespaceWithClock(t)
+	c := oneNodeCluster(namespace, "runtime")
+	server := startCluster(t, c, brokertest.V4)
+	var dropped atomic.Int64
+	startTimeLapse(server, now, workloadcluster.FindingsInterval, func() {
+		server.SetRuntime(broker.Runtime{Losses: broker.Losses{AtDeliveryLimit: broker.Known(float64(dropped.Add(18)))}})
+	})
+	eventually(t, "the status and the metric report the drops", func() error {
+		must(t, get(t, namespace, c.Name, c))
+		metric := gaugesOf(t, "warren_workloadcluster_finding", c, "rule")
+		if f := c.Status.Findings; len(f) != 1 || f[0].Rule != "dropped-messages" || f[0].Severity != "critical" || metric[f[0].Rule] != 1 {
+			return fmt.Errorf("%+v, %v", f, metric)
+		}
+		return nil
+	})
+}

@@ -73,7 +73,7 @@ func addKnown(o *advise.Observation, s *state) {
 			if n := &o.After.Nodes[i]; n.Name == desired.NodeName(s.Object.Namespace, s.Object.Name, pod) {
 				n.Metrics = advise.Metrics{
 					Schedulers: broker.NumberOf(runtime.SchedulersOnline),
-					CPUTime:    broker.NumberOf(runtime.CPUTime), WallTime: broker.NumberOf(runtime.WallTime),
+					CPUTime:    broker.NumberOf(runtime.CPUTime), WallTime: broker.NumberOf(runtime.WallTime), Losses: runtime.Losses,
 				}
 			}
 		}

@@ -3,7 +3,6 @@ package advise
 import (
 	"cmp"
 	"fmt"
-	"strings"
 
 	"github.com/warren-mq/warren/internal/broker"
 )
@@ -18,9 +17,6 @@ const (
 	minPollRate          = 5
 	minConnectionChurn   = 2
 	minChannelChurn      = 5
-	// minLeakedConnections is how many connections one client must add during the sample.
-	minLeakedConnections = 20
-	minIdleChannels      = 100
 )
 
 // client is a subject for a connection, with the name that the application gave it.
@@ -68,7 +64,7 @@ func prefetchOne(c *check) {
 	severity := Warning
 	c.eachConsumer(func(consumer Consumer, q *queue) {
 		each := q.rate(q.before.Stats.Delivered, q.Stats.Delivered) / max(q.Consumers.Value, 1)
-		if *consumer.AckRequired && consumer.Prefetch.Value == 1 && each >= minPrefetchOneRate && q.requeueRate() == 0 {
+		if *consumer.AckRequired && consumer.Prefetch.Value == 1 && each >= minPrefetchOneRate && !q.loops() {
 			if q.Ready.Value >= minSlowBacklog {
 				severity = c.causeOf(anyAlarm)
 			}
@@ -290,52 +286,9 @@ func channelChurn(c *check) {
 	})
 }
 
-func connectionLeak(c *check) {
-	var subjects []Subject
-	_, growth := c.newConnections()
-	idle, direct := c.idleConnections(), map[peer]bool{}
-	for _, connection := range c.connections { // those of shovels and federation inside the broker
-		if strings.HasPrefix(connection.Protocol, "Direct") {
-			direct[peer{connection.VHost, connection.User, connection.Host}] = true
-		}
-	}
-	for who, connections := range growth {
-		switch {
-		case who.user == "" || direct[who]:
-		case idle[who] >= minIdleConnections:
-			subjects = append(subjects, who.subject(idle[who], "without a consumer or traffic"))
-		case connections >= minLeakedConnections:
-			subjects = append(subjects, who.subject(connections, "more than at the start of the sample"))
-		}
-	}
-	c.report(Finding{
-		Severity: c.causeOf(outOfRoom), Title: "A client's connections keep growing", Subjects: subjects,
-		Evidence: fmt.Sprintf("One user on one host added at least %d connections during the sample, or holds %d idle ones. "+
-			"A deployment or a proxy can look the same.", minLeakedConnections, minIdleConnections),
-		Effect: "The nodes do not run out of memory or file descriptors.",
-		Remedy: Remedy{Text: "Reuse connections, and close them on every error path. " +
-			"A max-connections limit for the user contains the leak."},
-	})
-}
-
 // idle reports whether a channel had no consumer and no traffic.
 func (ch channel) idle() bool {
 	before, after := ch.before.Stats, ch.Stats
 	used := ch.publishRate() + ch.rate(before.Delivered, after.Delivered) + ch.rate(before.GotEmpty, after.GotEmpty)
 	return ch.Consumers == broker.Known(0) && used == 0
-}
-
-func channelLeak(c *check) {
-	subjects := c.perConnection(func(ch channel) float64 {
-		if ch.idle() {
-			return 1
-		}
-		return 0
-	}, minIdleChannels, func(channels float64) string { return count(int(channels), "idle channel") })
-	c.report(Finding{
-		Severity: c.causeOf(memoryAlarm), Title: "Connections hold many idle channels", Subjects: subjects,
-		Evidence: fmt.Sprintf("At least %d channels of a connection had no consumer and no traffic during the sample.", minIdleChannels),
-		Effect:   "Frees the broker's memory for each channel, and keeps the connection below channel_max.",
-		Remedy:   Remedy{Text: "Close each channel after use, also on error paths, or limit the size of the channel pool."},
-	})
 }

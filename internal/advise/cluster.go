@@ -1,7 +1,9 @@
 package advise
 
 import (
+	"cmp"
 	"fmt"
+	"math"
 	"strings"
 	"time"
 
@@ -19,6 +21,7 @@ type cluster struct {
 	channels    []channel
 	connections map[string]*Connection
 	policies    map[key]*broker.Policy
+	stale       []Subject    // the nodes whose statistics are too old for this sample
 	deadLetters *deadLetters // computed on first use
 }
 
@@ -35,6 +38,9 @@ type queue struct {
 	before Queue
 	// settings are the policy definition merged with the arguments.
 	settings map[string]any
+	// subscriptions is the number of its consumers in the list of all consumers, and prefetch how many unacknowledged messages those
+	// may hold together, which can be infinite.
+	subscriptions, prefetch float64
 }
 
 type channel struct {
@@ -59,7 +65,7 @@ func index(o *Observation, target Target) *cluster {
 	queues := byKey(o.Before.Queues, func(q *Queue) key { return key{q.VHost, q.Name} })
 	for i := range o.After.Queues {
 		q := &o.After.Queues[i]
-		paired := &queue{q, valueOf(queues[key{q.VHost, q.Name}]), broker.WithArguments(q.Type, q.Arguments, q.Definition)}
+		paired := &queue{Queue: q, before: valueOf(queues[key{q.VHost, q.Name}]), settings: broker.WithArguments(q.Type, q.Arguments, q.Definition)}
 		c.queues, c.queueByName[key{q.VHost, q.Name}] = append(c.queues, paired), paired
 	}
 	channels := byKey(o.Before.Channels, func(ch *Channel) string { return ch.Name })
@@ -67,7 +73,18 @@ func index(o *Observation, target Target) *cluster {
 		ch := &o.After.Channels[i]
 		c.channels = append(c.channels, channel{ch, valueOf(channels[ch.Name]), channels[ch.Name] == nil})
 	}
+	c.addConsumers()
+	c.stale = c.staleNodes()
 	return c
+}
+
+func (c *cluster) addConsumers() {
+	for _, consumer := range c.Consumers {
+		if q := c.queueByName[key{consumer.Queue.VHost, consumer.Queue.Name}]; q != nil {
+			q.subscriptions++
+			q.prefetch += cmp.Or(consumer.Prefetch.Value, math.Inf(1))
+		}
+	}
 }
 
 func byKey[K comparable, T any](list []T, keyOf func(*T) K) map[K]*T {

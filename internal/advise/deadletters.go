@@ -22,6 +22,11 @@ const (
 	deadLetterLength, deadLetterBytes = 100_000, "256Mi"
 	// maxKeyMatches bounds the work of matching routing keys against the bindings of exchanges that are not direct.
 	maxKeyMatches = 5_000_000
+	// maxDownstream bounds the queues that the dead letters of one queue are followed to.
+	maxDownstream = 200
+
+	giveDeadLetters = "Give these queues a dead-letter exchange that leads to a queue with a length limit, " +
+		"and monitor the length of that queue."
 )
 
 // route is where a queue sends its dead letters. Without hasKey, each message keeps its routing key.
@@ -43,6 +48,10 @@ type deadLetters struct {
 	broken map[route]string
 	// receivers are the queues that a route can lead to.
 	receivers map[key]bool
+	// leadsTo names those queues for each route.
+	leadsTo map[route][]string
+	// ofConsumed are the routes of queues that have delivered messages. They carry failures, not delayed messages.
+	ofConsumed map[route]bool
 	// approximate: some routing keys were not matched.
 	approximate bool
 }
@@ -75,11 +84,16 @@ func (c *cluster) followDeadLetters() *deadLetters {
 	if c.deadLetters != nil {
 		return c.deadLetters
 	}
-	c.deadLetters = &deadLetters{broken: map[route]string{}, receivers: map[key]bool{}}
+	c.deadLetters = &deadLetters{
+		broken: map[route]string{}, receivers: map[key]bool{}, leadsTo: map[route][]string{}, ofConsumed: map[route]bool{},
+	}
 	routers, bindings := c.routers()
 	followed, budget := map[route]bool{}, maxKeyMatches
 	for _, q := range c.queues {
 		r, set := q.deadLetterRoute()
+		if set && q.wasConsumed() {
+			c.deadLetters.ofConsumed[r] = true
+		}
 		router := routers[q.VHost]
 		if !set || router == nil || followed[r] {
 			continue
@@ -103,7 +117,8 @@ func (c *cluster) follow(r route, router *policy.Router) {
 		routingKey = &r.key
 	}
 	sure, maybe := router.Routes(r.exchange, routingKey)
-	for _, name := range append(sure, maybe...) {
+	c.deadLetters.leadsTo[r] = append(sure, maybe...)
+	for _, name := range c.deadLetters.leadsTo[r] {
 		c.deadLetters.receivers[key{r.vhost, name}] = true
 	}
 	switch {
@@ -123,6 +138,44 @@ func (c *cluster) follow(r route, router *policy.Router) {
 
 func (c *cluster) holdsDeadLetters(q *queue) bool {
 	return c.followDeadLetters().receivers[key{q.VHost, q.Name}] || strings.HasSuffix(q.Name, deadLetterName)
+}
+
+// downstream lists the queues that the dead letters of q can reach, the nearest first. It includes q if they can return.
+func (c *cluster) downstream(q *queue) (reached []*queue) {
+	seen, followed := map[*queue]bool{}, map[route]bool{}
+	for pending := []*queue{q}; len(pending) > 0 && len(reached) < maxDownstream; pending = pending[1:] {
+		r, set := pending[0].deadLetterRoute()
+		if !set || followed[r] {
+			continue
+		}
+		followed[r] = true
+		for _, name := range c.followDeadLetters().leadsTo[r] {
+			if next := c.queueByName[key{r.vhost, name}]; next != nil && !seen[next] && len(reached) < maxDownstream {
+				seen[next], reached, pending = true, append(reached, next), append(pending, next)
+			}
+		}
+	}
+	return reached
+}
+
+// delaysFor returns the queue for which q appears to delay messages, or nil: no consumer has ever received a message from q, or
+// from a queue with the same dead-letter route, and that route leads to a queue that is consumed.
+func (c *cluster) delaysFor(q *queue) *queue {
+	if r, _ := q.deadLetterRoute(); !q.unread() || c.followDeadLetters().ofConsumed[r] {
+		return nil
+	}
+	for _, next := range c.downstream(q) {
+		if (next.Consumers.Value > 0 || next.wasConsumed()) && !strings.HasSuffix(next.Name, deadLetterName) {
+			return next
+		}
+	}
+	return nil
+}
+
+// discards reports whether the dead letters of a queue are dropped.
+func (c *cluster) discards(q *queue) bool {
+	r, set := q.deadLetterRoute()
+	return !set || (c.Inputs[Bindings].Read && c.followDeadLetters().broken[r] != "")
 }
 
 func deadLettersUnroutable(c *check) {
@@ -200,8 +253,7 @@ func (c *check) withoutDeadLetters(visit func(*queue) bool) Remedy {
 			changes = append(changes, deadLetterTo(q, to))
 		}
 	}
-	return c.override(changes, "Give these queues a dead-letter exchange that leads to a queue with a length limit, "+
-		"and monitor the length of that queue.")
+	return c.override(changes, giveDeadLetters)
 }
 
 func ttlDrops(c *check) {

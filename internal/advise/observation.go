@@ -16,6 +16,8 @@ type Observation struct {
 	Inputs map[Input]Coverage
 	// Before and After are the readings at the start and the end of the sample.
 	Before, After Reading
+	// Middle is taken halfway, and has only the totals, the nodes, the links and the bindings.
+	Middle Reading
 
 	Consumers  []Consumer
 	Policies   []broker.Policy
@@ -43,6 +45,10 @@ const (
 	Limits      Input = "vhost limits"
 	Deprecated  Input = "deprecated features"
 	Histories   Input = "queue histories"
+	Links       Input = "shovels and federation links"
+	Midpoint    Input = "totals in the middle of the sample"
+	// EarlierBindings are those of the first two readings.
+	EarlierBindings Input = "earlier bindings"
 )
 
 // Coverage is how much of an input was read.
@@ -61,6 +67,15 @@ type Reading struct {
 	Exchanges   []Exchange
 	Connections []Connection
 	Channels    []Channel
+	Links       []Link
+	// Bindings is empty in the last reading: see Observation.Bindings.
+	Bindings []broker.Binding
+}
+
+// Link is a shovel or a federation link. Its State is empty if it is declared, and no node reports it.
+type Link struct {
+	broker.LinkStatus
+	Kind string
 }
 
 type (
@@ -82,6 +97,7 @@ type (
 
 // Node is a RabbitMQ node.
 type Node struct {
+	broker.Stamp
 	broker.NodeStatistics
 	Metrics Metrics
 	Kernel  Kernel
@@ -96,6 +112,7 @@ type Metrics struct {
 	Messages, SmallMessages Number
 	// RaftWritten less RaftSnapshot is the number of entries in the logs of the node's quorum queue members.
 	RaftWritten, RaftSnapshot Number
+	Losses                    broker.Losses
 }
 
 // Kernel holds the counters of a node's cgroup.

@@ -231,8 +231,9 @@ func unboundedBacklog(c *check) {
 			continue
 		}
 		if !q.Ready.Known || !q.before.Ready.Known {
-			c.skip("the broker did not report the length of some queues in both readings")
-		} else if growth := q.rate(q.before.Ready, q.Ready); growth >= minBacklogGrowth && q.Ready.Value >= minBacklog {
+			c.skip(noLength)
+		} else if growth := q.rate(q.before.Ready, q.Ready); growth >= minBacklogGrowth && q.Ready.Value >= minBacklog &&
+			c.delaysFor(q) == nil {
 			subjects = append(subjects, q.subject(growth, "%.0f messages ready, growing by %s", q.Ready.Value, perSecond(growth)))
 			if c.Inputs[Bindings].Read && !c.holdsDeadLetters(q) { // a full dead-letter queue would lose what it rejects
 				growing = append(growing, q)

@@ -12,14 +12,21 @@ type rule struct {
 	run         func(*check)
 }
 
+// The rules that report lost messages, which need not recur to matter.
+const refusedRule, droppedRule = "refused-messages", "dropped-messages"
+
 // rules are in the order in which findings of equal severity are ranked. A cause comes before its symptoms.
 var rules = []rule{
 	// Outages.
 	{"partition", "nodes", []Input{Nodes}, nil, partition},
 	{"node-down", "nodes", []Input{Nodes}, []Input{Queues}, nodeDown},
 	{"queue-down", "queues", []Input{Nodes, Queues}, nil, queueDown},
+	{"stale-statistics", "nodes", []Input{Nodes, Midpoint}, nil, staleStatistics},
+	{"maintenance-mode", "nodes", []Input{Nodes}, nil, maintenanceMode},
+	{"link-down", "queues", []Input{Links}, nil, linkDown},
 	// What fills the memory or the disk.
 	{"requeue-loop", "clients", []Input{Queues, Rates}, nil, requeueLoop},
+	{"failing-consumers", "clients", []Input{Queues, Rates}, nil, failingConsumers},
 	{"stuck-consumers", "clients", []Input{Queues, Rates}, nil, stuckConsumers},
 	{"no-consumers", "queues", []Input{Queues, Rates, Policies, Exchanges, Bindings}, nil, noConsumers},
 	{"stream-retention", "queues", []Input{Queues}, nil, streamRetention},
@@ -28,8 +35,10 @@ var rules = []rule{
 	{"untruncated-log", "queues", []Input{Nodes, Queues}, []Input{Runtime}, untruncatedLog},
 	{"connection-leak", "clients", []Input{Connections}, []Input{Channels}, connectionLeak},
 	{"channel-leak", "clients", []Input{Channels, Rates}, nil, channelLeak},
+	{"object-growth", "clients", []Input{Midpoint}, []Input{Queues, Exchanges, Bindings, EarlierBindings}, objectGrowth},
 	{"prefetch-unlimited", "clients", []Input{Consumers, Channels, Queues}, nil, prefetchUnlimited},
 	{"unsynchronised-mirrors", "queues", []Input{Queues}, nil, unsynchronisedMirrors},
+	{"quorum-members", "queues", []Input{Nodes, Queues}, nil, quorumMembers},
 	// What costs throughput, the largest measured gain first.
 	{"prefetch-one", "clients", []Input{Consumers, Queues, Rates}, nil, prefetchOne},
 	{"single-confirms", "clients", []Input{Channels, Rates}, nil, singleConfirms},
@@ -42,16 +51,20 @@ var rules = []rule{
 	{"polling", "clients", []Input{Queues, Rates}, nil, polling},
 	{"slow-consumers", "clients", []Input{Queues, Rates}, nil, slowConsumers},
 	{"stalled-consumer", "clients", []Input{Consumers, Channels, Queues, Rates}, nil, stalledConsumer},
+	{"uneven-consumers", "clients", []Input{Consumers, Channels, Queues, Rates}, nil, unevenConsumers},
 	{"wal-size", "nodes", []Input{Nodes, Queues}, nil, walSize},
 	// Alarms, and lost messages.
 	{"memory-headroom", "nodes", []Input{Nodes}, nil, memoryHeadroom},
 	{"disk-headroom", "nodes", []Input{Nodes}, nil, diskHeadroom},
 	{"dead-letters-unroutable", "queues", []Input{Queues, Policies, Exchanges, Bindings}, nil, deadLettersUnroutable},
+	{refusedRule, "queues", []Input{Queues, Rates}, nil, refusedMessages},
+	{droppedRule, "queues", []Input{Nodes, Queues}, []Input{Runtime}, droppedMessages},
 	{"unroutable", "clients", []Input{Rates}, []Input{Channels, Exchanges}, unroutable},
 	{"skipped-policy", "queues", []Input{Queues, Policies}, nil, skippedPolicy},
 	{"ttl-drops", "queues", []Input{Queues, Policies, Exchanges, Bindings}, nil, ttlDrops},
 	{"no-confirms", "clients", []Input{Channels, Rates}, nil, noConfirms},
 	{"unbounded-backlog", "queues", []Input{Queues, Policies}, nil, unboundedBacklog},
+	{"queue-near-limit", "queues", []Input{Queues}, nil, queueNearLimit},
 	// Capacity.
 	{"leader-imbalance", "nodes", []Input{Nodes, Queues}, nil, leaderImbalance},
 	{"cpu-throttling", "nodes", []Input{Nodes}, []Input{Runtime}, cpuThrottling},
@@ -122,6 +135,7 @@ func (r rule) evaluate(cluster *cluster) *check {
 			c.skip(gap)
 		}
 	}
+	c.checkFreshness()
 	r.run(c)
 	return c
 }

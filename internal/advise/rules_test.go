@@ -193,7 +193,7 @@ func ruleCases(t *testing.T) []ruleCase {
 			q.Type, q.Messages, q.Arguments = broker.Stream, known(5000), broker.Table{argument: "7D"}
 		}
 	}
-	return []ruleCase{
+	return append(balanceCases(), []ruleCase{
 		{"partition", "reported", v3, "healthy", eachNode(func(n *advise.Node) { n.Partitions = []string{"other"} }), "critical"},
 		{"node-down", "in both readings", v4, "healthy", stopped(true, true), "warning"},
 		{"node-down", "in one reading", v4, "healthy", stopped(false, true), "passed"},
@@ -370,7 +370,7 @@ func ruleCases(t *testing.T) []ruleCase {
 		{"requeue-loop", "the redeliveries are acknowledged", v4, "applications",
 			eachQueue("orders.looping", func(q *advise.Queue) { q.Stats.Acknowledged = q.Stats.Delivered }), "passed"},
 		{"requeue-loop", "a consumer has restarted", v4, "applications",
-			eachQueue("orders.looping", func(q *advise.Queue) { q.Messages.Value = q.Stats.Redelivered.Value }), "passed"},
+			eachQueue("orders.looping", func(q *advise.Queue) { q.Messages.Value = q.Stats.Redelivered.Value }), "unchecked"},
 		{"stuck-consumers", "a slow consumer", v4, "applications",
 			eachQueue("orders.stuck", func(q *advise.Queue) { q.Stats.Acknowledged = known(1) }), "passed"},
 		{"stuck-consumers", "another protocol", v4, "applications",
@@ -406,7 +406,7 @@ func ruleCases(t *testing.T) []ruleCase {
 			"notice"},
 		{"mixed-classes", "a small burst", v4, "healthy",
 			histories([]float64{5000, 5000, 5000, 5000, 5000, 5000}, []float64{0, 0, 900, 0, 0, 0}), "passed"},
-	}
+	}...)
 }
 
 func TestRules(t *testing.T) {

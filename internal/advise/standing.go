@@ -26,13 +26,18 @@ func (r Report) Headlines(now time.Time) (out []v1alpha1.ClusterFinding) {
 }
 
 // Standing is the list of findings that follows the one shown, ranked as in a report. A finding is added, changed or removed only when
-// the last two evaluations agree, so that a value close to a threshold does not change the list every time.
+// the last two evaluations agree, so that a value close to a threshold does not change the list every time. Refused and dropped
+// messages are listed if either evaluation reports them.
 func Standing(shown, previous, latest []v1alpha1.ClusterFinding) (out []v1alpha1.ClusterFinding) {
 	for _, r := range rules {
 		f, was, is := headlineOf(shown, r.name), headlineOf(previous, r.name), headlineOf(latest, r.name)
 		switch {
 		case was == nil && is == nil:
 			f = nil
+		case f == nil && (r.name == refusedRule || r.name == droppedRule):
+			f = cmp.Or(is, was)
+		case r.name == droppedRule && is != nil && Severity(is.Severity).rank() < Severity(f.Severity).rank():
+			f.Severity, f.Title = is.Severity, is.Title
 		case was == nil || is == nil:
 		case f == nil:
 			f = is

@@ -32,7 +32,11 @@ func TestStanding(t *testing.T) {
 		"critical once":  {"open-files:warning", "open-files:warning", "open-files:critical", "open-files:warning"},
 		"critical twice": {"open-files:warning", "open-files:critical", "open-files:critical", "open-files:critical"},
 		"ranked":         {"polling:warning mirror-all:warning unroutable:critical", "", "polling:warning mirror-all:warning unroutable:critical", "unroutable:critical mirror-all:warning polling:warning"},
-		"too many":       {"", all, all, strings.Join(strings.Fields(all)[:advise.MaxStanding], " ")},
+		"lost once":      {"", "", "refused-messages:critical", "refused-messages:critical"},
+		"lost before":    {"", "dropped-messages:critical", "", "dropped-messages:critical"},
+		"a loss beside intended drops": {
+			"dropped-messages:notice", "dropped-messages:notice", "dropped-messages:critical", "dropped-messages:critical"},
+		"too many": {"", all, all, strings.Join(strings.Fields(all)[:advise.MaxStanding], " ")},
 	} {
 		var got []string
 		for _, f := range advise.Standing(headlines(c.shown, early), headlines(c.previous, early.Add(time.Hour)), headlines(c.latest, early.Add(2*time.Hour))) {

@@ -1,7 +1,6 @@
 package advise
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -9,62 +8,12 @@ import (
 )
 
 const (
-	// minRequeueRate is in redeliveries per second.
-	minRequeueRate = 10
-	// minRequeueRounds is how often the unacknowledged messages return during a sample. After a consumer's restart they return once.
-	minRequeueRounds = 3
-	// maxRetryShare is how many redeliveries for each acknowledgement can be retries that succeed.
-	maxRetryShare = 1
 	// minAlarmBytes is the size from which a short or intended backlog, such as that of a dead-letter queue, may explain an alarm.
 	minAlarmBytes = 100 * mebi
 	// A backlog of minSlowBacklog messages is slow if a message waits longer than maxWaitSeconds, and the backlog lasts longer than
 	// maxDrainSeconds.
 	minSlowBacklog, maxWaitSeconds, maxDrainSeconds = 10_000, 60, 900
-	// minOvertaken is how many messages each other consumer of a queue acknowledges, on average, while a stalled one gets none.
-	minOvertaken = 100
 )
-
-// held is the number of unacknowledged messages in both readings.
-func (q *queue) held() (before, after float64) {
-	return max(q.before.Messages.Value-q.before.Ready.Value, 0), max(q.Messages.Value-q.Ready.Value, 0)
-}
-
-// handedOut is the number of deliveries during the sample that need an acknowledgement.
-func (q *queue) handedOut() float64 {
-	return increase(q.before.Stats.Delivered, q.Stats.Delivered) + increase(q.before.Stats.Got, q.Stats.Got)
-}
-
-func (q *queue) acknowledged() float64 {
-	return increase(q.before.Stats.Acknowledged, q.Stats.Acknowledged)
-}
-
-// requeueRate is the rate at which the same messages are delivered again and again; 0 if they are not.
-func (q *queue) requeueRate() float64 {
-	before, after := q.held()
-	requeued := min(increase(q.before.Stats.Redelivered, q.Stats.Redelivered), q.handedOut()-q.acknowledged())
-	least := max(minRequeueRounds*max(before, after), maxRetryShare*q.acknowledged())
-	if rate := q.rate(Number{}, broker.Known(requeued)); rate >= minRequeueRate && requeued > least {
-		return rate
-	}
-	return 0
-}
-
-func requeueLoop(c *check) {
-	var subjects []Subject
-	for _, q := range c.queues {
-		if rate := q.requeueRate(); rate > 0 && !broker.OfRelay(q.Policy) {
-			subjects = append(subjects, q.subject(rate, "%s redeliveries without an acknowledgement", perSecond(rate)))
-		}
-	}
-	c.report(Finding{
-		Severity: c.causeOf(anyAlarm), Title: "Consumers requeue the same messages again and again", Subjects: subjects,
-		Evidence: "Messages of " + count(len(subjects), "queue") + " are redelivered continuously, and are not acknowledged.",
-		Effect:   "The messages behind them are consumed, and the loop no longer takes CPU on the broker and the consumers.",
-		Remedy: Remedy{Text: "Fix the error in the handler. If a message can never be handled, first give the queue a dead-letter " +
-			"exchange that leads to a queue, and then reject the message with requeue=false. " +
-			"A larger prefetch only makes the loop faster."},
-	})
-}
 
 // backlogs visits the queues that held minBacklog messages, or minAlarmBytes, in both readings. A stream keeps what was consumed, and
 // splits and migrations report the backlogs of their own queues.
@@ -73,11 +22,17 @@ func (c *check) backlogs(visit func(*queue)) {
 		switch {
 		case q.Type == broker.Stream || q.ofWarren():
 		case !q.Messages.Known || !q.before.Messages.Known || !q.Consumers.Known || !q.before.Consumers.Known:
-			c.skip("the broker did not report the length of some queues in both readings")
-		case min(q.before.Messages.Value, q.Messages.Value) >= minBacklog, min(q.before.Bytes.Value, q.Bytes.Value) >= minAlarmBytes:
+			c.skip(noLength)
+		case isBacklog(&q.before) && isBacklog(q.Queue):
 			visit(q)
+		case isBacklog(q.Queue):
+			c.skip("some backlogs are younger than the sample, or the first reading of their queues was out of date")
 		}
 	}
+}
+
+func isBacklog(q *Queue) bool {
+	return q.Messages.Value >= minBacklog || q.Bytes.Value >= minAlarmBytes
 }
 
 func reached(used, limit Number) bool { return used.Known && limit.Known && used.Value >= limit.Value }
@@ -99,44 +54,17 @@ func (c *check) causeOf(symptom func(node) bool) Severity {
 }
 
 // severityOfBacklogs is that of causeOf, except that small backlogs do not explain an alarm while another queue holds a large one.
+// The cause of a backlog is critical too while its queue loses messages at its length limit.
 func (c *check) severityOfBacklogs(subjects []Subject) Severity {
+	if slices.ContainsFunc(subjects, func(s Subject) bool { return c.queueByName[key{s.VHost, s.Name}].overflows() }) {
+		return Critical
+	}
 	large := func(q *queue) bool { return q.Bytes.Value >= minAlarmBytes }
 	if slices.ContainsFunc(c.queues, large) &&
 		!slices.ContainsFunc(subjects, func(s Subject) bool { return large(c.queueByName[key{s.VHost, s.Name}]) }) {
 		return Warning
 	}
 	return c.causeOf(anyAlarm)
-}
-
-func stuckConsumers(c *check) {
-	var subjects []Subject
-	waiting := false
-	c.backlogs(func(q *queue) {
-		before, after := q.held()
-		switch {
-		case before == 0 || after == 0:
-		case q.Stats.Delivered.Value < q.before.Stats.Delivered.Value || q.Stats.Acknowledged.Value < q.before.Stats.Acknowledged.Value:
-			c.skip("some queues restarted during the sample")
-		case q.Stats.Delivered.Value+q.Stats.Got.Value < after:
-			c.skip("the broker counts the acknowledgements of a queue only for AMQP 0-9-1 consumers")
-		case q.acknowledged() == 0 && q.handedOut() <= 2*(after-before): // more deliveries mean that the consumers reject messages
-			subjects = append(subjects, q.subject(q.Messages.Value, "%.0f messages unacknowledged, %.0f waiting", after, q.Ready.Value))
-			waiting = waiting || q.Ready.Value > 0
-		}
-	})
-	severity := c.severityOfBacklogs(subjects)
-	if !waiting && severity == Warning {
-		severity = Notice // Celery's workers hold their scheduled tasks
-	}
-	c.report(Finding{
-		Severity: severity, Title: "Consumers hold messages and acknowledge none", Subjects: subjects,
-		Evidence: "The consumers of " + count(len(subjects), "queue") + " with a backlog acknowledged nothing during the sample. " +
-			"A handler that takes longer than the sample looks the same.",
-		Effect: "The backlog is consumed.",
-		Remedy: Remedy{Text: "Acknowledge each message after handling it, on the channel that delivered it. " +
-			"Restart a consumer that hangs: its messages return to the queue. If a handler needs more than 30 minutes, " +
-			"raise consumer_timeout, or the broker closes its channel."},
-	})
 }
 
 // unread reports whether a queue had no consumer in either reading, and was not polled in between.
@@ -148,20 +76,48 @@ func (q *queue) unread() bool {
 // ofMQTTSession reports whether the MQTT plugin manages a queue and its consumer. A session may be offline.
 func (q *queue) ofMQTTSession() bool { return strings.HasPrefix(q.Name, "mqtt-subscription-") }
 
+// needsNoConsumer reports whether a queue is configured or named to hold messages that no application consumes.
+func (c *check) needsNoConsumer(q *queue) bool {
+	// A work queue receives dead letters too, from its delay and retry queues.
+	works := q.Stats.Published.Value > 0 && (q.wasConsumed() || slices.Contains(c.downstream(q), q))
+	return q.has("message-ttl") || q.keepsNewest() || (c.holdsDeadLetters(q) && !works) || q.ofMQTTSession() ||
+		strings.HasSuffix(q.Name, "_error") || strings.HasSuffix(q.Name, "_skipped") // those of MassTransit
+}
+
+func (c *check) reportDelayQueues(subjects []Subject) {
+	severity := Notice
+	if slices.ContainsFunc(subjects, func(s Subject) bool { return c.queueByName[key{s.VHost, s.Name}].Bytes.Value >= minAlarmBytes }) &&
+		c.causeOf(anyAlarm) == Critical {
+		severity = Critical
+	}
+	c.report(Finding{
+		Severity: severity, Title: "Backlogs appear to wait in delay queues", Subjects: subjects,
+		Evidence: "No consumer has received a message from " + count(len(subjects), "queue") + " whose dead letters lead to a " +
+			"consumer. The broker does not report whether the messages have an expiration.",
+		Effect: "Delayed messages are processed when they are due.",
+		Remedy: Remedy{Text: "A delay queue needs no change, except room on the nodes. Do not consume from it, unbind it or purge it: " +
+			"its messages would be processed early, or lost. If the publishers set no expiration, it is a work queue that lacks consumers."},
+	})
+}
+
 func noConsumers(c *check) {
-	var subjects []Subject
+	var subjects, delaying []Subject
 	c.backlogs(func(q *queue) {
-		intended := q.has("message-ttl") || q.keepsNewest() || c.holdsDeadLetters(q) || q.ofMQTTSession() ||
-			strings.HasSuffix(q.Name, "_error") || strings.HasSuffix(q.Name, "_skipped") // those of MassTransit
-		if !q.unread() || (intended && (q.Bytes.Value < minAlarmBytes || c.causeOf(anyAlarm) != Critical)) {
+		explainsAlarm := q.Bytes.Value >= minAlarmBytes && c.causeOf(anyAlarm) == Critical
+		if !q.unread() || (c.needsNoConsumer(q) && !explainsAlarm) {
 			return
 		}
 		detail := count(int(q.Messages.Value), "message")
 		if q.Bytes.Known {
 			detail += ", " + size(q.Bytes.Value)
 		}
-		subjects = append(subjects, q.subject(q.Bytes.Value+q.Messages.Value, "%s", detail))
+		if to := c.delaysFor(q); to != nil {
+			delaying = append(delaying, q.subject(q.Bytes.Value+q.Messages.Value, "%s, which expire into queue %q", detail, to.Name))
+		} else {
+			subjects = append(subjects, q.subject(q.Bytes.Value+q.Messages.Value, "%s", detail))
+		}
 	})
+	c.reportDelayQueues(delaying)
 	c.report(Finding{
 		Severity: c.severityOfBacklogs(subjects), Title: "Backlogs have no consumer", Subjects: subjects,
 		Evidence: "Nothing consumed from " + count(len(subjects), "queue") + " with a backlog during the sample. " +
@@ -179,7 +135,7 @@ func slowConsumers(c *check) {
 		consumed := q.rate(q.before.Stats.Acknowledged, q.Stats.Acknowledged)
 		shrinking := q.rate(q.Ready, q.before.Ready)
 		least := max(minSlowBacklog, maxDrainSeconds*shrinking, maxWaitSeconds*consumed)
-		if consumed > 0 && q.requeueRate() == 0 && q.Ready.Value >= least {
+		if consumed > 0 && !q.loops() && q.Ready.Value >= least {
 			subjects = append(subjects, q.subject(q.Ready.Value, "%.0f messages ready, %s acknowledged by %s",
 				q.Ready.Value, perSecond(consumed), count(int(q.Consumers.Value), "consumer")))
 		}
@@ -189,29 +145,5 @@ func slowConsumers(c *check) {
 		Evidence: "At the rates of the sample, the backlog of " + count(len(subjects), "queue") + " lasts for more than 15 minutes.",
 		Effect:   "Messages wait less, and no longer take disk space and memory.",
 		Remedy:   Remedy{Text: "Add consumers, or speed up what their handlers wait for, such as a database."},
-	})
-}
-
-func stalledConsumer(c *check) {
-	holding := map[string]float64{}
-	for _, ch := range c.channels {
-		if !ch.isNew && increase(ch.before.Stats.Delivered, ch.Stats.Delivered) == 0 {
-			holding[ch.Name] = min(ch.before.Unacknowledged.Value, ch.Unacknowledged.Value)
-		}
-	}
-	var subjects []Subject
-	c.eachConsumer(func(consumer Consumer, q *queue) {
-		held := holding[consumer.Channel.Name]
-		if held >= consumer.Prefetch.Value && consumer.Prefetch.Value > 0 && q.acknowledged() >= minOvertaken*max(q.Consumers.Value-1, 1) {
-			subjects = append(subjects, c.client(consumer.Channel.Connection, q.VHost, consumer.Channel.User, held,
-				fmt.Sprintf("holds %s of queue %q", count(int(held), "message"), q.Name)))
-		}
-	})
-	c.report(Finding{
-		Severity: Notice, Title: "A consumer holds its messages while the others work", Subjects: subjects,
-		Evidence: "During the sample, " + count(len(subjects), "consumer") + " kept a full prefetch unacknowledged. " +
-			"A long job looks the same.",
-		Effect: "The held messages are processed, and a quorum queue can truncate its log.",
-		Remedy: Remedy{Text: "Restart a consumer that hangs: its messages return to the queue."},
 	})
 }

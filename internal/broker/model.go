@@ -133,6 +133,8 @@ type Runtime struct {
 	// RaftWritten and RaftSnapshot are sums over the node's quorum queue members of the last log index, and of the index at which
 	// the log is truncated. RabbitMQ reports them up to 4.1.
 	RaftWritten, RaftSnapshot *int64
+	// Losses counts the messages that the node's queues did not keep.
+	Losses Losses
 	// SentToPeers counts the bytes sent on the current link to each other Erlang node.
 	SentToPeers map[string]int64
 	// Certificate that the node serves now: its SHA-256 in hexadecimal; "" without TLS.

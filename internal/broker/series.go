@@ -92,6 +92,12 @@ var seriesTable = map[string]series{
 	"deadLetteredTotal": of(sumOfAll,
 		"rabbitmq_global_messages_dead_lettered_rejected_total", "rabbitmq_global_messages_dead_lettered_delivery_limit_total",
 		"rabbitmq_global_messages_dead_lettered_maxlen_total", "rabbitmq_global_messages_dead_lettered_expired_total"),
+	"droppedAtLengthLimitTotal":   of(sum, `rabbitmq_global_messages_dead_lettered_maxlen_total{dead_letter_strategy="disabled"}`),
+	"droppedAtDeliveryLimitTotal": of(sum, `rabbitmq_global_messages_dead_lettered_delivery_limit_total{dead_letter_strategy="disabled"}`),
+	"droppedRejectedTotal":        of(sum, `rabbitmq_global_messages_dead_lettered_rejected_total{dead_letter_strategy="disabled"}`),
+	"droppedExpiredTotal":         of(sum, `rabbitmq_global_messages_dead_lettered_expired_total{dead_letter_strategy="disabled"}`),
+	"rejectedTotal":               of(sum, "rabbitmq_global_messages_dead_lettered_rejected_total"),
+	"receivedForConfirmTotal":     of(sum, "rabbitmq_global_messages_received_confirm_total"),
 	// Without these labels, the series are those of Khepri from 4.2, and sums of latencies before.
 	"raftCommitLatencySeconds": of(highest, `rabbitmq_raft_max_commit_latency_seconds{ra_system="quorum_queues"}`,
 		`rabbitmq_raft_commit_latency_seconds{queue="*"}`, `rabbitmq_raft_entry_commit_latency_seconds{queue="*"}`),
@@ -111,5 +117,6 @@ func (m Metrics) Runtime() Runtime {
 		RunQueue: whole[int64](m, "runQueue"), Backlog: whole[int64](m, "messagesReady"),
 		SizedMessages: whole[int64](m, "sizedMessagesTotal"), SmallMessages: whole[int64](m, "smallMessagesTotal"),
 		RaftWritten: whole[int64](m, "raftWrittenIndex"), RaftSnapshot: whole[int64](m, "raftSnapshotIndex"),
+		Losses: m.losses(),
 	}
 }

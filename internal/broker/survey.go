@@ -26,6 +26,11 @@ type Surveyor interface {
 	// AllBindings omits those of the default exchanges.
 	AllBindings(ctx context.Context) ([]Binding, error)
 	VHostLimits(ctx context.Context) ([]Limit, error)
+	// ShovelLinks and FederationLinks return an error of kind NotFound without their management plugins.
+	ShovelLinks(ctx context.Context) ([]LinkStatus, error)
+	FederationLinks(ctx context.Context) ([]LinkStatus, error)
+	// ParameterNames lists the runtime parameters without their values. It needs the policymaker or administrator tag.
+	ParameterNames(ctx context.Context) ([]ParameterName, error)
 }
 
 // Pages is a list that costs one request for each page that the caller takes. An error ends it.
@@ -110,6 +115,7 @@ type Totals struct {
 		Channels    Number `json:"channels"`
 		Consumers   Number `json:"consumers"`
 		Queues      Number `json:"queues"`
+		Exchanges   Number `json:"exchanges"`
 	} `json:"object_totals"`
 	Churn struct {
 		ConnectionsOpened Number `json:"connection_created"`
@@ -142,6 +148,9 @@ type NodeStatistics struct {
 	SocketsLimit  Number `json:"sockets_total"` // 0 from 4.0
 	RunQueue      Number `json:"run_queue"`
 	Processors    Number `json:"processors"` // of the machine, not of the container
+	// Uptime is in milliseconds. It advances only when the node renews its statistics.
+	Uptime       Number `json:"uptime"`
+	BeingDrained *bool  `json:"being_drained"`
 	// Partitions are the nodes whose metadata has diverged from this node's. Khepri never reports any.
 	Partitions []string `json:"partitions"`
 }
@@ -163,9 +172,11 @@ type QueueStatistics struct {
 	Messages   Number    `json:"messages"`
 	Ready      Number    `json:"messages_ready"`
 	Bytes      Number    `json:"message_bytes"`
+	ReadyBytes Number    `json:"message_bytes_ready"`
 	Consumers  Number    `json:"consumers"`
 	// Members are those of a quorum queue or a stream, and Mirrors those of a classic queue.
 	Members             Names `json:"members"`
+	Online              Names `json:"online"`
 	Mirrors             Names `json:"slave_nodes"`
 	SynchronisedMirrors Names `json:"synchronised_slave_nodes"`
 
@@ -176,8 +187,9 @@ type QueueStatistics struct {
 		GotAutoAck Number `json:"get_no_ack"`
 		GotEmpty   Number `json:"get_empty"`
 
-		Acknowledged Number `json:"ack"`
-		Redelivered  Number `json:"redeliver"`
+		DeliveredAutoAck Number `json:"deliver_no_ack"`
+		Acknowledged     Number `json:"ack"`
+		Redelivered      Number `json:"redeliver"`
 	} `json:"message_stats"`
 }
 
@@ -207,6 +219,7 @@ type Connection struct {
 	Host       string `json:"peer_host"`
 	Protocol   string `json:"protocol"`
 	Channels   Number `json:"channels"`
+	ChannelMax Number `json:"channel_max"`
 	Properties struct {
 		Name string `json:"connection_name"`
 	} `json:"client_properties"`
@@ -248,6 +261,19 @@ type Subscription struct {
 	} `json:"channel_details"`
 	Prefetch    Number `json:"prefetch_count"`
 	AckRequired *bool  `json:"ack_required"`
+}
+
+// LinkStatus is the state of a shovel or a federation link. Reason is the broker's text for a failure, and can quote credentials.
+type LinkStatus struct {
+	VHost, Name   string
+	State, Reason string
+}
+
+// ParameterName identifies a runtime parameter.
+type ParameterName struct {
+	VHost     string `json:"vhost"`
+	Component string `json:"component"`
+	Name      string `json:"name"`
 }
 
 // Point is the value of a counter at a time.

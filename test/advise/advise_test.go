@@ -31,6 +31,8 @@ import (
 
 var record = flag.Bool("record", false, "save the brokers' answers for the tests of internal/advise")
 
+var releases = flag.String("versions", strings.Join(advisetest.Versions, ","), "RabbitMQ releases on which the remedies are applied")
+
 // openFiles is the limit that the brokers inherit: low enough to get close to it.
 const openFiles = 4096
 
@@ -144,7 +146,7 @@ func (s *stage) must(err error) {
 func (s *stage) mirrors() bool { return strings.HasPrefix(s.version, "3.") }
 
 func (s *stage) start(node string, arguments ...string) *brokers.Broker {
-	name := fmt.Sprintf("advise%c%s-%d", s.version[0], node, os.Getpid())
+	name := fmt.Sprintf("advise%s%s-%d", strings.ReplaceAll(s.version, ".", ""), node, os.Getpid())
 	b, err := brokers.Start(s.version, name, append([]string{"--plugins", plugins}, arguments...)...)
 	s.Cleanup(func() { s.must(b.Stop()) })
 	s.must(err)
@@ -188,28 +190,31 @@ func (s *stage) advise(scene string, ready func(advise.Report) bool) advise.Repo
 	}
 }
 
-// applyRemedies writes to the broker what the operator renders from each QueuePolicy.
 func (s *stage) applyRemedies(found advise.Report) {
-	version, err := broker.ParseVersion(found.Version)
+	for _, f := range found.Findings {
+		if slices.Contains(cured, f.Rule) {
+			s.render(f.Remedy)
+		}
+	}
+}
+
+// render writes to the broker what the operator renders from each QueuePolicy of a remedy.
+func (s *stage) render(remedy advise.Remedy) {
+	version, err := broker.ParseVersion(s.version)
 	s.must(err)
 	capabilities, err := broker.CapabilitiesOf(version)
 	s.must(err)
-	for _, f := range found.Findings {
-		if !slices.Contains(cured, f.Rule) {
-			continue
+	for document := range strings.SplitSeq(remedy.Manifest, "---\n") {
+		var object v1alpha1.QueuePolicy
+		golden.Stored(s, []byte(document), "../../config/crd/rabbitmq.warren.dev_queuepolicies.yaml", &object)
+		rendered, err := policy.Render(&object, capabilities)
+		s.must(err)
+		if dead := rendered.DeadLetter; dead != nil {
+			s.must(s.admin.PutExchange(s.Context(), dead.Exchange))
+			s.must(s.admin.PutQueue(s.Context(), *dead.Queue))
+			s.must(s.admin.PutBinding(s.Context(), *dead.Binding))
 		}
-		for document := range strings.SplitSeq(f.Remedy.Manifest, "---\n") {
-			var object v1alpha1.QueuePolicy
-			golden.Stored(s, []byte(document), "../../config/crd/rabbitmq.warren.dev_queuepolicies.yaml", &object)
-			rendered, err := policy.Render(&object, capabilities)
-			s.must(err)
-			if dead := rendered.DeadLetter; dead != nil {
-				s.must(s.admin.PutExchange(s.Context(), dead.Exchange))
-				s.must(s.admin.PutQueue(s.Context(), *dead.Queue))
-				s.must(s.admin.PutBinding(s.Context(), *dead.Binding))
-			}
-			s.must(s.admin.PutPolicy(s.Context(), rendered.Policy))
-		}
+		s.must(s.admin.PutPolicy(s.Context(), rendered.Policy))
 	}
 }
 

@@ -35,6 +35,15 @@ func TestRemediesForACluster(t *testing.T) {
 	})
 }
 
+func TestRemediesForMembers(t *testing.T) {
+	onEachVersion(t, "members", nil, func(l *loop) {
+		l.growTo(3)
+		for _, round := range memberRounds {
+			l.round(round...)
+		}
+	})
+}
+
 func (l *loop) growTo(nodes int) {
 	for len(l.nodes) < nodes {
 		l.nodes = append(l.nodes, l.start(fmt.Sprint("member", len(l.nodes)), "--join", l.broker.Name))
@@ -57,6 +66,24 @@ func (a *application) leadingOn(node int, queue string, arguments amqp.Table) {
 	defer connection.Close()
 	a.declare(channel, queue, arguments)
 	a.backlog(queue, 100)
+}
+
+var memberRounds = [][]fault{
+	{
+		{rule: "quorum-members", severity: advise.Warning, mentions: "jobs.quorum", provoke: func(a *application) cure {
+			a.leadingOn(0, "jobs.quorum", amqp.Table{"x-queue-type": "quorum", "x-quorum-initial-group-size": 1})
+			return func(r advise.Remedy) {
+				for _, node := range a.loop.nodes[1:] {
+					command := a.printed(r.Text, `run (rabbitmq-queues .* NODE)`)
+					a.loop.on(0, strings.NewReplacer("VHOST", a.vhost, "QUEUE", "jobs.quorum", "NODE", node.Name+"@localhost").Replace(command))
+				}
+			}
+		}},
+	},
+	{ofNode("maintenance-mode", func(l *loop) cure {
+		l.on(2, "rabbitmq-upgrade drain")
+		return func(r advise.Remedy) { l.on(2, l.printed(r.Text, `run (rabbitmq-upgrade \w+)`)) }
+	})},
 }
 
 var clusterRounds = [][]fault{

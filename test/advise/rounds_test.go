@@ -33,6 +33,9 @@ type fault struct {
 	provoke func(*application) cure
 	// only is the prefix of the versions that can have the fault.
 	only string
+	// severity and mentions, if set, are required of the finding for the fault's vhost, also without the nodes' Prometheus metrics.
+	severity advise.Severity
+	mentions string
 }
 
 type cure func(advise.Remedy)
@@ -45,6 +48,8 @@ type loop struct {
 	symptoms func() (rules []string, end func())
 	// beforeSample updates what a user would pass as flags.
 	beforeSample func()
+	// withoutPrometheus is the report on the latest sample that the management API alone gives.
+	withoutPrometheus advise.Report
 
 	lab       *operator.Lab
 	namespace string
@@ -54,7 +59,7 @@ type loop struct {
 
 // onEachVersion runs rounds on a new broker of each version.
 func onEachVersion(t *testing.T, name string, arguments []string, rounds func(*loop)) {
-	for _, version := range advisetest.Versions {
+	for _, version := range strings.Split(*releases, ",") {
 		t.Run(version, func(t *testing.T) {
 			t.Parallel()
 			rounds(newLoop(t, version, name, arguments...))
@@ -81,6 +86,7 @@ func (l *loop) round(faults ...fault) {
 	for _, f := range faults {
 		if strings.HasPrefix(l.version, f.only) {
 			a := l.newApplication(f.rule, len(applications))
+			a.severity, a.mentions = f.severity, f.mentions
 			a.cure, applications = f.provoke(a), append(applications, a)
 		}
 	}
@@ -93,14 +99,15 @@ func (l *loop) round(faults ...fault) {
 	}
 	was, before := l.await(func(r advise.Report) (problems []string) {
 		for _, a := range applications {
-			problems = append(problems, a.ranksFirst(r, symptoms)...)
+			problems = slices.Concat(problems, a.ranksFirst(r, symptoms), a.isDescribed(r, ""),
+				a.isDescribed(l.withoutPrometheus, " without Prometheus"))
 		}
 		return problems
 	})
 	end()
 	for _, a := range applications {
 		a.endFault()
-		a.cure(before.Findings[position(before, a.rule)].Remedy)
+		a.cure(before.Findings[a.position(before)].Remedy)
 	}
 	is, _ := l.await(func(r advise.Report) (problems []string) {
 		for _, a := range applications {
@@ -138,13 +145,34 @@ func places(r advise.Report) (all []string) {
 	return all
 }
 
+// subjects are those of a finding that concern the application's vhost.
+func (a *application) subjects(f advise.Finding) []advise.Subject {
+	return slices.DeleteFunc(slices.Clone(f.Subjects), func(s advise.Subject) bool { return s.VHost != a.vhost && s.Name != a.vhost })
+}
+
+// position prefers the finding for the application's vhost, because a rule can have several.
+func (a *application) position(r advise.Report) int {
+	if i := slices.IndexFunc(r.Findings, func(f advise.Finding) bool { return f.Rule == a.rule && len(a.subjects(f)) > 0 }); i >= 0 {
+		return i
+	}
+	return position(r, a.rule)
+}
+
+func (a *application) isDescribed(r advise.Report, how string) []string {
+	if i := a.position(r); a.severity != "" &&
+		(i < 0 || r.Findings[i].Severity != a.severity || !strings.Contains(fmt.Sprint(a.subjects(r.Findings[i])), a.mentions)) {
+		return []string{fmt.Sprintf("%s has no %s finding that mentions %q%s", a.vhost, a.severity, a.mentions, how)}
+	}
+	return nil
+}
+
 func (a *application) ranksFirst(r advise.Report, symptoms []string) (problems []string) {
-	own := position(r, a.rule)
+	own := a.position(r)
 	if own < 0 {
 		return []string{a.rule + " is not found"}
 	}
 	for _, f := range r.Findings[:own] {
-		if !slices.Contains(a.causes, f.Rule) && slices.Contains(places(r), f.Rule+" in "+a.vhost) {
+		if !slices.Contains(a.causes, f.Rule) && len(a.subjects(f)) > 0 {
 			problems = append(problems, a.rule+" ranks below "+f.Rule)
 		}
 	}
@@ -156,15 +184,26 @@ func (a *application) ranksFirst(r advise.Report, symptoms []string) (problems [
 	return problems
 }
 
+func (l *loop) sample() (*advise.Observation, advise.Report) {
+	l.beforeSample()
+	o, err := (&advisetest.Recording{}).Record(l.sampler, l.broker.Target()).Observe(l.Context(), l.duration)
+	l.must(err)
+	result := advise.Evaluate(o, l.target)
+	for _, nodes := range [][]advise.Node{o.Before.Nodes, o.After.Nodes} {
+		for i := range nodes {
+			nodes[i].Metrics = advise.Metrics{}
+		}
+	}
+	l.withoutPrometheus = advise.Evaluate(o, l.target)
+	return o, result
+}
+
 // await samples until a report has no problems, because statistics lag behind the clients.
 func (l *loop) await(check func(advise.Report) []string) (*advise.Observation, advise.Report) {
 	l.Helper()
 	l.must(sample.Sleep(l.Context(), 6*time.Second))
 	for attempt := 1; ; attempt++ {
-		l.beforeSample()
-		o, err := (&advisetest.Recording{}).Record(l.sampler, l.broker.Target()).Observe(l.Context(), l.duration)
-		l.must(err)
-		result := advise.Evaluate(o, l.target)
+		o, result := l.sample()
 		problems := check(result)
 		l.Logf("attempt %d: found %v; problems: %q", attempt, advisetest.Rules(result), problems)
 		if len(problems) == 0 {
@@ -261,6 +300,9 @@ type application struct {
 	loop *loop
 	rule string
 	cure cure
+	// severity and mentions are those of the fault.
+	severity advise.Severity
+	mentions string
 	// causes are the rules that may rank above rule.
 	causes []string
 	// faulty ends before the remedy is applied, and lasting with the round.
@@ -399,7 +441,8 @@ func (a *application) finish() {
 
 func TestEveryRuleHasAFault(t *testing.T) {
 	all := slices.Concat(clientFaults, queueFaults, alarmFaults, churnFaults, slices.Concat(nodeRounds...), slices.Concat(clusterRounds...),
-		[]fault{mirroredQueues, mixedClasses, delayedMessages})
+		slices.Concat(memberRounds...), lossFaults, progressFaults, growthFaults, linkFaults,
+		[]fault{mirroredQueues, mixedClasses, delayedMessages, rareStatistics})
 	for _, rule := range advise.RuleNames() {
 		if !slices.ContainsFunc(all, func(f fault) bool { return f.rule == rule }) {
 			t.Errorf("no fault provokes %s", rule)

@@ -40,7 +40,7 @@ func TestHealthyStockApplications(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, version := range advisetest.Versions {
+	for _, version := range strings.Split(*releases, ",") {
 		t.Run(version, func(t *testing.T) {
 			t.Parallel()
 			listener, err := net.Listen("tcp", "127.0.0.1:0")

@@ -139,6 +139,7 @@ func (r *Recording) answer(request *http.Request) ([]byte, error) {
 
 // usedSeries matches the lines of a Prometheus page that the rules need. A recording omits the others.
 var usedSeries = regexp.MustCompile(`(?m)^(rabbitmq_(identity_info|message_size_bytes_|raft_log_)|` +
+	`rabbitmq_global_messages_(dead_lettered_|received_confirm_|confirmed_)|` +
 	`erlang_vm_(schedulers_online|logical_processors_available|statistics_(runtime|wallclock_time)_)).*\n`)
 
 func fetch(request *http.Request) ([]byte, error) {

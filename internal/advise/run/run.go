@@ -24,9 +24,9 @@ const (
 )
 
 // Help is the common part of both commands' help.
-const Help = `It only reads: twice, --sample apart. Run it under typical load, because most client rules need traffic.
+const Help = `It only reads, for the duration of --sample. Run it under typical load, because most client rules need traffic.
 Findings are ranked, and each has its evidence, the expected effect and a remedy.
-What the broker does not report is listed as not checked.
+What the broker does not report, or reports late, is listed as not checked.
 
 Exit codes: 0 no finding reaches --fail-on; 1 one does; 2 wrong arguments; 3 the cluster could not be read, or the report not written.`
 
@@ -70,7 +70,7 @@ type Flags struct {
 // Add adds the flags to a command whose Args and RunE are set, and gives each of its errors an exit code.
 func (f *Flags) Add(command *cobra.Command) {
 	flags := command.Flags()
-	flags.DurationVar(&f.sample, "sample", 30*time.Second, "time between the two readings, from 10s to 10m")
+	flags.DurationVar(&f.sample, "sample", 30*time.Second, "time between the first and the last reading, from 10s to 10m")
 	flags.StringVarP(&f.output, "output", "o", "text", "text or json")
 	flags.StringVar(&f.html, "html", "", "also write the report to this file, as one HTML page")
 	flags.StringVar(&f.failOn, "fail-on", string(advise.Warning),

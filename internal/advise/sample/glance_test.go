@@ -3,6 +3,7 @@ package sample_test
 import (
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/warren-mq/warren/internal/advise"
@@ -16,7 +17,8 @@ func TestGlanceIsBounded(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := map[string]int{"queues": 4, "policies": 1}; !maps.Equal(l.requests, want) || len(o.After.Queues) != sample.GlanceQueues {
+	want := map[string]int{"queues": 4, "policies": 1, "parameters": 1, "shovels": 1, "federation-links": 1}
+	if !maps.Equal(l.requests, want) || len(o.After.Queues) != sample.GlanceQueues {
 		t.Errorf("%d queues by the requests %v, want %v", len(o.After.Queues), l.requests, want)
 	}
 }
@@ -35,6 +37,10 @@ func TestGlancesAgreeWithTheFullSample(t *testing.T) {
 			first, err := sampler.Glance(t.Context(), advise.Reading{})
 			if err != nil {
 				t.Fatal(err)
+			}
+			for _, request := range []string{"overview", "nodes"} { // those of the middle of the sample
+				i := slices.IndexFunc(recording.Answers, func(a advisetest.Answer) bool { return strings.HasPrefix(a.Request, request) })
+				recording.Answers = slices.Delete(recording.Answers, i, i+1)
 			}
 			second, err := sampler.Glance(t.Context(), sample.Counters(first.After))
 			if err != nil {

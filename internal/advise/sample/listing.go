@@ -17,6 +17,8 @@ const (
 	// MaxConsumers is checked before the request, because that listing has no pages.
 	MaxConsumers = 50_000
 	MaxHistories = 100
+	// MaxQueuesForBindings is the size of a cluster up to which the bindings are listed three times instead of once.
+	MaxQueuesForBindings = 5000
 	// MaxListingTime ends a listing after the page in progress.
 	MaxListingTime = 2 * time.Minute
 )

@@ -33,7 +33,7 @@ func (o *session) metrics(ctx context.Context, nodes []advise.Node) {
 				Schedulers: broker.NumberOf(r.SchedulersOnline), ProcessorsAvailable: broker.NumberOf(r.ProcessorsAvailable),
 				CPUTime: broker.NumberOf(r.CPUTime), WallTime: broker.NumberOf(r.WallTime),
 				Messages: broker.NumberOf(r.SizedMessages), SmallMessages: broker.NumberOf(r.SmallMessages),
-				RaftWritten: broker.NumberOf(r.RaftWritten), RaftSnapshot: broker.NumberOf(r.RaftSnapshot),
+				RaftWritten: broker.NumberOf(r.RaftWritten), RaftSnapshot: broker.NumberOf(r.RaftSnapshot), Losses: r.Losses,
 			}
 			continue
 		}

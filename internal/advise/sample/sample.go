@@ -47,14 +47,19 @@ type session struct {
 	advise.Observation
 }
 
-// Observe takes two readings, with a pause of duration between them. It fails if the overview, the nodes or the queues cannot be
-// read. Any other failure is recorded in Observation.Inputs.
+// Observe takes two readings, with a pause of duration between them, and a small one halfway. It fails if the overview, the nodes or the
+// queues cannot be read. Any other failure is recorded in Observation.Inputs.
 func (s Sampler) Observe(ctx context.Context, duration time.Duration) (*advise.Observation, error) {
 	o := &session{Sampler: s, Observation: advise.Observation{Inputs: map[advise.Input]advise.Coverage{}}}
 	if err := o.reading(ctx, &o.Before); err != nil {
 		return nil, err
 	}
-	if err := s.Wait(ctx, duration); err != nil {
+	o.earlierBindings(ctx, &o.Before)
+	if err := s.Wait(ctx, duration/2); err != nil {
+		return nil, err
+	}
+	o.midpoint(ctx)
+	if err := s.Wait(ctx, duration/2); err != nil {
 		return nil, err
 	}
 	if err := o.reading(ctx, &o.After); err != nil {
@@ -103,10 +108,43 @@ func (o *session) reading(ctx context.Context, r *advise.Reading) error {
 		r.Connections, _ = paged(o, advise.Connections, MaxConnections, o.API.ConnectionStatistics(ctx))
 		r.Channels, _ = paged(o, advise.Channels, MaxChannels, o.API.ChannelStatistics(ctx))
 	}
+	o.links(ctx, r)
 	return ctx.Err()
 }
 
+// midpoint reads what tells a steady rise from a step, and current statistics from old ones.
+func (o *session) midpoint(ctx context.Context) {
+	err := o.totals(ctx, &o.Middle)
+	if err == nil {
+		err = o.nodes(ctx, &o.Middle)
+	}
+	o.covered(advise.Midpoint, err)
+	o.links(ctx, &o.Middle)
+	o.earlierBindings(ctx, &o.Middle)
+}
+
+func (o *session) earlierBindings(ctx context.Context, r *advise.Reading) {
+	if len(o.Before.Queues) > MaxQueuesForBindings {
+		o.cover(advise.EarlierBindings, false, fmt.Sprintf("the growth of bindings is checked only up to %d queues", MaxQueuesForBindings))
+		return
+	}
+	var err error
+	r.Bindings, err = o.API.AllBindings(ctx)
+	o.covered(advise.EarlierBindings, err)
+}
+
 func (o *session) nodesAndQueues(ctx context.Context, r *advise.Reading, maxQueues int) error {
+	err := o.nodes(ctx, r)
+	if err != nil {
+		return err
+	}
+	o.metrics(ctx, r.Nodes)
+	o.kernel(ctx, r.Nodes)
+	r.Queues, err = paged(o, advise.Queues, maxQueues, o.API.QueueStatistics(ctx))
+	return err
+}
+
+func (o *session) nodes(ctx context.Context, r *advise.Reading) error {
 	nodes, err := o.API.NodeStatistics(ctx)
 	switch {
 	case broker.KindOf(err) == broker.Unauthorized:
@@ -119,16 +157,13 @@ func (o *session) nodesAndQueues(ctx context.Context, r *advise.Reading, maxQueu
 	o.cover(advise.Nodes, true, "")
 	r.Nodes = make([]advise.Node, len(nodes))
 	for i, n := range nodes {
-		if r.Nodes[i].NodeStatistics = n; !n.Running {
+		if r.Nodes[i].NodeStatistics, r.Nodes[i].At = n, o.Now(); !n.Running {
 			o.cover(advise.Nodes, true, "node "+n.Name+" is not running")
 		} else if n.Name == r.Totals.Node {
 			r.Nodes[i].Metrics.Schedulers = r.Totals.Schedulers
 		}
 	}
-	o.metrics(ctx, r.Nodes)
-	o.kernel(ctx, r.Nodes)
-	r.Queues, err = paged(o, advise.Queues, maxQueues, o.API.QueueStatistics(ctx))
-	return err
+	return nil
 }
 
 func (o *session) totals(ctx context.Context, r *advise.Reading) (err error) {

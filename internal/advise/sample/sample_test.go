@@ -113,14 +113,17 @@ func TestFailedReads(t *testing.T) {
 		"channels": "no-confirms", "connections": "connection-leak", "consumers": "prefetch-one", "exchanges": "wide-fanout",
 		"policies": "skipped-policy",
 		"bindings": "dead-letters-unroutable", "deprecated": "deprecated-features", "queues/": "mixed-classes",
-		"prometheus": "large-messages",
+		"prometheus": "dropped-messages", "parameters": "link-down",
 	} {
 		for _, broken := range []advisetest.Answer{{Error: "status 500"}, {Body: []byte(`"nonsense"`)}} {
 			recording := advisetest.Load(t, "4.3.6", "healthy")
-			answer := &recording.Answers[slices.IndexFunc(recording.Answers, func(a advisetest.Answer) bool {
-				return strings.HasPrefix(a.Request, request)
-			})]
-			answer.Body, answer.Error = broken.Body, broken.Error
+			for i := range recording.Answers {
+				if answer := &recording.Answers[i]; strings.HasPrefix(answer.Request, request) {
+					if answer.Body, answer.Error = broken.Body, broken.Error; request != "bindings" { // only their last listing is for routing
+						break
+					}
+				}
+			}
 			o, err := recording.Replay().Observe(t.Context(), 0)
 			if (err != nil) != (rule == "") {
 				t.Errorf("%s: got the error %v", request, err)

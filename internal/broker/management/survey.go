@@ -21,14 +21,15 @@ func (c *client) Totals(ctx context.Context) (broker.Totals, error) { return c.o
 func (c *client) NodeStatistics(ctx context.Context) ([]broker.NodeStatistics, error) {
 	return unpaged[broker.NodeStatistics](ctx, c, survey("nodes",
 		"name,running,mem_used,mem_limit,disk_free,disk_free_limit,fd_used,fd_total,sockets_used,sockets_total,run_queue,processors,"+
-			"partitions"))
+			"partitions,uptime,being_drained"))
 }
 
 // QueueStatistics implements broker.Surveyor.
 func (c *client) QueueStatistics(ctx context.Context) broker.Pages[broker.QueueStatistics] {
 	return paged[broker.QueueStatistics](ctx, c, survey("queues", "vhost,name,type,durable,auto_delete,exclusive,arguments,state,node,"+
-		"policy,effective_policy_definition,messages,messages_ready,message_bytes,consumers,members,slave_nodes,synchronised_slave_nodes",
-		"publish", "deliver", "get", "get_no_ack", "get_empty", "ack", "redeliver"))
+		"policy,effective_policy_definition,messages,messages_ready,message_bytes,consumers,members,slave_nodes,synchronised_slave_nodes,"+
+		"message_bytes_ready,online",
+		"publish", "deliver", "deliver_no_ack", "get", "get_no_ack", "get_empty", "ack", "redeliver"))
 }
 
 // ExchangeStatistics implements broker.Surveyor.
@@ -40,7 +41,7 @@ func (c *client) ExchangeStatistics(ctx context.Context) broker.Pages[broker.Exc
 // ConnectionStatistics implements broker.Surveyor.
 func (c *client) ConnectionStatistics(ctx context.Context) broker.Pages[broker.Connection] {
 	return paged[broker.Connection](ctx, c, survey("connections",
-		"name,vhost,user,node,peer_host,protocol,client_properties.connection_name"))
+		"name,vhost,user,node,peer_host,protocol,channel_max,client_properties.connection_name"))
 }
 
 // ChannelStatistics implements broker.Surveyor.
@@ -101,4 +102,25 @@ func (c *client) AllBindings(ctx context.Context) (bindings []broker.Binding, er
 		}
 	}
 	return bindings, err
+}
+
+// ShovelLinks implements broker.Surveyor.
+func (c *client) ShovelLinks(ctx context.Context) ([]broker.LinkStatus, error) {
+	return unpaged[broker.LinkStatus](ctx, c, survey("shovels", "vhost,name,state,reason"))
+}
+
+// FederationLinks implements broker.Surveyor. A link is named after its upstream, and the exchange or queue that it federates.
+func (c *client) FederationLinks(ctx context.Context) (links []broker.LinkStatus, err error) {
+	replies, err := unpaged[struct{ VHost, Upstream, Type, Exchange, Queue, Status, Error string }](ctx, c,
+		survey("federation-links", "vhost,upstream,type,exchange,queue,status,error"))
+	for _, r := range replies {
+		name := r.Upstream + " to " + r.Type + " " + r.Exchange + r.Queue
+		links = append(links, broker.LinkStatus{VHost: r.VHost, Name: name, State: r.Status, Reason: r.Error})
+	}
+	return links, err
+}
+
+// ParameterNames implements broker.Surveyor.
+func (c *client) ParameterNames(ctx context.Context) ([]broker.ParameterName, error) {
+	return unpaged[broker.ParameterName](ctx, c, survey("parameters", "vhost,component,name"))
 }
