@@ -7,6 +7,27 @@
     summary: RabbitMQ {{ $labels.namespace }}/{{ $labels.name }} has a {{ $labels.alarm }} alarm
     description: A node is low on {{ $labels.alarm }}, which blocks all publishers of the cluster. The AlarmsClear condition names the node. Let consumers catch up, or raise the memory limit or storage.size.
     runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#rabbitmqblockspublishers
+- alert: RabbitMQRefusesMessages
+  expr: max by (namespace, name) (warren_workloadcluster_finding{rule="refused-messages"}) == 1
+  labels: {severity: critical}
+  annotations:
+    summary: A full queue of RabbitMQ {{ $labels.namespace }}/{{ $labels.name }} rejects new messages
+    description: Publishers with confirms get a basic.nack, and the messages of others are lost. `kubectl warren advise` names the queue. Start or add its consumers.
+    runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#rabbitmqrefusesmessages
+- alert: RabbitMQDropsMessages
+  expr: max by (namespace, name) (warren_workloadcluster_finding{rule="dropped-messages",severity!="notice"}) == 1
+  labels: {severity: critical}
+  annotations:
+    summary: RabbitMQ {{ $labels.namespace }}/{{ $labels.name }} drops messages
+    description: A queue without a dead-letter exchange drops messages at its length limit or delivery limit, or when consumers reject them. `kubectl warren advise` names the queue and the cause.
+    runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#rabbitmqdropsmessages
+- alert: RabbitMQQueueNearLimit
+  expr: max by (namespace, name) (warren_workloadcluster_finding{rule="queue-near-limit"}) == 1
+  labels: {severity: warning}
+  annotations:
+    summary: A queue of RabbitMQ {{ $labels.namespace }}/{{ $labels.name }} is above 70% of its length limit
+    description: At the limit, it rejects new messages or drops its oldest. `kubectl warren advise` names the queue. Start or add its consumers.
+    runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#rabbitmqqueuenearlimit
 - alert: RabbitMQClusterNotReady
   expr: max by (namespace, name) (warren_workloadcluster_condition{condition="Ready",status!="True",reason!="Stopped"}) == 1
   for: 15m

@@ -127,7 +127,8 @@ func dashboardQueries(t *testing.T, name string, r *cluster.Rabbit) []string {
 }
 
 // selectorsOf returns a query for each selector, which finds its series of the last hour. A label that describes a fault may have any value.
-// warren_object_undecodable needs an object that the schemas reject, so only the API tests can provoke it.
+// warren_object_undecodable needs an object that the schemas reject, so only the API tests can provoke it. The same holds for
+// warren_workloadcluster_finding, which first appears after 15 minutes.
 func selectorsOf(t *testing.T, queries []string) (out []string) {
 	t.Helper()
 	for _, query := range queries {
@@ -143,7 +144,8 @@ func selectorsOf(t *testing.T, queries []string) (out []string) {
 				}
 				parts = append(parts, m.String())
 			}
-			if one := fmt.Sprintf("count_over_time({%s}[1h])", strings.Join(parts, ",")); !strings.Contains(one, "warren_object_undecodable") {
+			one := fmt.Sprintf("count_over_time({%s}[1h])", strings.Join(parts, ","))
+			if !strings.Contains(one, "warren_object_undecodable") && !strings.Contains(one, `"warren_workloadcluster_finding"`) {
 				out = append(out, one)
 			}
 		}
