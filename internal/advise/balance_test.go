@@ -137,6 +137,9 @@ func balanceCases() (cases []ruleCase) {
 		flow{arguments: to("mail.retry"), published: 100, delivered: 300, acknowledged: 100, prefetch: 5}.add)
 	add("failing-consumers", "a prefetch that the length does not show yet", "unchecked", withoutPrometheus,
 		flow{published: 200, delivered: 200, prefetch: 200}.add)
+	add("failing-consumers", "scheduled tasks, while another application rejects messages", "unchecked",
+		flow{held: [2]float64{0, 250}, published: 300, delivered: 300, prefetch: math.Inf(1)}.add,
+		counting(func(l *broker.Losses) { l.AllRejected.Value += 60 }))
 	add("stuck-consumers", "a short queue", "notice", flow{ready: always(567), held: always(1), prefetch: 1}.add)
 	add("stuck-consumers", "an old first reading", "unchecked",
 		flow{ready: [2]float64{0, 950}, held: [2]float64{0, 250}, delivered: 250, prefetch: 250}.add)

@@ -77,7 +77,7 @@ func failingConsumers(c *check) {
 	c.balanced((*queue).ofApplication, func(q *queue) {
 		switch {
 		case !q.fails() || (complete && rejected == 0):
-		case q.surelyFailed() || 2*rejected >= q.failed():
+		case q.surelyFailed() || (2*rejected >= q.failed() && q.failed() > q.slack()):
 			detail := fmt.Sprintf("about %.0f rejected, %.0f acknowledged", q.failed(), q.acknowledged())
 			if through := c.downstream(q); slices.Contains(through, q) {
 				detail += fmt.Sprintf("; they return through queue %q", through[0].Name)

@@ -21,13 +21,14 @@ import (
 	"github.com/warren-mq/warren/internal/advise/sample"
 )
 
-// defaultCelery sends tasks with Celery's default settings, which have no confirms.
+// defaultCelery sends tasks with Celery's default settings, which have no confirms. The worker holds the delayed ones.
 const defaultCelery = `
 import os, time
 from celery import Celery
 app = Celery(broker=os.environ["AMQP_URL"])
 while True:
     app.send_task("record", queue="tasks.default")
+    app.send_task("record", queue="tasks.default", countdown=60)
     print("sent", flush=True)
     time.sleep(0.1)
 `
