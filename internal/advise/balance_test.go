@@ -156,8 +156,8 @@ func balanceCases() (cases []ruleCase) {
 			o.Bindings, o.Inputs[advise.Bindings] = nil, advise.Coverage{}
 		})
 	add("unbounded-backlog", "a delay queue", "passed", flow{arguments: to("orders.new"), ready: [2]float64{1200, 2400}}.add)
-	add("uneven-consumers", "one holds all", "notice", flow{held: always(200), prefetch: 200}.add, flow{prefetch: 200}.consumerOn("idle", 0),
-		flow{prefetch: 200}.consumerOn("busy", 200))
+	add("uneven-consumers", "one holds all", "notice", flow{held: always(200), prefetch: 200}.add,
+		flow{prefetch: 200}.consumerOn("idle", 0), flow{prefetch: 200}.consumerOn("busy", 200))
 
 	add("object-growth", "a steady rise", "warning", addedQueues(8, 16))
 	add("object-growth", "a step", "passed", addedQueues(16, 16))

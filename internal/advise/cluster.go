@@ -65,7 +65,8 @@ func index(o *Observation, target Target) *cluster {
 	queues := byKey(o.Before.Queues, func(q *Queue) key { return key{q.VHost, q.Name} })
 	for i := range o.After.Queues {
 		q := &o.After.Queues[i]
-		paired := &queue{Queue: q, before: valueOf(queues[key{q.VHost, q.Name}]), settings: broker.WithArguments(q.Type, q.Arguments, q.Definition)}
+		paired := &queue{Queue: q, before: valueOf(queues[key{q.VHost, q.Name}]),
+			settings: broker.WithArguments(q.Type, q.Arguments, q.Definition)}
 		c.queues, c.queueByName[key{q.VHost, q.Name}] = append(c.queues, paired), paired
 	}
 	channels := byKey(o.Before.Channels, func(ch *Channel) string { return ch.Name })

@@ -185,11 +185,13 @@ func (c *check) reportLostDeadLetters() {
 		was := q.before.Stats
 		// Rejections before the first reading are old enough for the statistics of every queue.
 		earlier := was.Delivered.Value + was.Got.Value - was.Acknowledged.Value - was.Redelivered.Value - held
-		if c.discards(q) || earlier <= 0 || q.failed() == 0 || 2*q.missing() < q.failed() || !(q.surelyFailed() || 2*rejected >= q.failed()) {
+		if c.discards(q) || earlier <= 0 || q.failed() == 0 || 2*q.missing() < q.failed() ||
+			(!q.surelyFailed() && 2*rejected < q.failed()) {
 			continue
 		}
 		receivers := c.followDeadLetters().leadsTo[r]
-		if len(receivers) > 0 && !slices.ContainsFunc(receivers, func(name string) bool { return !c.queueByName[key{r.vhost, name}].unused() }) {
+		used := func(name string) bool { return !c.queueByName[key{r.vhost, name}].unused() }
+		if len(receivers) > 0 && !slices.ContainsFunc(receivers, used) {
 			subjects = append(subjects, q.lost(q.failed(), fmt.Sprintf("dead-lettered to exchange %q, and lost", r.exchange)))
 		}
 	}

@@ -235,7 +235,8 @@ func (c *check) leakedConnections() (subjects []Subject) {
 		case idle[who] >= minIdleConnections:
 			subjects = append(subjects, who.subject(idle[who], "without a consumer or traffic"))
 		case connections >= minLeakedConnections:
-			subjects = append(subjects, who.subject(connections, "more than at the start of the sample"+c.connectionOutlook(who, connections)))
+			outlook := c.connectionOutlook(who, connections)
+			subjects = append(subjects, who.subject(connections, "more than at the start of the sample"+outlook))
 		}
 	}
 	return subjects

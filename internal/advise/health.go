@@ -39,7 +39,8 @@ func quorumMembers(c *check) {
 	for _, q := range c.queues {
 		offline := slices.DeleteFunc(slices.Clone(q.Members), func(member string) bool {
 			return slices.Contains(stopped, member) || // nodeDown reports it
-				len(q.Online) == 0 || len(q.before.Online) == 0 || slices.Contains(q.Online, member) || slices.Contains(q.before.Online, member)
+				len(q.Online) == 0 || len(q.before.Online) == 0 ||
+				slices.Contains(q.Online, member) || slices.Contains(q.before.Online, member)
 		})
 		switch {
 		case q.Type != broker.Quorum || q.ofWarren():
@@ -58,7 +59,8 @@ func quorumMembers(c *check) {
 			count(len(c.After.Nodes), "node"), count(len(subjects), "quorum queue"), wanted),
 		Effect: "With three members, a queue stays available and keeps its messages when one node fails.",
 		Remedy: Remedy{Text: "For each missing member, run rabbitmq-queues add_member -p VHOST QUEUE NODE with a node that has none; " +
-			"the new member copies the queue. If a member is not running, correct the error in the log of its node, and restart that node."},
+			"the new member copies the queue. If a member is not running, correct the error in the log of its node, " +
+			"and restart that node."},
 	})
 }
 

@@ -181,7 +181,8 @@ func unevenConsumers(c *check) {
 	var subjects []Subject
 	shares, idle := c.shares(), map[*queue]int{}
 	c.eachConsumer(func(consumer Consumer, q *queue) {
-		if s, known := shares[consumer.Channel.Name]; known && s.most == 0 && !s.received && q.Arguments["x-single-active-consumer"] != true {
+		s, known := shares[consumer.Channel.Name]
+		if known && s.most == 0 && !s.received && q.Arguments["x-single-active-consumer"] != true {
 			idle[q]++
 		}
 	})

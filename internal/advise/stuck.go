@@ -96,7 +96,8 @@ func (c *check) reportDelayQueues(subjects []Subject) {
 			"consumer. The broker does not report whether the messages have an expiration.",
 		Effect: "Delayed messages are processed when they are due.",
 		Remedy: Remedy{Text: "A delay queue needs no change, except room on the nodes. Do not consume from it, unbind it or purge it: " +
-			"its messages would be processed early, or lost. If the publishers set no expiration, it is a work queue that lacks consumers."},
+			"its messages would be processed early, or lost. If the publishers set no expiration, " +
+			"it is a work queue that lacks consumers."},
 	})
 }
 

@@ -280,7 +280,8 @@ func (l *loop) intendedBehaviour() {
 	for range 3 {
 		l.await(func(r advise.Report) (problems []string) {
 			for _, r := range []advise.Report{r, l.withoutPrometheus} {
-				if slices.ContainsFunc(r.Findings, func(f advise.Finding) bool { return f.Severity != advise.Notice && len(a.subjects(f)) > 0 }) {
+				alarming := func(f advise.Finding) bool { return f.Severity != advise.Notice && len(a.subjects(f)) > 0 }
+				if slices.ContainsFunc(r.Findings, alarming) {
 					l.Fatalf("intended behaviour gets more than a notice:\n%s", report.Text(r))
 				}
 				for _, rule := range []string{"dropped-messages", "no-consumers"} {

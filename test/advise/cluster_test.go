@@ -75,7 +75,8 @@ var memberRounds = [][]fault{
 			return func(r advise.Remedy) {
 				for _, node := range a.loop.nodes[1:] {
 					command := a.printed(r.Text, `run (rabbitmq-queues .* NODE)`)
-					a.loop.on(0, strings.NewReplacer("VHOST", a.vhost, "QUEUE", "jobs.quorum", "NODE", node.Name+"@localhost").Replace(command))
+					values := strings.NewReplacer("VHOST", a.vhost, "QUEUE", "jobs.quorum", "NODE", node.Name+"@localhost")
+					a.loop.on(0, values.Replace(command))
 				}
 			}
 		}},

@@ -119,7 +119,8 @@ func TestFailedReads(t *testing.T) {
 			recording := advisetest.Load(t, "4.3.6", "healthy")
 			for i := range recording.Answers {
 				if answer := &recording.Answers[i]; strings.HasPrefix(answer.Request, request) {
-					if answer.Body, answer.Error = broken.Body, broken.Error; request != "bindings" { // only their last listing is for routing
+					answer.Body, answer.Error = broken.Body, broken.Error
+					if request != "bindings" { // only their last listing is for routing
 						break
 					}
 				}

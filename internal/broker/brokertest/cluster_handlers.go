@@ -162,7 +162,8 @@ func (s *Server) serveMetrics(w http.ResponseWriter, r *http.Request) {
 	series(w, "erlang_vm_statistics_run_queues_length", runtime.RunQueue)
 	series(w, "rabbitmq_queue_messages_ready", runtime.Backlog)
 	if dropped := runtime.Losses.AtDeliveryLimit; dropped.Known {
-		fmt.Fprintf(w, "rabbitmq_global_messages_dead_lettered_delivery_limit_total{dead_letter_strategy=\"disabled\"} %.0f\n", dropped.Value)
+		fmt.Fprintf(w, "rabbitmq_global_messages_dead_lettered_delivery_limit_total{dead_letter_strategy=\"disabled\"} %.0f\n",
+			dropped.Value)
 	}
 	for peer, sent := range runtime.SentToPeers {
 		fmt.Fprintf(w, "erlang_vm_dist_send_bytes{peer=%q} %d\n", peer, sent)

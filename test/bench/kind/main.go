@@ -40,7 +40,7 @@ func main() {
 	flag.IntVar(&o.matrixSeconds, "matrix-seconds", 5, "measured seconds of a scenario of the matrix")
 	flag.IntVar(&o.pairs, "pairs", 5, "pairs of runs against RabbitMQ's defaults")
 	flag.IntVar(&o.pairSeconds, "pair-seconds", 5, "measured seconds of each of those runs, at least 4")
-	flag.IntVar(&o.latencyPairs, "p99-pairs", 4, "pairs of runs of the part defaults-p99; with an even number, each side starts equally often")
+	flag.IntVar(&o.latencyPairs, "p99-pairs", 4, "pairs of runs of the part defaults-p99, best an even number")
 	flag.IntVar(&o.latencySeconds, "p99-seconds", 60, "measured seconds of each of those runs, at least 50")
 	flag.DurationVar(&o.limit, "limit", 60*time.Minute, "when it is broken off")
 	flag.Parse()
@@ -102,7 +102,7 @@ func run(ctx context.Context, o options) (err error) {
 		return errors.New("--runs and --pairs must be at least 1, and --pair-seconds at least 4")
 	}
 	if least := int(bench.MinSamplesToCompare(0.99)) / shortRate; o.latencyPairs < 1 || o.latencySeconds < least {
-		return fmt.Errorf("--p99-pairs must be at least 1, and --p99-seconds at least %d: a shorter run has too few messages for P99", least)
+		return fmt.Errorf("--p99-pairs must be at least 1, and --p99-seconds at least %d to have enough messages for P99", least)
 	}
 	todo, err := chosen(o.only)
 	if err != nil {
