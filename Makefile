@@ -289,7 +289,7 @@ faults-nodes: ## Test real nodes that are partitioned, cannot start, or leave wi
 .PHONY: faults-cluster
 faults-cluster: ## Test under traffic: scaling to five nodes and back, lost disks, a full stop, a Kubernetes node drained, partitioned or killed, inter-node TLS (3 local nodes; 44 to 90 minutes)
 	@mkdir -p $(OUT)
-	@NODES=3 PURPOSE=faults go test -v -tags e2e -timeout 150m -count 1 ./test/e2e -long -run 'TestPoolsOfHosts|TestHostsComeAndGo|TestNodesComeAndLeave|TestNodesWithLostDisks|TestNodesWithoutVolumes|TestAFirstStart|TestStoppedCluster|TestAStopWaits|TestNothingRestarts|TestANodeThatCannotStart|TestNodesSpeakTLS' $(ARGS) 2>&1 | tee $(OUT)/faults-cluster.log
+	@NODES=3 PURPOSE=faults go test -v -tags e2e -timeout 150m -count 1 ./test/e2e -long -run 'TestPoolsOfHosts|TestHostsComeAndGo|TestNodesComeAndLeave|TestNodesWithLostDisks|TestReplacedVolumes|TestNodesWithoutVolumes|TestAFirstStart|TestStoppedCluster|TestAStopWaits|TestNothingRestarts|TestANodeThatCannotStart|TestNodesSpeakTLS' $(ARGS) 2>&1 | tee $(OUT)/faults-cluster.log
 
 .PHONY: scaling-long
 scaling-long: ## Scale a cluster under traffic from 3 to 12 nodes and back; needs an otherwise idle machine

@@ -31,8 +31,8 @@ func TestANodeWithAClusterOfItsOwn(t *testing.T) {
 	stray.SetNodes(nodesOf(c, pods[:1])...)
 	brokers.set(c.Namespace, c.Name+"/runtime-0", stray)
 	nodes := nodesOf(c, pods)
-	nodes[0].Running = false
-	server.SetNodes(nodes...)
+	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: pods[0]}}
+	editStatus(t, pod, func() { pod.Status.ContainerStatuses[0].RestartCount++ }) // the others report it as running, as on 4.3
 	says := func(text string) {
 		t.Helper()
 		eventually(t, "the status says "+text, func() error {
@@ -63,7 +63,6 @@ func TestANodeWithAClusterOfItsOwn(t *testing.T) {
 	stray.AddQueue(broker.Queue{VHost: "/", Name: "orders", Type: broker.Quorum, Durable: true, Members: []string{nodes[0].Name}})
 	server.AddQueue(broker.Queue{VHost: "/", Name: "orders", Type: broker.Quorum, Durable: true, Members: []string{nodes[1].Name, nodes[2].Name}})
 	says("has 1 queues: it is kept out of the Service")
-	pod := &corev1.Pod{}
 	must(t, get(t, c.Namespace, "runtime-0", pod))
 	for i := range pod.Status.Conditions { // in maintenance mode it is not ready, and cannot be asked
 		if pod.Status.Conditions[i].Type == corev1.PodReady {
@@ -75,11 +74,17 @@ func TestANodeWithAClusterOfItsOwn(t *testing.T) {
 		must(t, get(t, c.Namespace, c.Name, c))
 		return conditionIs(c.Status.Conditions, v1alpha1.ConditionBrokerReachable, metav1.ConditionFalse, v1alpha1.ReasonSeparateCluster)
 	})
-	server.SetNodes(nodesOf(c, pods)...)
 	for i := range pod.Status.Conditions {
 		pod.Status.Conditions[i].Status = corev1.ConditionTrue
 	}
 	must(t, kube.Status().Update(t.Context(), pod))
+	stray.Unavailable(true)
+	throughout(t, "only the node's own answer clears the condition", func() error {
+		must(t, get(t, c.Namespace, c.Name, c))
+		return conditionIs(c.Status.Conditions, v1alpha1.ConditionBrokerReachable, metav1.ConditionFalse, v1alpha1.ReasonSeparateCluster)
+	})
 	brokers.set(c.Namespace, c.Name+"/runtime-0", nil)
+	endJob(t, awaitJob(t, c, "join"), batchv1.JobComplete)
+	endJob(t, awaitJob(t, c, "refill"), batchv1.JobComplete)
 	eventually(t, "the cluster is ready", func() error { return ready(t, c) })
 }

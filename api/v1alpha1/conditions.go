@@ -107,6 +107,10 @@ const (
 	ReasonScalingIn      = "ScalingIn"
 	ReasonScaleInRefused = "ScaleInRefused"
 	ReasonVolumeInTheWay = "VolumeInTheWay"
+	// ReasonRefillingMembers: a node has returned without its data, and its members of quorum queues and streams have not caught up.
+	ReasonRefillingMembers = "RefillingMembers"
+	// ReasonLimitsOverridden: the pods have other resource limits than the spec, because of admission or an in-place resize.
+	ReasonLimitsOverridden = "LimitsOverridden"
 	// ReasonForeignData: a volume holds the data of a RabbitMQ node with another name.
 	ReasonForeignData = "ForeignData"
 	// ReasonBudgetsCollide: all is well, but two disruption budgets select the pods, so that Kubernetes evicts none.
@@ -254,6 +258,8 @@ const (
 	AnnotationDataVersion = "rabbitmq.warren.dev/data-version"
 	// AnnotationImagePin of a StatefulSet and of its volume claims records the digest that a floating image tag is pinned to.
 	AnnotationImagePin = "rabbitmq.warren.dev/image-pin"
+	// AnnotationImage of a StatefulSet is the RabbitMQ image that Warren rendered, without the pin. A pod has it if admission changed its image.
+	AnnotationImage = "rabbitmq.warren.dev/image"
 	// AnnotationApplied carries a hash of what Warren last wrote to an object.
 	AnnotationApplied = "rabbitmq.warren.dev/applied"
 	// AnnotationBaseConfig carries the revision of the configuration whose keys in the ConfigMap have no suffix, when that is not

@@ -722,6 +722,12 @@ type WorkloadClusterStatus struct {
 	// +optional
 	Nodes []NodeStatus `json:"nodes,omitempty"`
 
+	// NodeVolumes records the volume of each node, so that Warren notices when a node returns without its data.
+	// +listType=map
+	// +listMapKey=name
+	// +optional
+	NodeVolumes []NodeVolume `json:"nodeVolumes,omitempty"`
+
 	// Definitions is the result of applying definitionsFrom.
 	// +optional
 	Definitions *DefinitionsStatus `json:"definitions,omitempty"`

@@ -38,8 +38,8 @@ type Reconciler struct {
 	histories histories
 }
 
-// steps run in this order. Each is in the file of its name; brokerNodes and nodeRuntime, which only read, are in nodes.go, and
-// runningBackup is in restore.go.
+// steps run in this order. Each is in the file of its name; brokerNodes and nodeRuntime, which only read, are in nodes.go,
+// runningBackup is in restore.go, and lostData is in refill.go.
 var steps = []struct {
 	run func(*Reconciler, context.Context, *state) error
 	// reason is logged with the step's writes, unless it has a more specific one.
@@ -52,6 +52,7 @@ var steps = []struct {
 	{(*Reconciler).dataOwnership, "storage.deletionPolicy"},
 	{(*Reconciler).brokerNodes, ""},
 	{(*Reconciler).credentials, "the administrator's credentials"},
+	{(*Reconciler).lostData, ""},
 	{(*Reconciler).objects, "it differs from the desired state"},
 	{(*Reconciler).managementUI, "spec.managementUI"},
 	{(*Reconciler).nodeRuntime, ""},
@@ -60,9 +61,11 @@ var steps = []struct {
 	{(*Reconciler).rebalance, "rebalancing quorum queues"},
 	{(*Reconciler).plugins, "spec.plugins"},
 	{(*Reconciler).membership, "a node formed a separate cluster"},
+	{(*Reconciler).refill, "a node returned without its data"},
 	{(*Reconciler).volumes, "adopting or protecting a volume"},
 	{(*Reconciler).dataVersions, "recording the RabbitMQ version of a volume"},
 	{(*Reconciler).featureFlags, "all nodes support the feature flag"},
+	{(*Reconciler).permissions, "the vhost was imported at boot"},
 	{(*Reconciler).defaults, "spec.defaults"},
 	{(*Reconciler).limits, "spec.limits"},
 	{(*Reconciler).definitions, "spec.definitionsFrom"},

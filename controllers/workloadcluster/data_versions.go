@@ -12,6 +12,9 @@ func (r *Reconciler) dataVersions(ctx context.Context, s *state) error {
 	if len(edits) == 0 { // a second patch of a claim would conflict, and the first one triggers the next reconcile
 		edits = desired.RecordPin(s.Object, imageFacts(s))
 	}
+	if len(edits) == 0 {
+		edits = desired.RecordImages(s.StatefulSet, s.Pods)
+	}
 	return r.Writer.Edits(ctx, edits)
 }
 

@@ -20,7 +20,9 @@ import (
 // diagnostics reads what only the status needs.
 func (r *Reconciler) diagnostics(ctx context.Context, s *state) error {
 	c := s.Object
-	s.Checks = tuning.Verify(s.Tuning.Searched(s.Search.Search), int(c.Spec.Nodes()), Tuning(c, s.Pods, s.Broker, s.Runtime))
+	observed := Tuning(c, s.Pods, s.Broker, s.Runtime)
+	s.Checks = tuning.Verify(s.Tuning.Searched(s.Search.Search), int(c.Spec.Nodes()), observed)
+	s.AlarmAboveLimit = tuning.AlarmAboveLimit(observed)
 	s.HaveNodes, s.OfAnotherBuild = HaveNodes(s), desired.OfAnotherBuild(s.StatefulSet, r.Build)
 	s.BootFailure = observeBootFailure(ctx, r.Reader, s, s.Configuration, r.Now())
 	s.BootError = observeBootError(ctx, r.Reader, s, r.Now())

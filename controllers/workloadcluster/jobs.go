@@ -27,7 +27,7 @@ func (r *Reconciler) act(ctx context.Context, s *state, action desired.Action) (
 		ended, failed := desired.JobEnd(job)
 		switch {
 		case ended.IsZero():
-			return "Job " + job.Name + " is running", nil
+			return jobProgress(ctx, r.Reader, job)
 		case job.Name != name:
 			continue
 		case r.Now().Sub(ended) > actionPause:
@@ -40,6 +40,15 @@ func (r *Reconciler) act(ctx context.Context, s *state, action desired.Action) (
 		return "Job " + name + " has finished", nil
 	}
 	return "Job " + name + " was created", r.Writer.Make(ctx, desired.ActionJob(s.Object, s.StatefulSet, action))
+}
+
+// jobProgress describes a Job that has not ended.
+func jobProgress(ctx context.Context, r observe.Reader, job *batchv1.Job) (string, error) {
+	refused, err := r.JobRefused(ctx, job)
+	if refused != "" {
+		return "Job " + job.Name + " cannot start: " + refused, nil
+	}
+	return "Job " + job.Name + " is running", err
 }
 
 // Acts tells whether a Job of the cluster has not ended. The API server is asked: the informers may not have the one that was just made.
@@ -64,6 +73,9 @@ func JobSays(ctx context.Context, r observe.Reader, job *batchv1.Job) (string, e
 				return ended.Message, nil
 			}
 		}
+	}
+	if refused, err := r.JobRefused(ctx, job); refused != "" || err != nil {
+		return refused, err
 	}
 	for _, c := range job.Status.Conditions {
 		if c.Type == batchv1.JobFailed {

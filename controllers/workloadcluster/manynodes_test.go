@@ -5,6 +5,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -17,6 +18,7 @@ import (
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/gate"
 	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/reconciler"
 )
 
 // largest gives a cluster as many ready pods and running nodes as it can have.
@@ -87,8 +89,10 @@ func TestASeparateClusterIsFoundWithOneListingForEachCluster(t *testing.T) {
 		}
 		return server
 	}, management.Options{})}
+	reader.Snapshots = observe.NewSnapshots(time.Now, time.Minute)
+	r := &Reconciler{Options: reconciler.Options{Reader: reader, Connector: reader.Connector}}
 
-	standings := Standings(t.Context(), reader, &s)
+	standings := r.standings(t.Context(), &s)
 	if strays := gate.Strays(standings); len(strays) != 1 || strays[0].Node != s.Broker.Nodes[ordinal].Name || strays[0].Queues != 0 {
 		t.Fatalf("strays: %+v", strays)
 	}

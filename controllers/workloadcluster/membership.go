@@ -19,48 +19,48 @@ import (
 // membership finds nodes that have formed clusters of their own behind the cluster's Services, and has the first of them taken out of service: one
 // that holds nothing joins the others. A spec that is refused does not hold that up: the Job is made of what runs.
 func (r *Reconciler) membership(ctx context.Context, s *state) error {
-	s.Strays = gate.Strays(Standings(ctx, r.Reader, s))
+	s.Strays = gate.Strays(r.standings(ctx, s))
 	if len(s.Strays) == 0 || s.holds.Strays || s.StatefulSet == nil || !metav1.IsControlledBy(s.StatefulSet, s.Object) {
 		return nil
 	}
 	r.LookSoon(s.Object) // members that it had are gone
-	_, err := r.act(ctx, s, desired.Join(s.Strays[0].Through, s.Strays[0].Node))
+	var err error
+	s.Joining, err = r.act(ctx, s, desired.Join(s.Strays[0].Through, s.Strays[0].Node))
 	return err
 }
 
-// Standings asks each node that serves which cluster it is in, when whoever answered for the cluster does not see all of them. It says
-// nothing when one of them does not answer: who is in the wrong cluster follows from all.
-func Standings(ctx context.Context, r observe.Reader, s *state) []gate.Standing {
-	c := s.Object
-	unseen := func(pod corev1.Pod) bool {
-		return gate.HasReadyCondition(pod) && !gate.Serves(s.Broker.Nodes, desired.NodeName(c.Namespace, c.Name, pod.Name))
+// standings asks each ready node which cluster it is in, and sets s.Unconfirmed. The other nodes cannot answer for it: from RabbitMQ 4.3
+// they report a node that formed a separate cluster as running. The nodes are asked when one has started or is not seen by the others,
+// and every lookEvery polls. The result is nil unless they disagree and all have answered: who is in the wrong cluster follows from all.
+func (r *Reconciler) standings(ctx context.Context, s *state) []gate.Standing {
+	c, shared := s.Object, r.Reader.Snapshots
+	ready := slices.DeleteFunc(slices.Clone(s.Pods), func(pod corev1.Pod) bool { return !gate.HasReadyCondition(pod) })
+	key := func(pod corev1.Pod) string { return "joined/" + startOf(&pod) }
+	doubtful := func(pod corev1.Pod) bool {
+		return !r.memory.has(shared, key(pod)) || !gate.Serves(s.Broker.Nodes, desired.NodeName(c.Namespace, c.Name, pod.Name))
 	}
-	if silent(s.Broker) != "" || !slices.ContainsFunc(s.Pods, unseen) {
+	if len(s.Pods) < 2 || !slices.ContainsFunc(ready, doubtful) {
 		return nil
 	}
-	var (
-		clients []broker.Client
-		out     []gate.Standing
-	)
-	for _, pod := range s.Pods {
-		if !gate.HasReadyCondition(pod) {
-			continue
+	clients, out := make([]broker.Client, len(ready)), make([]gate.Standing, len(ready))
+	for i, pod := range ready {
+		out[i].Node = desired.NodeName(c.Namespace, c.Name, pod.Name)
+		if target, err := nodeTarget(s, pod.Name); err == nil && silent(s.Broker) == "" {
+			clients[i], _ = r.Connector.Connect(target) // none after an error
+			defer r.Connector.Forget(target.Key)
 		}
-		target, err := nodeTarget(s, pod.Name)
-		if err != nil {
-			return nil
-		}
-		api, err := r.Connector.Connect(target)
-		if err != nil {
-			return nil
-		}
-		defer r.Connector.Forget(target.Key)
-		clients, out = append(clients, api), append(out, gate.Standing{Node: desired.NodeName(c.Namespace, c.Name, pod.Name)})
 	}
-	if !readMembers(ctx, clients, out) || gate.United(out) { // as in a partition: to list queues would only add to the load
-		return nil
+	answered := readMembers(ctx, clients, out)
+	for i, pod := range ready {
+		switch {
+		case out[i].Joined(out):
+			r.memory.note(shared, key(pod))
+		case out[i].Members != nil || !r.memory.has(shared, key(pod)):
+			r.memory.forget(key(pod))
+			s.Unconfirmed = append(s.Unconfirmed, pod.Name)
+		}
 	}
-	if !readQueueCounts(ctx, clients, out) {
+	if !answered || gate.United(out) || !readQueueCounts(ctx, clients, out) { // in a partition, to list queues would only add to the load
 		return nil
 	}
 	return out
@@ -71,7 +71,9 @@ func Standings(ctx context.Context, r observe.Reader, s *state) []gate.Standing 
 func readMembers(ctx context.Context, clients []broker.Client, standings []gate.Standing) bool {
 	var all sync.WaitGroup
 	for i, api := range clients {
-		all.Go(func() { standings[i].Members, _ = members(ctx, api) }) // none after an error
+		if api != nil {
+			all.Go(func() { standings[i].Members, _ = members(ctx, api) }) // none after an error
+		}
 	}
 	all.Wait()
 	return !slices.ContainsFunc(standings, func(s gate.Standing) bool { return !slices.Contains(s.Members, s.Node) })

@@ -46,3 +46,23 @@ func (m *memory) criticalOf(s *observe.Snapshots, uid string) *observe.Cell[quor
 	}
 	return m.critical[uid]
 }
+
+// has reports whether a key was noted within the last lookEvery polls.
+func (m *memory) has(s *observe.Snapshots, key string) bool {
+	now := m.lock(s)
+	defer m.mu.Unlock()
+	at, noted := m.looked[key]
+	return noted && now.Sub(at) < lookEvery*s.Poll()
+}
+
+func (m *memory) note(s *observe.Snapshots, key string) {
+	now := m.lock(s)
+	defer m.mu.Unlock()
+	m.looked[key] = now
+}
+
+func (m *memory) forget(key string) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	delete(m.looked, key)
+}

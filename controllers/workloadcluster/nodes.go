@@ -206,3 +206,25 @@ func HaveNodes(s *state) int {
 	}
 	return have
 }
+
+// pod returns the pod with a name; nil if there is none.
+func (s *state) pod(name string) *corev1.Pod {
+	if i := slices.IndexFunc(s.Pods, func(p corev1.Pod) bool { return p.Name == name }); i >= 0 {
+		return &s.Pods[i]
+	}
+	return nil
+}
+
+// startOf identifies one start of the node in a pod. It also changes when the pod becomes ready again, as after rabbitmqctl start_app.
+func startOf(pod *corev1.Pod) string {
+	start := string(pod.UID)
+	for _, c := range pod.Status.ContainerStatuses {
+		start += fmt.Sprintf("/%d", c.RestartCount)
+	}
+	for _, c := range pod.Status.Conditions {
+		if c.Type == corev1.PodReady {
+			start += fmt.Sprintf("/%d", c.LastTransitionTime.Unix())
+		}
+	}
+	return start
+}

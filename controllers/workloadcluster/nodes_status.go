@@ -42,8 +42,7 @@ func nodesReady(in state) status.Verdict {
 	if why := foreignData(in.Object, in.Pods); why != "" {
 		return status.No(v1alpha1.ReasonForeignData, why)
 	}
-	ready := readyPods(in.Pods)
-	why, leaving := nextPod(next), in.Scale.Verb != "" && in.Scale.Verb != gate.ScaleRest
+	ready, why := readyPods(in.Pods), nextPod(next)
 	count := fmt.Sprintf("%d of %d nodes ready", ready, wanted)
 	switch faulty, silent := faultyContainers(in), silentHosts(in.Pods); {
 	case silent != "":
@@ -53,13 +52,23 @@ func nodesReady(in state) status.Verdict {
 	case in.Plugins.Missing != "":
 		return status.No(v1alpha1.ReasonPluginMissing, count+"; "+in.Plugins.Missing+", because the image does not contain it: use an image "+
 			"that does, or remove the plugin from the spec")
+	case refilling(in) != "":
+		return status.No(v1alpha1.ReasonRefillingMembers, count+"; "+refilling(in))
 	case next.Rolling:
 		return status.No(v1alpha1.ReasonRollingUpdate, fmt.Sprintf("%d of %d nodes have the latest revision, %d ready", next.Latest, wanted, ready)+why)
+	}
+	return nodesSettled(in, count, why)
+}
+
+// nodesSettled is the verdict on nodes that have no fault and the latest template.
+func nodesSettled(in state, count, why string) status.Verdict {
+	ready, leaving := readyPods(in.Pods), in.Scale.Verb != "" && in.Scale.Verb != gate.ScaleRest
+	switch {
 	case unseen(in) && !leaving:
 		return status.No(v1alpha1.ReasonPending, count+"; the StatefulSet controller has not observed the latest change yet")
 	case slices.ContainsFunc(in.Pods, stopping) && !leaving:
 		return status.No(v1alpha1.ReasonNodeStopping, count+why)
-	case ready < wanted:
+	case ready < in.Object.Spec.Nodes():
 		return status.No(v1alpha1.ReasonNodesStarting, count+starting(in.Pods)+why)
 	}
 	return scaledIn(in, ready)
@@ -117,7 +126,7 @@ func silentHosts(pods []corev1.Pod) string {
 
 // faultyContainers describes the containers that do not become ready, and the boot error of a node among them.
 func faultyContainers(in state) string {
-	faulty := cmp.Or(waitingContainers(in.Pods), lapsedContainers(in.Pods))
+	faulty := cmp.Or(waitingContainers(in.Pods), inMaintenance(in), lapsedContainers(in.Pods))
 	if faulty == "" || in.BootError == "" {
 		return faulty + in.BootError
 	}
@@ -140,6 +149,22 @@ func waitingContainers(pods []corev1.Pod) string {
 		}
 	}
 	return ""
+}
+
+// inMaintenance names the running nodes that were put into maintenance mode, other than by a pod's preStop hook or the operator.
+func inMaintenance(in state) string {
+	var out []string
+	for _, pod := range in.Pods {
+		name := desired.NodeName(pod.Namespace, in.Object.Name, pod.Name)
+		drained := func(n broker.Node) bool {
+			return n.Name == name && n.Running && n.BeingDrained != nil && *n.BeingDrained
+		}
+		if gate.Started(&pod) && !stopping(pod) && !desired.Apart(in.Object, pod.Name) && slices.ContainsFunc(in.Broker.Nodes, drained) {
+			out = append(out, fmt.Sprintf("the node in pod %s is in maintenance mode; end it with: kubectl exec -n %s %s -c %s -- "+
+				"rabbitmq-upgrade revive", pod.Name, pod.Namespace, pod.Name, desired.ContainerName))
+		}
+	}
+	return status.Clauses(out)
 }
 
 // lapsedContainers names the pods with a container that runs, has been ready, and is so no more: its node stands still, has paused in a minority, or was stopped or
@@ -182,7 +207,7 @@ func brokerReachable(in state, nodes []v1alpha1.NodeStatus) status.Verdict {
 	case b.Err != nil:
 		return status.No(v1alpha1.ReasonUnreachable, b.Err.Error())
 	case len(apart) > 0:
-		return status.No(v1alpha1.ReasonSeparateCluster, status.Clauses(apart))
+		return status.No(v1alpha1.ReasonSeparateCluster, strings.TrimSuffix(status.Clauses(apart)+"; "+in.Joining, "; "))
 	case len(b.Nodes) < wanted:
 		return status.No(v1alpha1.ReasonNotClustered, fmt.Sprintf("%d of %d nodes have joined the cluster", len(b.Nodes), wanted))
 	}
@@ -194,6 +219,10 @@ func brokerReachable(in state, nodes []v1alpha1.NodeStatus) status.Verdict {
 	}
 	if len(down) > 0 {
 		return status.No(v1alpha1.ReasonNodeDown, "the cluster reports these nodes as down: "+status.Names(down))
+	}
+	if len(in.Unconfirmed) > 0 {
+		return status.No(v1alpha1.ReasonNotClustered, "the nodes in these pods have not confirmed that they are members of the cluster, "+
+			"which the operator asks their own management API: "+status.Names(in.Unconfirmed))
 	}
 	if b.Overview.StatisticsOff {
 		return status.Yes(v1alpha1.ReasonStatsDisabled, fmt.Sprintf("%d nodes run in one cluster, with statistics disabled: operations that need "+
@@ -218,7 +247,8 @@ func alarmsClear(in state) status.Verdict {
 	}
 	switch {
 	case len(alarms) > 0:
-		return status.No(v1alpha1.ReasonAlarm, "an alarm blocks publishers on all nodes: "+status.Names(alarms))
+		return status.No(v1alpha1.ReasonAlarm, strings.TrimSuffix("an alarm blocks publishers on all nodes: "+status.Names(alarms)+"; "+
+			in.Tuning.AlarmTooLow(), "; "))
 	case len(b.Nodes) == 0:
 		return status.Unknown(v1alpha1.ReasonUnknown, "the broker reports no nodes")
 	case len(silent) > 0:
@@ -263,7 +293,7 @@ func nodes(in state) []v1alpha1.NodeStatus {
 }
 
 // apart says what is known of a cluster that the node formed for itself. One that is kept out of service cannot be asked any more, so what was
-// known stays until the cluster sees the node.
+// known stays until the node itself reports the others as members.
 func apart(in state, pod corev1.Pod, name string) string {
 	for _, stray := range in.Strays {
 		if stray.Node == name { // it may get a queue before it is reset, and is kept out of service then
@@ -271,7 +301,7 @@ func apart(in state, pod corev1.Pod, name string) string {
 				pod.Namespace, desired.ClaimOfPod(in.Object, pod.Name), pod.Name)
 		}
 	}
-	if gate.Serves(in.Broker.Nodes, name) {
+	if gate.Serves(in.Broker.Nodes, name) && gate.HasReadyCondition(pod) && !slices.Contains(in.Unconfirmed, pod.Name) {
 		return ""
 	}
 	for _, before := range in.Object.Status.Nodes {

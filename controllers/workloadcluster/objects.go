@@ -2,6 +2,7 @@ package workloadcluster
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 
@@ -40,6 +41,7 @@ func (r *Reconciler) objects(ctx context.Context, s *state) (err error) {
 	s.Object = c
 	if s.Problem != nil && err == nil {
 		s.changed, err = r.renew(ctx, s)
+		err = errors.Join(err, r.guardRefill(ctx, s))
 	}
 	if apierrors.IsConflict(err) {
 		return reconciler.Stop(reconciler.AfterWrite(err))
@@ -51,6 +53,7 @@ func (r *Reconciler) objects(ctx context.Context, s *state) (err error) {
 	s.holds = gate.HoldsOf(gate.HoldFacts{
 		Paused: c.Spec.Paused, Stopped: c.Spec.Stopped(), Stop: s.Stop, Problem: s.Problem, Shrinking: desired.ShrinksTo(c) != 0,
 		CutOff: s.TLS.CutOff(r.Now()), RolledBack: s.Configuration.TakenBack, Changed: len(s.changed) > 0, Backup: s.RunningBackup,
+		Refilling: gate.Refilling(s.Volumes),
 	})
 	return err
 }
@@ -93,6 +96,7 @@ func (r *Reconciler) applyObjects(ctx context.Context, s *state, resolved desire
 		Unbound:     desired.Unbound(c, s.StatefulSet, s.Claims),
 		Seed:        desired.PlanSeed(c, resolved.Image, s.Live, s.Pods, s.Broker.Nodes),
 		Authorities: authorities,
+		Refilling:   len(gate.Refilling(s.Volumes)) > 0,
 	}
 	in = withSnapshots(s, in)
 	s.Configuration = desired.PlanConfiguration(in, s.StatefulSet, s.Live, s.Pods)

@@ -26,7 +26,7 @@ import (
 // observeResources reads what Kubernetes has of c.
 func observeResources(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster) (*state, error) {
 	var err error
-	out := &state{Object: c, Live: map[object.Key]object.Object{}, Absent: map[object.Key]bool{}}
+	out := &state{Object: c, Live: map[object.Key]object.Object{}, Absent: map[object.Key]bool{}, Volumes: c.Status.NodeVolumes}
 	for _, list := range []client.ObjectList{
 		&appsv1.StatefulSetList{}, &corev1.ServiceList{}, &corev1.ConfigMapList{}, &corev1.SecretList{},
 		&corev1.ServiceAccountList{}, &policyv1.PodDisruptionBudgetList{}, &networkingv1.NetworkPolicyList{}, &rbacv1.RoleList{}, &rbacv1.RoleBindingList{},

@@ -2,13 +2,11 @@ package workloadcluster
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/adoption"
@@ -33,7 +31,7 @@ func (r *Reconciler) rollingUpdate(ctx context.Context, s *state) error {
 	facts := Rollout(view, len(s.changed) > 0, r.Now())
 	facts.Held, facts.HeldBy, facts.RolledBack = s.holds.Pods, s.holds.Cause, s.Configuration.TakenBack
 	if len(facts.Pods) < facts.Wanted && facts.Settled { // before that nobody tried to make them
-		refused, err := NotCreated(ctx, r.Reader, s.StatefulSet)
+		refused, err := r.Reader.NotCreated(ctx, s.StatefulSet)
 		if err != nil {
 			return err
 		}
@@ -113,6 +111,7 @@ func Rollout(s *state, outdated bool, now time.Time) gate.Facts {
 	c := s.Object
 	out := gate.Facts{Wanted: int(c.Spec.Nodes()), Nodes: s.Broker.Nodes, BrokerSilent: silent(s.Broker)}
 	out.Namespace, out.LockedOut = c.Namespace, s.Admin.ResetInVain
+	out.Refilling = gate.Refilling(s.Volumes)
 	for _, node := range c.Status.Nodes {
 		if node.Apart != "" {
 			out.Apart = append(out.Apart, desired.NodeName(c.Namespace, c.Name, node.Name))
@@ -226,37 +225,4 @@ func Queues(ctx context.Context, r observe.Reader, s *state, counted bool) ([]br
 		out = append(out, queues...)
 	}
 	return out, nil
-}
-
-// NotCreated is why the API server refuses the pods of a StatefulSet, in the words of its controller; "" if it did not say so.
-func NotCreated(ctx context.Context, r observe.Reader, set *appsv1.StatefulSet) (string, error) {
-	if set == nil {
-		return "", nil
-	}
-	var events corev1.EventList
-	err := r.Direct.List(ctx, &events, client.InNamespace(set.Namespace), client.MatchingFields{
-		"involvedObject.uid": string(set.UID), "reason": "FailedCreate",
-	})
-	if err != nil {
-		return "", fmt.Errorf("list events of StatefulSet %s: %w", set.Name, err)
-	}
-	var newest *corev1.Event
-	for i := range events.Items {
-		if e := &events.Items[i]; newest == nil || saidAt(newest).Before(saidAt(e)) {
-			newest = e
-		}
-	}
-	if newest == nil {
-		return "", nil
-	}
-	return newest.Message, nil
-}
-
-func saidAt(e *corev1.Event) time.Time {
-	for _, t := range []time.Time{e.LastTimestamp.Time, e.EventTime.Time} {
-		if !t.IsZero() {
-			return t
-		}
-	}
-	return e.CreationTimestamp.Time
 }

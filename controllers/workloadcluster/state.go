@@ -49,6 +49,8 @@ type state struct {
 	// Tuning that was decided; Checks compare it with the running nodes.
 	Tuning tuning.Settings
 	Checks []tuning.Check
+	// AlarmAboveLimit describes a node whose memory limit was lowered below its alarm; "" if there is none.
+	AlarmAboveLimit string
 	// StatefulSet is nil when there is none (yet).
 	StatefulSet *appsv1.StatefulSet
 	// Outdated: this pass has changed it, and the pods may have to restart.
@@ -79,6 +81,13 @@ type state struct {
 	// Strays are nodes that have formed clusters of their own.
 	Strays    []gate.Stray
 	HaveNodes int
+	// Unconfirmed are the ready pods whose nodes have not reported themselves as members of this cluster since they started.
+	Unconfirmed []string
+	// Joining describes the Job for the first of Strays.
+	Joining string
+	// Volumes are the records of the nodes' volumes. Refill describes the Job for the first one that needs it.
+	Volumes []v1alpha1.NodeVolume
+	Refill  string
 	// Stop is what was decided on nodes that stop together.
 	Stop gate.StopDecision
 	// Runtime figures by pod name.

@@ -46,6 +46,7 @@ func ForCluster(in state, now time.Time) v1alpha1.WorkloadClusterStatus {
 		ChangeBaseline:     in.Changes.Baseline,
 		Findings:           in.Findings,
 		Nodes:              nodes(in),
+		NodeVolumes:        in.Volumes,
 		PendingUpdate:      in.Update.Pending,
 		Scaling:            scaling(in, now),
 		Stopped:            stopped(in),

@@ -14,10 +14,32 @@ import (
 	"github.com/warren-mq/warren/internal/tuning"
 )
 
+// limitFields are the fields of the spec behind the tuned values that admission or an in-place resize can change.
+var limitFields = map[string]string{tuning.CPULimit: "resources.limits.cpu", tuning.MemoryLimit: "resources.limits.memory"}
+
+// overridden describes a limit that the pods lack although they have the template of the spec; "" if the check is of no such limit.
+func overridden(in state, check tuning.Check) string {
+	applied := in.StatefulSet != nil && in.Problem == nil && !in.Object.Spec.Paused && in.Update.Pending == ""
+	if limitFields[check.Name] == "" || check.InForce != metav1.ConditionFalse || !applied || unseen(in) || in.Rollout.Rolling {
+		return ""
+	}
+	return fmt.Sprintf("%s is %s, but the pods have %s", limitFields[check.Name], check.Text, check.Observed)
+}
+
+func overrides(in state) (out []string) {
+	for _, check := range in.Checks {
+		if text := overridden(in, check); text != "" {
+			out = append(out, text)
+		}
+	}
+	return out
+}
+
 // untuned are the values that nodes have otherwise than chosen, and those that not every node reports.
 func untuned(in state) (wrong, silent []string) {
 	for _, check := range in.Checks {
 		switch {
+		case overridden(in, check) != "":
 		case check.InForce == metav1.ConditionFalse:
 			if check.Name != tuning.Schedulers || in.Search.Search == nil { // else the nodes try another number, or get theirs without a restart
 				wrong = append(wrong, check.Describe())
@@ -32,12 +54,17 @@ func untuned(in state) (wrong, silent []string) {
 func tuned(in state) status.Verdict {
 	wrong, silent := untuned(in)
 	switch {
+	case in.AlarmAboveLimit != "":
+		return status.No(v1alpha1.ReasonLimitsOverridden, in.AlarmAboveLimit)
 	case len(wrong) > 0 && (in.Update.Pending != "" || (in.Object.Spec.Paused && in.OfAnotherBuild)):
 		return status.Yes(v1alpha1.ConditionUpdatePending, "the nodes keep the previous values until the pending update is applied: "+strings.Join(wrong, "; "))
 	case len(wrong) > 0:
 		return status.No(v1alpha1.ReasonNotInForce, strings.Join(wrong, "; "))
 	case len(silent) > 0:
 		return notAsked(in, v1alpha1.ReasonWaitingForNode, "not every node reports "+strings.Join(silent, ", "))
+	case len(overrides(in)) > 0:
+		return status.Yes(v1alpha1.ReasonLimitsOverridden, strings.Join(slices.Concat(overrides(in), []string{"admission or an in-place resize " +
+			"changed the limits, and the nodes are tuned for those of the spec: set them to what the pods have"}, in.Tuning.Warnings), "; "))
 	case len(in.Tuning.Warnings) > 0 && (in.Tuning.CPULimit == nil || in.Tuning.MemoryLimit == nil):
 		return status.Yes(v1alpha1.ReasonNoLimit, strings.Join(in.Tuning.Warnings, "; "))
 	case len(in.Tuning.Warnings) > 0:

@@ -332,6 +332,12 @@ reasons:
   NoImage:
     - "The operator does not know the generator's image."
     - "Start it with `--image`."
+  LimitsOverridden:
+    - "An admission webhook or an in-place resize has [changed the pods' limits](../clusters/admission.md#resource-limits), from which the tuning is derived."
+    - "Set `resources.limits` to the limits in the message, or exempt the pods."
+  RefillingMembers:
+    - "A node has [returned without its data](../clusters/storage.md#replacing-a-volume), and its queue members have not caught up."
+    - "Wait. If the message names a queue without a leader, restore its other members, or delete it and declare it again."
   NoLimit:
     - "The tuning is applied, with warnings such as a missing resource limit."
     - "Read the warnings in the message."

@@ -26,13 +26,24 @@ import (
 const FieldManager = "warren"
 
 // Writer writes to Kubernetes.
-type Writer struct{ Client client.Client }
+type Writer struct {
+	Client client.Client
+	// Admissions may be nil, at the cost of a dry run whenever an object that admission changes is planned.
+	Admissions *Admissions
+}
 
 // Objects carries out a plan and returns what it changed, as "StatefulSet runtime". It stops at the first error.
 func (w Writer) Objects(ctx context.Context, plan object.Plan) (changed []string, err error) {
 	for _, intent := range plan.Apply {
 		u := &unstructured.Unstructured{Object: intent}
-		err := w.Client.Apply(ctx, client.ApplyConfigurationFromUnstructured(u), client.FieldOwner(FieldManager), client.ForceOwnership)
+		admitted, err := w.admitted(ctx, u, plan.Live[object.KeyOf(u)])
+		if err != nil {
+			return changed, fmt.Errorf("apply %s %s: %w", u.GetKind(), u.GetName(), err)
+		}
+		if admitted {
+			continue
+		}
+		err = w.Client.Apply(ctx, client.ApplyConfigurationFromUnstructured(u), client.FieldOwner(FieldManager), client.ForceOwnership)
 		err = w.logged(ctx, "apply", u, err)
 		if err != nil {
 			return changed, fmt.Errorf("apply %s %s: %w", u.GetKind(), u.GetName(), err)

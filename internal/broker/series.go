@@ -120,3 +120,16 @@ func (m Metrics) Runtime() Runtime {
 		Losses: m.losses(),
 	}
 }
+
+// EmptyMembers counts the quorum queue members without any log entry on a detailed page. The second name is that of RabbitMQ 4.2.
+// RabbitMQ 3.10 gives the series no labels. On 3.13 a series without labels can be that of the unused metadata store, which is empty.
+func (m Metrics) EmptyMembers(of Capabilities) (n int) {
+	for _, name := range []string{"rabbitmq_raft_log_last_written_index", "rabbitmq_raft_last_written_index"} {
+		for _, p := range m.points(name) {
+			if p.value == 0 && (p.labels["queue"] != "" || !of.RaftMetadataStore) {
+				n++
+			}
+		}
+	}
+	return n
+}

@@ -37,7 +37,7 @@ func (c *conversion) resources(n *node, byDefault size) {
 	}
 	c.spec.Resources.Limits = v1alpha1.ResourceLimits{
 		CPU:    c.limit("CPU", read("limits.cpu", byDefault.cpuLimit), requests.CPU, "50m", "2"),
-		Memory: c.limit("Memory", read("limits.memory", byDefault.memoryLimit), requests.Memory, "256Mi", "4Gi"),
+		Memory: c.limit("Memory", read("limits.memory", byDefault.memoryLimit), requests.Memory, "384Mi", "4Gi"),
 	}
 	if requests != (v1alpha1.ResourceRequests{}) {
 		c.spec.Resources.Requests = &requests
@@ -58,7 +58,7 @@ func (c *conversion) limit(name string, limit, request *resource.Quantity, least
 		return out
 	}
 	if floor := resource.MustParse(least); limit.Cmp(floor) < 0 {
-		c.remark(Changed, name+" limit", "raised from %s to %s, the least that Warren accepts", limit, least)
+		c.remark(Changed, name+" limit", "raised from %s to %s, the least with which a node works", limit, least)
 		return floor
 	}
 	return *limit

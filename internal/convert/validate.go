@@ -6,6 +6,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/tuning"
 )
 
 // validate adds a blocker for everything that the API server or the operator would reject.
@@ -50,6 +51,9 @@ func (c *conversion) clusterFaults() ([]string, error) {
 	}
 	if c.unsupported != nil { // it has its blocker
 		stored.Spec.Version, stored.Spec.Image = c.can.Version.String(), ""
+	}
+	if low := tuning.Decide(stored.Spec).AlarmTooLow(); low != "" {
+		c.remark(Blocker, "memory alarm", "%s", low)
 	}
 	_, faults := desired.Resolve(stored, desired.VersionPlaceholder)
 	return append(faults, desired.LockoutFaults(stored, c.sourced)...), nil

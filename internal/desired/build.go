@@ -33,6 +33,8 @@ type Input struct {
 	Nodes *int32
 	// Unbound: the volumes of a new cluster are on their way (Unbound).
 	Unbound bool
+	// Refilling: a node has lost its data, and no pod may be evicted until it has caught up.
+	Refilling bool
 	// Seed is the node that one with an empty disk joins (PlanSeed); "" is the first.
 	Seed string
 	// Configuration that the nodes are to have; nil means that of the spec, and that nothing is there yet.

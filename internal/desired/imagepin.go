@@ -1,6 +1,7 @@
 package desired
 
 import (
+	"cmp"
 	"encoding/json"
 	"regexp"
 	"slices"
@@ -142,7 +143,7 @@ func (f ImageFacts) runningPin(in Input) (newest imagePin) {
 	var unreported []string // digests of pods whose nodes have not reported their version
 	for i := range f.Pods {
 		pod := &f.Pods[i]
-		image, digest := ImageOf(pod.Spec.Containers), pulledDigest(pod, in.Image)
+		image, digest := renderedImage(f.StatefulSet, pod), pulledDigest(pod, in.Image)
 		version, err := broker.ParseVersion(f.versionIn(in.Cluster, pod))
 		if err != nil && hasStarted(pod) {
 			unreported = append(unreported, digest)
@@ -153,7 +154,7 @@ func (f ImageFacts) runningPin(in Input) (newest imagePin) {
 		floor = max(floor, version.Patch)
 		// A spec that goes from "4.3.7" back to "4.3" keeps 4.3.7.
 		sameTag := isImage(image, in.Image) || imageTag(image) == strings.Replace(imageTag(in.Image), line, version.String(), 1)
-		if sameTag && digest != "" && version.Patch > patchOf(newest.Version) {
+		if sameTag && repository(image) == repository(in.Image) && digest != "" && version.Patch > patchOf(newest.Version) {
 			newest = imagePin{Image: in.Image, Digest: digest, Version: version.String()}
 		}
 	}
@@ -195,17 +196,20 @@ func hasStarted(pod *corev1.Pod) bool {
 }
 
 // pulledDigest is the digest under which the repository of image serves what a pod runs; "" if there is none. An imported image has
-// a bare ID (containerd), a repository of the importer (kind), or the registry localhost.
+// a bare ID (containerd), a repository of the importer (kind), or the registry localhost. If admission has rewritten the repository, it
+// rewrites that of the pinned image too.
 func pulledDigest(pod *corev1.Pod, image string) string {
 	name, digest, _ := strings.Cut(strings.TrimPrefix(rabbitStatus(pod).ImageID, "docker-pullable://"), "@")
-	if !imageDigest.MatchString(digest) || repository(name) != repository(image) || strings.HasPrefix(name, "localhost/") {
+	served := repository(name) == repository(image) || repository(name) == repository(ImageOf(pod.Spec.Containers))
+	if !imageDigest.MatchString(digest) || !served || strings.HasPrefix(name, "localhost/") {
 		return ""
 	}
 	return digest
 }
 
-// repository is an image without its tag, and without the defaults of Docker Hub.
+// repository is an image without its tag and digest, and without the defaults of Docker Hub.
 func repository(image string) string {
+	image, _, _ = strings.Cut(image, "@")
 	return strings.TrimPrefix(strings.TrimPrefix(strings.TrimSuffix(image, ":"+imageTag(image)), "docker.io/"), "library/")
 }
 
@@ -214,9 +218,9 @@ func PinnedImage(set *appsv1.StatefulSet) (image, pinned string) {
 	if set == nil {
 		return "", ""
 	}
-	image = ImageOf(set.Spec.Template.Spec.Containers)
-	if pin := pinOf(set); image == pin.reference() {
-		return pin.Image, image
+	image = cmp.Or(set.Annotations[v1alpha1.AnnotationImage], ImageOf(set.Spec.Template.Spec.Containers))
+	if pin := pinOf(set); pin.Digest != "" && isImage(image, pin.Image) {
+		return pin.Image, pin.reference()
 	}
 	return image, ""
 }

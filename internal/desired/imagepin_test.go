@@ -19,11 +19,13 @@ func TestWhichDigestIsPinned(t *testing.T) {
 	for name, test := range map[string]struct {
 		image, running, data string
 		nodes                []node
-		want                 string
+		admitted, want       string
 	}{
 		"containerd":              {nodes: []node{{hub + a, "4.3.5"}}, want: a},
 		"Docker":                  {nodes: []node{{"docker-pullable://rabbitmq@" + a, "4.3.5"}}, want: a},
 		"a registry with a port":  {image: "mirror:5000/mq:4.3", nodes: []node{{"mirror:5000/mq@" + a, "4.3.5"}}, want: a},
+		"rewritten to a mirror":   {admitted: "mirror/hub/rabbitmq:4.3", nodes: []node{{"mirror/hub/rabbitmq@" + a, "4.3.5"}}, want: a},
+		"another repository":      {running: "other/mq:4.3.7-management", nodes: []node{{"other/mq@" + a, "4.3.7"}}},
 		"imported":                {nodes: []node{{a, "4.3.5"}}},
 		"imported by kind":        {nodes: []node{{"docker.io/library/import-2026-01-01@" + a, "4.3.5"}}},
 		"built locally":           {image: "localhost/mq:4.3", nodes: []node{{"localhost/mq@" + a, "4.3.5"}}},
@@ -53,7 +55,10 @@ func TestWhichDigestIsPinned(t *testing.T) {
 				pod.Name, pod.Labels = PodName(c.Name, i), map[string]string{appsv1.ControllerRevisionHashLabelKey: "one"}
 				pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: ContainerName, Ready: true, ImageID: n.imageID}}
 				if test.running != "" {
-					pod.Spec.Containers[0].Image = test.running
+					pod.Spec.Containers[0].Image, pod.Labels[appsv1.ControllerRevisionHashLabelKey] = test.running, "zero"
+				}
+				if test.admitted != "" {
+					pod.Spec.Containers[0].Image = test.admitted
 				}
 				facts.Pods = append(facts.Pods, pod)
 				node := NodeName(c.Namespace, c.Name, pod.Name)
@@ -64,7 +69,7 @@ func TestWhichDigestIsPinned(t *testing.T) {
 			if _, digest, _ := strings.Cut(pinned, "@"); image != in.Image || digest != test.want {
 				t.Fatalf("%s is pinned to %q, want %q", image, pinned, test.want)
 			}
-			if pinned == "" {
+			if pinned == "" || test.running != "" {
 				return
 			}
 			if facts.StatefulSet.Annotations[v1alpha1.AnnotationRendering] != set.Annotations[v1alpha1.AnnotationRendering] {

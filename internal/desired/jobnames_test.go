@@ -21,6 +21,7 @@ func TestJobNames(t *testing.T) {
 		SetLogin(a, "admin", "1"), Forget(a, b), Leave(a, b), Join(a, b), MoveReplicas(a, replicas), MoveMembers(a, replicas),
 		Lead(a, []Leader{{VHost: "/", Queue: "it's", Node: a}, {VHost: "v", Queue: "q", Node: b}}),
 		SetSchedulers(nodes, 2), CompareSchedulers(nodes, 2, 4, "@NODES@ %d"), EnablePlugins(nodes, plugins),
+		Refill(a, "1"),
 	} {
 		fmt.Fprintln(&got, ActionName("c", action))
 	}

@@ -16,7 +16,7 @@ import (
 // and what is wanted has not changed since it was last applied; what others added to it is not looked at. Those of held that are
 // there stay as they are.
 func PlanObjects(c *v1alpha1.WorkloadCluster, wanted []object.Object, live map[object.Key]object.Object, held map[object.Key]bool) (object.Plan, error) {
-	var plan object.Plan
+	plan := object.Plan{Live: live}
 	keep := map[object.Key]bool{}
 	for _, obj := range wanted {
 		key := object.KeyOf(obj)
@@ -35,7 +35,7 @@ func PlanObjects(c *v1alpha1.WorkloadCluster, wanted []object.Object, live map[o
 				plan.Taken = append(plan.Taken, fmt.Sprintf("%s %s %s", key.Kind, key.Name, why))
 				continue
 			}
-			settled, err := satisfied(intent, there)
+			settled, err := object.Satisfied(intent, there)
 			if err != nil {
 				return object.Plan{}, fmt.Errorf("%s %s: %w", key.Kind, key.Name, err)
 			}
@@ -84,56 +84,4 @@ func taken(c *v1alpha1.WorkloadCluster, o object.Object) string {
 	}
 	return fmt.Sprintf("exists and was not created by Warren for this cluster: it lacks the labels %s=%s and %s=%s",
 		v1alpha1.LabelCluster, c.Name, object.LabelManagedBy, object.ManagedBy)
-}
-
-// satisfied tells whether what is there has all of the intent, its hash included.
-func satisfied(intent map[string]any, there object.Object) (bool, error) {
-	have, err := object.Plain(there)
-	if err != nil {
-		return false, err
-	}
-	// A typed object read from a cache does not carry its kind.
-	have["apiVersion"], have["kind"] = intent["apiVersion"], intent["kind"]
-	return contains(have, intent), nil
-}
-
-// contains tells whether have holds everything that want says. Lists of named items may hold further items.
-func contains(have, want any) bool {
-	switch w := want.(type) {
-	case nil:
-		return true
-	case map[string]any:
-		h, ok := have.(map[string]any)
-		if !ok {
-			return false // also when w is empty: "emptyDir: {}" says something
-		}
-		for key, value := range w {
-			if !contains(h[key], value) {
-				return false
-			}
-		}
-		return true
-	case []any:
-		h, _ := have.([]any)
-		return containsList(h, w)
-	}
-	return have == want
-}
-
-func containsList(have, want []any) bool {
-	if len(want) > 0 && itemName(want[0]) != "" {
-		for _, w := range want {
-			if !slices.ContainsFunc(have, func(h any) bool { return itemName(h) == itemName(w) && contains(h, w) }) {
-				return false
-			}
-		}
-		return true
-	}
-	return slices.EqualFunc(have, want, contains)
-}
-
-func itemName(item any) string {
-	m, _ := item.(map[string]any)
-	name, _ := m["name"].(string)
-	return name
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
@@ -23,7 +24,8 @@ func PlanSeed(c *v1alpha1.WorkloadCluster, image string, live map[object.Key]obj
 		names = append(names, NodeName(c.Namespace, c.Name, PodAt(c, i)))
 	}
 	seed := names[0]
-	otherImage := func(p corev1.Pod) bool { return !isImage(ImageOf(p.Spec.Containers), image) }
+	set, _ := live[object.Key{Kind: "StatefulSet", Name: StatefulSetName(c)}].(*appsv1.StatefulSet)
+	otherImage := func(p corev1.Pod) bool { return !isImage(renderedImage(set, &p), image) }
 	if !c.Spec.Storage.Ephemeral && slices.ContainsFunc(pods, otherImage) {
 		return seed
 	}
@@ -40,11 +42,16 @@ func PlanSeed(c *v1alpha1.WorkloadCluster, image string, live map[object.Key]obj
 	serving := slices.DeleteFunc(names, func(name string) bool {
 		return !slices.ContainsFunc(nodes, func(n broker.Node) bool { return n.Name == name && n.Running }) ||
 			!slices.ContainsFunc(pods, func(p corev1.Pod) bool {
-				return NodeName(c.Namespace, c.Name, p.Name) == name && p.DeletionTimestamp.IsZero()
+				return NodeName(c.Namespace, c.Name, p.Name) == name && p.DeletionTimestamp.IsZero() && !Apart(c, p.Name)
 			})
 	})
 	if len(serving) == 0 || slices.Contains(serving, seed) {
 		return seed
 	}
 	return serving[0]
+}
+
+// Apart reports whether the status records that the node in a pod has formed a separate cluster.
+func Apart(c *v1alpha1.WorkloadCluster, pod string) bool {
+	return slices.ContainsFunc(c.Status.Nodes, func(n v1alpha1.NodeStatus) bool { return n.Name == pod && n.Apart != "" })
 }

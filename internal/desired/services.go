@@ -9,7 +9,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 )
@@ -82,12 +81,11 @@ func service(in Input, name string, ports []listener) *corev1.Service {
 
 // disruptionBudget lets one node go at a time.
 func disruptionBudget(in Input) *policyv1.PodDisruptionBudget {
-	one := intstr.FromInt32(1)
 	return &policyv1.PodDisruptionBudget{
 		TypeMeta:   metav1.TypeMeta{APIVersion: policyv1.SchemeGroupVersion.String(), Kind: "PodDisruptionBudget"},
 		ObjectMeta: meta(in, in.Cluster.Name),
 		Spec: policyv1.PodDisruptionBudgetSpec{
-			MaxUnavailable: &one,
+			MaxUnavailable: maxUnavailable(in.Refilling),
 			Selector:       &metav1.LabelSelector{MatchLabels: SelectorLabels(in.Cluster.Name)},
 		},
 	}

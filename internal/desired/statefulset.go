@@ -49,7 +49,7 @@ func statefulSet(in Input) *appsv1.StatefulSet {
 			WhenScaled:  appsv1.RetainPersistentVolumeClaimRetentionPolicyType,
 		}
 	}
-	set.Annotations = map[string]string{v1alpha1.AnnotationLine: in.Capabilities.Version.Line()}
+	set.Annotations = map[string]string{v1alpha1.AnnotationLine: in.Capabilities.Version.Line(), v1alpha1.AnnotationImage: in.Image}
 	remember(in, set)
 	return set
 }

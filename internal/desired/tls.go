@@ -113,7 +113,7 @@ func (t TLS) Renewal(c *v1alpha1.WorkloadCluster, live map[object.Key]object.Obj
 	served := t.secret(Input{Cluster: c})
 	inherit(c, served)
 	plan, err := PlanObjects(c, append(wanted, served), live, nil)
-	return object.Plan{Apply: plan.Apply}, err
+	return object.Plan{Apply: plan.Apply, Live: live}, err
 }
 
 // waysBetween are those of new nodes, which the nodes that there are and those that are wanted share. used tells whether a node has TLS.

@@ -56,6 +56,11 @@ func Strays(all []Standing) (out []Stray) {
 	return out
 }
 
+// Joined reports whether a node's own list of members has another node, and all that were asked.
+func (s Standing) Joined(all []Standing) bool {
+	return len(s.Members) > 1 && !slices.ContainsFunc(all, func(other Standing) bool { return !s.lists(other) })
+}
+
 func (s Standing) lists(other Standing) bool { return slices.Contains(s.Members, other.Node) }
 
 // side is how many of all are in one cluster with s, by their word and by its own.

@@ -69,6 +69,8 @@ type Facts struct {
 	Pods []Pod
 	// Apart are the nodes that have formed clusters of their own. They are kept out of service by maintenance mode, which a restart would end.
 	Apart []string
+	// Refilling are the pods whose nodes have lost their data, and have not caught up.
+	Refilling []string
 	// NotCreated says why the API server refuses pods that are missing; "" if nobody said so.
 	NotCreated string
 	// BrokerSilent says why nothing is known of the broker; "" if it answered.
@@ -89,6 +91,8 @@ func Next(f Facts) Decision {
 	switch {
 	case f.Held && (d.Verb == Evict || d.Verb == Replace):
 		d.Verb, d.Why = Wait, OnHold(f.HeldBy)
+	case f.waitsForRefill(d):
+		d.Verb, d.Why = Wait, OnHold(refillCause(f.Refilling))
 	case f.RolledBack && d.Verb == Evict:
 		d.Verb, d.Why = Wait, "it is not restarted until the rolled-back configuration is fixed"
 	}

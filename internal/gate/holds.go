@@ -28,6 +28,8 @@ type HoldFacts struct {
 	RolledBack, Changed bool
 	// Backup names one that is taking snapshots of the cluster; "" if none is.
 	Backup string
+	// Refilling are the pods whose nodes have lost their data, and have not caught up.
+	Refilling []string
 }
 
 // HoldsOf decides what must not change now. An upgrade waits until all nodes run, so it does not hold those that have begun to leave.
@@ -37,7 +39,7 @@ func HoldsOf(f HoldFacts) Holds {
 	return Holds{
 		Spec:   f.Paused || blocked,
 		Pods:   stays || blocked || f.Stopped,
-		Nodes:  stays || (blocked && !leaving) || f.RolledBack || f.Changed,
+		Nodes:  stays || (blocked && !leaving) || f.RolledBack || f.Changed || len(f.Refilling) > 0,
 		Strays: f.Paused || f.Stop.Verb != StopNone,
 		Cause:  f.cause(),
 	}
@@ -58,6 +60,8 @@ func (f HoldFacts) cause() string {
 		return "replicas is 0"
 	case f.RolledBack:
 		return "the configuration was rolled back"
+	case len(f.Refilling) > 0:
+		return refillCause(f.Refilling)
 	case f.Changed:
 		return "the cluster's objects were just updated"
 	}

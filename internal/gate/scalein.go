@@ -299,6 +299,9 @@ func (f ScaleIn) staying(d *ScaleDecision) string {
 		if node < 0 || !f.Nodes[node].Running {
 			return fmt.Sprintf("node %s, which remains, is not running in the cluster", f.Node(i))
 		}
+		if slices.ContainsFunc(f.Pods, func(p Pod) bool { return p.Node == f.Node(i) && !p.Ready }) { // it is listed as running while it boots
+			return fmt.Sprintf("node %s, which remains, is not ready", f.Node(i))
+		}
 		if d.Through == "" {
 			d.Through = f.Node(i)
 		}

@@ -24,6 +24,8 @@ func KeyOf(o Object) Key {
 type Plan struct {
 	// Apply these, in this order; whole intents as plain data, without status.
 	Apply []map[string]any
+	// Live are the objects with which Apply was compared. One that differs from its intent only by admission's changes is not written.
+	Live map[Key]Object
 	// Delete these: made for this cluster once, and wanted no more.
 	Delete []Object
 	// Taken are wanted objects whose name belongs to somebody else, with the reason; if there is one, nothing is done.

@@ -204,7 +204,7 @@ func (s *Settings) decideMemory(spec v1alpha1.WorkloadClusterSpec) {
 	case s.MemoryRequest.Cmp(limit) != 0:
 		s.Warnings = append(s.Warnings, fmt.Sprintf("the memory request %s is less than the limit %s: the pod may be evicted before its memory alarm is raised", s.MemoryRequest, &limit))
 	}
-	headroom := min(limit.Value()/headroomDivisor, headroomMost)
+	headroom := headroomOf(limit.Value())
 	s.choose(MemoryHeadroom, strconv.FormatInt(headroom, 10),
 		"bytes reserved for the runtime and the page cache: a fifth of the limit, at most 2Gi")
 	fraction := spec.Memory.HighWatermark
@@ -212,6 +212,9 @@ func (s *Settings) decideMemory(spec v1alpha1.WorkloadClusterSpec) {
 	s.MemoryHighWatermark = &alarm
 	s.choose(MemoryAlarm, strconv.FormatInt(alarm, 10),
 		fmt.Sprintf("bytes: memory.highWatermark %g of the limit %d less the headroom %d", fraction, limit.Value(), headroom))
+	if low := s.AlarmTooLow(); low != "" {
+		s.Warnings = append(s.Warnings, low)
+	}
 }
 
 func (s *Settings) decideDisk(spec v1alpha1.WorkloadClusterSpec, wal int64) {

@@ -223,8 +223,8 @@ func TestTheMemoryAlarmFollowsTheContainersLimit(t *testing.T) {
 			if *s.MemoryHighWatermark != c.alarm {
 				t.Errorf("alarm %d, want the same number as shown", *s.MemoryHighWatermark)
 			}
-			if len(s.Warnings) > 0 {
-				t.Errorf("warnings %q, want none", s.Warnings)
+			if warns := len(s.Warnings) > 0; warns != (c.limit == "256Mi") {
+				t.Errorf("warnings %q, want one only for an alarm that an empty node raises", s.Warnings)
 			}
 		})
 	}

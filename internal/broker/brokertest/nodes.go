@@ -1,6 +1,12 @@
 package brokertest
 
-import "github.com/warren-mq/warren/internal/broker"
+import (
+	"fmt"
+	"net/http"
+	"strings"
+
+	"github.com/warren-mq/warren/internal/broker"
+)
 
 // Node is a running node without alarms: 1 GiB memory limit, 1 GB disk limit, 10 GB free.
 func Node(name string) broker.Node {
@@ -107,4 +113,19 @@ func (s *Server) nodeReply(node broker.Node) map[string]any {
 		reply["rabbitmq_version"], reply["erlang_version"] = version, s.overview.ErlangVersion
 	}
 	return reply
+}
+
+// SetEmptyMemberAt gives the node whose host name begins with prefix a quorum queue member without any log entry.
+func (s *Server) SetEmptyMemberAt(prefix string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.emptyAt = prefix
+}
+
+func (s *Server) serveDetailedMetrics(w http.ResponseWriter, r *http.Request) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.emptyAt != "" && strings.HasPrefix(r.Host, s.emptyAt) {
+		fmt.Fprintln(w, `rabbitmq_detailed_raft_log_last_written_index{vhost="/",queue="idle"} 0`)
+	}
 }

@@ -28,6 +28,10 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	if s.faults.strike(w, r) {
 		return
 	}
+	if r.URL.Path == "/metrics/detailed" {
+		s.serveDetailedMetrics(w, r)
+		return
+	}
 	if r.URL.Path == "/metrics" {
 		s.serveMetrics(w, r)
 		return

@@ -57,6 +57,7 @@ type Server struct {
 	deprecated   []string // in use
 	runtime      broker.Runtime
 	runtimeAt    map[string]broker.Runtime
+	emptyAt      string // host with an empty quorum queue member
 	certificate  *x509.Certificate
 	hosting      Hosting
 }

@@ -11,25 +11,40 @@ import (
 
 // Runtime implements broker.Connector: GET URL/metrics, as text.
 func (c *connector) Runtime(ctx context.Context, address, caBundle string) (broker.Runtime, error) {
+	metrics, certificate, err := c.scrapeWith(ctx, address, caBundle, "/metrics", "")
+	if err != nil {
+		return broker.Runtime{}, err
+	}
+	figures := metrics.Runtime()
+	figures.Certificate = certificate
+	return figures, nil
+}
+
+// EmptyMembers implements broker.Connector.
+func (c *connector) EmptyMembers(ctx context.Context, address, caBundle string, of broker.Capabilities) (int, error) {
+	metrics, _, err := c.scrapeWith(ctx, address, caBundle, "/metrics/detailed", "family=ra_metrics")
+	return metrics.EmptyMembers(of), err
+}
+
+// scrapeWith reads a page with a CA bundle, and also returns the hash of the certificate that was served.
+func (c *connector) scrapeWith(ctx context.Context, address, caBundle, path, query string) (broker.Metrics, string, error) {
 	const op = "read the Prometheus endpoint"
 	through := c.runtime
 	if caBundle != "" {
 		roots := x509.NewCertPool()
 		if !roots.AppendCertsFromPEM([]byte(caBundle)) {
-			return broker.Runtime{}, refused(op, "the CA bundle contains no PEM certificate")
+			return broker.Metrics{}, "", refused(op, "the CA bundle contains no PEM certificate")
 		}
 		// A connection of its own each time: one that is kept says for ever what was served when it was made.
 		through = newPool(c.options, roots)
 		defer through.retire()
 	}
-	got, err := c.scrapePage(ctx, through, op, address, "/metrics", "")
+	got, err := c.scrapePage(ctx, through, op, address, path, query)
 	if err != nil {
-		return broker.Runtime{}, err
+		return broker.Metrics{}, "", err
 	}
 	metrics, err := parseMetrics(op, got)
-	figures := metrics.Runtime()
-	figures.Certificate = got.served
-	return figures, err
+	return metrics, got.served, err
 }
 
 // scrapePage reads one page of a Prometheus endpoint.

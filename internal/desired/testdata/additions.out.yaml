@@ -281,6 +281,7 @@ kind: StatefulSet
 metadata:
   annotations:
     example.com/owner: shop@example.com
+    rabbitmq.warren.dev/image: rabbitmq:4.3-management
     rabbitmq.warren.dev/line: "4.3"
   labels:
     app.kubernetes.io/component: rabbitmq

@@ -322,6 +322,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
+    rabbitmq.warren.dev/image: rabbitmq:4.0-management
     rabbitmq.warren.dev/line: "4.0"
   labels:
     app.kubernetes.io/component: rabbitmq

@@ -288,6 +288,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
+    rabbitmq.warren.dev/image: rabbitmq:4.3-management
     rabbitmq.warren.dev/line: "4.3"
     rabbitmq.warren.dev/rendering: test/0/15f0652fd006/55d9742de489
   labels:

@@ -306,6 +306,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
+    rabbitmq.warren.dev/image: rabbitmq:3.10-management
     rabbitmq.warren.dev/line: "3.10"
   labels:
     app.kubernetes.io/component: rabbitmq

@@ -240,6 +240,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
+    rabbitmq.warren.dev/image: rabbitmq:4.3-management
     rabbitmq.warren.dev/line: "4.3"
   labels:
     app.kubernetes.io/component: rabbitmq

@@ -241,6 +241,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
+    rabbitmq.warren.dev/image: registry.corp.test:5000/mq/rabbitmq:4.2.3-management@sha256:0123456789abcdef
     rabbitmq.warren.dev/line: "4.2"
   labels:
     app.kubernetes.io/component: rabbitmq

@@ -215,6 +215,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
+    rabbitmq.warren.dev/image: rabbitmq:4.1.0-management
     rabbitmq.warren.dev/line: "4.1"
   labels:
     app.kubernetes.io/component: rabbitmq

@@ -5726,6 +5726,33 @@ spec:
                 description: Memory is the highest memory usage of any node as a percentage
                   of its limit, such as "41%". It changes in steps of at least 5 points.
                 type: string
+              nodeVolumes:
+                description: NodeVolumes records the volume of each node, so that
+                  Warren notices when a node returns without its data.
+                items:
+                  description: NodeVolume identifies the volume of a RabbitMQ node.
+                  properties:
+                    name:
+                      description: Name of the pod.
+                      type: string
+                    refillingSince:
+                      description: |-
+                        RefillingSince is when Warren noticed that the node has lost its data. It is removed when the node's members of quorum queues and
+                        streams have caught up. Until then the cluster is not Ready, and no pod can be evicted.
+                      format: date-time
+                      pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                      type: string
+                    uid:
+                      description: UID of the PersistentVolumeClaim or, with ephemeral
+                        storage, of the pod. Absent while that object does not exist.
+                      type: string
+                  required:
+                  - name
+                  type: object
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
               nodes:
                 description: Nodes lists the RabbitMQ nodes.
                 items:

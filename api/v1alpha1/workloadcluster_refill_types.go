@@ -1,0 +1,16 @@
+package v1alpha1
+
+import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+// NodeVolume identifies the volume of a RabbitMQ node.
+type NodeVolume struct {
+	// Name of the pod.
+	Name string `json:"name"`
+	// UID of the PersistentVolumeClaim or, with ephemeral storage, of the pod. Absent while that object does not exist.
+	// +optional
+	UID string `json:"uid,omitempty"`
+	// RefillingSince is when Warren noticed that the node has lost its data. It is removed when the node's members of quorum queues and
+	// streams have caught up. Until then the cluster is not Ready, and no pod can be evicted.
+	// +optional
+	RefillingSince *metav1.Time `json:"refillingSince,omitempty"`
+}

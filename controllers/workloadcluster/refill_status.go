@@ -1,0 +1,22 @@
+package workloadcluster
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/gate"
+)
+
+// refilling describes the refill of the nodes that are ready. It is "" if there is none, or if a separate cluster has to be reported first.
+func refilling(in state) string {
+	pods := slices.DeleteFunc(gate.Refilling(in.Volumes), func(name string) bool {
+		pod := in.pod(name)
+		return pod == nil || !gate.Ready(pod) || desired.Apart(in.Object, name)
+	})
+	if len(pods) == 0 || len(in.Strays) > 0 {
+		return ""
+	}
+	return strings.TrimSuffix("the nodes in these pods returned without their data, and no pod can be evicted until their members of quorum "+
+		"queues and streams have caught up: "+gate.List(pods)+"; "+in.Refill, "; ")
+}

@@ -1,0 +1,205 @@
+//go:build api
+
+package controllers_test
+
+import (
+	"context"
+	"encoding/json"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"testing"
+
+	admissionv1 "k8s.io/api/admissionregistration/v1"
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/serializer"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker/brokertest"
+	"github.com/warren-mq/warren/internal/desired"
+)
+
+const mirror = "mirror.example/hub/"
+
+// asPlatform changes objects as platforms do: it raises the CPU, rewrites the registry, adds a toleration and overrides a label.
+func asPlatform(object client.Object) {
+	rewrite := func(containers []corev1.Container) {
+		for i := range containers {
+			containers[i].Image = mirror + strings.TrimPrefix(containers[i].Image, mirror)
+		}
+	}
+	switch o := object.(type) {
+	case *corev1.Pod:
+		rewrite(o.Spec.Containers)
+	case *appsv1.StatefulSet:
+		pod := &o.Spec.Template.Spec
+		rewrite(pod.InitContainers)
+		rewrite(pod.Containers)
+		if own := (corev1.Toleration{Key: "platform", Operator: corev1.TolerationOpExists}); !slices.Contains(pod.Tolerations, own) {
+			pod.Tolerations = append(pod.Tolerations, own)
+		}
+		pod.Containers[0].Resources.Requests[corev1.ResourceCPU] = resource.MustParse("8")
+		pod.Containers[0].Resources.Limits[corev1.ResourceCPU] = resource.MustParse("8")
+	default:
+		if labels := o.GetLabels(); labels != nil {
+			labels["app.kubernetes.io/name"] = "platform"
+		}
+	}
+}
+
+// serveWebhook has the API server send the resources of a namespace through asPlatform, and waits until it does.
+func serveWebhook(t *testing.T, namespace string, resources ...string) {
+	t.Helper()
+	decoder := serializer.NewCodecFactory(kube.Scheme()).UniversalDeserializer()
+	server := httptest.NewTLSServer(&admission.Webhook{Handler: admission.HandlerFunc(
+		func(_ context.Context, request admission.Request) admission.Response {
+			object, _, err := decoder.Decode(request.Object.Raw, nil, nil)
+			if err != nil {
+				return admission.Denied(err.Error())
+			}
+			asPlatform(object.(client.Object))
+			changed, _ := json.Marshal(object) // it was just decoded
+			return admission.PatchResponseFromRaw(request.Object.Raw, changed)
+		})})
+	t.Cleanup(server.Close)
+	hook := &admissionv1.MutatingWebhookConfiguration{ObjectMeta: metav1.ObjectMeta{Name: namespace}, Webhooks: []admissionv1.MutatingWebhook{{
+		Name: "platform.example.com", AdmissionReviewVersions: []string{"v1"}, SideEffects: new(admissionv1.SideEffectClassNone),
+		NamespaceSelector: &metav1.LabelSelector{MatchLabels: map[string]string{corev1.LabelMetadataName: namespace}},
+		ClientConfig: admissionv1.WebhookClientConfig{
+			URL: &server.URL, CABundle: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}),
+		},
+		Rules: []admissionv1.RuleWithOperations{{
+			Operations: []admissionv1.OperationType{admissionv1.Create, admissionv1.Update},
+			Rule:       admissionv1.Rule{APIGroups: []string{"*"}, APIVersions: []string{"*"}, Resources: resources},
+		}},
+	}}}
+	must(t, kube.Create(t.Context(), hook))
+	t.Cleanup(func() { must(t, kube.Delete(context.Background(), hook)) })
+	eventually(t, "the webhook is called", func() error {
+		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "probe"}}
+		pod.Spec.Containers = []corev1.Container{{Name: "probe", Image: "probe"}}
+		if must(t, kube.Create(t.Context(), pod, client.DryRunAll)); pod.Spec.Containers[0].Image == "probe" {
+			return errors.New("the image is unchanged")
+		}
+		return nil
+	})
+}
+
+// seedIs waits until new nodes are told to join the node in a pod.
+func seedIs(t *testing.T, c *v1alpha1.WorkloadCluster, pod string) {
+	t.Helper()
+	eventually(t, "the seed is "+pod, func() error {
+		files := &corev1.ConfigMap{}
+		must(t, get(t, c.Namespace, desired.ConfigMapName(c.Name), files))
+		if !strings.Contains(fmt.Sprint(files.Data), "seed_node = "+desired.NodeName(c.Namespace, c.Name, pod)) {
+			return errors.New("the configuration names another")
+		}
+		return nil
+	})
+}
+
+func TestAdmissionCausesNoWritesAndHoldsNothingUp(t *testing.T) {
+	t.Parallel()
+	c := newCluster(newNamespace(t), "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) {
+		c.Spec.Scheduling.Tolerations = []corev1.Toleration{{Key: "own", Operator: corev1.TolerationOpExists}}
+	})
+	serveWebhook(t, c.Namespace, "pods", "statefulsets", "services", "configmaps", "secrets", "serviceaccounts", "poddisruptionbudgets",
+		"networkpolicies")
+	startCluster(t, c, brokertest.V4)
+	clusterSays(t, c, v1alpha1.ConditionTuned, metav1.ConditionTrue, v1alpha1.ReasonLimitsOverridden, "resources.limits.cpu")
+	pinnedTo(t, c, "")
+	eventually(t, "the pods have the rendered image on record", func() error {
+		var pods corev1.PodList
+		must(t, kube.List(t.Context(), &pods, clusterPods(c)...))
+		for _, pod := range pods.Items {
+			if image := pod.Annotations[v1alpha1.AnnotationImage]; image != c.Status.Image {
+				return fmt.Errorf("pod %s has %q", pod.Name, image)
+			}
+		}
+		return nil
+	})
+	throughout(t, "the cluster stays ready", func() error { return ready(t, c) })
+	applies := operatorLog.where(func(l logLine) bool { return l.Namespace == c.Namespace && l.Object == "StatefulSet "+c.Name })
+	if len(applies) != 1 {
+		t.Errorf("the StatefulSet was written %d times: %v", len(applies), applies)
+	}
+	sent := len(writes.of(c.Namespace))
+	throughout(t, "nothing is sent, not even a dry run", func() error {
+		if all := writes.of(c.Namespace); len(all) > sent {
+			return fmt.Errorf("%v", all[sent:])
+		}
+		return nil
+	})
+
+	service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: c.Name}}
+	edit(t, service, func() { service.Spec.Selector[v1alpha1.LabelCluster] = "other" })
+	eventually(t, "drift is still corrected", func() error {
+		if must(t, get(t, c.Namespace, c.Name, service)); service.Spec.Selector[v1alpha1.LabelCluster] != c.Name {
+			return fmt.Errorf("%v", service.Spec.Selector)
+		}
+		return nil
+	})
+
+	before := podUIDs(t, c)
+	allow(t, c, 1)
+	edit(t, c, func() { c.Spec.Resources.Limits.Memory = resource.MustParse("5Gi") })
+	clusterSays(t, c, v1alpha1.ConditionReconciled, metav1.ConditionTrue, v1alpha1.ReasonAsExpected, "")
+	seen(t, c, "two")
+	goes(t, c, "runtime-2", before)
+}
+
+func TestARewrittenImageIsNoVersionChange(t *testing.T) {
+	t.Parallel()
+	c := newCluster(newNamespace(t), "runtime", "4.3")
+	serveWebhook(t, c.Namespace, "pods")
+	server := startCluster(t, c, brokertest.V4)
+	pods := []string{"runtime-0", "runtime-1", "runtime-2"}
+	for _, name := range pods {
+		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: name}}
+		editStatus(t, pod, func() { pod.Status.ContainerStatuses[0].ImageID = mirror + "rabbitmq@" + digestOf("a") })
+	}
+	pinnedTo(t, c, "rabbitmq:4.3@"+digestOf("a"))
+	seen(t, c, "pinned")
+	eventually(t, "the cluster is ready", func() error { return ready(t, c) })
+
+	setCPU(t, c, "4") // the pods are outdated, and their image is the same
+	seen(t, c, "two")
+	nodes := nodesOf(c, pods)
+	nodes[0].Running = false
+	server.SetNodes(nodes...)
+	seedIs(t, c, "runtime-1")
+}
+
+func TestALoweredMemoryLimitAndMaintenanceModeAreNamed(t *testing.T) {
+	t.Parallel()
+	c := newCluster(newNamespace(t), "runtime", "4.3")
+	server := startCluster(t, c, brokertest.V4)
+	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "runtime-1"}}
+	resize := func(limit string) {
+		editStatus(t, pod, func() {
+			pod.Status.ContainerStatuses[0].Resources.Limits[corev1.ResourceMemory] = resource.MustParse(limit)
+		})
+	}
+	resize("1Gi")
+	clusterSays(t, c, v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonLimitsOverridden, "set resources.limits.memory to")
+	resize("8Gi")
+	clusterSays(t, c, v1alpha1.ConditionTuned, metav1.ConditionTrue, v1alpha1.ReasonLimitsOverridden, "resources.limits.memory")
+
+	nodes := nodesOf(c, []string{"runtime-0", "runtime-1", "runtime-2"})
+	nodes[1].BeingDrained = new(true)
+	server.SetNodes(nodes...)
+	editStatus(t, pod, func() {
+		container := &pod.Status.ContainerStatuses[0]
+		pod.Status.Conditions[0].Status, container.Ready, container.Started = corev1.ConditionFalse, false, new(true)
+		container.State.Running = &corev1.ContainerStateRunning{}
+	})
+	says(t, c, v1alpha1.ReasonNodeNotReady, "rabbitmq-upgrade revive")
+}

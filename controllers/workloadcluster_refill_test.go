@@ -1,0 +1,128 @@
+//go:build api
+
+package controllers_test
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker/brokertest"
+	"github.com/warren-mq/warren/internal/desired"
+)
+
+// awaitJob returns the Job of an action that has not ended.
+func awaitJob(t *testing.T, c *v1alpha1.WorkloadCluster, action string) (found *batchv1.Job) {
+	t.Helper()
+	eventually(t, "a Job for "+action, func() error {
+		var jobs batchv1.JobList
+		must(t, kube.List(t.Context(), &jobs, client.InNamespace(c.Namespace)))
+		for _, job := range jobs.Items {
+			if ended, _ := desired.JobEnd(&job); ended.IsZero() && strings.HasPrefix(job.Name, c.Name+"-"+action+"-") {
+				found = &job
+				return nil
+			}
+		}
+		return fmt.Errorf("%d other Jobs", len(jobs.Items))
+	})
+	return found
+}
+
+func budgetAllows(t *testing.T, c *v1alpha1.WorkloadCluster, want int) {
+	t.Helper()
+	eventually(t, fmt.Sprintf("the budget has maxUnavailable %d", want), func() error {
+		budget := &policyv1.PodDisruptionBudget{}
+		must(t, get(t, c.Namespace, c.Name, budget))
+		if got := budget.Spec.MaxUnavailable.IntValue(); got != want {
+			return fmt.Errorf("it has %d", got)
+		}
+		return nil
+	})
+}
+
+// A replaced volume closes the budget, also while the spec is rejected, and holds a rolling update until the Job has succeeded.
+func TestAReplacedVolumeIsRefilledBeforeAnotherPodGoes(t *testing.T) {
+	t.Parallel()
+	c := newCluster(newNamespace(t), "runtime", "4.3")
+	startCluster(t, c, brokertest.V4)
+	claim := makeClaim(t, c, 1)
+	eventually(t, "the volume is recorded", func() error {
+		if must(t, get(t, c.Namespace, c.Name, c)); len(c.Status.NodeVolumes) != 1 {
+			return fmt.Errorf("%+v", c.Status.NodeVolumes)
+		}
+		return ready(t, c)
+	})
+	edit(t, c, func() { c.Spec.Version = "4.2" })
+	clusterSays(t, c, v1alpha1.ConditionReconciled, metav1.ConditionFalse, v1alpha1.ReasonUpgradeRefused, "")
+	must(t, kube.Delete(t.Context(), claim))
+	edit(t, claim, func() { claim.Finalizers = nil })
+	budgetAllows(t, c, 0)
+	endJob(t, awaitJob(t, c, "refill"), batchv1.JobComplete)
+	budgetAllows(t, c, 1)
+	edit(t, c, func() { c.Spec.Version = "4.3" })
+	eventually(t, "the cluster is ready", func() error { return ready(t, c) })
+
+	makeClaim(t, c, 1)
+	budgetAllows(t, c, 0)
+	job, before := awaitJob(t, c, "refill"), podUIDs(t, c)
+	must(t, kube.Create(t.Context(), &corev1.Event{
+		ObjectMeta:     metav1.ObjectMeta{Namespace: c.Namespace, Name: "refused"},
+		InvolvedObject: corev1.ObjectReference{Kind: "Job", Namespace: c.Namespace, Name: job.Name, UID: job.UID},
+		Reason:         "FailedCreate", Message: "exceeded quota: cpu",
+	}))
+	clusterSays(t, c, v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonRefillingMembers, "exceeded quota: cpu")
+	allow(t, c, 1) // only the operator's own check is left
+	setCPU(t, c, "4")
+	seen(t, c, "two")
+	stay(t, c, before)
+	endJob(t, job, batchv1.JobComplete)
+	budgetAllows(t, c, 1)
+	allow(t, c, 1)
+	goes(t, c, "runtime-2", before)
+}
+
+func TestADiskThatWasWipedUnderItsClaimIsRefilled(t *testing.T) {
+	t.Parallel()
+	c := newCluster(newNamespace(t), "runtime", "3.10")
+	server := startCluster(t, c, brokertest.V3)
+	server.SetEmptyMemberAt("runtime-1.")
+	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "runtime-1"}}
+	editStatus(t, pod, func() { pod.Status.ContainerStatuses[0].RestartCount++ })
+	clusterSays(t, c, v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonRefillingMembers, pod.Name)
+	budgetAllows(t, c, 0)
+	endJob(t, awaitJob(t, c, "refill"), batchv1.JobComplete)
+	budgetAllows(t, c, 1)
+	eventually(t, "the cluster is ready", func() error { return ready(t, c) })
+}
+
+func TestTheAdministratorCanOpenVhostsThatWereImportedAtBoot(t *testing.T) {
+	t.Parallel()
+	c := newCluster(newNamespace(t), "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) {
+		c.Spec.Config = []v1alpha1.ConfigLine{{Key: "load_definitions", Value: "/definitions/all.json"}}
+	})
+	must(t, kube.Create(t.Context(), c))
+	server := brokertest.New(t, brokertest.V4)
+	secret := &corev1.Secret{}
+	eventually(t, "the administrator exists", func() error { return get(t, c.Namespace, desired.AdminSecretName(c.Name), secret) })
+	server.SetCredentials(desired.AdminUser, string(secret.Data[desired.KeyAdminPassword]))
+	server.AddVHost("loaded")
+	if server.MayEnter(desired.AdminUser, "loaded") {
+		t.Fatal("the administrator has access from the start")
+	}
+	brokers.set(c.Namespace, c.Name, server)
+	playKubelet(t, c, server)
+	eventually(t, "the administrator has access", func() error {
+		if !server.MayEnter(desired.AdminUser, "loaded") {
+			return errors.New("it has none")
+		}
+		return nil
+	})
+}

@@ -1,0 +1,53 @@
+package observe
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+// JobRefused quotes why the API server rejects the pods of a Job, as for a ResourceQuota or a LimitRange; "" if the Job has had a pod.
+func (r Reader) JobRefused(ctx context.Context, job *batchv1.Job) (string, error) {
+	if job.Status.Active+job.Status.Succeeded+job.Status.Failed > 0 {
+		return "", nil
+	}
+	refused, err := r.NotCreated(ctx, job)
+	if refused == "" {
+		return "", err
+	}
+	return "the API server rejects its pod: " + refused, nil
+}
+
+// NotCreated is why the API server refuses the pods of a StatefulSet or Job, in the words of its controller; "" if it did not say so.
+func (r Reader) NotCreated(ctx context.Context, owner client.Object) (string, error) {
+	var events corev1.EventList
+	err := r.Direct.List(ctx, &events, client.InNamespace(owner.GetNamespace()), client.MatchingFields{
+		"involvedObject.uid": string(owner.GetUID()), "reason": "FailedCreate",
+	})
+	if err != nil {
+		return "", fmt.Errorf("list events of %s: %w", owner.GetName(), err)
+	}
+	var newest *corev1.Event
+	for i := range events.Items {
+		if e := &events.Items[i]; newest == nil || saidAt(newest).Before(saidAt(e)) {
+			newest = e
+		}
+	}
+	if newest == nil {
+		return "", nil
+	}
+	return newest.Message, nil
+}
+
+func saidAt(e *corev1.Event) time.Time {
+	for _, t := range []time.Time{e.LastTimestamp.Time, e.EventTime.Time} {
+		if !t.IsZero() {
+			return t
+		}
+	}
+	return e.CreationTimestamp.Time
+}

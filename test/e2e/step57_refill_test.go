@@ -1,0 +1,111 @@
+//go:build e2e
+
+package e2e_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/test/cluster"
+)
+
+// TestReplacedVolumesAreRefilled replaces the volumes of three nodes one by one, each as soon as Kubernetes would evict its pod, as when
+// Kubernetes nodes with local disks are replaced. Idle quorum queues and a stream keep their messages.
+func TestReplacedVolumesAreRefilled(t *testing.T) {
+	if !*long {
+		t.Skip("takes many minutes: make faults-cluster")
+	}
+	const messages = 100
+	queues := []string{"a", "b", "c", "d", "e", "f"}
+	if err := k.HaveRabbitMQ(t.Context(), "3.13", "4.1"); err != nil {
+		t.Fatal(err)
+	}
+	for _, version := range []string{"3.13", "4.1", "4.3"} {
+		t.Run("RabbitMQ "+version, func(t *testing.T) {
+			t.Parallel()
+			rabbit := k.Rabbit("e2e-refill-"+strings.ReplaceAll(version, ".", "-"), "refill")
+			ownNamespace(t, rabbit.Namespace)
+			explainFailure(t, rabbit.Namespace)
+			c := single(rabbit.Namespace, rabbit.Name, version)
+			c.Spec.Replicas = new(int32(3))
+			createAll(t, c)
+			waitCluster(t, c.Namespace, c.Name)
+			if err := errors.Join(rabbit.Declare(t.Context(), "quorum", queues...), rabbit.Declare(t.Context(), "stream", "log")); err != nil {
+				t.Fatal(err)
+			}
+			for _, queue := range slices.Concat(queues, []string{"log"}) {
+				publish(t, rabbit, queue, messages)
+			}
+			for _, pod := range []string{"refill-2", "refill-1", "refill-0"} {
+				began := time.Now()
+				awaitEvictable(t, c.Namespace, pod)
+				t.Logf("pod %s could be evicted after %.0f s", pod, time.Since(began).Seconds())
+				loseDisk(t, c.Namespace, pod)
+			}
+			awaitEvictable(t, c.Namespace, "refill-2")
+			waitCluster(t, c.Namespace, c.Name)
+			for _, queue := range queues {
+				if got := consume(t, rabbit, queue, messages); got != messages {
+					t.Errorf("queue %s has %d of %d messages", queue, got, messages)
+				}
+			}
+			publish(t, rabbit, "log", 1)
+			awaitStream(t, rabbit, "log", messages+1)
+			if err := rabbit.Declare(t.Context(), "stream", "later"); err != nil {
+				t.Errorf("the stream coordinator does not work: %v", err)
+			}
+			loseLeader(t, rabbit)
+		})
+	}
+}
+
+// awaitEvictable waits until the API server would evict a pod, as kubectl drain does.
+func awaitEvictable(t *testing.T, namespace, name string) {
+	t.Helper()
+	eventually(t, patience, "pod "+name+" can be evicted", func(ctx context.Context) (string, error) {
+		id := metav1.ObjectMeta{Namespace: namespace, Name: name}
+		eviction := &policyv1.Eviction{ObjectMeta: id, DeleteOptions: &metav1.DeleteOptions{DryRun: []string{metav1.DryRunAll}}}
+		if err := k.Client.SubResource("eviction").Create(ctx, &corev1.Pod{ObjectMeta: id}, eviction); err != nil {
+			return err.Error(), nil //nolint:nilerr // it is asked again
+		}
+		return "", nil
+	})
+}
+
+func awaitStream(t *testing.T, rabbit *cluster.Rabbit, name string, messages int) {
+	t.Helper()
+	eventually(t, time.Minute, "the stream has its messages", func(ctx context.Context) (string, error) {
+		var stream struct{ Messages int }
+		if err := rabbit.Call(ctx, "GET", "queues/%2F/"+name, nil, &stream); err != nil || stream.Messages != messages {
+			return fmt.Sprintf("%d of %d: %v", stream.Messages, messages, err), nil
+		}
+		return "", nil
+	})
+}
+
+// loseLeader stops a queue's members for good while a volume is replaced. The status names the queue until it is deleted.
+func loseLeader(t *testing.T, rabbit *cluster.Rabbit) {
+	t.Helper()
+	remove := `[ra:force_delete_server(quorum_queues, {'%2F_a', N}) || N <- rabbit_nodes:all()].`
+	out, err := k.Kubectl(t.Context(), "exec", "-n", rabbit.Namespace, "refill-0", "-c", "rabbitmq", "--", "rabbitmqctl", "eval", remove)
+	if err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	loseDisk(t, rabbit.Namespace, "refill-2", client.GracePeriodSeconds(1)) // its preStop hook would wait for that queue
+	waitSays(t, rabbit, v1alpha1.ConditionReady, "False "+v1alpha1.ReasonRefillingMembers, fmt.Sprintf("queue '%s'", "a"))
+	if err := rabbit.Call(t.Context(), "DELETE", "queues/%2F/a", nil, nil); err != nil {
+		t.Fatal(err)
+	}
+	waitCluster(t, rabbit.Namespace, rabbit.Name)
+}
