@@ -34,6 +34,9 @@ func (r *Reconciler) observe(ctx context.Context, st *state) (err error) {
 			st.input = &in
 		}
 	}
+	if err == nil && st.approved == nil && r.rehearsing(st) { // the approval was removed meanwhile
+		err = r.observeApproved(ctx, st)
+	}
 	if err != nil {
 		return err
 	}
@@ -63,7 +66,7 @@ func (r *Reconciler) extend(ctx context.Context, st *state) error {
 // observeApproved reads the stored approved plan. If it has relays, they are maintained even if no new plan can be made.
 func (r *Reconciler) observeApproved(ctx context.Context, st *state) (err error) {
 	s := st.Object
-	if s.Spec.ApprovedPlan != "" || len(s.Status.Classes) > 0 {
+	if s.Spec.ApprovedPlan != "" || len(s.Status.Classes) > 0 || r.rehearsing(st) {
 		st.approved, err = ApprovedPlan(ctx, r.Reader, s)
 	}
 	if st.engine, st.relays = execution.EngineOf(s, st.approved, nil), nil; st.approved != nil && st.approved.Relays != nil {

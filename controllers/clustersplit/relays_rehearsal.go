@@ -41,13 +41,19 @@ func (r *Reconciler) abandonRehearsal(s *v1alpha1.ClusterSplit) {
 }
 
 // begun reports whether a split has relays to maintain or scratch objects to remove, which it does even if its approval no longer stands.
-func (r *Reconciler) begun(st *state) bool {
+func (r *Reconciler) begun(st *state) bool { return st.input.Relayed || r.rehearsing(st) }
+
+// rehearsing reports whether the planning of this reconcile has found scratch objects, or may have missed those of a running rehearsal.
+func (r *Reconciler) rehearsing(st *state) bool {
+	if st.input == nil {
+		return false
+	}
 	has := []*definitions.Document{&st.input.Source.Has}
 	for _, t := range st.input.Targets {
 		has = append(has, cmp.Or(t.Has, &definitions.Document{}))
 	}
 	last := r.relays.Get(st.Object.UID).rehearsal
-	return st.input.Relayed || last.Active() || slices.ContainsFunc(has, func(d *definitions.Document) bool {
+	return last.Active() || slices.ContainsFunc(has, func(d *definitions.Document) bool {
 		return len(relay.Scratch(st.Object).Leftovers(&policy.Vhost{Queues: d.Queues, Exchanges: d.Exchanges, Policies: d.Policies})) > 0
 	})
 }
