@@ -96,23 +96,33 @@ func failingConsumers(c *check) {
 	})
 }
 
+// stuck reports whether the consumers of a queue held messages in both readings and settled none. If the statistics cannot tell, it
+// records a gap.
+func (c *check) stuck(q *queue) bool {
+	switch before, after := q.held(); {
+	case q.subscriptions > 0 && q.Consumers.Value == 0:
+		c.skip("the statistics of some queues are older than their consumers")
+	case q.consumed() > 0 || q.loops() || (q.fails() && q.surelyFailed()):
+	case before > 0 && after > 0:
+		return true
+	case q.Ready.Value > 0 && (after > 0 || q.Consumers.Value > 0):
+		c.skip("some consumers acknowledged nothing, and only one reading or none shows them holding messages")
+	}
+	return false
+}
+
 func stuckConsumers(c *check) {
 	var backlogs, others []Subject
 	waiting := false
 	c.balanced((*queue).ofApplication, func(q *queue) {
-		before, after := q.held()
-		subject := q.subject(q.Messages.Value, "%.0f messages unacknowledged, %.0f waiting", after, q.Ready.Value)
-		switch {
-		case q.subscriptions > 0 && q.Consumers.Value == 0:
-			c.skip("the statistics of some queues are older than their consumers")
-		case q.consumed() > 0 || q.loops() || (q.fails() && q.surelyFailed()):
-		case before == 0 || after == 0:
-			if q.Ready.Value > 0 && (after > 0 || q.Consumers.Value > 0) {
-				c.skip("some consumers acknowledged nothing, and only one reading or none shows them holding messages")
-			}
-		case isBacklog(q.Queue):
+		if !c.stuck(q) {
+			return
+		}
+		_, held := q.held()
+		subject := q.subject(q.Messages.Value, "%.0f messages unacknowledged, %.0f waiting", held, q.Ready.Value)
+		if isBacklog(q.Queue) {
 			backlogs, waiting = append(backlogs, subject), waiting || q.Ready.Value > 0
-		case q.Ready.Value > 0:
+		} else if q.Ready.Value > 0 {
 			others = append(others, subject)
 		}
 	})
