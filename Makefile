@@ -307,9 +307,9 @@ split-long: ## Split clusters under Celery, Spring AMQP, Node.js, pika and MQTT 
 	@PURPOSE=split go test -v -tags e2e -timeout 90m -parallel 4 -count 1 ./test/e2e -long -run 'TestStockApplications|TestWholeApplications|TestAClassService|TestARehearsal|TestOneClusterBecomesFour' $(ARGS) 2>&1 | tee $(OUT)/split-long.log
 
 .PHONY: upgrade-long
-upgrade-long: ## Upgrade a cluster under traffic from 3.12 to 4.3, one release series at a time; needs micromamba or conda (about 15 minutes)
+upgrade-long: ## Upgrade a cluster under traffic from 3.12 to 4.3, one release series at a time, and check that the behaviour of 3.13 is kept; needs micromamba or conda (about 15 minutes)
 	@mkdir -p $(OUT)
-	@PURPOSE=upgrade go test -v -tags e2e -timeout 90m -count 1 ./test/e2e -long -run TestUpgradesFromLineToLine $(ARGS) 2>&1 | tee $(OUT)/upgrade-long.log
+	@PURPOSE=upgrade go test -v -tags e2e -timeout 90m -count 1 ./test/e2e -long -run TestUpgrades $(ARGS) 2>&1 | tee $(OUT)/upgrade-long.log
 
 .PHONY: backup-long
 backup-long: ## Back up three nodes of 3.10 and 4.3 under traffic, delete and restore them five times, and once without sync (ARGS="-rounds 1")

@@ -3,6 +3,7 @@
 package controllers_test
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -84,7 +85,7 @@ func TestUpgrade(t *testing.T) {
 	server := brokertest.New(t, brokertest.V4)
 	runs(server, "4.2.9")
 	server.SetFeatureFlags(broker.FeatureFlag{Name: "rabbitmq_4.2.0", Enabled: true, Stability: "stable"}, broker.FeatureFlag{Name: "khepri_db", Stability: "stable"})
-	server.SetDeprecated("queue_master_locator")
+	server.SetDeprecated("queue_master_locator", "ram_node_type")
 	brokers.set(c.Namespace, c.Name, server)
 	playKubelet(t, c, server)
 	claim := makeClaim(t, c, 0)
@@ -103,15 +104,15 @@ func TestUpgrade(t *testing.T) {
 		return conditionIs(c.Status.Conditions, v1alpha1.ConditionFeatureFlagsEnabled, metav1.ConditionFalse, v1alpha1.ReasonFlagsDisabled)
 	})
 
-	aheadIs(t, c, "4.3", "queue_master_locator", "khepri_db")
-	if got := c.Status.DeprecatedFeaturesUsed; len(got) != 1 || got[0] != "queue_master_locator" {
+	aheadIs(t, c, "4.3", "ram_node_type", "khepri_db") // the upgrade permits the other feature
+	if got := c.Status.DeprecatedFeaturesUsed; len(got) != 2 || got[0] != "queue_master_locator" {
 		t.Errorf("the status names %q as deprecated and in use", got)
 	}
 	edit(t, c, func() { c.Spec.Version = "4.1" })
 	clusterSays(t, c, v1alpha1.ConditionReconciled, metav1.ConditionFalse, v1alpha1.ReasonUpgradeRefused, "cannot be downgraded from 4.2 to 4.1")
 	edit(t, c, func() { c.Spec.Version = "4.3" })
-	clusterSays(t, c, v1alpha1.ConditionReconciled, metav1.ConditionFalse, v1alpha1.ReasonUpgradeRefused, "queue_master_locator")
-	server.SetDeprecated()
+	clusterSays(t, c, v1alpha1.ConditionReconciled, metav1.ConditionFalse, v1alpha1.ReasonUpgradeRefused, "ram_node_type")
+	server.SetDeprecated("queue_master_locator")
 	clusterSays(t, c, v1alpha1.ConditionReconciled, metav1.ConditionFalse, v1alpha1.ReasonUpgradeWaits, "khepri_db")
 	if image := imageOf(t, c); image != "rabbitmq:4.2.9" {
 		t.Fatalf("the nodes get %s", image)
@@ -141,6 +142,62 @@ func TestUpgrade(t *testing.T) {
 	aheadIs(t, c, "")
 	edit(t, c, func() { c.Spec.Version = "4.2" })
 	clusterSays(t, c, v1alpha1.ConditionReconciled, metav1.ConditionFalse, v1alpha1.ReasonUpgradeRefused, "cannot be downgraded from 4.3 to 4.2")
+}
+
+func TestAnUpgradeKeepsOrNamesWhatRabbitMQChanges(t *testing.T) {
+	t.Parallel()
+	c := newCluster(newNamespace(t), "runtime", "3.13.7")
+	must(t, kube.Create(t.Context(), c))
+	server := brokertest.New(t, brokertest.V4)
+	runs(server, "3.13.7")
+	brokers.set(c.Namespace, c.Name, server)
+	playKubelet(t, c, server)
+	claim, api := makeClaim(t, c, 0), admin(t, server)
+	eventually(t, "the cluster is ready", func() error { return ready(t, c) })
+	declare(t, api, "/", "jobs", broker.Quorum)
+	declare(t, api, "/", "capped", broker.Quorum)
+	must(t, api.PutOperatorPolicy(t.Context(), broker.Policy{
+		VHost: "/", Name: "cap", Pattern: "^capped$", ApplyTo: broker.ApplyToQueues, Definition: map[string]any{"max-length": 5},
+	}))
+	limitIs := func(want int64) func() error {
+		return func() error {
+			q, err := api.Queue(t.Context(), "/", "jobs")
+			if got := q.EffectiveDefinition["delivery-limit"]; err == nil && !broker.EqualValues(got, want) {
+				return fmt.Errorf("the delivery limit is %v, want %d", got, want)
+			}
+			return err
+		}
+	}
+
+	edit(t, c, func() { c.Spec.Version = "4.2.5" })
+	clusterSays(t, c, v1alpha1.ConditionReconciled, metav1.ConditionFalse, v1alpha1.ReasonUpgradeRefused, "capped")
+	aheadIs(t, c, "4.2", "capped")
+	if first := c.Status.Upgrade.Changes[0]; first.Name != broker.ChangeDeliveryLimit || first.Kept || len(first.Affected) != 2 {
+		t.Errorf("the first change is %+v", first)
+	}
+	edit(t, c, func() {
+		c.Annotations = map[string]string{v1alpha1.AnnotationAcceptChanges: broker.ChangeDeliveryLimit}
+	})
+	eventually(t, "the nodes keep the size limit", func() error {
+		config := &corev1.ConfigMap{}
+		must(t, errors.Join(get(t, c.Namespace, desired.ConfigMapName(c.Name), config), get(t, c.Namespace, claim.Name, claim)))
+		if !strings.Contains(fmt.Sprint(config.Data), "max_message_size = 134217728") ||
+			claim.Annotations[v1alpha1.AnnotationUpgradedFrom] != "3.13" {
+			return fmt.Errorf("the configuration is %v, and the claim has %v", config.Data, claim.Annotations)
+		}
+		return nil
+	})
+	throughout(t, "nodes of 3.13 keep the interim limit", limitIs(broker.InterimDeliveryLimit))
+
+	edit(t, c, func() { c.Spec.Version = "3.13.7" })
+	eventually(t, "the reverted upgrade leaves nothing", func() error {
+		must(t, get(t, c.Namespace, c.Name, c))
+		policies, err := api.OperatorPolicies(t.Context(), "/")
+		if err == nil && (len(policies) != 1 || len(c.Status.KeptConfig) > 0) {
+			return fmt.Errorf("the operator policies are %v, and the kept lines %v", policies, c.Status.KeptConfig)
+		}
+		return err
+	})
 }
 
 // Kept volumes of another version are found before a node would start on them.

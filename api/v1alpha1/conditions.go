@@ -254,6 +254,10 @@ const (
 	AnnotationRendering = "rabbitmq.warren.dev/rendering"
 	// AnnotationLine of a StatefulSet is the version line of RabbitMQ that its pod template is for, as "4.3": an image need not say it.
 	AnnotationLine = "rabbitmq.warren.dev/line"
+	// AnnotationUpgradedFrom of a volume claim is the release series whose behaviour the cluster keeps after its upgrades.
+	AnnotationUpgradedFrom = "rabbitmq.warren.dev/upgraded-from"
+	// AnnotationAcceptChanges of a WorkloadCluster lists, separated by commas, the changes of status.upgrade that do not block an upgrade.
+	AnnotationAcceptChanges = "rabbitmq.warren.dev/accept-upgrade-changes"
 	// AnnotationDataVersion of a volume claim is the version of RabbitMQ that last ran on it.
 	AnnotationDataVersion = "rabbitmq.warren.dev/data-version"
 	// AnnotationImagePin of a StatefulSet and of its volume claims records the digest that a floating image tag is pinned to.

@@ -746,6 +746,17 @@ type WorkloadClusterStatus struct {
 	// +optional
 	Upgrade *UpgradeStatus `json:"upgrade,omitempty"`
 
+	// UpgradedFrom is the oldest release series that the cluster has run, and whose behaviour Warren keeps. Absent if it was never upgraded.
+	// +optional
+	UpgradedFrom string `json:"upgradedFrom,omitempty"`
+
+	// KeptConfig lists the lines that Warren adds to rabbitmq.conf to keep the defaults of that series. A key in spec.config or
+	// spec.configFrom replaces its line.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=32
+	// +optional
+	KeptConfig []ConfigLine `json:"keptConfig,omitempty"`
+
 	// DeprecatedFeaturesUsed lists the RabbitMQ features in use that a later version removes. Brokers before 3.13 do not report them.
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=64
@@ -783,6 +794,32 @@ type UpgradeStatus struct {
 	// +kubebuilder:validation:MaxItems=10
 	// +optional
 	InTheWay []string `json:"inTheWay,omitempty"`
+	// Changes lists what RabbitMQ does differently up to that series. They are written before the first pod restarts.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=32
+	// +optional
+	Changes []UpgradeChange `json:"changes,omitempty"`
+}
+
+// UpgradeChange is a change in the behaviour of RabbitMQ that applications can notice.
+type UpgradeChange struct {
+	// Name of the change, such as "delivery-limit".
+	Name string `json:"name"`
+	// Since is the first release series with the change.
+	Since string `json:"since"`
+	// Message describes the change and, unless Warren keeps the previous behaviour, what to do.
+	Message string `json:"message"`
+	// Kept is true if Warren keeps the previous behaviour, so that no action is needed.
+	// +optional
+	Kept bool `json:"kept,omitempty"`
+	// Affected names the first ten queues or connected clients that the change concerns.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=10
+	// +optional
+	Affected []string `json:"affected,omitempty"`
+	// AffectedCount is their total number. Absent if the broker does not report what the change concerns.
+	// +optional
+	AffectedCount *int32 `json:"affectedCount,omitempty"`
 }
 
 // SchedulerSearch is the search for the best scheduler count.

@@ -39,7 +39,7 @@ type Reconciler struct {
 }
 
 // steps run in this order. Each is in the file of its name; brokerNodes and nodeRuntime, which only read, are in nodes.go,
-// runningBackup is in restore.go, and lostData is in refill.go.
+// runningBackup is in restore.go, lostData in refill.go, and deliveryLimits in upgrade_changes.go.
 var steps = []struct {
 	run func(*Reconciler, context.Context, *state) error
 	// reason is logged with the step's writes, unless it has a more specific one.
@@ -66,6 +66,7 @@ var steps = []struct {
 	{(*Reconciler).dataVersions, "recording the RabbitMQ version of a volume"},
 	{(*Reconciler).featureFlags, "all nodes support the feature flag"},
 	{(*Reconciler).permissions, "the vhost was imported at boot"},
+	{(*Reconciler).deliveryLimits, "quorum queues keep their unlimited deliveries"},
 	{(*Reconciler).defaults, "spec.defaults"},
 	{(*Reconciler).limits, "spec.limits"},
 	{(*Reconciler).definitions, "spec.definitionsFrom"},
@@ -97,6 +98,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	if err != nil {
 		return ctrl.Result{}, err
 	}
+	s.Kept = keptBefore(&cluster)
 	for _, step := range steps {
 		err := step.run(r, writelog.WithReason(work, step.reason), s)
 		if reconciler.IsStop(err) { // a stale cache, or the namespace is being deleted

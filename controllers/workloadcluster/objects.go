@@ -98,6 +98,8 @@ func (r *Reconciler) applyObjects(ctx context.Context, s *state, resolved desire
 		Authorities: authorities,
 		Refilling:   len(gate.Refilling(s.Volumes)) > 0,
 	}
+	s.Kept = kept(s, resolved)
+	in.Kept = s.Kept.Config
 	in = withSnapshots(s, in)
 	s.Configuration = desired.PlanConfiguration(in, s.StatefulSet, s.Live, s.Pods)
 	in.Configuration = &s.Configuration

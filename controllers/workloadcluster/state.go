@@ -96,6 +96,9 @@ type state struct {
 	Critical map[string]bool
 	// Ahead is the next version line; nil when it was not looked for.
 	Ahead *Ahead
+	// Upgrading are the changes of an upgrade that the spec asks for and that has not begun. Kept is what earlier ones have left.
+	Upgrading []gate.FoundChange
+	Kept      Kept
 	// Flags are the feature flags; nil when they were not read.
 	Flags *Flags
 	// TLS that was planned.

@@ -57,6 +57,8 @@ func ForCluster(in state, now time.Time) v1alpha1.WorkloadClusterStatus {
 		Definitions:        definitionsStatus(in, now),
 		DefinitionsBackup:  backupStatus(in, now),
 		Upgrade:            ahead(in),
+		UpgradedFrom:       in.Kept.From,
+		KeptConfig:         in.Kept.lines(),
 
 		DeprecatedFeaturesUsed: deprecated(in),
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -25,6 +26,8 @@ func (r *Reconciler) beginUpgrade(ctx context.Context, s *state, resolved desire
 		found, err := InTheWay(ctx, r.Reader, s, resolved.Capabilities)
 		if facts.Found = found; err != nil {
 			facts.FoundSilent = err.Error()
+		} else {
+			s.Upgrading = found.Changes
 		}
 		next = gate.NextUpgrade(facts)
 	}
@@ -36,6 +39,9 @@ func (r *Reconciler) beginUpgrade(ctx context.Context, s *state, resolved desire
 	case gate.UpgradeGo:
 		if err := r.saveBefore(ctx, s.Object); err != nil {
 			return &status.Problem{Reason: v1alpha1.ReasonUpgradeWaits, Message: err.Error()}
+		}
+		if problem := r.prepareChanges(ctx, s, s.Upgrading); problem != nil {
+			return problem
 		}
 		r.Events.Eventf(s.Object, nil, corev1.EventTypeNormal, "Upgrade", "Upgrade", "%s", reconciler.Note("upgrading RabbitMQ: "+next.Why))
 	}
@@ -60,11 +66,11 @@ func (r *Reconciler) lookAhead(ctx context.Context, s *state) *Ahead {
 	if err != nil || !r.LookAhead(c, s.Broker) {
 		return unknown
 	}
-	found, err := observeAhead(ctx, r.Reader, c, s.Broker, target)
+	found, err := observeAhead(ctx, r.Reader, s, target)
 	if err != nil {
 		return unknown
 	}
-	out := &Ahead{Deprecated: found.Deprecated}
+	out := &Ahead{Deprecated: found.Deprecated, Changes: found.Changes}
 	if further {
 		sources, err := Sources(ctx, r.Reader, c)
 		if err != nil {
@@ -96,12 +102,16 @@ func Upgrade(s *state, resolved desired.Resolved) gate.Upgrade {
 			out.Permitted = append(out.Permitted, line.Key)
 		}
 	}
+	for _, line := range kept(s, resolved).Config {
+		out.Permitted = append(out.Permitted, line.Key)
+	}
+	out.Accepted = strings.Fields(strings.ReplaceAll(c.Annotations[v1alpha1.AnnotationAcceptChanges], ",", " "))
 	return out
 }
 
 // InTheWay asks the broker what may be in the way of another version line, the names of queues included.
 func InTheWay(ctx context.Context, r observe.Reader, s *state, target broker.Capabilities) (*gate.UpgradeFound, error) {
-	out, err := observeAhead(ctx, r, s.Object, s.Broker, target)
+	out, err := observeAhead(ctx, r, s, target)
 	if err != nil || out.Mirroring == nil {
 		return out, err
 	}
@@ -115,13 +125,13 @@ func InTheWay(ctx context.Context, r observe.Reader, s *state, target broker.Cap
 	return out, err
 }
 
-// observeAhead is what InTheWay asks for but the queues, which may be many thousands.
-func observeAhead(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, b Broker, target broker.Capabilities) (*gate.UpgradeFound, error) {
-	api, err := r.Connect(ctx, c)
+// observeAhead is what InTheWay asks for but the names of mirrored queues.
+func observeAhead(ctx context.Context, r observe.Reader, s *state, target broker.Capabilities) (*gate.UpgradeFound, error) {
+	api, err := r.Connect(ctx, s.Object)
 	if err != nil {
 		return nil, err
 	}
-	version, err := broker.ParseVersion(b.Overview.RabbitMQVersion)
+	version, err := broker.ParseVersion(s.Broker.Overview.RabbitMQVersion)
 	if err != nil {
 		return nil, err
 	}
@@ -138,6 +148,9 @@ func observeAhead(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadClu
 			return nil, err
 		}
 		slices.Sort(out.Deprecated)
+	}
+	if out.Changes, err = observeChanges(ctx, r, s, target.Version); err != nil {
+		return nil, err
 	}
 	if capabilities.MirroredQueues && !target.MirroredQueues {
 		out.Mirroring, err = mirroring(ctx, api)

@@ -24,6 +24,7 @@ type Ahead struct {
 	InTheWay []string
 	// Deprecated features in use.
 	Deprecated []string
+	Changes    []gate.FoundChange
 }
 
 // inTheWayMost is how much of what is in the way is listed, and deprecatedMost how many deprecated features.
@@ -32,11 +33,11 @@ const inTheWayMost, deprecatedMost = 10, 64
 func ahead(in state) *v1alpha1.UpgradeStatus {
 	switch a := in.Ahead; {
 	case a == nil:
-		return in.Object.Status.Upgrade
+		return withPending(in)
 	case a.Line == "":
 		return nil
 	default:
-		out := &v1alpha1.UpgradeStatus{To: a.Line, Possible: len(a.InTheWay) == 0}
+		out := &v1alpha1.UpgradeStatus{To: a.Line, Possible: len(a.InTheWay) == 0, Changes: upgradeChanges(a.Changes)}
 		for _, why := range a.InTheWay[:min(len(a.InTheWay), inTheWayMost)] {
 			out.InTheWay = append(out.InTheWay, status.Cut(why, 512))
 		}

@@ -159,7 +159,7 @@ reasons:
     - "A rollout is paused because the backlog has grown or is not reported."
     - "Let consumers catch up, or remove `BacklogGrowth` from `rollout.pauseOn`."
   BackupFailed:
-    - "A backup was disturbed or timed out, or a snapshot failed. It can never be restored."
+    - "A backup was disturbed or timed out, or a snapshot was deleted. It can never be restored."
     - "Fix the cause that the message names, and create another WorkloadBackup."
   BackupIncomplete:
     - "The Secret or a VolumeSnapshot of a backup is missing."
@@ -528,7 +528,7 @@ reasons:
     - "A key is not supported by the queue type, so RabbitMQ skips the whole policy."
     - "Remove the key, or use one policy per type."
   UpgradeRefused:
-    - "The version cannot be reached from the current one."
+    - "The version cannot be reached from the current one, or would break a queue or a client."
     - "See [Upgrading RabbitMQ](../clusters/rabbitmq-upgrades.md)."
   UpgradeWaits:
     - "A precondition of the upgrade is not met."

@@ -78,6 +78,7 @@ var rules = []rule{
 	{"mirrored-queues", "queues", []Input{Queues}, nil, mirroredQueues},
 	{"global-qos", "clients", []Input{Channels}, nil, globalQoS},
 	{"deprecated-features", "queues", []Input{Queues}, []Input{Deprecated}, deprecatedFeatures},
+	{"upgrade-changes", "clients", []Input{Queues}, []Input{Connections}, upgradeChanges},
 	{"no-dead-letters", "queues", []Input{Queues, Policies, Exchanges, Bindings}, nil, noDeadLetters},
 	{"large-messages", "queues", []Input{Queues}, []Input{Runtime}, largeMessages},
 	{"wide-fanout", "queues", []Input{Exchanges, Rates}, nil, wideFanout},

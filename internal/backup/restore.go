@@ -244,6 +244,9 @@ func (f RestoreFacts) create(source string) Restore {
 		if r.ImagePin != "" {
 			claim.Annotations[v1alpha1.AnnotationImagePin] = r.ImagePin
 		}
+		if r.UpgradedFrom != "" {
+			claim.Annotations[v1alpha1.AnnotationUpgradedFrom] = r.UpgradedFrom
+		}
 		if !slices.ContainsFunc(f.Claims, func(there corev1.PersistentVolumeClaim) bool { return there.Name == claim.Name }) {
 			out.Create = append(out.Create, claim)
 		}

@@ -34,6 +34,8 @@ type record struct {
 	Version   string      `json:"version"`
 	ImagePin  string      `json:"imagePin,omitempty"`
 	Linked    bool        `json:"linked,omitempty"`
+	// UpgradedFrom is the release series whose behaviour the cluster keeps.
+	UpgradedFrom string `json:"upgradedFrom,omitempty"`
 	// Nodes are in the order of their snapshots, from the last pod to the first.
 	Nodes []string `json:"nodes"`
 }
@@ -149,9 +151,11 @@ func newSnapshot(b *v1alpha1.WorkloadBackup, name, claim string) *snapshotv1.Vol
 }
 
 // newSecret adds the record of a backup to the saved credentials.
-func newSecret(b *v1alpha1.WorkloadBackup, saved map[string][]byte, imagePin string) *corev1.Secret {
+func newSecret(b *v1alpha1.WorkloadBackup, saved map[string][]byte, imagePin, upgradedFrom string) *corev1.Secret {
 	s := b.Status
-	r := record{Format: recordFormat, StartedAt: *s.StartedAt, Version: s.Version, ImagePin: imagePin, Linked: s.Linked}
+	r := record{
+		Format: recordFormat, StartedAt: *s.StartedAt, Version: s.Version, ImagePin: imagePin, Linked: s.Linked, UpgradedFrom: upgradedFrom,
+	}
 	for _, node := range s.Nodes {
 		r.Nodes = append(r.Nodes, node.Name)
 	}

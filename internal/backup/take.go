@@ -310,10 +310,11 @@ func (d *Decision) finish(f Facts) *status.Problem {
 			return d.fail("the Secrets of the cluster were deleted during the backup")
 		case secret == nil:
 			pin := cmp.Or(f.StatefulSet, &appsv1.StatefulSet{}).Annotations[v1alpha1.AnnotationImagePin]
-			if f.Cluster != nil {
-				saved[keyOwners] = f.Tenants.ownersOn(f.Cluster).encode()
+			upgradedFrom := ""
+			if c := f.Cluster; c != nil {
+				saved[keyOwners], upgradedFrom = f.Tenants.ownersOn(c).encode(), c.Status.UpgradedFrom
 			}
-			d.Create = newSecret(f.Backup, saved, pin)
+			d.Create = newSecret(f.Backup, saved, pin, upgradedFrom)
 			return problem(v1alpha1.ReasonBackingUp, "all snapshots are taken")
 		case !metav1.IsControlledBy(secret, f.Backup):
 			return d.fail("Secret " + secret.Name + " does not belong to this backup")

@@ -220,6 +220,7 @@ type Connection struct {
 	Protocol   string `json:"protocol"`
 	Channels   Number `json:"channels"`
 	ChannelMax Number `json:"channel_max"`
+	FrameMax   Number `json:"frame_max"`
 	Properties struct {
 		Name string `json:"connection_name"`
 	} `json:"client_properties"`

@@ -39,6 +39,8 @@ type Input struct {
 	Seed string
 	// Configuration that the nodes are to have; nil means that of the spec, and that nothing is there yet.
 	Configuration *Configuration
+	// Kept are the lines of KeptConfig.
+	Kept []broker.ConfigLine
 	// TLS that was planned for the nodes.
 	TLS TLS
 	// Authorities of clusters that the nodes fetch from, by AuthorityKey.

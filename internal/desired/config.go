@@ -172,7 +172,7 @@ func config(in Input) []broker.ConfigLine {
 	if n := in.Tuning.WALSize; n != nil {
 		lines = append(lines, broker.ConfigLine{Key: c.WALSizeKey, Value: strconv.FormatInt(*n, 10)})
 	}
-	return withAddresses(in, slices.Concat(lines, in.Tuning.Lines, in.TLS.lines(in.Cluster.Spec, c), publicLines(in.Cluster.Spec)))
+	return withAddresses(in, slices.Concat(lines, in.Kept, in.Tuning.Lines, in.TLS.lines(in.Cluster.Spec, c), publicLines(in.Cluster.Spec)))
 }
 
 // withLines adds the lines of the spec, in an order of their own. Where one has a key that is Warren's default, it takes its place.

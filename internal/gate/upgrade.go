@@ -23,6 +23,8 @@ type Upgrade struct {
 	Nodes        []broker.Node
 	// Permitted are keys of rabbitmq.conf that the spec sets to true.
 	Permitted []string
+	// Accepted are the names of changes that do not block the upgrade.
+	Accepted []string
 	// Found is what only the broker can say; nil before it was asked.
 	Found       *UpgradeFound
 	FoundSilent string
@@ -41,6 +43,7 @@ type UpgradeFound struct {
 	Deprecated []string
 	// Mirroring are policies with ha-* keys, Mirrored are queues with mirrors; nil when they were not read.
 	Mirroring, Mirrored []string
+	Changes             []FoundChange
 }
 
 // UpgradeVerb says what may happen.
@@ -127,7 +130,7 @@ func (f Upgrade) judge(found []DataVersion) UpgradeDecision {
 	if why := f.flagsOff(line); why != "" {
 		return UpgradeDecision{UpgradeWait, why}
 	}
-	return UpgradeDecision{Verb: UpgradeGo, Why: fmt.Sprintf("%s to %s: no blockers", line, to)}
+	return UpgradeDecision{Verb: UpgradeGo, Why: fmt.Sprintf("%s to %s: no blockers; see status.upgrade.changes", line, to)}
 }
 
 // InTheWay is what keeps nodes that all run one version from the target now, each with the way out. It takes no more than Found.
@@ -165,7 +168,7 @@ func (f Upgrade) refusals(line string) (reasons []string) {
 	if line == "3.13" && slices.Contains(f.Found.Flags, broker.FeatureFlag{Name: "khepri_db", Enabled: true, Stability: "experimental"}) {
 		reasons = append(reasons, "RabbitMQ 3.13 with the experimental feature flag khepri_db cannot be upgraded")
 	}
-	return reasons
+	return append(reasons, f.breaking()...)
 }
 
 func (f Upgrade) flagsOff(line string) string {

@@ -26,6 +26,7 @@ func (p *planner) conclude() {
 	p.totals()
 	p.capacity()
 	p.messageSizes()
+	p.versionChanges()
 	p.limits()
 	for i := range plan.Queues {
 		if q := &plan.Queues[i]; q.Fate == Blocked && q.TargetType != "" {

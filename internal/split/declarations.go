@@ -29,7 +29,8 @@ type Declarations struct {
 // declarationsOf a cluster by its spec.
 func declarationsOf(c *v1alpha1.WorkloadCluster, can broker.Capabilities) *Declarations {
 	has := func(key, value string) bool {
-		return slices.ContainsFunc(c.Spec.Config, func(line v1alpha1.ConfigLine) bool { return line.Key == key && line.Value == value })
+		lines := slices.Concat(c.Spec.Config, c.Status.KeptConfig)
+		return slices.ContainsFunc(lines, func(line v1alpha1.ConfigLine) bool { return line.Key == key && line.Value == value })
 	}
 	referenced := len(c.Spec.ConfigFrom) > 0 || c.Spec.AdvancedConfigFrom != nil
 	out := &Declarations{Relaxed: has(broker.RelaxedRedeclarationKey, "true")}

@@ -53,7 +53,7 @@ func (l MessageLimit) Bytes(can broker.Capabilities) int64 {
 
 // configured is the lowest positive number that spec.config has for one of the keys; 0 if it has none.
 func configured(c *v1alpha1.WorkloadCluster, keys ...string) (least int64) {
-	for _, line := range c.Spec.Config {
+	for _, line := range slices.Concat(c.Spec.Config, c.Status.KeptConfig) {
 		if n, _ := strconv.ParseInt(line.Value, 10, 64); n > 0 && slices.Contains(keys, line.Key) {
 			least = min(cmp.Or(least, n), n)
 		}

@@ -212,6 +212,15 @@ var queueFaults = []fault{
 			})
 		}
 	}},
+	{rule: "upgrade-changes", only: "3.", provoke: func(a *application) cure {
+		_, channel := a.channel(a.faulty, "legacy")
+		_, err := channel.QueueDeclare("legacy", false, false, true, false, amqp.Table{"x-queue-version": 1})
+		a.must(err)
+		return func(advise.Remedy) {
+			a.queue("jobs.current", nil)
+			a.backlog("jobs.current", 10)
+		}
+	}},
 	{rule: "deprecated-features", only: "3.", provoke: func(a *application) cure {
 		_, channel := a.channel(a.faulty, "subscriber")
 		_, err := channel.QueueDeclare("updates", false, true, false, false, nil)

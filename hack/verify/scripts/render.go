@@ -35,6 +35,7 @@ func actions() []desired.Action {
 		desired.SetSchedulers(nodes, 2), desired.CompareSchedulers(nodes, 2, 4, "first"),
 		desired.EnablePlugins(nodes[:1], desired.Configuration{}),
 		desired.SyncVolumes(nodes, "id"), desired.ElectLeaders(&v1alpha1.WorkloadCluster{}), desired.Unlink(&v1alpha1.WorkloadCluster{}),
+		desired.AwaitUpgradedQueues(&v1alpha1.WorkloadCluster{}),
 		desired.RemoveRevived(&v1alpha1.WorkloadCluster{}, []desired.Removal{{Kind: desired.RemovePolicy, Name: "it's", Within: "/"}})[0],
 	}
 }

@@ -98,6 +98,11 @@ func connect(s sample.Sampler, target broker.Target, handler Handler) sample.Sam
 	return s
 }
 
+var columns = regexp.MustCompile(`columns=[^&]*`)
+
+// withoutColumns lets a recording answer a request for additional fields, as a broker that does not report them.
+func withoutColumns(request string) string { return columns.ReplaceAllString(request, "") }
+
 func exchange[T any](r *Recording, request string, ask func() (T, error)) (value T, err error) {
 	if r.real != nil {
 		value, err = ask()
@@ -110,7 +115,7 @@ func exchange[T any](r *Recording, request string, ask func() (T, error)) (value
 		r.Answers = append(r.Answers, answer)
 		return value, err
 	}
-	i := slices.IndexFunc(r.Answers, func(a Answer) bool { return a.Request == request })
+	i := slices.IndexFunc(r.Answers, func(a Answer) bool { return withoutColumns(a.Request) == withoutColumns(request) })
 	if i < 0 {
 		return value, &broker.Error{Kind: broker.Unavailable, Op: request, Reason: "not recorded"}
 	}

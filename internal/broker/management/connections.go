@@ -77,7 +77,7 @@ func (c *client) Clients(ctx context.Context, details bool) (out broker.Clients,
 
 func (c *client) connectionsByVHost(ctx context.Context, ratesMode string, details bool) (map[string][]broker.ClientConnection, error) {
 	connections, err := unpaged[connectionReply](ctx, c, survey("connections",
-		"name,vhost,user,peer_host,client_properties.connection_name,protocol,ssl,timeout,connected_at,send_oct,send_cnt"))
+		"name,vhost,user,peer_host,client_properties.connection_name,protocol,frame_max,ssl,timeout,connected_at,send_oct,send_cnt"))
 	if err != nil {
 		return nil, err
 	}
@@ -116,7 +116,7 @@ func (c *client) channelsByConnection(ctx context.Context) (map[string][]channel
 // client sums up the channels of a connection. Only AMQP 0-9-1 has channels with counters.
 func (r connectionReply) client(channels []channelReply, counted bool, now time.Time) broker.ClientConnection {
 	out := broker.ClientConnection{Name: r.Name, User: r.User, Host: r.Host, ClientName: r.Properties.Name,
-		Counted: counted && strings.HasPrefix(r.Protocol, "AMQP 0-")}
+		Wire: broker.Wire{Protocol: r.Protocol, FrameMax: r.FrameMax}, Counted: counted && strings.HasPrefix(r.Protocol, "AMQP 0-")}
 	if !out.Counted {
 		return out
 	}

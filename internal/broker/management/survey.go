@@ -41,7 +41,7 @@ func (c *client) ExchangeStatistics(ctx context.Context) broker.Pages[broker.Exc
 // ConnectionStatistics implements broker.Surveyor.
 func (c *client) ConnectionStatistics(ctx context.Context) broker.Pages[broker.Connection] {
 	return paged[broker.Connection](ctx, c, survey("connections",
-		"name,vhost,user,node,peer_host,protocol,channel_max,client_properties.connection_name"))
+		"name,vhost,user,node,peer_host,protocol,channel_max,frame_max,client_properties.connection_name"))
 }
 
 // ChannelStatistics implements broker.Surveyor.

@@ -5714,6 +5714,39 @@ spec:
               image:
                 description: Image that the nodes run.
                 type: string
+              keptConfig:
+                description: |-
+                  KeptConfig lists the lines that Warren adds to rabbitmq.conf to keep the defaults of that series. A key in spec.config or
+                  spec.configFrom replaces its line.
+                items:
+                  description: ConfigLine is one line of rabbitmq.conf.
+                  properties:
+                    key:
+                      description: Key of the setting, such as "log.console.level".
+                      maxLength: 253
+                      minLength: 1
+                      pattern: ^[^\s=#]+$
+                      type: string
+                    unchecked:
+                      description: |-
+                        Unchecked allows a key that Warren does not know, such as one of a plugin in a custom image. If RabbitMQ does not know it either, the
+                        node fails to boot and the rolling update stops there. Keys that Warren sets are still rejected.
+                      type: boolean
+                    value:
+                      description: |-
+                        Value of the setting, on one line. A # would start a comment, so a value that contains one is single-quoted from RabbitMQ 3.13.7 and
+                        rejected for earlier versions. Anyone who can read the WorkloadCluster can see it, so put passwords in a Secret in configFrom.
+                      maxLength: 4096
+                      minLength: 1
+                      pattern: ^[^\r\n]+$
+                      type: string
+                  required:
+                  - key
+                  - value
+                  type: object
+                maxItems: 32
+                type: array
+                x-kubernetes-list-type: atomic
               limits:
                 description: |-
                   Limits lists the limits that Warren has set in the broker, such as "vhost / max-connections". Warren clears them when they are removed
@@ -6159,6 +6192,51 @@ spec:
                 description: Upgrade shows whether the cluster can be upgraded to
                   the next release series now. Absent on the newest series.
                 properties:
+                  changes:
+                    description: Changes lists what RabbitMQ does differently up to
+                      that series. They are written before the first pod restarts.
+                    items:
+                      description: UpgradeChange is a change in the behaviour of RabbitMQ
+                        that applications can notice.
+                      properties:
+                        affected:
+                          description: Affected names the first ten queues or connected
+                            clients that the change concerns.
+                          items:
+                            type: string
+                          maxItems: 10
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        affectedCount:
+                          description: AffectedCount is their total number. Absent
+                            if the broker does not report what the change concerns.
+                          format: int32
+                          maximum: 2147483647
+                          minimum: -2147483648
+                          type: integer
+                        kept:
+                          description: Kept is true if Warren keeps the previous behaviour,
+                            so that no action is needed.
+                          type: boolean
+                        message:
+                          description: Message describes the change and, unless Warren
+                            keeps the previous behaviour, what to do.
+                          type: string
+                        name:
+                          description: Name of the change, such as "delivery-limit".
+                          type: string
+                        since:
+                          description: Since is the first release series with the
+                            change.
+                          type: string
+                      required:
+                      - message
+                      - name
+                      - since
+                      type: object
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: atomic
                   inTheWay:
                     description: InTheWay lists the blockers to resolve first.
                     items:
@@ -6177,6 +6255,11 @@ spec:
                 - possible
                 - to
                 type: object
+              upgradedFrom:
+                description: UpgradedFrom is the oldest release series that the cluster
+                  has run, and whose behaviour Warren keeps. Absent if it was never
+                  upgraded.
+                type: string
               version:
                 description: Version of RabbitMQ that the cluster reports.
                 type: string

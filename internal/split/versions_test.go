@@ -1,0 +1,26 @@
+package split
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/definitions"
+)
+
+func TestALivePlanNamesTheChangesOfTheTargetsVersion(t *testing.T) {
+	in, queue := crossing(t, definitions.Document{}), Object{"/", "worker.a"}
+	amqplib := broker.ClientConnection{Name: "old", User: "shop", Wire: broker.Wire{Protocol: "AMQP 0-9-1", FrameMax: broker.Known(4096)}}
+	in.Source.Live, in.Source.Clients = true, &broker.Clients{ByVHost: map[string][]broker.ClientConnection{"/": {amqplib}}}
+	if p := Make(in); !strings.Contains(finding(p, "ChangedFrameMax"), "user shop") || finding(p, ClientsCannotConnect) != "" {
+		t.Errorf("a client that may stay on the source: %+v", p.Findings)
+	}
+	in.Source.Consumers = map[Object][]broker.Consumer{queue: {{Connection: "old", User: "shop"}}}
+	if p := Make(in); !strings.Contains(finding(p, ClientsCannotConnect), "worker.a") || p.Executable {
+		t.Errorf("a consumer that has to move: %+v", p.Findings)
+	}
+	in.Accepted = map[Object]bool{queue: true}
+	if p := Make(in); finding(p, ClientsCannotConnect) != "" {
+		t.Errorf("an approved plan: %+v", p.Findings)
+	}
+}
