@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -68,6 +69,15 @@ func real(t *testing.T, version, variable string) *subject {
 		const set = "application:set_env(rabbitmq_management, restrictions, [{operator_policy_changes, [{disabled, %v}]}])."
 		_, err := at.Run("rabbitmqctl", "eval", fmt.Sprintf(set, on))
 		must(t, err)
+	}
+	s.leaks = func(t *testing.T) int {
+		t.Helper()
+		if at.Dir == "" { // the log of a broker that runs elsewhere cannot be read
+			return 0
+		}
+		log, err := os.ReadFile(filepath.Join(at.Dir, "log"))
+		must(t, err)
+		return strings.Count(string(log), "Basic ")
 	}
 	s.restart = func(t *testing.T) {
 		t.Helper()

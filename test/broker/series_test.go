@@ -23,6 +23,7 @@ func TestTheFakeRejectsWhatEachSeriesRejects(t *testing.T) {
 			server, s := brokertest.New(t, dialect), newSubject(t, version)
 			server.Pretend(version)
 			s.url, s.username, s.password = server.URL(), "guest", "a secret"
+			s.leaks = func(*testing.T) int { return server.Leaks() }
 			testShovelArguments(t, s)
 			testMissingObjects(t, s)
 		})
@@ -55,6 +56,7 @@ func testShovelArguments(t *testing.T, s *subject) {
 func testMissingObjects(t *testing.T, s *subject) {
 	client := s.client(t)
 	vhost := s.vhost(t, client, "")
+	before := s.leaks(t)
 	_, err := client.HoldsNothing(t.Context(), vhost, "absent")
 	s.wantKind(t, err, broker.NotFound)
 	_, err = client.Declarations(t.Context(), "absent")
@@ -68,10 +70,12 @@ func testMissingObjects(t *testing.T, s *subject) {
 	if nothing, err := client.HoldsNothing(t.Context(), vhost, "q"); nothing || err != nil {
 		t.Errorf("the message is not in its queue: %v", err)
 	}
-	status, _ := s.raw(t, http.MethodPost, "/api/queues/"+url.PathEscape(vhost)+"/absent/get",
-		`{"count": 1, "ackmode": "ack_requeue_true", "encoding": "auto"}`)
-	if crashes := slices.Contains([]string{"3.13", "4.0"}, s.version.Line()); (status == http.StatusInternalServerError) != crashes {
-		t.Errorf("a get from a missing queue has status %d", status)
+	if s.leaks(t) != before {
+		t.Fatal("the broker has logged the password")
+	}
+	if slices.Contains([]string{"3.13", "4.0"}, s.version.Line()) {
+		s.raw(t, http.MethodPost, "/api/queues/"+url.PathEscape(vhost)+"/absent/get", `{"count": 1, "ackmode": "ack_requeue_true", "encoding": "auto"}`)
+		eventually(t, func() (bool, string) { return s.leaks(t) > before, "an unchecked get has not logged the password" })
 	}
 }
 

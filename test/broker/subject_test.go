@@ -32,6 +32,8 @@ type subject struct {
 	setStatistics func(t *testing.T, on bool)
 	// lockOperatorPolicies makes the management API reject their writes, or accept them again.
 	lockOperatorPolicies func(t *testing.T, on bool)
+	// leaks counts the authorization headers in the broker's log.
+	leaks func(t *testing.T) int
 	// restart ends all nodes as a power cut does, and starts them again.
 	restart func(t *testing.T)
 	// hold takes n messages from a queue and does not acknowledge them until the restart.
@@ -66,6 +68,7 @@ func fake(t *testing.T, version string) *subject {
 	s.username, s.password, s.amqp = "contract", "a secret", "fake:5672"
 	s.setStatistics = func(_ *testing.T, on bool) { server.SetStatistics(on) }
 	s.lockOperatorPolicies = func(_ *testing.T, on bool) { server.SetHosting(brokertest.Hosting{LocksOperatorPolicies: on}) }
+	s.leaks = func(*testing.T) int { return server.Leaks() }
 	s.restart = func(*testing.T) { server.RestartNodes() }
 	s.suspend = func(_ *testing.T, _, _ string, on bool) { server.BusyQueues(on) }
 	s.hold = func(_ *testing.T, vhost, queue string, n int) {

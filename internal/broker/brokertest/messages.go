@@ -195,7 +195,7 @@ func (s *Server) postMessage(r exchange) (reply, *refusal) {
 	}
 	switch _, there := v.exchanges[name]; {
 	case !there && s.crashesOnMissing():
-		return reply{}, crashed
+		return reply{}, notFound
 	case !there && !s.mirrors:
 		return reply{}, &refusal{http.StatusNotFound, "not_found", "exchange_not_found"}
 	case !there:
@@ -217,9 +217,8 @@ func (s *Server) postGet(r exchange) (reply, *refusal) {
 		return reply{}, refused
 	}
 	q := v.queues[r.names[1]]
-	if q == nil && s.crashesOnMissing() {
-		return reply{}, crashed
-	} else if q == nil {
+	if q == nil {
+		s.crashesOnMissing()
 		return reply{}, notFound
 	}
 	messages := []map[string]any{}

@@ -60,6 +60,7 @@ type Server struct {
 	emptyAt      string // host with an empty quorum queue member
 	certificate  *x509.Certificate
 	hosting      Hosting
+	leaks        int
 }
 
 // New starts a server of version V3 or V4 with the vhost "/", one node, and any credentials accepted. It ends with

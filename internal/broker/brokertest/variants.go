@@ -41,8 +41,21 @@ func (s *Server) between(first, last []int) bool {
 	return slices.Compare(first, is) <= 0 && slices.Compare(is, last) <= 0
 }
 
-// crashesOnMissing: a get from a missing queue, and a publish to a missing exchange, end in status 500.
-func (s *Server) crashesOnMissing() bool { return s.between([]int{3, 13, 2}, []int{4, 0, 7}) }
+// crashesOnMissing counts a get from a missing queue, or a publish to a missing exchange, if the version crashes after its answer.
+func (s *Server) crashesOnMissing() bool {
+	crashes := s.between([]int{3, 13, 2}, []int{4, 0, 7})
+	if crashes {
+		s.leaks++
+	}
+	return crashes
+}
+
+// Leaks counts the requests that a real broker would have logged with their password.
+func (s *Server) Leaks() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.leaks
+}
 
 // checkShovel rejects the consumer arguments that the version does not know. From 4.2.5, a broker passes them all on.
 func (s *Server) checkShovel(definition map[string]any) *refusal {
