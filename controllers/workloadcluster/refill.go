@@ -85,12 +85,15 @@ func (r *Reconciler) hasEmptyMembers(ctx context.Context, s *state, name string)
 	return empty > 0
 }
 
-// refill runs a Job for the first node that needs one and has joined the cluster.
+// refill runs a Job for the first node that needs one and has joined the cluster. The record names the Job, so it is stored first.
 func (r *Reconciler) refill(ctx context.Context, s *state) (err error) {
 	c := s.Object
 	i := slices.IndexFunc(s.Volumes, func(record v1alpha1.NodeVolume) bool {
 		pod := s.pod(record.Name)
-		return record.RefillingSince != nil && pod != nil && gate.Ready(pod) && !slices.Contains(s.Unconfirmed, record.Name)
+		stored := slices.ContainsFunc(c.Status.NodeVolumes, func(was v1alpha1.NodeVolume) bool {
+			return was.Name == record.Name && was.UID == record.UID && was.RefillingSince.Equal(record.RefillingSince)
+		})
+		return record.RefillingSince != nil && stored && pod != nil && gate.Ready(pod) && !slices.Contains(s.Unconfirmed, record.Name)
 	})
 	switch {
 	case i < 0 || len(s.Strays) > 0 || s.StatefulSet == nil || !metav1.IsControlledBy(s.StatefulSet, c):
