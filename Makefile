@@ -262,13 +262,19 @@ migration-long: ## Move queues between clusters of three nodes, with and without
 	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); \
 	go test -v -tags broker -timeout 90m -parallel 4 -count 1 ./test/migration -long -run 'TestMovesOutliveFaults|TestDifferential|TestRelaxedChecks|Relays|Link|TestSequences|TestSubscribers|TestApplications|TestQueuesWithExpiry|TestAFullQueue|TestALargeMessage' -report $(CURDIR)/$(OUT)/migration-long.json $(ARGS) 2>&1 | tee $(OUT)/migration-long.log
 
-.PHONY: versions-long
-versions-long: ## Run the broker contract on every release series, and splits, migrations and rehearsals between them; needs micromamba or conda (ARGS="-run TestVersionsInPairs")
+.PHONY: test-series
+test-series: ## Run the broker contract on every release series; needs micromamba or conda
 	@mkdir -p $(OUT)
 	@$(LOCAL) images $(VERSIONS)
+	@WARREN_BETWEEN="$(filter-out 3.10.% 4.3.%,$(VERSIONS))" \
+	go test -v -tags broker -timeout 40m -parallel 3 -count 1 -run '^TestContract$$' $(ARGS) ./test/broker 2>&1 | tee $(OUT)/test-series.log
+
+.PHONY: versions-long
+versions-long: ## Run test-series, and then splits, migrations and rehearsals between the series; with ARGS, only the latter (ARGS="-run TestVersionsInPairs")
+	@mkdir -p $(OUT)
+	@$(if $(ARGS),$(LOCAL) images $(VERSIONS),$(MAKE) test-series)
 	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); \
-	(WARREN_BETWEEN="$(filter-out 3.10.% 4.3.%,$(VERSIONS))" go test -v -tags broker -timeout 30m -parallel 2 -count 1 -run '^TestContract$$' $(ARGS) ./test/broker || failed=1; \
-	go test -v -tags broker -timeout 60m -parallel 3 -count 1 ./test/migration -long -run TestVersions $(ARGS) || failed=1; [ -z "$$failed" ]) 2>&1 | tee $(OUT)/versions-long.log
+	go test -v -tags broker -timeout 60m -parallel 3 -count 1 ./test/migration -long -run TestVersions $(ARGS) 2>&1 | tee $(OUT)/versions-long.log
 
 .PHONY: e2e
 e2e: ## Run the end-to-end tests on a real Kubernetes (NODES=3, CLUSTER=kind|current)
