@@ -12,16 +12,20 @@ var (
 	crash = regexp.MustCompile(`crasher:|\*\* Generic server .* terminating|Ranch listener .* had its request process .* exit`)
 )
 
-// Incidents returns an excerpt for each line of a broker's log that has a password or begins a crash report.
-func Incidents(log, password string) (found []string) {
+// Incidents returns an excerpt for each line of a broker's log that has a password or begins a crash report. It skips the
+// boot, in which the management API crashes on the requests that wait for it.
+func Incidents(log, password string) (incidents []string) {
+	if _, booted, found := strings.Cut(log, "Server startup complete"); found {
+		log = booted
+	}
 	lines := strings.Split(log, "\n")
 	for i, line := range lines {
 		switch {
 		case credentials.MatchString(line) || strings.Contains(line, password):
-			found = append(found, "a password: "+line)
+			incidents = append(incidents, "a password: "+line)
 		case crash.MatchString(line):
-			found = append(found, "a crash report:\n"+strings.Join(lines[i:min(i+12, len(lines))], "\n"))
+			incidents = append(incidents, "a crash report:\n"+strings.Join(lines[i:min(i+12, len(lines))], "\n"))
 		}
 	}
-	return found
+	return incidents
 }

@@ -210,8 +210,19 @@ func (v *vhost) dropOutboxes(s *site) {
 		case count(box.Messages) > 0 && relay == nil:
 			v.problem("outbox %s on %s holds messages of a queue that was deleted: declare that queue again, or delete the outbox",
 				v.named(box.Name), s.Cluster.Name)
-		case vacant(box) && s.inlets[v.linkName(v.queueOf(box.Name), s.Key, s.Key)+link.InletSuffix] == "":
+		case vacant(box) && !v.hasLink(box.Name, s):
 			v.act(s, broker.Action{Verb: broker.DeleteQueue, Queue: *box, Why: "the outbox is empty and unused"})
 		}
 	}
+}
+
+// hasLink reports whether a link still fills or empties an outbox of a site. Statistics show its consumer late, and a shovel crashes
+// when its queue is deleted.
+func (v *vhost) hasLink(box string, s *site) bool {
+	for _, l := range v.links {
+		if l.From == s.Key && (l.Out == box || l.Into == box) {
+			return true
+		}
+	}
+	return false
 }

@@ -117,6 +117,11 @@ func (w *world) send(key string, a broker.Action) {
 		if *w.queue(key, a.Queue.Name).Messages > 0 {
 			w.t.Fatalf("queue %s is deleted with its messages", a.Queue.Name)
 		}
+		for name, shovel := range v.Shovels {
+			if shovel.Queue == a.Queue.Name && strings.HasSuffix(shovel.Queue, outboxSuffix) {
+				w.t.Fatalf("an outbox is deleted under shovel %s", name)
+			}
+		}
 		w.drop(key, a.Queue.Name)
 	case broker.DropQueue:
 		w.drop(key, a.Queue.Name)
