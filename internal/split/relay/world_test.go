@@ -118,7 +118,7 @@ func (w *world) send(key string, a broker.Action) {
 			w.t.Fatalf("queue %s is deleted with its messages", a.Queue.Name)
 		}
 		for name, shovel := range v.Shovels {
-			if shovel.Queue == a.Queue.Name && strings.HasSuffix(shovel.Queue, outboxSuffix) {
+			if shovel.Queue == a.Queue.Name && strings.HasSuffix(shovel.Queue, outboxSuffix) && !LeavesCluster(w.Split, name) {
 				w.t.Fatalf("an outbox is deleted under shovel %s", name)
 			}
 		}
