@@ -155,7 +155,7 @@ func (m members) unlink(ctx context.Context, l relay.Link) (err error) {
 // would keep taking messages without the operator. Messages stay in their relays.
 func (r *Reconciler) revoke(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan) (revoked string, failures error) {
 	clusters, err := r.Reader.Clusters(ctx, nil)
-	if last := r.relays.Get(s.UID).rehearsal; err != nil || (len(s.Status.Classes) == 0 && !last.Active()) {
+	if err != nil || !r.hasLinks(s) {
 		return "", err
 	}
 	ends := []v1alpha1.SplitSource{s.Spec.Source}
@@ -183,6 +183,12 @@ func (r *Reconciler) revoke(ctx context.Context, s *v1alpha1.ClusterSplit, plan 
 		}
 	}
 	return revoked, failures
+}
+
+// hasLinks reports whether a split has relays, or a running rehearsal.
+func (r *Reconciler) hasLinks(s *v1alpha1.ClusterSplit) bool {
+	last := r.relays.Get(s.UID).rehearsal
+	return len(s.Status.Classes) > 0 || last.Active()
 }
 
 func (r *Reconciler) removeAccess(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, at policy.Target) error {

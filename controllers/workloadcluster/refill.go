@@ -85,16 +85,21 @@ func (r *Reconciler) hasEmptyMembers(ctx context.Context, s *state, name string)
 	return empty > 0
 }
 
-// refill runs a Job for the first node that needs one and has joined the cluster. The record names the Job, so it is stored first.
-func (r *Reconciler) refill(ctx context.Context, s *state) (err error) {
-	c := s.Object
-	i := slices.IndexFunc(s.Volumes, func(record v1alpha1.NodeVolume) bool {
+// nextRefill returns the index of the first node that needs a refill and has joined the cluster, or -1. The record names the Job, so
+// it has to be stored first.
+func (s *state) nextRefill() int {
+	return slices.IndexFunc(s.Volumes, func(record v1alpha1.NodeVolume) bool {
 		pod := s.pod(record.Name)
-		stored := slices.ContainsFunc(c.Status.NodeVolumes, func(was v1alpha1.NodeVolume) bool {
+		stored := slices.ContainsFunc(s.Object.Status.NodeVolumes, func(was v1alpha1.NodeVolume) bool {
 			return was.Name == record.Name && was.UID == record.UID && was.RefillingSince.Equal(record.RefillingSince)
 		})
 		return record.RefillingSince != nil && stored && pod != nil && gate.Ready(pod) && !slices.Contains(s.Unconfirmed, record.Name)
 	})
+}
+
+// refill runs the Job of the next node.
+func (r *Reconciler) refill(ctx context.Context, s *state) (err error) {
+	c, i := s.Object, s.nextRefill()
 	switch {
 	case i < 0 || len(s.Strays) > 0 || s.StatefulSet == nil || !metav1.IsControlledBy(s.StatefulSet, c):
 	case s.holds.Strays:
