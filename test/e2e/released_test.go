@@ -123,6 +123,7 @@ func approvedSplit(t *testing.T, source, target *cluster.Rabbit) *v1alpha1.Clust
 		}},
 	}
 	split.Spec.Migration.Strategy, split.Spec.Migration.Quiet = "Shovel", shortestQuiet
+	split.Spec.MaxMessageSize = new(quantity("16Mi")) // 4e9bd59c blocks the plan without it, and earlier releases drop the field
 	createAll(t, split)
 	approvePlan(t, split)
 	return split
