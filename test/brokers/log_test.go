@@ -18,3 +18,17 @@ func TestIncidents(t *testing.T) {
 		}
 	}
 }
+
+func TestIncidentsSkipOnlyTheSweepOfADeletedShovel(t *testing.T) {
+	const frame = "\nin function rabbit_shovel_dyn_worker_sup_sup:stop_and_delete_child/1"
+	for log, want := range map[string]int{
+		"crasher:\nno match of right hand side value {error,not_found}" + frame:              0,
+		"crasher:\nno match of right hand side value {error,not_found}" + frame + " hunter2": 1,
+		"crasher:\nno match of right hand side value {error,running}" + frame:                1,
+		"crasher:\nno match of right hand side value {error,not_found}\nin function get/1":   1,
+	} {
+		if got := Incidents(log, "hunter2"); len(got) != want {
+			t.Errorf("%s: %q", log, got)
+		}
+	}
+}
