@@ -18,8 +18,10 @@ var (
 // Incidents returns an excerpt for each line of a broker's log that has a password or begins a crash report. It skips the
 // boot, in which the management API crashes on the requests that wait for it.
 func Incidents(log, password string) (incidents []string) {
-	if _, booted, found := strings.Cut(log, "Server startup complete"); found {
-		log = booted
+	for _, end := range []string{"Server startup complete", "Time to start RabbitMQ"} { // only newer versions log the second
+		if _, booted, found := strings.Cut(log, end); found {
+			log = booted
+		}
 	}
 	lines := strings.Split(log, "\n")
 	for i, line := range lines {

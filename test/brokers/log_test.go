@@ -11,6 +11,7 @@ func TestIncidents(t *testing.T) {
 		`[error] {password,<<"ABCDEFGHIJKLMNOPQRSTUVWXYZ">>}`:                        1,
 		`[error] <0.1.0> hunter2`:                                                    1,
 		`[error] <0.1.0>   crasher:`:                                                 1,
+		"Server startup complete\ncrasher:\nTime to start RabbitMQ\ncrasher:":        1,
 		"crasher:\nServer startup complete":                                          0,
 	} {
 		if got := Incidents(line, "hunter2"); len(got) != want {
