@@ -73,7 +73,11 @@ func (s Stage) play(ctx context.Context, state *rehearsal.State) error {
 	if len(state.Running) == 0 {
 		state.Take(s.Now())
 		failures := make([]error, len(state.Running))
-		workqueue.ParallelizeUntil(ctx, trialsAtOnce, len(failures), func(i int) { failures[i] = s.begin(ctx, state.Running[i]) })
+		if len(failures) == 1 { // controller-runtime recovers a panic only on the goroutine of the reconcile
+			failures[0] = s.begin(ctx, state.Running[0])
+		} else {
+			workqueue.ParallelizeUntil(ctx, trialsAtOnce, len(failures), func(i int) { failures[i] = s.begin(ctx, state.Running[i]) })
+		}
 		if err := cmp.Or(append(failures, ctx.Err())...); err != nil {
 			return err
 		}
