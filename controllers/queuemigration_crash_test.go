@@ -91,6 +91,14 @@ func (g *moving) begin() {
 	g.warren = &queuemigration.Reconciler{Options: g.options(connector)}
 }
 
+// mayDie limits the crashes. The rehearsal starts again after each one and would use them all, so 15 are kept for the move itself.
+func (g *moving) mayDie() bool {
+	if strings.Trim(g.m.Status.Ledger, ".") == "" {
+		return g.deaths < 5
+	}
+	return g.deaths < 20
+}
+
 // route of a queue, as applications read it.
 type route struct{ Phase, Marker string }
 
@@ -170,7 +178,7 @@ func TestMigrationsSurviveDeathsBetweenAnyTwoWrites(t *testing.T) {
 		g.holding()
 		chance := rand.New(rand.NewPCG(seed, 3))
 		g.dies = func() bool {
-			if g.deaths < 15 && chance.IntN(4) == 0 {
+			if g.mayDie() && chance.IntN(4) == 0 {
 				g.deaths++
 				return true
 			}
@@ -202,7 +210,7 @@ func TestReplacementsSurviveDeathsBetweenAnyTwoWrites(t *testing.T) {
 			return err == nil && len(limits) > 0
 		}
 		g.dies = func() bool {
-			if g.deaths >= 15 || chance.IntN(6) > 0 {
+			if !g.mayDie() || chance.IntN(6) > 0 {
 				return false
 			}
 			if g.deaths++; closed() {
