@@ -97,12 +97,17 @@ func testSurveyOfTraffic(t *testing.T, s *subject, at *brokers.Broker) {
 			}
 		}
 		missing = slices.DeleteFunc(missing, func(field string) bool { // the queue has no replicas; test/advise covers these fields
-			return field == "QueueStatistics.Members" || strings.HasSuffix(field, "Mirrors")
+			return field == "QueueStatistics.Members" || field == "QueueStatistics.Online" || strings.HasSuffix(field, "Mirrors")
 		})
 		// Only the delayed-message plugin reports this field; TestRemedyForDelayedMessages covers it.
 		missing = slices.DeleteFunc(missing, func(field string) bool { return field == "ExchangeStatistics.Delayed" })
 		if s.version.Major >= 4 { // 4.3 denies global QoS by default, and omits its field
 			missing = slices.DeleteFunc(missing, func(field string) bool { return field == "Channel.GlobalPrefetch" })
+		}
+		if s.version.Major == 3 && s.version.Minor == 10 { // 3.10.8 has neither field
+			missing = slices.DeleteFunc(missing, func(field string) bool {
+				return field == "Totals.Overview.OperatorPoliciesWritable" || field == "NodeStatistics.BeingDrained"
+			})
 		}
 		return len(missing) == 0, fmt.Sprint("not reported: ", missing)
 	})
