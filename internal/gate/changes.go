@@ -54,7 +54,7 @@ func (f *FoundChange) addQueues(u Usage) {
 	unlimited := map[string]bool{}
 	for i := range u.Queues {
 		q := &u.Queues[i]
-		if !f.AffectsQueue(q) || definitions.OfWarren(q.Name) { // a split looks after the limits of its own queues
+		if !f.AffectsQueue(q) || definitions.OfWarren(q.Name) { // a split manages the limits of its own queues
 			continue
 		}
 		f.Affected = append(f.Affected, "queue "+Name(q))
