@@ -47,6 +47,10 @@ func (f flow) add(o *advise.Observation, _ *advise.Target) {
 
 var withoutPrometheus = eachNode(func(n *advise.Node) { n.Metrics = advise.Metrics{} })
 
+func withoutBindings(o *advise.Observation, _ *advise.Target) {
+	o.Bindings, o.Inputs[advise.Bindings] = nil, advise.Coverage{}
+}
+
 func counting(change func(*broker.Losses)) edit {
 	return func(o *advise.Observation, _ *advise.Target) { change(&o.After.Nodes[0].Metrics.Losses) }
 }
@@ -152,9 +156,11 @@ func balanceCases() (cases []ruleCase) {
 		flow{arguments: to("orders.new"), ready: always(1200)}.add, flow{name: ".other", arguments: to("orders.new"), delivered: 1}.add)
 	add("dropped-messages", "a dead-letter exchange whose bindings were not read", "unchecked", withoutPrometheus,
 		flow{arguments: broker.Table{"x-max-length": int64(100), "x-dead-letter-exchange": "dlx"}, ready: always(100), published: 359}.add,
-		func(o *advise.Observation, _ *advise.Target) {
-			o.Bindings, o.Inputs[advise.Bindings] = nil, advise.Coverage{}
-		})
+		withoutBindings)
+	add("unbounded-backlog", "a delay queue whose bindings were not read", "unchecked",
+		flow{arguments: broker.Table{"x-dead-letter-exchange": "due"}, ready: [2]float64{1200, 2400}}.add, withoutBindings)
+	add("unbounded-backlog", "a work queue whose bindings were not read", "warning",
+		flow{arguments: broker.Table{"x-dead-letter-exchange": "due"}, ready: [2]float64{1200, 2400}, delivered: 1}.add, withoutBindings)
 	add("unbounded-backlog", "a delay queue", "passed", flow{arguments: to("orders.new"), ready: [2]float64{1200, 2400}}.add)
 	add("uneven-consumers", "one holds all", "notice", flow{held: always(200), prefetch: 200}.add,
 		flow{prefetch: 200}.consumerOn("idle", 0), flow{prefetch: 200}.consumerOn("busy", 200))

@@ -158,10 +158,15 @@ func (c *cluster) downstream(q *queue) (reached []*queue) {
 	return reached
 }
 
-// delaysFor returns the queue for which q appears to delay messages, or nil: no consumer has ever received a message from q, or
-// from a queue with the same dead-letter route, and that route leads to a queue that is consumed.
+// mayDelay reports whether a queue has a dead-letter route, and no consumer has ever received a message from a queue with that route.
+func (c *cluster) mayDelay(q *queue) bool {
+	r, set := q.deadLetterRoute()
+	return set && q.unread() && !c.followDeadLetters().ofConsumed[r]
+}
+
+// delaysFor returns the queue for which q appears to delay messages, or nil. That is the first consumed one that its dead letters reach.
 func (c *cluster) delaysFor(q *queue) *queue {
-	if r, _ := q.deadLetterRoute(); !q.unread() || c.followDeadLetters().ofConsumed[r] {
+	if !c.mayDelay(q) {
 		return nil
 	}
 	for _, next := range c.downstream(q) {

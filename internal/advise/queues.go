@@ -230,10 +230,13 @@ func unboundedBacklog(c *check) {
 		if q.Type == broker.Stream || q.ofWarren() || q.has("max-length", "max-length-bytes", "message-ttl") {
 			continue
 		}
-		if !q.Ready.Known || !q.before.Ready.Known {
+		switch growth := q.rate(q.before.Ready, q.Ready); {
+		case !q.Ready.Known || !q.before.Ready.Known:
 			c.skip(noLength)
-		} else if growth := q.rate(q.before.Ready, q.Ready); growth >= minBacklogGrowth && q.Ready.Value >= minBacklog &&
-			c.delaysFor(q) == nil {
+		case growth < minBacklogGrowth || q.Ready.Value < minBacklog || c.delaysFor(q) != nil:
+		case c.mayDelay(q) && !c.Inputs[Bindings].Read:
+			c.skip("without the bindings, a growing queue with a dead-letter exchange cannot be told from a delay queue")
+		default:
 			subjects = append(subjects, q.subject(growth, "%.0f messages ready, growing by %s", q.Ready.Value, perSecond(growth)))
 			if c.Inputs[Bindings].Read && !c.holdsDeadLetters(q) { // a full dead-letter queue would lose what it rejects
 				growing = append(growing, q)
