@@ -161,6 +161,13 @@ func TestScalingWaitsForABackup(t *testing.T) {
 	pluginRefuses(t, c.Namespace, "is not Ready after", "backup", c.Name, "--name", b.Name, "--snapshot-class", c.Namespace, "--wait", "1ms")
 	healthBecomes(t, b, gitops.Progressing, v1alpha1.ReasonSnapshotClassMissing)
 	createSnapshotClass(t, c.Namespace)
+	exceedQuota(t, awaitJob(t, c, "sync"))
+	eventually(t, "the rejection is quoted", func() error {
+		if must(t, get(t, b.Namespace, b.Name, b)); !strings.Contains(fmt.Sprint(b.Status.Conditions), "exceeded quota: cpu") {
+			return fmt.Errorf("%+v", b.Status.Conditions)
+		}
+		return nil
+	})
 	finishAction(t, c, "sync")
 	eventually(t, "the snapshot is requested", func() error { return get(t, c.Namespace, "b-0", &snapshotv1.VolumeSnapshot{}) })
 

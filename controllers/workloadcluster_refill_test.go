@@ -36,6 +36,16 @@ func awaitJob(t *testing.T, c *v1alpha1.WorkloadCluster, action string) (found *
 	return found
 }
 
+// exceedQuota records the event with which the Job controller reports a pod that a ResourceQuota has rejected.
+func exceedQuota(t *testing.T, job *batchv1.Job) {
+	t.Helper()
+	must(t, kube.Create(t.Context(), &corev1.Event{
+		ObjectMeta:     metav1.ObjectMeta{Namespace: job.Namespace, Name: "refused"},
+		InvolvedObject: corev1.ObjectReference{Kind: "Job", Namespace: job.Namespace, Name: job.Name, UID: job.UID},
+		Reason:         "FailedCreate", Message: "exceeded quota: cpu",
+	}))
+}
+
 func budgetAllows(t *testing.T, c *v1alpha1.WorkloadCluster, want int) {
 	t.Helper()
 	eventually(t, fmt.Sprintf("the budget has maxUnavailable %d", want), func() error {
@@ -73,11 +83,7 @@ func TestAReplacedVolumeIsRefilledBeforeAnotherPodGoes(t *testing.T) {
 	makeClaim(t, c, 1)
 	budgetAllows(t, c, 0)
 	job, before := awaitJob(t, c, "refill"), podUIDs(t, c)
-	must(t, kube.Create(t.Context(), &corev1.Event{
-		ObjectMeta:     metav1.ObjectMeta{Namespace: c.Namespace, Name: "refused"},
-		InvolvedObject: corev1.ObjectReference{Kind: "Job", Namespace: c.Namespace, Name: job.Name, UID: job.UID},
-		Reason:         "FailedCreate", Message: "exceeded quota: cpu",
-	}))
+	exceedQuota(t, job)
 	clusterSays(t, c, v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonRefillingMembers, "exceeded quota: cpu")
 	allow(t, c, 1) // only the operator's own check is left
 	setCPU(t, c, "4")

@@ -45,6 +45,9 @@ func (r *Reconciler) observePhase(ctx context.Context, f *backup.Facts) (err err
 	switch phase, cluster := b.Status.Phase, b.Spec.ClusterRef.Name; {
 	case phase == v1alpha1.BackupSyncing && len(b.Status.Nodes) > 0:
 		f.Sync, err = find[batchv1.Job](ctx, r.Reader.Direct, b.Namespace, desired.ActionName(cluster, backup.SyncAction(b)))
+		if f.Sync != nil {
+			f.SyncRefused, err = r.Reader.JobRefused(ctx, f.Sync)
+		}
 	case phase == v1alpha1.BackupSnapshotting && f.Cluster != nil && f.Stored.Snapshots[0] != nil:
 		f.Linked = r.linked(ctx, f.Cluster)
 	case phase == v1alpha1.BackupUploading && f.Stored.Secret == nil:

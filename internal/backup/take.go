@@ -44,6 +44,8 @@ type Facts struct {
 	Tenants Tenants
 	// Sync is the Job of SyncAction; nil if it does not exist.
 	Sync *batchv1.Job
+	// SyncRefused quotes why the API server rejects the pod of that Job; "" if it does not.
+	SyncRefused string
 	// Linked is whether the broker has shovels or users of links; nil if it did not respond.
 	Linked *bool
 	Now    time.Time
@@ -269,10 +271,12 @@ func (d *Decision) proceed(f Facts) *status.Problem {
 	}
 	switch ended, failed := desired.JobEnd(f.Sync); {
 	case failed:
-		return d.fail("Job " + f.Sync.Name + " could not flush the volumes; its log has the cause")
+		return d.fail("Job " + f.Sync.Name + " could not flush the volumes; " + cmp.Or(f.SyncRefused, "its log has the cause"))
 	case !ended.IsZero():
 		d.Status.Phase = v1alpha1.BackupSnapshotting
 		return problem(v1alpha1.ReasonBackingUp, "the volumes are flushed, and the snapshots are next")
+	case f.SyncRefused != "":
+		return problem(v1alpha1.ReasonBackingUp, "Job %s cannot start: %s", f.Sync.Name, f.SyncRefused)
 	}
 	return flushing()
 }
