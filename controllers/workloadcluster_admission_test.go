@@ -23,13 +23,15 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/broker/brokertest"
 	"github.com/warren-mq/warren/internal/desired"
 )
 
 const mirror = "mirror.example/hub/"
 
-// asPlatform changes objects as platforms do: it raises the CPU, rewrites the registry, adds a toleration and overrides a label.
+// asPlatform changes objects as platforms do: it raises the CPU, rewrites the registry, adds a toleration, overrides a label,
+// and adds a key to the Secrets and ConfigMaps of applications.
 func asPlatform(object client.Object) {
 	rewrite := func(containers []corev1.Container) {
 		for i := range containers {
@@ -52,6 +54,12 @@ func asPlatform(object client.Object) {
 		if labels := o.GetLabels(); labels != nil {
 			labels["app.kubernetes.io/name"] = "platform"
 		}
+	}
+	if secret, is := object.(*corev1.Secret); is && strings.HasSuffix(secret.Name, "-binding") {
+		secret.Data["platform"] = []byte("added")
+	}
+	if routes, is := object.(*corev1.ConfigMap); is && routes.Labels[v1alpha1.LabelRoutes] != "" {
+		routes.Data["PLATFORM"] = "added"
 	}
 }
 
@@ -106,6 +114,43 @@ func seedIs(t *testing.T, c *v1alpha1.WorkloadCluster, pod string) {
 	})
 }
 
+func nothingIsSent(t *testing.T, namespace string) {
+	t.Helper()
+	sent := len(writes.of(namespace))
+	throughout(t, "nothing is sent, not even a dry run", func() error {
+		if all := writes.of(namespace); len(all) > sent {
+			return fmt.Errorf("%v", all[sent:])
+		}
+		return nil
+	})
+}
+
+func TestAdmissionCausesNoWritesToWhatApplicationsRead(t *testing.T) {
+	t.Parallel()
+	c := oneNodeCluster(newNamespace(t), "runtime")
+	serveWebhook(t, c.Namespace, "pods", "configmaps", "secrets")
+	server := startCluster(t, c, brokertest.V4)
+	outside(t, c.Namespace, "outside", brokertest.V3).AddQueue(broker.Queue{VHost: "/", Name: "runtime.a", Durable: true})
+	must(t, kube.Create(t.Context(), connectionSecret(c.Namespace, "outside."+c.Namespace+".svc:15671", "secret")))
+	must(t, kube.Create(t.Context(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "login"},
+		StringData: map[string]string{"username": "old", "password": "p"}}))
+	u, s := newWorkloadUser(c.Namespace, "app", c), newSplit(c.Namespace, func(s *v1alpha1.ClusterSplit) {
+		s.Spec.Classes = s.Spec.Classes[:1]
+		s.Spec.Classes[0].LoginSecretRef = &v1alpha1.LocalSecretReference{Name: "login"}
+	})
+	must(t, errors.Join(kube.Create(t.Context(), u), kube.Create(t.Context(), s)))
+	userIs(t, u, v1alpha1.ReasonReady)
+	eventually(t, "the routes and the binding exist", func() error { return get(t, c.Namespace, s.Name+"-runtime-binding", &corev1.Secret{}) })
+	throughout(t, "the cluster stays ready", func() error { return ready(t, c) })
+	nothingIsSent(t, c.Namespace)
+
+	first := publishedIsOn(t, c.Namespace, "app-binding", server)
+	edit(t, u, func() { u.Spec.Password.Rotation = "2" })
+	if userIs(t, u, v1alpha1.ReasonReady); publishedIsOn(t, c.Namespace, "app-binding", server) == first {
+		t.Error("the password was not rotated")
+	}
+}
+
 func TestAdmissionCausesNoWritesAndHoldsNothingUp(t *testing.T) {
 	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) {
@@ -131,13 +176,7 @@ func TestAdmissionCausesNoWritesAndHoldsNothingUp(t *testing.T) {
 	if len(applies) != 1 {
 		t.Errorf("the StatefulSet was written %d times: %v", len(applies), applies)
 	}
-	sent := len(writes.of(c.Namespace))
-	throughout(t, "nothing is sent, not even a dry run", func() error {
-		if all := writes.of(c.Namespace); len(all) > sent {
-			return fmt.Errorf("%v", all[sent:])
-		}
-		return nil
-	})
+	nothingIsSent(t, c.Namespace)
 
 	service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: c.Name}}
 	edit(t, service, func() { service.Spec.Selector[v1alpha1.LabelCluster] = "other" })

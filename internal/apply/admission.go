@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -20,25 +21,27 @@ const admissionTTL = 24 * time.Hour
 
 // Admissions remembers the objects that differ from their intents only by the changes of mutating admission. Losing it costs one dry run
 // for each of them.
-type Admissions struct{ byUID *cache.Expiring }
+type Admissions struct{ known *cache.Expiring }
 
 // NewAdmissions returns an empty Admissions.
-func NewAdmissions() *Admissions { return &Admissions{byUID: cache.NewExpiring()} }
+func NewAdmissions() *Admissions { return &Admissions{known: cache.NewExpiring()} }
 
-// admission is an intent with what admission made of it, both as hashes.
-type admission struct{ intent, result [sha256.Size]byte }
-
-func (a *Admissions) has(live object.Object, is admission) bool {
-	if a == nil {
-		return false
-	}
-	was, _ := a.byUID.Get(live.GetUID())
-	return was == is
+// admission is an intent or a patch for an object, with what admission made of it, both as hashes.
+type admission struct {
+	object         types.UID
+	intent, result [sha256.Size]byte
 }
 
-func (a *Admissions) add(live object.Object, is admission) {
+func (a *Admissions) has(is admission) (known bool) {
 	if a != nil {
-		a.byUID.Set(live.GetUID(), is, admissionTTL)
+		_, known = a.known.Get(is)
+	}
+	return known
+}
+
+func (a *Admissions) add(is admission) {
+	if a != nil {
+		a.known.Set(is, nil, admissionTTL)
 	}
 }
 
@@ -52,8 +55,8 @@ func (w Writer) admitted(ctx context.Context, intent *unstructured.Unstructured,
 	if err != nil {
 		return false, err
 	}
-	is := admission{intent: sha256.Sum256(text)}
-	if is.result, err = object.Fingerprint(intent.Object, live); err != nil || w.Admissions.has(live, is) {
+	is := admission{object: live.GetUID(), intent: sha256.Sum256(text)}
+	if is.result, err = object.Fingerprint(intent.Object, live); err != nil || w.Admissions.has(is) {
 		return err == nil, err
 	}
 	tried, err := w.dryRun(ctx, intent, live)
@@ -63,7 +66,7 @@ func (w Writer) admitted(ctx context.Context, intent *unstructured.Unstructured,
 	if result, err := object.Fingerprint(intent.Object, tried); err != nil || result != is.result {
 		return false, err
 	}
-	w.Admissions.add(live, is)
+	w.Admissions.add(is)
 	return true, nil
 }
 

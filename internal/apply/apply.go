@@ -4,6 +4,7 @@ package apply
 
 import (
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 
@@ -211,11 +212,24 @@ func writeStatus[S any](ctx context.Context, w Writer, obj client.Object, field 
 // Edits carries out changes of objects that are there. Their versions guard them: what was decided on another is void.
 func (w Writer) Edits(ctx context.Context, edits []object.Edit) error {
 	for _, edit := range edits {
-		before, after := edit.Before.(client.Object), edit.After.(client.Object)
-		patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
-		if err := w.logged(ctx, "patch", after, w.Client.Patch(ctx, after, patch, client.FieldOwner(FieldManager))); client.IgnoreNotFound(err) != nil {
-			return fmt.Errorf("change %T %s: %w", after, after.GetName(), err)
+		if err := w.edit(ctx, edit.Before, edit.After); client.IgnoreNotFound(err) != nil {
+			return fmt.Errorf("change %T %s: %w", edit.After, edit.After.GetName(), err)
 		}
 	}
 	return nil
+}
+
+// edit does not repeat a patch that admission has undone. The API server then keeps the resource version, which the patch contains.
+func (w Writer) edit(ctx context.Context, before, after object.Object) error {
+	patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
+	text, err := patch.Data(after)
+	undone := admission{object: before.GetUID(), intent: sha256.Sum256(text)}
+	if err != nil || w.Admissions.has(undone) {
+		return err
+	}
+	err = w.Client.Patch(ctx, after, patch, client.FieldOwner(FieldManager))
+	if err == nil && after.GetResourceVersion() == before.GetResourceVersion() {
+		w.Admissions.add(undone)
+	}
+	return w.logged(ctx, "patch", after, err)
 }

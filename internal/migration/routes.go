@@ -90,6 +90,5 @@ func PlanRoutes(m *v1alpha1.QueueMigration, wanted *corev1.ConfigMap, live map[o
 	case there != nil && there.Data[KeyRoutes] == wanted.Data[KeyRoutes] && len(there.OwnerReferences) >= len(wanted.OwnerReferences):
 		return object.Plan{}, nil
 	}
-	intent, err := object.Intent(wanted)
-	return object.Plan{Apply: []map[string]any{intent}}, err
+	return object.Applying(wanted, there)
 }

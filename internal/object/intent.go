@@ -16,7 +16,7 @@ func Intent(o Object) (map[string]any, error) {
 	if err != nil {
 		return nil, err
 	}
-	sum, err := shapeHash(o, intent)
+	sum, err := shapeHash(o)
 	if err != nil {
 		return nil, err
 	}
@@ -30,18 +30,33 @@ func Intent(o Object) (map[string]any, error) {
 	return intent, nil
 }
 
+// Applying returns the plan that applies one object. live is nil if the object does not exist.
+func Applying[T any, P interface {
+	*T
+	Object
+}](wanted, live P) (Plan, error) {
+	intent, err := Intent(wanted)
+	plan := Plan{Apply: []map[string]any{intent}}
+	if live != nil {
+		plan.Live = map[Key]Object{KeyOf(wanted): live}
+	}
+	return plan, err
+}
+
 // shapeHash is the hash of an intent. Of a Secret it covers the keys and not the values, which are compared anyway:
 // annotations are shown in places where Secrets are not, and a password that a person chose can be guessed from its hash.
-func shapeHash(o Object, intent map[string]any) (sum [sha256.Size]byte, err error) {
-	hashed := intent
-	if secret, ok := o.(*corev1.Secret); ok {
-		bare := secret.DeepCopy()
-		for key := range bare.Data {
-			bare.Data[key] = []byte{}
+// It omits the resource version, which only guards the write.
+func shapeHash(o Object) (sum [sha256.Size]byte, err error) {
+	bare := o.DeepCopyObject().(Object)
+	bare.SetResourceVersion("")
+	if secret, ok := bare.(*corev1.Secret); ok {
+		for key := range secret.Data {
+			secret.Data[key] = []byte{}
 		}
-		if hashed, err = Plain(bare); err != nil {
-			return sum, err
-		}
+	}
+	hashed, err := Plain(bare)
+	if err != nil {
+		return sum, err
 	}
 	text, err := json.Marshal(hashed)
 	if err != nil {

@@ -74,6 +74,5 @@ func PlanBinding(live, wanted *corev1.Secret) (object.Plan, error) {
 	case live != nil && maps.EqualFunc(live.Data, wanted.Data, slices.Equal[[]byte]):
 		return object.Plan{}, nil
 	}
-	intent, err := object.Intent(wanted)
-	return object.Plan{Apply: []map[string]any{intent}}, err
+	return object.Applying(wanted, live)
 }

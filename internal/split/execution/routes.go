@@ -174,6 +174,5 @@ func PlanRoutes(live, wanted *corev1.ConfigMap) (object.Plan, error) {
 	case live != nil && maps.Equal(live.Data, wanted.Data) && maps.EqualFunc(live.BinaryData, wanted.BinaryData, slices.Equal[[]byte]):
 		return object.Plan{}, nil
 	}
-	intent, err := object.Intent(wanted)
-	return object.Plan{Apply: []map[string]any{intent}}, err
+	return object.Applying(wanted, live)
 }

@@ -89,8 +89,7 @@ func PlanService(s *v1alpha1.ClusterSplit, class string, live *corev1.Service, a
 	case live != nil && live.Spec.ExternalName == alias:
 		return object.Plan{}, nil
 	}
-	intent, err := object.Intent(wanted)
-	return object.Plan{Apply: []map[string]any{intent}}, err
+	return object.Applying(wanted, live)
 }
 
 // OwnService reports whether a split created a Service.
