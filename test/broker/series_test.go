@@ -52,7 +52,7 @@ func testShovelArguments(t *testing.T, s *subject) {
 	}
 }
 
-// testMissingObjects checks that the client never sends the requests that some versions crash on, and which versions those are.
+// testMissingObjects checks that the client never sends the requests that some versions crash on, and that an unchecked one does.
 func testMissingObjects(t *testing.T, s *subject) {
 	client := s.client(t)
 	vhost := s.vhost(t, client, "")
@@ -73,7 +73,7 @@ func testMissingObjects(t *testing.T, s *subject) {
 	if s.leaks(t) != before {
 		t.Fatal("the broker has logged the password")
 	}
-	if slices.Contains([]string{"3.13", "4.0"}, s.version.Line()) {
+	if s.version.Line() == "3.13" { // 4.0.5 is installed from Debian, whose build has the fix of 4.0.8
 		s.raw(t, http.MethodPost, "/api/queues/"+url.PathEscape(vhost)+"/absent/get", `{"count": 1, "ackmode": "ack_requeue_true", "encoding": "auto"}`)
 		eventually(t, func() (bool, string) { return s.leaks(t) > before, "an unchecked get has not logged the password" })
 	}
