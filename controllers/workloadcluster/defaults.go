@@ -73,7 +73,13 @@ func observeDefaults(ctx context.Context, r observe.Reader, c *v1alpha1.Workload
 		Complete: AllRun(c, answered),
 		Vhost:    policy.Vhost{Name: vhost},
 	}
-	var err error
+	version, err := broker.ParseVersion(answered.Overview.RabbitMQVersion)
+	if err == nil {
+		out.Vhost.Capabilities, err = broker.CapabilitiesOf(version)
+	}
+	if err != nil {
+		return out, err
+	}
 	if out.QueueType, err = api.DefaultQueueType(ctx, vhost); err != nil {
 		if out.Absent = broker.IsNotFound(err); out.Absent {
 			err = nil

@@ -18,7 +18,7 @@ const alternateExchange = "alternate-exchange"
 type DefaultsSeen struct {
 	// Absent: there is no such vhost.
 	Absent bool
-	// QueueType that the vhost has by default; "" when the broker did not say.
+	// QueueType that the vhost has by default; "" if it has none, as a new vhost before RabbitMQ 4.0.
 	QueueType broker.QueueType
 	// Queues of the vhost; nil unless new ones are to be quorum queues and are.
 	Queues []broker.Queue
@@ -94,10 +94,10 @@ func PlanDefaults(c *v1alpha1.WorkloadCluster, seen DefaultsSeen) DefaultsPlan {
 	}
 	if kind := defaultTypeOf(c); kind != "" && kind != seen.QueueType {
 		switch {
-		case seen.QueueType != "":
+		case seen.QueueType != "" || seen.Vhost.Capabilities.DefaultQueueType:
 			out.Actions = append(out.Actions, broker.Action{
 				Verb: broker.SetDefaultQueueType, Queue: broker.Queue{VHost: vhost, Type: kind},
-				Why: fmt.Sprintf("the default queue type must be %s, not %s", kind, seen.QueueType),
+				Why: fmt.Sprintf("the default queue type must be %s, not %s", kind, cmp.Or(seen.QueueType, "unset")),
 			})
 		case kind != broker.Classic: // which is what they are where there is nothing to set
 			out.refuse(v1alpha1.ReasonUnsupportedByServer, "the broker does not support a default queue type; defaults.queueType Quorum needs RabbitMQ "+

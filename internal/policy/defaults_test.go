@@ -32,6 +32,8 @@ func TestDefaultsAreMadeAndKept(t *testing.T) {
 		{"somebody took the binding off", "", "classic", topology(there, rest, dlx), false, []string{`Bind dlx.unrouted -> runtime.dead-letters by ""`}, ""},
 		{"somebody set it back", "Quorum", "classic", topology(there, rest, dlx, bound("dlx.unrouted", "runtime.dead-letters", "")), false, []string{"SetDefaultQueueType"}, ""},
 		{"nothing to set, and classic anyway", "Classic", "", topology(there, rest, dlx, bound("dlx.unrouted", "runtime.dead-letters", "")), false, nil, ""},
+		{"a vhost of 3.13 has none", "Quorum", "", topology(Vhost{Capabilities: capabilities(t, "3.13.7")}), true,
+			[]string{"SetDefaultQueueType"}, "once all nodes are running"},
 		{"nothing to set", "Quorum", "", topology(Vhost{}), true, nil, "needs RabbitMQ 3.11.12"},
 		{"somebody's direct exchange", "", "", topology(there, exchangeOf("dlx", "direct")), false,
 			[]string{`Bind dlx -> runtime.dead-letters by "runtime.dead-letters"`}, "only dead-lettered messages with the routing key"},
