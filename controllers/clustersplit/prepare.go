@@ -10,8 +10,6 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/split"
@@ -87,28 +85,19 @@ func (r *Reconciler) prepareTarget(ctx context.Context, s *v1alpha1.ClusterSplit
 	if waits, err = r.give(ctx, s, &i); err != nil || waits != "" {
 		return waits, err
 	}
-	return "", configureVHosts(ctx, s, &i, sent.Limits)
+	return "", configureVHosts(ctx, &i, sent.Limits)
 }
 
 // configureVHosts sets what an import leaves out.
-func configureVHosts(ctx context.Context, s *v1alpha1.ClusterSplit, i *reconciler.Importer, limits []broker.Limit) error {
-	if err := carryLimits(ctx, i.API, limits); err != nil || i.Cluster.Labels[v1alpha1.LabelSplit] != object.LabelValue(s.Name) {
+func configureVHosts(ctx context.Context, i *reconciler.Importer, limits []broker.Limit) error {
+	wanted := split.DefaultQueueType(i.Cluster)
+	if err := carryLimits(ctx, i.API, limits); err != nil || wanted == "" {
 		return err
-	}
-	return typeVHosts(ctx, i)
-}
-
-// typeVHosts makes classic the default queue type of the vhosts that have none, on a cluster that the split created. Before RabbitMQ 4.0,
-// relaxed redeclaration checks cover a declaration without a type only then.
-func typeVHosts(ctx context.Context, i *reconciler.Importer) error {
-	resolved, _ := desired.Resolve(i.Cluster, desired.VersionPlaceholder)
-	if can := resolved.Capabilities; !can.RelaxedDeclarations || can.UntypedIsClassic {
-		return nil
 	}
 	for _, v := range i.Want.VHosts {
 		kind, err := i.API.DefaultQueueType(ctx, v.Name)
 		if err == nil && kind == "" {
-			err = i.API.SetDefaultQueueType(ctx, v.Name, broker.Classic)
+			err = i.API.SetDefaultQueueType(ctx, v.Name, wanted)
 		}
 		if err != nil {
 			return err

@@ -7,7 +7,6 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/policy"
 )
 
 // transientFeature is the deprecated feature of non-durable, non-exclusive queues.
@@ -22,8 +21,6 @@ type Declarations struct {
 	MaybeRelaxed bool
 	// Transient: its configuration permits non-durable, non-exclusive queues.
 	Transient bool
-	// Typed are the vhosts that have a default queue type.
-	Typed []string
 }
 
 // declarationsOf a cluster by its spec.
@@ -37,10 +34,23 @@ func declarationsOf(c *v1alpha1.WorkloadCluster, can broker.Capabilities) *Decla
 	out.MaybeRelaxed = !out.Relaxed && can.RelaxedDeclarations && (referenced || c.Spec.AdvancedConfig != "")
 	permit := broker.PermitKey(transientFeature)
 	out.Transient = has(permit, "true") || strings.Contains(c.Spec.AdvancedConfig, transientFeature) || (referenced && !has(permit, "false"))
-	if c.Spec.Defaults != nil && c.Spec.Defaults.QueueType != "" {
-		out.Typed = policy.DefaultVHosts(c)
-	}
 	return out
+}
+
+// DefaultQueueType returns the default queue type for the vhosts of a target that have none; "" if they need none. Before RabbitMQ 4.0,
+// relaxed redeclaration checks cover a declaration without a type only in a vhost that has one. It is the type that such a declaration
+// gets anyway.
+func DefaultQueueType(c *v1alpha1.WorkloadCluster) broker.QueueType {
+	resolved, _ := desired.Resolve(c, desired.VersionPlaceholder)
+	can := resolved.Capabilities
+	if declarations := declarationsOf(c, can); !can.RelaxedDeclarations || can.UntypedIsClassic ||
+		(!declarations.Relaxed && !declarations.MaybeRelaxed) {
+		return ""
+	}
+	if at := slices.IndexFunc(c.Spec.Config, func(line v1alpha1.ConfigLine) bool { return line.Key == "default_queue_type" }); at >= 0 {
+		return broker.QueueType(c.Spec.Config[at].Value)
+	}
+	return broker.Classic
 }
 
 // declarations blocks a queue that becomes a quorum queue on a target that would reject its applications.
@@ -50,10 +60,10 @@ func (v *vhost) declarations(q *Queue) {
 	if q.Type == q.TargetType || exempt || v.in.Accepted[Object{q.VHost, q.Name}] || t.Declarations == nil || t.Declarations.MaybeRelaxed {
 		return
 	}
-	// Warren sets the default queue type on the clusters that it creates.
-	typed := t.Capabilities.UntypedIsClassic || t.Templated || slices.Contains(t.Declarations.Typed, q.VHost)
-	if !t.Declarations.Relaxed || !typed {
-		v.block(q, RedeclarationRejected, "on "+t.Name+", "+t.Capabilities.RedeclarationAdvice())
+	can := t.Capabilities
+	can.UntypedIsClassic = true // the split gives each vhost a DefaultQueueType
+	if !t.Declarations.Relaxed {
+		v.block(q, RedeclarationRejected, "on "+t.Name+", "+can.RedeclarationAdvice())
 	}
 }
 

@@ -25,9 +25,7 @@ func TestTargetsThatRejectDeclarations(t *testing.T) {
 		{name: "confirmed by the class", version: "4.3.6", confirmed: true},
 		{name: "relaxed", version: "4.3.6", spec: spec{Config: relaxed}},
 		{name: "perhaps relaxed elsewhere", version: "4.3.6", spec: spec{AdvancedConfig: "[]."}},
-		{name: "no default queue type", version: "3.13.7", spec: spec{Config: relaxed}, names: "default queue type"},
-		{name: "a default queue type", version: "3.13.7",
-			spec: spec{Config: relaxed, Defaults: &v1alpha1.ClusterDefaults{QueueType: v1alpha1.DefaultClassic}}},
+		{name: "relaxed before 4.0", version: "3.13.7", spec: spec{Config: relaxed}},
 		{name: "too old", version: "3.10.8", names: "upgrade to RabbitMQ 3.11.16"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -46,6 +44,25 @@ func TestTargetsThatRejectDeclarations(t *testing.T) {
 				t.Error("a plan that was approved earlier is blocked")
 			}
 		})
+	}
+}
+
+func TestTheDefaultQueueTypeOfATarget(t *testing.T) {
+	relaxed := v1alpha1.ConfigLine{Key: broker.RelaxedRedeclarationKey, Value: "true"}
+	for _, c := range []struct {
+		version string
+		config  []v1alpha1.ConfigLine
+		want    broker.QueueType
+	}{
+		{"3.13", []v1alpha1.ConfigLine{relaxed}, broker.Classic},
+		{"3.13", []v1alpha1.ConfigLine{relaxed, {Key: "default_queue_type", Value: "quorum"}}, broker.Quorum},
+		{"3.13", nil, ""},
+		{"4.1", []v1alpha1.ConfigLine{relaxed}, ""},
+	} {
+		spec := v1alpha1.WorkloadClusterSpec{Version: c.version, Config: c.config}
+		if got := DefaultQueueType(&v1alpha1.WorkloadCluster{Spec: spec}); got != c.want {
+			t.Errorf("%s with %v gets %q, want %q", c.version, c.config, got, c.want)
+		}
 	}
 }
 

@@ -146,8 +146,8 @@ var meanings = map[Code]meaning{
 		"To prevent that, set ordering: Strict on their class and migration.strategy: Shovel. In a split with relays, remove them from " +
 		"sharedQueues instead."},
 	RedeclarationRejected: {queues, Blocks, "These queues become quorum queues, and the target would reject clients that declare them " +
-		"without a type or as classic (406). Add the named setting to the target's spec.config (the default queue type to " +
-		"spec.defaults), or set clientsDeclareQuorum on their class if no application declares them that way."},
+		"without a type or as classic (406). Add the named setting to the target's spec.config, " +
+		"or set clientsDeclareQuorum on their class if no application declares them that way."},
 	TransientDenied: {queues, Blocks, "These queues are neither durable nor exclusive, and RabbitMQ 4.3 and later rejects such queues " +
 		"by default. Set deprecated_features.permit.transient_nonexcl_queues to true in the target's spec.config, or have applications " +
 		"declare durable queues."},

@@ -120,6 +120,9 @@ func targetOf(namespace, name, version string, plugins []string) *v1alpha1.Workl
 	if c.Spec.Version == "4.3" {
 		c.Spec.Config = []v1alpha1.ConfigLine{{Key: broker.PermitKey("transient_nonexcl_queues"), Value: "true"}}
 	}
+	if c.Spec.Version == "3.12" || c.Spec.Version == "3.13" { // their vhosts have no default type at first, and Ready needs this one
+		c.Spec.Defaults = &v1alpha1.ClusterDefaults{QueueType: v1alpha1.DefaultQuorum}
+	}
 	if c.Spec.Version != "3.10" {
 		c.Spec.Config = append(c.Spec.Config, v1alpha1.ConfigLine{Key: broker.RelaxedRedeclarationKey, Value: "true"})
 	}

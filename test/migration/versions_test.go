@@ -232,6 +232,22 @@ func (s *trip) there(meanwhile func()) {
 		meanwhile()
 	})
 	s.awaitTrue(v1alpha1.ConditionReady)
+	s.redeclare()
+}
+
+// redeclare declares each queue on its target as its applications did on the source.
+func (s *trip) redeclare() {
+	for _, q := range s.has.Queues {
+		arguments := amqp.Table{}
+		if maps.Copy(arguments, q.Arguments); cmp.Or(q.Type, broker.Classic) != broker.Classic {
+			arguments["x-queue-type"] = string(q.Type)
+		}
+		channel, done := s.on(classOf(q.Name), s.pairs[0].split).channel()
+		if _, err := channel.QueueDeclare(q.Name, q.Durable, q.AutoDelete, false, false, arguments); err != nil {
+			s.t.Errorf("the target rejects the declaration of %s: %v", q.Name, err)
+		}
+		done()
+	}
 }
 
 func (s *trip) back() {
