@@ -223,6 +223,20 @@ func skippedPolicy(c *check) {
 	})
 }
 
+// backlogGrowth is the rate at which the backlog of a queue grows. It is 0 for a small or slow one, and for a delay queue.
+func (c *check) backlogGrowth(q *queue) float64 {
+	switch growth := q.rate(q.before.Ready, q.Ready); {
+	case !q.Ready.Known || !q.before.Ready.Known:
+		c.skip(noLength)
+	case growth < minBacklogGrowth || q.Ready.Value < minBacklog || c.delaysFor(q) != nil:
+	case c.mayDelay(q) && !c.Inputs[Bindings].Read:
+		c.skip("without the bindings, a growing queue with a dead-letter exchange cannot be told from a delay queue")
+	default:
+		return growth
+	}
+	return 0
+}
+
 func unboundedBacklog(c *check) {
 	var subjects []Subject
 	var growing []*queue
@@ -230,13 +244,7 @@ func unboundedBacklog(c *check) {
 		if q.Type == broker.Stream || q.ofWarren() || q.has("max-length", "max-length-bytes", "message-ttl") {
 			continue
 		}
-		switch growth := q.rate(q.before.Ready, q.Ready); {
-		case !q.Ready.Known || !q.before.Ready.Known:
-			c.skip(noLength)
-		case growth < minBacklogGrowth || q.Ready.Value < minBacklog || c.delaysFor(q) != nil:
-		case c.mayDelay(q) && !c.Inputs[Bindings].Read:
-			c.skip("without the bindings, a growing queue with a dead-letter exchange cannot be told from a delay queue")
-		default:
+		if growth := c.backlogGrowth(q); growth > 0 {
 			subjects = append(subjects, q.subject(growth, "%.0f messages ready, growing by %s", q.Ready.Value, perSecond(growth)))
 			if c.Inputs[Bindings].Read && !c.holdsDeadLetters(q) { // a full dead-letter queue would lose what it rejects
 				growing = append(growing, q)
