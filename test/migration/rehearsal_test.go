@@ -131,6 +131,7 @@ func TestVersionsThatARehearsalFindsOut(t *testing.T) {
 		must(t, v.api.DeleteQueue(t.Context(), v.vhost, "a.sessions"))
 		v.queue("a.sessions", nil, "events", "session.*")
 	}
+	s.has.Queues[slices.IndexFunc(s.has.Queues, func(q broker.Queue) bool { return q.Name == "a.sessions" })].Arguments = nil
 	channel, done := from.channel()
 	defer done()
 	q, err := channel.QueueDeclare("", false, true, true, false, nil)
