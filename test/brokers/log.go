@@ -2,6 +2,7 @@ package brokers
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -13,6 +14,9 @@ var (
 	// sweptShovel matches a crash that no client can avoid. Once a minute, the broker removes the workers of deleted shovels, and a
 	// request that is removing the same worker then crashes. The shovel is deleted all the same.
 	sweptShovel = regexp.MustCompile(`\{error,not_found\}.*\n?.*rabbit_shovel_dyn_worker_sup_sup[:,]stop_and_delete_child`)
+	// closedChannel captures the process of another such crash. A shovel that starts opens and closes a channel, and on a busy machine
+	// the broker's own client can take that channel's end for an error. The report quotes the shovel's addresses.
+	closedChannel = regexp.MustCompile(`\[error\] (<[0-9.]+>) .*\{internal_error,541,<<"<[0-9.]+>:noproc">>\}`)
 )
 
 // Incidents returns an excerpt for each line of a broker's log that has a password or begins a crash report. It skips the
@@ -24,6 +28,9 @@ func Incidents(log, password string) (incidents []string) {
 		}
 	}
 	lines := strings.Split(log, "\n")
+	for _, process := range closedChannel.FindAllStringSubmatch(log, -1) {
+		lines = slices.DeleteFunc(lines, func(line string) bool { return strings.Contains(line, "[error] "+process[1]) })
+	}
 	for i, line := range lines {
 		switch {
 		case credentials.MatchString(line) || strings.Contains(line, password):

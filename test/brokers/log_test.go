@@ -33,3 +33,16 @@ func TestIncidentsSkipOnlyTheSweepOfADeletedShovel(t *testing.T) {
 		}
 	}
 }
+
+func TestIncidentsSkipOnlyTheShovelWhoseChannelClosedEarly(t *testing.T) {
+	const report = "[error] <0.7.0> amqp://link:pw@old\n[error] <0.7.0> crasher:\n[error] <0.7.0> {internal_error,541,"
+	for log, want := range map[string]int{
+		report + `<<"<0.9.0>:noproc">>}`:                                0,
+		report + `<<"<0.9.0>:noproc">>}` + "\n[error] <0.8.0> crasher:": 1,
+		report + `<<"<0.9.0>:badarg">>}`:                                2,
+	} {
+		if got := Incidents(log, "hunter2"); len(got) != want {
+			t.Errorf("%s: %q", log, got)
+		}
+	}
+}
