@@ -81,10 +81,11 @@ var memberRounds = [][]fault{
 			}
 		}},
 	},
-	{ofNode("maintenance-mode", func(l *loop) cure {
-		l.on(2, "rabbitmq-upgrade drain")
-		return func(r advise.Remedy) { l.on(2, l.printed(r.Text, `run (rabbitmq-upgrade \w+)`)) }
-	})},
+	{{rule: "maintenance-mode", since: "3.12", provoke: func(a *application) cure {
+		a.backlog("jobs", 200)
+		a.loop.on(2, "rabbitmq-upgrade drain")
+		return func(r advise.Remedy) { a.loop.on(2, a.printed(r.Text, `run (rabbitmq-upgrade \w+)`)) }
+	}}},
 }
 
 var clusterRounds = [][]fault{

@@ -33,6 +33,8 @@ type fault struct {
 	provoke func(*application) cure
 	// only is the prefix of the versions that can have the fault.
 	only string
+	// since is the first version that reports it.
+	since string
 	// severity and mentions, if set, are required of the finding for the fault's vhost, also without the nodes' Prometheus metrics.
 	severity advise.Severity
 	mentions string
@@ -84,7 +86,7 @@ func (l *loop) round(faults ...fault) {
 	l.Helper()
 	var applications []*application
 	for _, f := range faults {
-		if strings.HasPrefix(l.version, f.only) {
+		if strings.HasPrefix(l.version, f.only) && l.version >= f.since {
 			a := l.newApplication(f.rule, len(applications))
 			a.severity, a.mentions = f.severity, f.mentions
 			a.cure, applications = f.provoke(a), append(applications, a)
@@ -116,7 +118,8 @@ func (l *loop) round(faults ...fault) {
 			}
 		}
 		for _, place := range places(r) {
-			if !slices.Contains(places(before), place) {
+			// On 3.13, a new quorum queue has no delivery limit yet, and gets the notice that all such queues get.
+			if !slices.Contains(places(before), place) && !strings.HasPrefix(place, "upgrade-changes") {
 				problems = append(problems, place+" is new")
 			}
 		}
