@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	appsv1 "k8s.io/api/apps/v1"
@@ -141,6 +142,15 @@ func TestAdmissionCausesNoWritesToWhatApplicationsRead(t *testing.T) {
 	must(t, errors.Join(kube.Create(t.Context(), u), kube.Create(t.Context(), s)))
 	userIs(t, u, v1alpha1.ReasonReady)
 	eventually(t, "the routes and the binding exist", func() error { return get(t, c.Namespace, s.Name+"-runtime-binding", &corev1.Secret{}) })
+	for range 2 { // the next planning that sees the two objects sends one dry run for each
+		edit(t, s, func() { s.Spec.Migration.Quiet.Duration += time.Second })
+		eventually(t, "the split is planned again", func() error {
+			if must(t, get(t, s.Namespace, s.Name, s)); s.Status.ObservedGeneration != s.Generation {
+				return fmt.Errorf("generation %d is not observed", s.Generation)
+			}
+			return nil
+		})
+	}
 	throughout(t, "the cluster stays ready", func() error { return ready(t, c) })
 	nothingIsSent(t, c.Namespace)
 
