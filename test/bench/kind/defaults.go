@@ -85,29 +85,48 @@ func (j *job) defaults(ctx context.Context) error {
 }
 
 // defaultsP99 compares the latency of one node at a fixed rate. P99 is set by the few pauses of a run, so a run must be long enough to
-// contain everything periodic, such as statistics, probes and the operator's poll, on both sides. The nodes are new, so that neither
-// still works off a run at full load.
+// contain everything periodic, such as statistics, probes and the operator's poll, on both sides. Each pair has new nodes, because
+// P99 differs more between two starts of a node than between two runs on it.
 func (j *job) defaultsP99(ctx context.Context) error {
-	tuned, plain, err := j.sides(ctx, "one")
-	if err != nil {
-		return err
-	}
-	s := j.againstDefaults(5*time.Second, j.latencySeconds)
-	s.Load = bench.Load{Mode: bench.OpenLoop, Rate: shortRate}
-	first := j.againstDefaults(time.Second, 10) // a new node loads code and grows its heaps during its first run
-	first.Load = s.Load
-	if _, err := alternate(ctx, 1, first, tuned.endpoints, plain.endpoints); err != nil {
-		return err
-	}
-	one, err := alternate(ctx, j.latencyPairs, s, tuned.endpoints, plain.endpoints)
-	if err != nil {
-		return err
+	var one pairs
+	for i := range j.latencyPairs {
+		pair, err := j.latencyOnNewNodes(ctx, i%2 == 1)
+		if err != nil {
+			return err
+		}
+		progress.Say("P99 of pair %d: Warren %.1f ms, defaults %.1f ms", i+1, longestP99(pair[0]), longestP99(pair[1]))
+		one = append(one, pair)
 	}
 	name := fmt.Sprintf("one cluster of 1 CPU at %d/s, Warren / defaults, ", shortRate)
 	median := func(nodes []bench.Figures) float64 { return 1000 * *nodes[0].Latency.P50Seconds }
 	j.rows = append(j.rows, one.row(name+"P99", longestP99, figures.AtMost(1.2), "in milliseconds"),
 		one.row(name+"P50", median, figures.Goal{}, "in milliseconds"))
 	return nil
+}
+
+// latencyOnNewNodes replaces the nodes of both sides, and measures one pair on them.
+func (j *job) latencyOnNewNodes(ctx context.Context, plainFirst bool) (pair [2][]bench.Figures, err error) {
+	if err := errors.Join(j.removeNamespace(ctx), j.makeNamespace(ctx)); err != nil {
+		return pair, err
+	}
+	tuned, plain, err := j.sides(ctx, "one")
+	if err != nil {
+		return pair, err
+	}
+	sides, order := [2]side{tuned, plain}, []int{0, 1}
+	if plainFirst {
+		slices.Reverse(order)
+	}
+	// The first run is discarded: a new node loads code and grows its heaps during it.
+	for _, s := range []bench.Scenario{j.againstDefaults(time.Second, 10), j.againstDefaults(5*time.Second, j.latencySeconds)} {
+		s.Load = bench.Load{Mode: bench.OpenLoop, Rate: shortRate}
+		for _, i := range order {
+			if pair[i], err = together(ctx, s, sides[i].endpoints); err != nil {
+				return pair, err
+			}
+		}
+	}
+	return pair, nil
 }
 
 // plainCopy starts a pod with the image, the resources and the login of a cluster's pod, and no configuration.

@@ -56,7 +56,7 @@ type part struct {
 
 var parts = []part{
 	{"defaults", 5, func(ctx context.Context, j *job) error { return j.defaults(ctx) }},
-	{"defaults-p99", 11, func(ctx context.Context, j *job) error { return j.defaultsP99(ctx) }},
+	{"defaults-p99", 12, func(ctx context.Context, j *job) error { return j.defaultsP99(ctx) }},
 	{"mirrors", 5, func(ctx context.Context, j *job) error { return j.mirrors(ctx) }},
 	{"schedulers", 4, func(ctx context.Context, j *job) error { return j.schedulers(ctx) }},
 	{"prefetch", 4, func(ctx context.Context, j *job) error { return j.prefetch(ctx) }},
