@@ -45,6 +45,28 @@ func TestNothingStaysConnectedWhereNobodyConsumes(t *testing.T) {
 	b.WaitFor(t, "no connection", func() bool { return len(b.Connections()) == 0 })
 }
 
+func TestALateConfirmOfADeadLetterLeavesNoConnection(t *testing.T) {
+	b := clienttest.Start(t)
+	declare(t, b, queue)
+	r := newRouter(t, b)
+	at, err := r.source.Table().Queue(queue, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	p, err := r.settling()
+	if err != nil {
+		t.Fatal(err)
+	}
+	b.HoldConfirms()
+	if _, err := p.accept(soon(t), to(queue, "x"), at.Publish); err != nil {
+		t.Fatal(err)
+	}
+	b.WaitFor(t, "the message", func() bool { ready, _ := b.Depth(queue); return ready == 1 })
+	r.unsettle(at.Publish)
+	b.ReleaseConfirms()
+	b.WaitFor(t, "the connection to close", func() bool { return len(b.Connections()) == 0 })
+}
+
 func TestAShareIsNeverWithoutBound(t *testing.T) {
 	c := &Consumer{cfg: consumerConfig{prefetch: 2}, intakes: map[string]*intake{"draining": nil, "old": nil, "new": nil}}
 	if n := c.share(); n < 1 {

@@ -41,7 +41,8 @@ type lane struct {
 	want     *pipe // where the routes say that messages go
 	held     bool
 	dropped  bool
-	inflight int // messages that home has and whose outcome is unknown
+	unpinned bool // it is dropped as soon as it is idle
+	inflight int  // messages that home has and whose outcome is unknown
 	seq      uint64
 	waiting  []*Confirmation
 	waste    int // messages taken back since those were last dropped from waiting
@@ -69,10 +70,15 @@ func (l *lane) submit(c *Confirmation) bool {
 func (l *lane) settled(n int) {
 	l.mu.Lock()
 	l.inflight -= n
-	left := l.release()
+	left, home, done := l.release(), l.home, l.unpinned && l.inflight == 0
 	l.mu.Unlock()
 	if left != nil {
 		left.p.moved(left)
+	}
+	if done {
+		home.p.mu.Lock()
+		defer home.p.mu.Unlock()
+		home.p.dropIfIdle(l)
 	}
 }
 

@@ -251,15 +251,23 @@ func (p *Publisher) sweep() {
 	if len(p.lanes) < manyLanes {
 		return
 	}
-	for key, l := range p.lanes {
-		if home, idle := l.drop(); idle {
-			delete(p.lanes, key)
-			p.unuse(home)
-		}
+	for _, l := range p.lanes {
+		p.dropIfIdle(l)
 	}
 }
 
-// unpin drops the idle lanes of messages that must go to this cluster.
+// dropIfIdle removes a lane that has no messages. The lock is held.
+func (p *Publisher) dropIfIdle(l *lane) {
+	if p.lanes[l.key] != l {
+		return
+	}
+	if home, idle := l.drop(); idle {
+		delete(p.lanes, l.key)
+		p.unuse(home)
+	}
+}
+
+// unpin drops the lanes of messages that must go to this cluster, each as soon as it is idle.
 func (p *Publisher) unpin(from *route.Cluster) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -267,10 +275,10 @@ func (p *Publisher) unpin(from *route.Cluster) {
 		if key.pin != from.Key() {
 			continue
 		}
-		if home, idle := l.drop(); idle {
-			delete(p.lanes, key)
-			p.unuse(home)
-		}
+		l.mu.Lock()
+		l.unpinned = true
+		l.mu.Unlock()
+		p.dropIfIdle(l)
 	}
 }
 
