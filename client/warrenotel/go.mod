@@ -3,7 +3,7 @@ module github.com/warren-mq/warren/client/warrenotel
 go 1.26.0
 
 require (
-	github.com/warren-mq/warren/client v0.0.0-20261226082621-668b82464a0d
+	github.com/warren-mq/warren/client v0.0.0-20261229195847-a6a51a837ca0
 	go.opentelemetry.io/otel v1.47.0
 	go.opentelemetry.io/otel/sdk v1.47.0
 	go.opentelemetry.io/otel/trace v1.47.0
