@@ -59,14 +59,16 @@ type SplitRelayStatus struct {
 	Running int32 `json:"running"`
 	// ReadAt is when the backlogs and rates were read.
 	ReadAt metav1.Time `json:"readAt"`
-	// SourceIdle is true if all queues have moved, and the source's relays have been empty and unused for migration.quiet.
+	// SourceIdle is true if all queues have moved, the source's relays have been empty and unused for migration.quiet, and no vhost of
+	// the source has a connection, a stream or a queue left.
 	// +optional
 	SourceIdle bool `json:"sourceIdle,omitempty"`
 	// Directions lists the links by the clusters that they connect.
 	// +listType=atomic
 	// +optional
 	Directions []RelayDirection `json:"directions,omitempty"`
-	// Warnings name up to ten queues and exchanges whose clients do not get what they would get on one cluster.
+	// Warnings name up to ten queues and exchanges whose clients do not get what they would get on one cluster. Once all classes
+	// have moved, they also name what is left on the source.
 	// +listType=atomic
 	// +optional
 	Warnings []string `json:"warnings,omitempty"`
@@ -130,3 +132,9 @@ const (
 
 // AnnotationRemoveRelays set to "true" makes the deletion of a ClusterSplit remove its relays, once they are empty and unused.
 const AnnotationRemoveRelays = "rabbitmq.warren.dev/remove-relays"
+
+// AnnotationAcceptMissing of a ClusterSplit lists, separated by commas, the users and queues whose clients a cutover does not wait for.
+const AnnotationAcceptMissing = "rabbitmq.warren.dev/accept-missing-clients"
+
+// ReasonClientsMissing means that clients have not returned two minutes after their class changed its home.
+const ReasonClientsMissing = "ClientsMissing"

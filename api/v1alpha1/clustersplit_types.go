@@ -217,7 +217,7 @@ type SplitClass struct {
 	ClientsDeclareQuorum bool `json:"clientsDeclareQuorum,omitempty"`
 
 	// Service creates the ExternalName Service NAME-CLASS for the applications of the class. It leads to the source until the class's
-	// cutover, when Warren switches it to the target and closes the connections of the class's applications on the source. Every queue of
+	// cutover, when Warren switches it to the target and closes the connections to the class's vhosts on the source. Every queue of
 	// the split then gets relays on all clusters, because these applications have one address.
 	// +optional
 	Service bool `json:"service,omitempty"`
@@ -234,8 +234,8 @@ type SplitClass struct {
 
 	// AllowSeparating lifts blockers for this class. With Callers, it moves although an RPC caller and its server end up on different
 	// clusters, where replies by the default exchange or direct reply-to are lost. With StreamConsumers, it moves although its
-	// applications consume from a stream, which stays on the source. With Publishers, a cutover neither closes nor waits for the
-	// connections that its applications only publish on, and relays carry their messages. With Subscribers, it moves although the
+	// applications consume from a stream, which stays on the source. With Publishers, a cutover does not close the
+	// connections that only publish, and relays carry their messages. With Subscribers, it moves although the
 	// source cannot connect to the targets, so that exclusive and auto-delete queues on the source miss the messages of other clusters.
 	// A change needs no new approval.
 	// +kubebuilder:validation:MaxItems=4

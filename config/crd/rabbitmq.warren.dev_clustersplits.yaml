@@ -97,8 +97,8 @@ spec:
                       description: |-
                         AllowSeparating lifts blockers for this class. With Callers, it moves although an RPC caller and its server end up on different
                         clusters, where replies by the default exchange or direct reply-to are lost. With StreamConsumers, it moves although its
-                        applications consume from a stream, which stays on the source. With Publishers, a cutover neither closes nor waits for the
-                        connections that its applications only publish on, and relays carry their messages. With Subscribers, it moves although the
+                        applications consume from a stream, which stays on the source. With Publishers, a cutover does not close the
+                        connections that only publish, and relays carry their messages. With Subscribers, it moves although the
                         source cannot connect to the targets, so that exclusive and auto-delete queues on the source miss the messages of other clusters.
                         A change needs no new approval.
                       items:
@@ -204,7 +204,7 @@ spec:
                     service:
                       description: |-
                         Service creates the ExternalName Service NAME-CLASS for the applications of the class. It leads to the source until the class's
-                        cutover, when Warren switches it to the target and closes the connections of the class's applications on the source. Every queue of
+                        cutover, when Warren switches it to the target and closes the connections to the class's vhosts on the source. Every queue of
                         the split then gets relays on all clusters, because these applications have one address.
                       type: boolean
                     target:
@@ -922,12 +922,14 @@ spec:
                     minimum: -2147483648
                     type: integer
                   sourceIdle:
-                    description: SourceIdle is true if all queues have moved, and
-                      the source's relays have been empty and unused for migration.quiet.
+                    description: |-
+                      SourceIdle is true if all queues have moved, the source's relays have been empty and unused for migration.quiet, and no vhost of
+                      the source has a connection, a stream or a queue left.
                     type: boolean
                   warnings:
-                    description: Warnings name up to ten queues and exchanges whose
-                      clients do not get what they would get on one cluster.
+                    description: |-
+                      Warnings name up to ten queues and exchanges whose clients do not get what they would get on one cluster. Once all classes
+                      have moved, they also name what is left on the source.
                     items:
                       type: string
                     type: array

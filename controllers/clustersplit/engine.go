@@ -34,6 +34,9 @@ func (r *Reconciler) execute(ctx context.Context, st *state) error {
 	if progress != nil {
 		st.Execution = cmp.Or(st.Execution, &Execution{})
 		st.Execution.Progress = *progress
+		if st.Relayed != nil {
+			st.Execution.Remains = st.Relayed.Remains
+		}
 	}
 	return err
 }

@@ -155,7 +155,7 @@ func observeTarget(ctx context.Context, r observe.Reader, namespace string, to p
 		return fail(err)
 	}
 	t.Identity, t.Capabilities, t.Declarations = b.UID, facts.Capabilities, described.Declarations
-	t.MessageLimit, t.StatisticsOff = described.MessageLimit, facts.StatisticsOff
+	t.MessageLimit, t.Denied, t.StatisticsOff = described.MessageLimit, described.Denied, facts.StatisticsOff
 	one, err := b.Is(ctx, from)
 	if err != nil {
 		return fail(err)

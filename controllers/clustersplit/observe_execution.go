@@ -159,6 +159,9 @@ func Wanted(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, c *
 	for i := range needs.Queues {
 		vhosts[needs.Queues[i].VHost] = true
 	}
+	for _, v := range needs.VHosts {
+		vhosts[v.Name] = true
+	}
 	accounts := split.Accounts(has, vhosts, me.Name)
 	accounts.Users = split.Unfenced(accounts.Users, s.Spec.Classes)
 	needs.VHosts, needs.Users, needs.Permissions, needs.TopicPermissions = accounts.VHosts, accounts.Users, accounts.Permissions, accounts.TopicPermissions

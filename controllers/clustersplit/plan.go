@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/split"
@@ -50,6 +51,11 @@ func (r *Reconciler) extend(ctx context.Context, st *state) error {
 	if st.Execution = nil; why != "" {
 		st.Execution = &Execution{Problem: &status.Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: why}}
 	}
+	return r.amend(ctx, st, plan)
+}
+
+// amend replaces the approved plan with relays by one that needs no approval, unless that is nil.
+func (r *Reconciler) amend(ctx context.Context, st *state, plan *split.Plan) error {
 	if plan == nil {
 		return nil
 	}
@@ -83,6 +89,7 @@ func (r *Reconciler) plan(ctx context.Context, st *state) (err error) {
 	}
 	split.Remember(in.Classes, s.Status.Plan)
 	in.Begun, in.Accepted = execution.Begun(st.migrations), execution.Accepted(s, st.approved)
+	in.Converted = execution.Converted(st.approved)
 	execution.WithRelays(s, st.approved, in)
 	if err := r.offerServices(ctx, s, in); err != nil {
 		return err
@@ -95,6 +102,11 @@ func (r *Reconciler) plan(ctx context.Context, st *state) (err error) {
 	}
 	if s.Spec.ApprovedPlan != "" || len(st.migrations) > 0 {
 		st.Execution = &Execution{Approval: approval, Left: execution.NeedOf(s, st.Plan, st.migrations).Left}
+		if s.Spec.SourceRetention != nil && s.Spec.UnassignedQueues != v1alpha1.UnassignedLeave && st.engine == execution.Migrations {
+			st.Execution.Remains = split.Remains(*in.Source.Clients, in.Source.Has.Queues, func(q *broker.Queue) bool {
+				return in.Begun[split.Object{VHost: q.VHost, Name: q.Name}]
+			})
+		}
 	}
 	st.Pages, err = r.keep(ctx, s, st.Plan)
 	return err

@@ -32,7 +32,7 @@ type approvedRelays struct {
 type relayEngine struct{ *Reconciler }
 
 // Accept rejects a plan with blockers, and one that would change the home of a queue without a cutover.
-func (relayEngine) Accept(st *state) bool {
+func (r relayEngine) Accept(st *state) bool {
 	if !st.Plan.Executable || !st.Execution.Approval.Adopt || st.relays == nil {
 		return st.Plan.Executable
 	}
@@ -40,7 +40,9 @@ func (relayEngine) Accept(st *state) bool {
 		st.Execution.Problem = &status.Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: why}
 		return false
 	}
-	st.Plan.Succeed(st.relays.plan)
+	if st.Plan.Succeed(st.relays.plan); r.Targets(st) == nil { // no target would get a new vhost
+		st.Plan.WithoutQueues = st.relays.plan.WithoutQueues
+	}
 	return true
 }
 
@@ -62,7 +64,9 @@ func (relayEngine) Targets(st *state) (keys []string) {
 func (r relayEngine) Execute(ctx context.Context, st *state) (*execution.Progress, error) {
 	progress, err := r.steer(ctx, st, true)
 	if err == nil && st.failure == nil && st.Plan != nil {
-		err = r.takeOver(ctx, st)
+		if err = r.takeOver(ctx, st); err == nil {
+			err = r.followVHosts(ctx, st)
+		}
 	}
 	var failure error
 	switch {
@@ -109,6 +113,14 @@ func (r relayEngine) takeOver(ctx context.Context, st *state) error {
 		}
 	}
 	return nil
+}
+
+// followVHosts adds new vhosts without lasting queues to the approved plan, and removes those that are gone.
+func (r relayEngine) followVHosts(ctx context.Context, st *state) error {
+	if st.relays == nil || len(st.input.Source.Unreadable) > 0 {
+		return nil
+	}
+	return r.amend(ctx, st, execution.FollowVHosts(st.approved, st.Plan, st.input.Source.Has, st.relays.prepared && len(st.ready) > 0))
 }
 
 // relay maintains the relays and the Services of an approved plan, and cuts its classes over.
@@ -192,12 +204,15 @@ const longestPoll = 30 * time.Second
 
 // soon is how long the next reconcile may wait. Each reads every queue of every cluster.
 func (d *Relayed) soon(poll time.Duration) time.Duration {
+	busy := reconciler.UnreadyInterval + time.Duration(len(d.Links))*5*time.Millisecond
 	switch {
 	case (d.Writes() || d.Rehearsing) && d.Failure == "":
 		return min(poll, time.Second)
 	case !d.Settled() || d.Confirms() || d.Subscribed ||
 		slices.ContainsFunc(d.Links, func(l relay.LinkState) bool { return l.Doubtful }):
-		return min(poll, reconciler.UnreadyInterval+time.Duration(len(d.Links))*5*time.Millisecond)
+		return min(poll, busy)
+	case d.Expiry > 0:
+		return min(poll, longestPoll, max(busy, d.Expiry/4))
 	}
 	return min(poll, longestPoll)
 }

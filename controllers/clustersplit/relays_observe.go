@@ -13,6 +13,7 @@ import (
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/schedule"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/execution"
 	"github.com/warren-mq/warren/internal/split/relay"
@@ -104,7 +105,7 @@ func (r *Reconciler) read(ctx context.Context, s *v1alpha1.ClusterSplit, plan *s
 	m.seen.Events = slices.Contains(has.Plugins, broker.EventPlugin)
 	m.seen.Shovelling = m.seen.Key != relay.Source || split.HasAll(has.Plugins, split.ShovelPlugins)
 	m.seen.Federation, m.seen.VHosts = split.HasAll(has.Plugins, split.FederationPlugins), map[string]*relay.VHost{}
-	m.unknownPlugins, m.can = has.Plugins == nil, facts.Capabilities
+	m.seen.Plugins, m.unknownPlugins, m.can = has.Plugins, has.Plugins == nil, facts.Capabilities
 	return r.readContent(ctx, s, plan, m)
 }
 
@@ -122,11 +123,11 @@ func (r *Reconciler) readContent(ctx context.Context, s *v1alpha1.ClusterSplit, 
 			m.seen.VHosts[name], err = r.readVHost(ctx, s, m, name, shovels)
 		}
 	}
-	if err == nil && m.seen.Key == relay.Source && s.Spec.SourceRetention != nil {
-		m.seen.Connections, err = m.Connections(ctx)
+	if err == nil && m.seen.Key == relay.Source && relay.AllMoved(s, plan) {
+		err = r.readRemains(ctx, m, vhosts)
 	}
 	if err == nil {
-		m.seen.Clients, err = clientsOf(ctx, s, m.Broker)
+		m.seen.Clients, err = r.clientsOf(ctx, s, m.Broker)
 	}
 	if err == nil { // a node that stopped while the vhosts were read explains what they lack
 		m.seen.Nodes, err = m.Nodes(ctx)
@@ -174,9 +175,29 @@ func (r *Reconciler) readVHost(ctx context.Context, s *v1alpha1.ClusterSplit, m 
 	return out, err
 }
 
-// clientsOf a cluster are recent during a cutover. Listing them is expensive on a busy broker.
-func clientsOf(ctx context.Context, s *v1alpha1.ClusterSplit, b observe.Broker) (broker.Clients, error) {
-	if slices.ContainsFunc(s.Status.Classes, func(c v1alpha1.SplitClassStatus) bool { return c.Phase != v1alpha1.CutoverSettled }) {
+// readRemains reads the connections of the source, and the queues of its vhosts without relays.
+func (r *Reconciler) readRemains(ctx context.Context, m *member, vhosts []string) (err error) {
+	m.seen.Others = map[string]*policy.Vhost{}
+	for _, name := range vhosts {
+		if m.seen.VHosts[name] != nil {
+			continue
+		}
+		m.seen.Others[name], err = m.Vhost(ctx, name, observe.Parts{Needs: policy.Needs{Counts: true}}, r.Now().Add(-r.PollInterval))
+		if broker.KindOf(err) != broker.Unauthorized && broker.UnlessGone(err) != nil {
+			return err
+		}
+	}
+	m.seen.Connections, err = m.Connections(ctx)
+	return err
+}
+
+// clientsOf a cluster are recent during a cutover, and when one may begin. Listing them is expensive on a busy broker.
+func (r *Reconciler) clientsOf(ctx context.Context, s *v1alpha1.ClusterSplit, b observe.Broker) (broker.Clients, error) {
+	open := !s.Spec.Paused && schedule.Outside(s.Spec.Migration.Window, r.Now()) == ""
+	if slices.ContainsFunc(s.Status.Classes, func(c v1alpha1.SplitClassStatus) bool {
+		wanted := relay.Wanted(s, c.Name)
+		return c.Phase != v1alpha1.CutoverSettled || (c.Home != wanted && (open || wanted == v1alpha1.HomeSource))
+	}) {
 		return b.RecentClients(ctx)
 	}
 	return b.SharedClients(ctx)

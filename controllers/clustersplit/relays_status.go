@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
@@ -30,6 +31,7 @@ type Relayed struct {
 const (
 	mostWarnings = 10
 	mostExamples = 3
+	mostRemains  = 20
 )
 
 // forRelays sets the classes, the summary of the relays, and their condition.
@@ -57,12 +59,18 @@ func forRelays(d *Relayed, out *v1alpha1.ClusterSplitStatus, set status.Setter) 
 }
 
 // firstOf joins the first few sentences, and counts the others.
-func firstOf(all []string) string {
-	text := strings.Join(all[:min(len(all), mostExamples)], "; ")
-	if more := len(all) - mostExamples; more > 0 {
+func firstOf(all []string) string { return listed(all, mostExamples) }
+
+func listed(all []string, most int) string {
+	text := strings.Join(all[:min(len(all), most)], "; ")
+	if more := len(all) - most; more > 0 {
 		text += fmt.Sprintf("; and %d more", more)
 	}
 	return text
+}
+
+func remaining(remains []string, most int) string {
+	return "the source still has " + listed(remains, most)
 }
 
 func callersColocated(c relay.Callers) status.Verdict {
@@ -105,16 +113,15 @@ func (d *Relayed) progress(s *v1alpha1.ClusterSplit) execution.Progress {
 		}
 	}
 	out := execution.ProgressOfClasses(s, classes, queues)
-	if out.RehearsalFailure = d.RehearsalFailure; out.Unsettled {
+	if out.RehearsalFailure, out.Missing = d.RehearsalFailure, d.Missing; out.Unsettled {
 		out.WaitsFor = cmp.Or(out.WaitsFor, d.Pending)
 	}
-	switch {
+	switch last := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionOldQueuesRemoved); {
 	case !d.Retiring:
 		out.Old = &metav1.Condition{Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonRetained,
 			Message: "the source keeps its relays until all queues have left it and sourceRetention has passed"}
-	case d.Connected != "":
-		out.Old = &metav1.Condition{Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonRemoving,
-			Message: "the source keeps its relays because an application is connected to it: move or close " + d.Connected}
+	case d.SourceHidden && last != nil && last.Reason == v1alpha1.ReasonRemoving: // an outage removes nothing
+		out.Old = last.DeepCopy()
 	case d.Left > 0:
 		out.Old = &metav1.Condition{Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonRemoving,
 			Message: fmt.Sprintf("%d relays stay on the source until all of them are empty and unused", d.Left)}
@@ -126,7 +133,11 @@ func (d *Relayed) progress(s *v1alpha1.ClusterSplit) execution.Progress {
 
 func summaryOf(d *Relayed, now time.Time) *v1alpha1.SplitRelayStatus {
 	out := &v1alpha1.SplitRelayStatus{ReadAt: metav1.NewTime(now.Truncate(time.Second)), SourceIdle: d.SourceIdle}
-	for _, warning := range d.Warnings[:min(len(d.Warnings), mostWarnings)] {
+	warnings := d.Warnings
+	if len(d.Remains) > 0 {
+		warnings = append([]string{remaining(d.Remains, mostWarnings/2)}, warnings...)
+	}
+	for _, warning := range warnings[:min(len(warnings), mostWarnings)] {
 		out.Warnings = append(out.Warnings, status.Cut(warning, status.ExampleMost))
 	}
 	directions := map[[2]string][]relay.LinkState{}

@@ -39,6 +39,8 @@ type Execution struct {
 	// Left is how many queues of the plan are in no migration yet, and Preparing says what they wait for.
 	Left      int
 	Preparing string
+	// Remains is what would be lost with the source.
+	Remains []string
 	// Problem of the execution itself; nil for none.
 	Problem *status.Problem
 }
@@ -100,6 +102,8 @@ func forProgress(in Split, out *v1alpha1.ClusterSplitStatus, set status.Setter) 
 		set.Drop(v1alpha1.ConditionOldQueuesRemoved)
 	case e.Old == nil || e.Moved < e.Total+e.Left:
 		set.Set(v1alpha1.ConditionOldQueuesRemoved, status.No(v1alpha1.ReasonRetained, "source queues are retained until all queues of the plan have moved"))
+	case len(e.Remains) > 0 && (e.Old.Status == metav1.ConditionTrue || (in.Relayed != nil && in.Relayed.Retiring)):
+		set.Set(v1alpha1.ConditionOldQueuesRemoved, status.No(v1alpha1.ReasonRemoving, remaining(e.Remains, mostRemains)))
 	default:
 		set.Set(v1alpha1.ConditionOldQueuesRemoved, status.Verdict{Status: e.Old.Status, Reason: e.Old.Reason, Message: e.Old.Message})
 	}
@@ -149,6 +153,8 @@ func carriedOut(s *v1alpha1.ClusterSplit, e *Execution) status.Verdict {
 // underWay is the Moved condition of a plan that nothing holds. far counts its queues.
 func underWay(e *Execution, far string) status.Verdict {
 	switch {
+	case e.Missing != "":
+		return status.No(v1alpha1.ReasonClientsMissing, far+"; "+e.Missing)
 	case e.RehearsalFailure != "":
 		return status.No(v1alpha1.ReasonRehearsalFailed, e.RehearsalFailure+"; "+far)
 	case !e.Unsettled && e.RolledBack != "":

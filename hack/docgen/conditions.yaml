@@ -75,7 +75,7 @@ conditions:
     - "all pods are ready and at the current revision"
     - "WorkloadCluster"
   OldQueuesRemoved:
-    - "the source queues are deleted, with `sourceRetention`; *informational*"
+    - "with `sourceRetention`: the source queues are deleted, and the source of a split [has nothing left](../migration/relays.md#removing-relays); *informational*"
     - "QueueMigration, ClusterSplit"
   Planned:
     - "the plan reflects the current source and targets"
@@ -179,6 +179,9 @@ reasons:
   CallersSeparated:
     - "An RPC caller is on another cluster than its server, and [gets no replies](../migration/relays.md#rpc-callers)."
     - "Connect it to the server's cluster, or set `allowSeparating: [Callers]` on the class."
+  ClientsMissing:
+    - "Clients [have not returned](../migration/relays.md#the-census) two minutes after their class changed its home. No other class moves."
+    - "Follow the cause that the message gives for each, or roll the class back. List clients that you stopped on purpose in the annotation `accept-missing-clients`."
   Cancelled:
     - "`cancel` stopped the migration; unstarted queues stay on the source."
     - "Delete the QueueMigration when you no longer need it."
@@ -423,7 +426,7 @@ reasons:
     - "A link is down, a cluster cannot be read, or a queue cannot get relays. Messages wait in their relays, or miss that queue."
     - "Correct the cause that the message names."
   Removing:
-    - "Source queues are being deleted."
+    - "Source queues are being deleted, or the source of a split still has what the message names."
     - "Wait."
   RepliesDropped:
     - "A consumer publishes to no queue while its messages come from another cluster. It may serve callers there by direct reply-to."

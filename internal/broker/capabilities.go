@@ -58,6 +58,8 @@ type Capabilities struct {
 	RelaxedDeclarations bool
 	// UntypedIsClassic: a declaration without x-queue-type counts as classic even in a vhost without a default queue type (4.0).
 	UntypedIsClassic bool
+	// NativeAMQP10: the broker speaks AMQP 1.0 without a plugin (4.0).
+	NativeAMQP10 bool
 	// GlobalQoS: basic.qos with global=true takes effect, and quorum queues then reject the consumer. From 4.3 the limit applies per
 	// consumer by default.
 	GlobalQoS bool
@@ -128,6 +130,7 @@ func CapabilitiesOf(v Version) (Capabilities, error) {
 		ShovelsCancelOnFailover:  !v.atLeast(4, 0, 0) || v.atLeast(4, 2, 5),
 		RelaxedDeclarations:      v.atLeast(3, 11, 16),
 		UntypedIsClassic:         v.atLeast(4, 0, 0),
+		NativeAMQP10:             v.atLeast(4, 0, 0),
 		GlobalQoS:                !v.atLeast(4, 3, 0),
 		TransientQueues:          !v.atLeast(4, 3, 0),
 		HidesBindings:            !v.atLeast(3, 11, 28),

@@ -3,6 +3,7 @@ package broker
 import (
 	"context"
 	"regexp"
+	"strings"
 )
 
 // relayName matches the shovels, users, inlets, upstreams and policies of relays.
@@ -16,6 +17,11 @@ func (q *Queue) IsRelay() bool { return q.Policy != nil && OfRelay(*q.Policy) }
 
 // Internal reports whether a connection belongs to a link of a relay, or to a plugin within the broker, which has no login.
 func (c Connection) Internal() bool { return OfRelay(c.User) || c.Direct() }
+
+// OfApplication reports whether a connection is neither Internal nor one that a plugin has opened for a user, as the management API does.
+func (c Connection) OfApplication() bool {
+	return !c.Internal() && !strings.HasPrefix(c.Protocol, "Direct")
+}
 
 // Direct reports whether a connection is that of a plugin within the broker, and so has no socket.
 func (c Connection) Direct() bool { return c.User == "none" || c.User == "rmq-internal" }

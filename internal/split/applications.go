@@ -90,8 +90,11 @@ func (p *planner) applications() {
 		calls := CallsOf(&v.has, uses)
 		v.judgeCalls(calls)
 		v.judgeStreams(uses)
-		v.judgePublishers(uses)
+		v.judgeFollowers(uses)
 		v.list(uses, calls)
+		for i, q := range v.queues {
+			v.judgeLocator(q, &v.has.Queues[i])
+		}
 	}
 }
 

@@ -41,10 +41,6 @@ func (s *clientScene) busy(name string, queues ...string) {
 func TestSeparations(t *testing.T) {
 	direct := broker.ClientConnection{Name: "caller", Published: 9, DirectReplies: new(true)}
 	anchored := func(s *clientScene) { s.busy("caller", "runtime.a", "replies") }
-	unconfirmed := func(s *clientScene) {
-		s.connect(broker.ClientConnection{Name: "second", Published: 9, Unconfirmed: true})
-		s.Source.Clients.ByVHost["/"][1].ClientName, s.Classes[1].Service = "server", true
-	}
 	for name, c := range map[string]struct {
 		arrange func(*clientScene)
 		code    Code
@@ -71,15 +67,6 @@ func TestSeparations(t *testing.T) {
 			arrange: func(s *clientScene) { s.connect(broker.ClientConnection{Name: "p", Published: 9}) }},
 		"a reply queue without replies": {
 			arrange: func(s *clientScene) { anchored(s); s.Source.Has.Queues[4].Published = nil }},
-		"a publisher without confirms that the cutover closes": {
-			unconfirmed, PublishersUnconfirmed, "server (user app at 10.0.0.1), of class worker"},
-		"a publisher without confirms of an application that only polls": {func(s *clientScene) {
-			s.connect(broker.ClientConnection{Name: "poller", Polls: 9})
-			s.connect(broker.ClientConnection{Name: "second", Published: 9, Unconfirmed: true})
-			s.Source.Clients.ByVHost["/"][2].ClientName, s.Classes[1].Service = "poller", true
-		}, PublishersUnconfirmed, "poller (user app at 10.0.0.1), of class worker"},
-		"an override for publishers": {
-			arrange: func(s *clientScene) { unconfirmed(s); s.Classes[1].SeparatesPublishers = true }},
 		"a stream and a class on one connection": {
 			func(s *clientScene) { s.busy("reader", "runtime.a", "log") }, StreamStaysBehind, "log (class runtime: reader"},
 		"a stream on a connection of its own": {

@@ -142,7 +142,11 @@ func (v *vhost) named(name string) string {
 // retype says which type a queue gets, and with what arguments.
 func (v *vhost) retype(q *Queue, has *broker.Queue, wanted broker.QueueType) {
 	becomes := definitions.Retype(*has, wanted)
-	if hindrances := hindrancesTo(becomes, has); len(hindrances) > 0 {
+	hindrances := hindrancesTo(becomes, has)
+	if len(hindrances) == 0 && becomes.Queue.Type != q.Type {
+		hindrances = v.expiryHindrance(q, has)
+	}
+	if len(hindrances) > 0 {
 		for _, one := range hindrances {
 			v.note(q, Code(one.Hindrance), one.Detail)
 		}

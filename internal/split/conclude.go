@@ -37,6 +37,7 @@ func (p *planner) conclude() {
 		p.concludeRelays()
 	}
 	p.applications()
+	p.protocols()
 	p.abilities()
 	p.exportFindings()
 	if !plan.Live {
@@ -202,8 +203,12 @@ func hashOf(p *planner) string {
 	if p.plan.Relays != nil {
 		write(p.plan.Relays.RelayRules)
 	}
+	fleeting := p.fleeting()
 	for _, v := range p.vhosts {
 		for i, q := range v.queues {
+			if fleeting(q.VHost, q.Name) {
+				continue
+			}
 			if q.TargetType != "" || q.bit() != 0 || q.Fate == Blocked {
 				write(queue{q.VHost, q.Name, q.Class, q.Target, q.Type, q.TargetType, v.has.Queues[i].Durable, q.Arguments})
 			}
@@ -217,8 +222,11 @@ func hashOf(p *planner) string {
 		if p.in.Targets[t.Key].Made { // the plan stays what it is when the cluster is made
 			identity = ""
 		}
-		write([]any{t.Key, identity, p.in.Targets[t.Key].Capabilities.Version.Line(), t.Shared, t.Exchanges, t.Bindings})
-		for _, one := range t.Policies {
+		write([]any{t.Key, identity, p.in.Targets[t.Key].Capabilities.Version.Line(),
+			except(t.Shared, func(q Object) bool { return fleeting(q.VHost, q.Name) }),
+			except(t.Exchanges, func(e Exchange) bool { return fleeting(e.VHost, "") }),
+			except(t.Bindings, func(b Binding) bool { return fleeting(b.VHost, b.Destination) })})
+		for _, one := range except(t.Policies, func(one Policy) bool { return fleeting(one.VHost, "") }) {
 			one.Changes = nil // words, which another version of Warren may choose otherwise
 			write(one)
 		}

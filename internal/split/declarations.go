@@ -2,7 +2,6 @@ package split
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
@@ -25,16 +24,22 @@ type Declarations struct {
 
 // declarationsOf a cluster by its spec.
 func declarationsOf(c *v1alpha1.WorkloadCluster, can broker.Capabilities) *Declarations {
-	has := func(key, value string) bool {
-		lines := slices.Concat(c.Spec.Config, c.Status.KeptConfig)
-		return slices.ContainsFunc(lines, func(line v1alpha1.ConfigLine) bool { return line.Key == key && line.Value == value })
-	}
 	referenced := len(c.Spec.ConfigFrom) > 0 || c.Spec.AdvancedConfigFrom != nil
-	out := &Declarations{Relaxed: has(broker.RelaxedRedeclarationKey, "true")}
+	out := &Declarations{Relaxed: sets(c, broker.RelaxedRedeclarationKey, "true"), Transient: mayPermit(c, transientFeature)}
 	out.MaybeRelaxed = !out.Relaxed && can.RelaxedDeclarations && (referenced || c.Spec.AdvancedConfig != "")
-	permit := broker.PermitKey(transientFeature)
-	out.Transient = has(permit, "true") || strings.Contains(c.Spec.AdvancedConfig, transientFeature) || (referenced && !has(permit, "false"))
 	return out
+}
+
+func sets(c *v1alpha1.WorkloadCluster, key, value string) bool {
+	lines := slices.Concat(c.Spec.Config, c.Status.KeptConfig)
+	return slices.ContainsFunc(lines, func(line v1alpha1.ConfigLine) bool { return line.Key == key && line.Value == value })
+}
+
+// enable sets a key of rabbitmq.conf to true, unless the cluster sets it.
+func enable(c *v1alpha1.WorkloadCluster, key string) {
+	if !slices.ContainsFunc(c.Spec.Config, func(line v1alpha1.ConfigLine) bool { return line.Key == key }) {
+		c.Spec.Config = append(c.Spec.Config, v1alpha1.ConfigLine{Key: key, Value: "true"})
+	}
 }
 
 // DefaultQueueType returns the default queue type for the vhosts of a target that have none; "" if they need none. Before RabbitMQ 4.0,
@@ -60,10 +65,12 @@ func (v *vhost) declarations(q *Queue) {
 	if q.Type == q.TargetType || exempt || v.in.Accepted[Object{q.VHost, q.Name}] || t.Declarations == nil || t.Declarations.MaybeRelaxed {
 		return
 	}
-	can := t.Capabilities
-	can.UntypedIsClassic = true // the split gives each vhost a DefaultQueueType
+	advice := "set " + broker.RelaxedRedeclarationKey + " = true" // the split gives each vhost a DefaultQueueType
+	if !t.Capabilities.RelaxedDeclarations {
+		advice = t.Capabilities.RedeclarationAdvice()
+	}
 	if !t.Declarations.Relaxed {
-		v.block(q, RedeclarationRejected, "on "+t.Name+", "+can.RedeclarationAdvice())
+		v.block(q, RedeclarationRejected, "on "+t.Name+", "+advice)
 	}
 }
 
@@ -100,15 +107,10 @@ func KeepClientsWorking(c *v1alpha1.WorkloadCluster) {
 	if len(faults) > 0 {
 		return // the plan reports them
 	}
-	add := func(key string) {
-		if !slices.ContainsFunc(c.Spec.Config, func(line v1alpha1.ConfigLine) bool { return line.Key == key }) {
-			c.Spec.Config = append(c.Spec.Config, v1alpha1.ConfigLine{Key: key, Value: "true"})
-		}
-	}
 	if resolved.Capabilities.RelaxedDeclarations {
-		add(broker.RelaxedRedeclarationKey)
+		enable(c, broker.RelaxedRedeclarationKey)
 	}
 	if !resolved.Capabilities.TransientQueues { // Celery declares such queues for its control messages
-		add(broker.PermitKey(transientFeature))
+		enable(c, broker.PermitKey(transientFeature))
 	}
 }

@@ -4,8 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"k8s.io/apimachinery/pkg/api/resource"
-
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
@@ -79,10 +77,7 @@ func TestTargetsThatDenyTransientQueues(t *testing.T) {
 	permit := func(value string) []v1alpha1.ConfigLine {
 		return []v1alpha1.ConfigLine{{Key: broker.PermitKey(transientFeature), Value: value}}
 	}
-	template := &v1alpha1.WorkloadCluster{Spec: spec{Version: "4.3", Replicas: new(int32(1))}}
-	template.Spec.Memory.HighWatermark = 1
-	one := resource.MustParse("1Gi")
-	template.Spec.Resources.Limits.CPU, template.Spec.Resources.Limits.Memory, template.Spec.Storage.Size = resource.MustParse("1"), one, one
+	template := templateOf("4.3")
 	KeepClientsWorking(template)
 	for _, c := range []struct {
 		name, version string

@@ -129,7 +129,7 @@ func (p *planner) find(code Code, example string) {
 	}
 }
 
-// names of all vhosts that something is in, sorted.
+// names of all vhosts, sorted.
 func (p *planner) names() []string {
 	d, all := p.in.Source.Has, map[string]bool{}
 	for i := range d.Queues {
@@ -137,6 +137,9 @@ func (p *planner) names() []string {
 	}
 	for i := range d.Exchanges {
 		all[d.Exchanges[i].VHost] = true
+	}
+	for _, v := range d.VHosts {
+		all[v.Name] = true
 	}
 	if user := p.in.Source.Reader; user != "" {
 		p.find(NotAdministrator, p.in.Source.Name+" (user "+user+")")
@@ -183,7 +186,7 @@ type vhost struct {
 }
 
 func (p *planner) vhost(name string) *vhost {
-	d := p.parts[name]
+	d := cmp.Or(p.parts[name], &part{})
 	v := &vhost{planner: p, at: map[string]int{}, needed: map[string]uint64{}, feeds: map[string]uint64{}, dead: map[string]bool{},
 		reached: map[string]uint64{}, classic: map[string]uint64{}, routing: newRouting(),
 		keys: map[string][]string{}, anyKey: map[string]bool{}, pattern: map[string]string{},

@@ -72,7 +72,7 @@ func (p *planner) messageSizes() {
 			continue
 		}
 		has := t.MessageLimit.Bytes(t.Capabilities)
-		if t.Templated && t.Identity == "" && *t.MessageLimit == (MessageLimit{}) { // AcceptMessages raises it
+		if t.yetToBeCreated() && *t.MessageLimit == (MessageLimit{}) { // AcceptMessages raises it
 			has = max(has, largest)
 		}
 		example := fmt.Sprintf("%s (accepts %d bytes; needs %s = %d)", sent.Name, has, messageSizeKey, largest)

@@ -4,8 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"k8s.io/apimachinery/pkg/api/resource"
-
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/definitions"
 )
@@ -61,10 +59,8 @@ func TestATemplateGetsTheMessageSizeThatItLacks(t *testing.T) {
 		config  []v1alpha1.ConfigLine
 		want    int64
 	}{{"4.3", nil, 128 << 20}, {"3.13", nil, 0}, {"4.3", own, 1000}} {
-		cluster := &v1alpha1.WorkloadCluster{Spec: v1alpha1.WorkloadClusterSpec{Version: c.version, Config: c.config}}
-		spec, one := &cluster.Spec, resource.MustParse("1Gi")
-		spec.Replicas, spec.Memory.HighWatermark = new(int32(1)), 1
-		spec.Resources.Limits.CPU, spec.Resources.Limits.Memory, spec.Storage.Size = resource.MustParse("1"), one, one
+		cluster := templateOf(c.version)
+		cluster.Spec.Config = c.config
 		Make(crossing(t, definitions.Document{})).AcceptMessages(cluster)
 		if got := MessageLimitOf(cluster).Configured; got != c.want {
 			t.Errorf("%s with %v gets %d", c.version, c.config, got)

@@ -11,8 +11,8 @@ var noteOrder = []Code{
 	SubscriberElsewhere, DeadLettersMayLeave, AssumedDeadLettersOnly, OnlyOnTheirTarget, NotRelayedEverywhere, SubscribersStayLocal,
 	DelayedMessages, PublishersUnconfirmed, RelayLimited, DeadLettersVanish, FederatedExchange, OfFederation, LocalDelayQueue,
 	// Applications or the move can stop working.
-	SeparationAllowed, CallersMustFollow, RepliesDoNotCross, LimitIsTight, MessageSizeDiffers, ExchangeTypeUnverified, IsStream, LeftOut,
-	MirrorsMoveSlowly,
+	ClientsNeedRestart, SeparationAllowed, CallersMustFollow, RepliesDoNotCross, LimitIsTight, MessageSizeDiffers, ExchangeTypeUnverified,
+	IsStream, LeftOut, MirrorsMoveSlowly,
 	// Queues have no replicas, or other settings than the plan intends.
 	LosesMirrors, UnsupportedArgument, Transient, PolicyDiffers, RelayRedeclared, HoldsMessages, HashOrder,
 	// The plan is incomplete, or could not check something.

@@ -30,6 +30,7 @@ func (v *vhost) place() {
 			v.classic[q.Policy] |= q.bit()
 		}
 	}
+	v.claim()
 	for i := range v.has.Bindings {
 		b := &v.has.Bindings[i]
 		at, there := v.at[b.Destination]

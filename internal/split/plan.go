@@ -21,6 +21,8 @@ type Plan struct {
 	Findings   []Finding `json:"findings"`
 	Targets    []Sent    `json:"targets"`
 	Queues     []Queue   `json:"queues"`
+	// WithoutQueues are the vhosts that targets get although they have no lasting queue. They do not enter the hash.
+	WithoutQueues []string `json:"vhostsWithoutQueues,omitempty"`
 	// LeftOut are objects of the source, other than queues, that no target gets: the first 1000.
 	LeftOut []string `json:"leftOut,omitempty"`
 	// Relays is nil for a plan without them.
@@ -29,6 +31,9 @@ type Plan struct {
 	Applications *Applications `json:"applications,omitempty"`
 	// MessageSize is what the targets have to accept, in bytes. A plan that was stored has none.
 	MessageSize int64 `json:"-"`
+	// Protocols of the source, and the deprecated Features that its clients need. A plan that was stored has none.
+	Protocols []string `json:"-"`
+	Features  []string `json:"-"`
 	// Begun is that of the input. A plan that was stored has none.
 	Begun map[Object]bool `json:"-"`
 }

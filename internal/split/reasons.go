@@ -180,8 +180,8 @@ var meanings = map[Code]meaning{
 		"to other targets."},
 
 	BecomesQuorum: {queues, Notes, "These queues become quorum queues. Applications that declare them without a type or as classic " +
-		"need quorum_queue.property_equivalence.relaxed_checks_on_redeclaration = true on the target, and before RabbitMQ 4.0 also a " +
-		"default queue type on the vhost. Warren sets both on clusters that it creates from a template."},
+		"need quorum_queue.property_equivalence.relaxed_checks_on_redeclaration = true on the target. Warren sets it on clusters that " +
+		"it creates from a template."},
 	ShovelRepublishes: {clusters, Notes, "Shovels republish the backlog on these clusters. Body, properties, headers and routing key " +
 		"are kept. The exchange name changes, TTLs restart, BCC keys are dropped, and RabbitMQ 4 restarts x-death counts."},
 	LosesMirrors: {queues, Notes, "These queues lose their mirrors, because the target's RabbitMQ version has no classic queue " +

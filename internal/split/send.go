@@ -30,6 +30,11 @@ func (p *planner) send(i int) {
 		policiesOf(want.OperatorPolicies, mapped.OperatorPolicies, changes, definitions.KindOperatorPolicy)...)
 	p.refused(sent, target.Plugins)
 	sent.Needs = mapped
+	for _, name := range p.plan.WithoutQueues {
+		if p.byName[name].all&(1<<i) != 0 {
+			sent.Needs.VHosts = append(sent.Needs.VHosts, definitions.VHost{Name: name})
+		}
+	}
 	for _, e := range mapped.Exchanges {
 		sent.Exchanges = append(sent.Exchanges, Exchange{Object: Object{e.VHost, e.Name}, Type: e.Type, Durable: e.Durable, AutoDelete: e.AutoDelete,
 			Internal: e.Internal, DeadLetters: p.byName[e.VHost].deadOnly(e.Name), Arguments: e.Arguments})

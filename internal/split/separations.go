@@ -13,16 +13,14 @@ const (
 	CallersSeparated  Code = "CallersSeparated"
 	StreamStaysBehind Code = "StreamStaysBehind"
 
-	CallersMustFollow     Code = "CallersMustFollow"
-	SeparationAllowed     Code = "SeparationAllowed"
-	ApplicationsUnknown   Code = "ApplicationsUnknown"
-	PublishersUnconfirmed Code = "PublishersUnconfirmed"
+	CallersMustFollow   Code = "CallersMustFollow"
+	SeparationAllowed   Code = "SeparationAllowed"
+	ApplicationsUnknown Code = "ApplicationsUnknown"
 )
 
 const (
 	callers = "callers"
 	streams = "streams"
-	senders = "publishers"
 )
 
 func init() { maps.Copy(meanings, separationMeanings) }
@@ -41,9 +39,6 @@ var separationMeanings = map[Code]meaning{
 		"plan is already approved. Connect callers to the cluster of their server, and the clients of streams to the source."},
 	ApplicationsUnknown: {clusters, Notes, "Warren cannot see the applications of the source, so the plan cannot check RPC callers, " +
 		"and a cutover cannot find polling workers. Fix the named cause, or check the applications yourself."},
-	PublishersUnconfirmed: {senders, Notes, "These applications publish without confirms, so they can lose the messages that are in " +
-		"flight when the cutover closes their connections, as at a restart of the broker. Enable publisher confirms. To keep " +
-		"connections open that only publish, add Publishers to allowSeparating of the class."},
 }
 
 // classOfQueue returns the class that a queue moves with; nil for one that stays on the source.
@@ -142,53 +137,6 @@ func (v *vhost) describeCall(c Call, server Served, homes []string) string {
 	}
 	return fmt.Sprintf("%s %s %s, which %s serves on %s", caller, calls, v.named(server.Queue.Name), server.By.Identity(),
 		v.homeOf(server.Queue.Name))
-}
-
-// servedClass returns the first class among those of these queues that has a Service and has yet to move; nil for none.
-func (v *vhost) servedClass(queues ...string) *Class {
-	for _, name := range queues {
-		if class := v.classOfQueue(name); class != nil && class.Service && !v.in.Begun[Object{v.has.Name, name}] {
-			return class
-		}
-	}
-	return nil
-}
-
-// servedBy returns a function that finds the class whose Service a connection follows, by the queues that it consumes or may poll.
-func (v *vhost) servedBy() func(*Use) *Class {
-	polled := v.servedClass(PolledQueues(&v.has)...)
-	return func(u *Use) *Class {
-		for _, q := range u.Consumes {
-			if class := v.servedClass(q.Name); class != nil {
-				return class
-			}
-		}
-		if u.Polls > 0 && !u.Detailed {
-			return polled
-		}
-		return v.servedClass(u.Polled...)
-	}
-}
-
-// judgePublishers names the applications that a cutover disconnects while they publish without confirms.
-func (v *vhost) judgePublishers(uses []*Use) {
-	served := v.servedBy()
-	followers, reported := map[Identity]*Class{}, map[Identity]bool{}
-	for _, u := range uses {
-		if class := served(u); class != nil && !class.SeparatesPublishers && u.Identity().Distinct() {
-			followers[u.Identity()] = class
-		}
-	}
-	for _, u := range uses {
-		class := served(u)
-		if class == nil && len(u.Consumes) == 0 {
-			class = followers[u.Identity()]
-		}
-		if class != nil && u.Unconfirmed && !reported[u.Identity()] {
-			reported[u.Identity()] = true
-			v.find(PublishersUnconfirmed, fmt.Sprintf("%s, of class %s", u.Identity(), class.Name))
-		}
-	}
 }
 
 // judgeStreams blocks a class whose applications would lose a stream. The broker does not report who declares one, so a stream that

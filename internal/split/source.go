@@ -19,6 +19,8 @@ type Input struct {
 	// Accepted are the queues of a plan that was approved while it was executable. Earlier releases only noted that clients may be
 	// rejected on the target, and such an approval stays valid.
 	Accepted map[Object]bool
+	// Converted are the queues with x-expires that the last approved plan makes quorum queues.
+	Converted map[Object]bool
 	// Relayed: the split has created relays.
 	Relayed bool
 	Options Options
@@ -119,6 +121,8 @@ type Target struct {
 	StatisticsOff bool
 	// Declarations that it accepts; nil if its spec is unknown.
 	Declarations *Declarations
+	// Denied are the deprecated features that clients can need, and that its spec shows it to reject.
+	Denied []string
 	// MessageLimit is nil if its spec is unknown.
 	MessageLimit *MessageLimit
 	// Limits by its spec, and as it reports them.

@@ -110,6 +110,7 @@ func (t Target) Describe(c *v1alpha1.WorkloadCluster) Target {
 	}
 	t.Capabilities, t.Assumed = resolved.Capabilities, "assumed to be empty"
 	t.Declarations, t.MessageLimit, t.Limits = declarationsOf(c, t.Capabilities), MessageLimitOf(c), LimitsOf(c)
+	t.Denied = deniedBy(c, t.Capabilities)
 	nodes := int(c.Spec.Nodes())
 	t.Nodes = &nodes
 	settings := tuning.Decide(c.Spec)

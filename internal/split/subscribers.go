@@ -42,6 +42,9 @@ func Unfederable(e *broker.Exchange, b broker.Binding, own *broker.Policy) strin
 // generatedWord matches a word of a routing key that holds a UUID, a long hexadecimal number, or the end of a generated queue name.
 var generatedWord = regexp.MustCompile(`(?i)[0-9a-f]{8}-[0-9a-f]{4}-|[0-9a-f]{16}|^gen-.{22}$`)
 
+// Generated reports whether a name has a part that was made for one process.
+func Generated(name string) bool { return generatedWord.MatchString(name) }
+
 // EveryKey is the topic pattern that matches all routing keys.
 const EveryKey = "#"
 
@@ -148,5 +151,7 @@ func (p *planner) withoutFederation() string {
 
 // lacks reports whether a target of a split with relays is known to lack a plugin. One that Warren is yet to create will get it.
 func (t Target) lacks(plugins []string) bool {
-	return t.Plugins != nil && !HasAll(t.Plugins, plugins) && (!t.Templated || t.Identity != "")
+	return t.Plugins != nil && !HasAll(t.Plugins, plugins) && !t.yetToBeCreated()
 }
+
+func (t Target) yetToBeCreated() bool { return t.Templated && t.Identity == "" }

@@ -3,7 +3,6 @@ package split
 import (
 	"cmp"
 	"maps"
-	"net/netip"
 	"slices"
 	"strings"
 
@@ -29,12 +28,6 @@ func (i Identity) String() string {
 		out = i.Name + " (" + out + ")"
 	}
 	return out
-}
-
-// Distinct reports whether it tells an application from others with its user. Behind a sidecar proxy, all have a loopback address.
-func (i Identity) Distinct() bool {
-	address, err := netip.ParseAddr(i.Address)
-	return i.Name != "" || (err == nil && !address.IsLoopback())
 }
 
 // Use is what one connection does in a vhost.

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -46,8 +47,33 @@ func installStock(t *testing.T) string {
 // fails if it exits earlier. read gets its output, which also goes to a file in out/, with its errors.
 func startProcess(t *testing.T, name, words string, environment []string, read func(io.Reader)) {
 	t.Helper()
+	startCommand(t, name, strings.Fields(words), environment, read)
+}
+
+// deployment is a process that starts again a second after it has ended, as a pod does.
+type deployment struct {
+	// group is the process group, whose leader is the shell that restarts the process.
+	group   int
+	stopped *atomic.Bool
+}
+
+func deploy(t *testing.T, name, words string, environment []string, read func(io.Reader)) deployment {
+	t.Helper()
+	return startCommand(t, name, []string{"sh", "-c", "trap : TERM; while :; do " + words + "; echo restarting >&2; sleep 1; done"}, environment, read)
+}
+
+func (d deployment) restart() { _ = syscall.Kill(-d.group, syscall.SIGTERM) }
+
+func (d deployment) stop() {
+	if !d.stopped.Swap(true) {
+		_ = syscall.Kill(-d.group, syscall.SIGKILL)
+	}
+}
+
+func startCommand(t *testing.T, name string, words, environment []string, read func(io.Reader)) deployment {
+	t.Helper()
 	mount := []string{"--mount", "sh", "-c", `mount --bind "$0" /etc/resolv.conf && exec "$@"`, clusterResolver(t)}
-	command := exec.Command("unshare", append(mount, strings.Fields(words)...)...)
+	command := exec.Command("unshare", append(mount, words...)...)
 	command.Dir, command.Env = installStock(t), append(os.Environ(), environment...)
 	log, err := os.Create(filepath.Join(k.Root, "out", fmt.Sprintf("%s-%s.log", t.Name(), name)))
 	if err != nil {
@@ -61,19 +87,20 @@ func startProcess(t *testing.T, name, words string, environment []string, read f
 	if err != nil {
 		t.Fatal(err)
 	}
-	ended := make(chan struct{})
+	ended, d := make(chan struct{}), deployment{command.Process.Pid, &atomic.Bool{}}
 	go func() {
 		defer close(ended)
 		read(io.TeeReader(out, log))
-		if err := command.Wait(); t.Context().Err() == nil {
+		if err := command.Wait(); t.Context().Err() == nil && !d.stopped.Load() {
 			t.Errorf("application %s exited (%v); see %s", name, err, log.Name())
 		}
 	}()
 	t.Cleanup(func() {
-		_ = syscall.Kill(-command.Process.Pid, syscall.SIGKILL)
+		d.stop()
 		<-ended
 		_ = log.Close()
 	})
+	return d
 }
 
 // clusterResolver writes a resolv.conf. DNS has the address of the API server.

@@ -114,12 +114,12 @@ func TestRelaysStayForASilentPublisher(t *testing.T) {
 	m.object.Spec.SourceRetention = &metav1.Duration{}
 	m.apply()
 	m.approve()
-	m.await("the source is idle, and keeps its relays", func(s *v1alpha1.ClusterSplitStatus) bool {
+	m.await("the source is in use, and keeps its relays", func(s *v1alpha1.ClusterSplitStatus) bool {
 		removed := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionOldQueuesRemoved)
-		return s.Relays != nil && s.Relays.SourceIdle && removed.Reason == v1alpha1.ReasonRemoving &&
+		return s.Relays != nil && !s.Relays.SourceIdle && removed.Reason == v1alpha1.ReasonRemoving &&
 			strings.Contains(removed.Message, "of user "+from.target.Username)
 	})
-	sleep(t.Context(), 4*m.settings.Poll) // the relays would be gone after two reconciles
+	sleep(t.Context(), m.object.Spec.Migration.Quiet.Duration+4*m.settings.Poll) // the relays would be gone by then
 	from.send(letters(20, "ev", "key", ""))
 	m.on("a", from).gets("q", 20, "key")
 	disconnect()

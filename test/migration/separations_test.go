@@ -121,8 +121,8 @@ func (s *wholeScene) checkSuggestion() {
 	}
 }
 
-// A stream's reader, a caller and a publisher keep to the source, as clients with a fixed address or a stale DNS cache do. Each stops the
-// split and is named, until the class allows its separation.
+// A stream's reader, a caller and a publisher keep to the source, as clients with a fixed address or a stale DNS cache do. The reader and
+// the caller stop the split and are named, until the class allows their separation. The publisher is closed once.
 func TestApplicationsThatStayBehindAreNamed(t *testing.T) {
 	t.Parallel()
 	s := newWholeScene(t, "behind")
@@ -148,14 +148,12 @@ func TestApplicationsThatStayBehindAreNamed(t *testing.T) {
 	s.approve()
 
 	s.waitsFor("the RPC callers of class")
-	until(t, "the caller and the publisher are closed again", func() bool { return direct.closes.Load() > 1 && publisher.closes.Load() > 1 })
+	until(t, "the caller is closed again", func() bool { return direct.closes.Load() > 1 })
 	s.awaitCondition(v1alpha1.ConditionCallersColocated, metav1.ConditionFalse, v1alpha1.ReasonCallersSeparated, "direct (user caller")
 	s.allow(v1alpha1.SeparateCallers)
-	s.waitsFor("the publishers of class")
-	s.allow(v1alpha1.SeparatePublishers)
 	s.awaitTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionReady)
 	s.awaitCondition(v1alpha1.ConditionCallersColocated, metav1.ConditionFalse, v1alpha1.ReasonSeparationAllowed, "direct (user caller")
-	if direct.closes.Load() > 3 || publisher.closes.Load() > 3 || reader.closes.Load() > 0 {
+	if direct.closes.Load() > 3 || publisher.closes.Load() != 1 || reader.closes.Load() > 0 {
 		t.Errorf("closed: the caller %d times, the publisher %d, the reader %d", direct.closes.Load(), publisher.closes.Load(),
 			reader.closes.Load())
 	}

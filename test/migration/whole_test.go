@@ -209,8 +209,8 @@ func TestApplicationsMoveWhole(t *testing.T) {
 	s.approve()
 	s.awaitTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionReady, v1alpha1.ConditionCallersColocated)
 	s.work(apps, "a", source)
-	if reason := publisher.reason.Load(); reason != nil {
-		t.Errorf("the publisher of another application was closed: %s", reason)
+	if closes := publisher.closes.Load(); closes != 1 {
+		t.Errorf("the publisher that does not use the Service was closed %d times", closes)
 	}
 
 	strays := []*plainApp{s.start("stray poller", source, polling), s.start("stray caller", source, calling(""))}

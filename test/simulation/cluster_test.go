@@ -11,7 +11,7 @@ import (
 	"github.com/warren-mq/warren/internal/split/relay"
 )
 
-// cluster is the model of a RabbitMQ cluster with two nodes. No queue is replicated, and none holds messages.
+// cluster is the model of a RabbitMQ cluster with two nodes. No queue is replicated.
 type cluster struct {
 	Broker
 	key      string
@@ -23,6 +23,9 @@ type cluster struct {
 	down    [2]bool
 
 	unreadable, connected bool
+	// contents of the queues that have been used, by name, and the time of the cluster.
+	contents map[string]*content
+	now      time.Time
 }
 
 func nodeOf(queue string) int { return len(queue) % 2 }
@@ -66,7 +69,7 @@ func (c *cluster) start(now time.Time) {
 
 // read returns what the management API reports.
 func (c *cluster) read(now time.Time) *relay.Cluster {
-	out := &relay.Cluster{Key: c.key, Name: cmp.Or(c.key, Source), NodesReadAt: now}
+	out := &relay.Cluster{Key: c.key, Name: cmp.Or(c.key, Source), NodesReadAt: now, Shovelling: true}
 	if c.unreadable {
 		out.Unreadable = "no answer"
 		return out
@@ -88,8 +91,13 @@ func (c *cluster) read(now time.Time) *relay.Cluster {
 	v := &relay.VHost{Shovels: map[string]relay.Shovel{}, Vhost: &policy.Vhost{Capabilities: c.can, AlarmsKnown: true,
 		Queues: has.Queues, Exchanges: has.Exchanges, Bindings: has.Bindings,
 		Policies: slices.Clone(c.policies[0]), OperatorPolicies: slices.Clone(c.policies[1])}}
+	for name, in := range c.contents {
+		if in.consumed {
+			v.Consumers = map[string][]broker.Consumer{name: {{User: "app"}}}
+		}
+	}
 	for name, l := range maps.All(c.shovels) {
-		v.Shovels[name] = relay.Shovel{Declared: true, Queue: l.Queue, State: broker.ShovelRunning}
+		v.Shovels[name] = relay.Shovel{Declared: true, Queue: l.Shovel().Queue, State: broker.ShovelRunning}
 	}
 	out.VHosts = map[string]*relay.VHost{"": v}
 	return out
@@ -104,6 +112,10 @@ func (c *cluster) describe(q *broker.Queue, rankings [2]*policy.Ranking) {
 	if q.State = "down"; !c.down[nodeOf(q.Name)] {
 		none := new(int64)
 		q.State, q.Messages, q.Ready, q.Unacknowledged, q.Consumers = "running", none, none, none, none
+		if in := c.contents[q.Name]; in != nil {
+			q.Messages, q.Published, q.Delivered = new(int64(len(in.messages))), new(in.published), new(in.delivered)
+			q.Ready, q.Acknowledged = q.Messages, q.Delivered
+		}
 	}
 }
 
@@ -134,10 +146,11 @@ func (c *cluster) send(a broker.Action) {
 
 func (c *cluster) sendToQueue(a broker.Action) {
 	switch {
-	case a.Verb == broker.DeclareQueue && c.queue(a.Queue.Name) == nil:
-		c.Queues = append(c.Queues, a.Queue)
-	case a.Verb == broker.DeleteQueue:
+	case a.Verb == broker.DeclareQueue:
+		c.declare(a.Queue)
+	case a.Verb == broker.DropQueue, a.Verb == broker.DeleteQueue && len(c.content(a.Queue.Name).messages) == 0:
 		c.remove(a.Queue.Name)
+		delete(c.contents, a.Queue.Name)
 	case a.Verb == broker.Bind:
 		c.bind(a.Binding)
 	case a.Verb == broker.Unbind:

@@ -151,7 +151,7 @@ func (m *model) read() {
 	}
 	for _, name := range Clusters {
 		c := m.clusters[name]
-		for _, a := range m.last.Actions[c.key] {
+		for _, a := range slices.Concat(m.last.Actions[c.key], m.last.Subscriptions[c.key]) {
 			m.writes = append(m.writes, func() { m.send(c, a) })
 		}
 	}

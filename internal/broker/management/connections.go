@@ -14,8 +14,7 @@ import (
 
 type connectionReply struct {
 	broker.Connection
-	Protocol string `json:"protocol"`
-	TLS      bool   `json:"ssl"`
+	TLS bool `json:"ssl"`
 	// Heartbeat is in seconds, ConnectedAt in Unix milliseconds, and Sent in bytes to the client, which took Writes to the socket.
 	Heartbeat   int64         `json:"timeout"`
 	ConnectedAt int64         `json:"connected_at"`
@@ -88,7 +87,7 @@ func (c *client) connectionsByVHost(ctx context.Context, ratesMode string, detai
 	slices.SortFunc(connections, func(a, b connectionReply) int { return cmp.Compare(a.Name, b.Name) })
 	out, budget := map[string][]broker.ClientConnection{}, broker.MostChannelDetails
 	for _, reply := range connections {
-		if reply.Internal() || strings.HasPrefix(reply.Protocol, "Direct") { // a plugin within the broker
+		if !reply.OfApplication() {
 			continue
 		}
 		one := reply.client(channels[reply.Name], ratesMode != "none", time.Now())

@@ -71,7 +71,7 @@ func view(p *split.Plan, begun map[Queue]bool) map[string]map[string]string {
 	out, left := map[string]map[string]string{"": {}}, map[string][]*split.Queue{}
 	for i := range p.Queues {
 		q := &p.Queues[i]
-		if at := (Queue{VHost: q.VHost, Name: q.Name}); q.Fate != split.Stays && !begun[at] {
+		if at := (Queue{VHost: q.VHost, Name: q.Name}); q.Fate != split.Stays && !begun[at] && split.Expiry(q.Arguments) == 0 {
 			left[q.Target] = append(left[q.Target], q)
 			out[""][named("queue", at)] = text(q.Class, q.Target, q.Type, q.TargetType, q.Arguments)
 		}

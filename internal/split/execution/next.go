@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/split"
 )
@@ -28,6 +29,17 @@ func Accepted(s *v1alpha1.ClusterSplit, kept *split.Plan) map[Queue]bool {
 	out := map[Queue]bool{}
 	for i := range kept.Queues {
 		out[Queue{VHost: kept.Queues[i].VHost, Name: kept.Queues[i].Name}] = true
+	}
+	return out
+}
+
+// Converted returns the queues with x-expires that a plan makes quorum queues; kept is nil for none.
+func Converted(kept *split.Plan) map[Queue]bool {
+	out := map[Queue]bool{}
+	for i := 0; kept != nil && i < len(kept.Queues); i++ {
+		if q := &kept.Queues[i]; q.TargetType == broker.Quorum && split.Expiry(q.Arguments) > 0 {
+			out[Queue{VHost: q.VHost, Name: q.Name}] = true
+		}
 	}
 	return out
 }

@@ -114,7 +114,7 @@ func relayChanges(approved, now *split.Plan) []string {
 	var out []string
 	for _, q := range now.Queues {
 		at := Queue{VHost: q.VHost, Name: q.Name}
-		if _, shared := isShared(at); q.Relay == split.LocalCopies && !local[at] && !shared {
+		if _, shared := isShared(at); q.Relay == split.LocalCopies && !local[at] && !shared && split.Expiry(q.Arguments) == 0 {
 			out = append(out, named("queue", at)+" is a delay queue between classes")
 		}
 	}
@@ -208,5 +208,26 @@ func cutovers(s *v1alpha1.ClusterSplit, l *routes.Layout, exclusive map[string]b
 func begunOf(now *split.Plan, migrations []*v1alpha1.QueueMigration) map[Queue]bool {
 	out := Begun(migrations)
 	maps.Copy(out, now.Begun)
+	return out
+}
+
+// FollowVHosts returns the approved plan with the vhosts without lasting queues that it needs now; nil if it has them. It loses those that
+// the source no longer has. If the targets have just been prepared for the current plan, it gains those of that plan.
+func FollowVHosts(approved, now *split.Plan, source definitions.Document, prepared bool) *split.Plan {
+	exists := map[string]bool{}
+	for i := range source.Exchanges { // every vhost has some
+		exists[source.Exchanges[i].VHost] = true
+	}
+	vhosts := slices.DeleteFunc(slices.Clone(approved.WithoutQueues), func(name string) bool { return !exists[name] })
+	if prepared {
+		vhosts = append(vhosts, now.WithoutQueues...)
+	}
+	slices.Sort(vhosts)
+	if vhosts = slices.Compact(vhosts); slices.Equal(vhosts, approved.WithoutQueues) {
+		return nil
+	}
+	out := new(*approved)
+	out.WithoutQueues = vhosts
+	out.As(approved.Hash)
 	return out
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/definitions"
 	"github.com/warren-mq/warren/internal/routes"
 	"github.com/warren-mq/warren/internal/split"
 )
@@ -155,6 +156,17 @@ func TestServiceFaults(t *testing.T) {
 		got := ServiceFault(s, "a", routes.Where{Hosts: []string{c.host}}, target, certificate)
 		if !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
 			t.Errorf("%+v: %q", c, got)
+		}
+	}
+}
+
+func TestAnApprovedPlanFollowsTheVHostsWithoutQueues(t *testing.T) {
+	approved, now := &split.Plan{Hash: "1", WithoutQueues: []string{"deleted", "kept"}}, &split.Plan{WithoutQueues: []string{"new"}}
+	source := definitions.Document{Exchanges: []broker.Exchange{{VHost: "kept"}, {VHost: "new"}}}
+	for prepared, want := range map[bool]string{false: "kept", true: "kept new"} {
+		got := FollowVHosts(approved, now, source, prepared)
+		if strings.Join(got.WithoutQueues, " ") != want || got.Hash != "1" || FollowVHosts(got, now, source, prepared) != nil {
+			t.Errorf("prepared is %t: %+v", prepared, got)
 		}
 	}
 }

@@ -125,6 +125,8 @@ type Progress struct {
 	Trouble string
 	// RehearsalFailure is why a class or a QueueMigration cannot begin; "" if no rehearsal has failed.
 	RehearsalFailure string
+	// Missing names the clients that have not returned after a cutover.
+	Missing string
 	// Stalled: one of the migrations needs a user.
 	Stalled bool
 	// Old is what the first says of its old queues that still has some, else the last; nil when none says anything.

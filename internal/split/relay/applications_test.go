@@ -1,6 +1,7 @@
 package relay
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"testing"
@@ -12,7 +13,8 @@ import (
 
 // connect adds a connection of the application that its name begins with, and its consumers.
 func (w *world) connect(key string, c broker.ClientConnection, queues ...string) {
-	c.User, c.Host, c.Counted = "app", "10.0.0.1", true
+	c.User, c.Host, c.Counted = cmp.Or(c.User, "app"), cmp.Or(c.Host, "10.0.0.1"), c.Wire.Protocol == ""
+	c.Wire.Protocol = cmp.Or(c.Wire.Protocol, "AMQP 0-9-1")
 	c.ClientName, _, _ = strings.Cut(c.Name, "/")
 	at := w.cluster(key)
 	at.Clients.ByVHost = map[string][]broker.ClientConnection{"/": append(at.Clients.ByVHost["/"], c)}
@@ -39,106 +41,6 @@ func (w *world) hasClosed(names ...string) {
 	if !slices.Equal(w.closed, names) {
 		w.t.Fatalf("closed %q, want %q", w.closed, names)
 	}
-}
-
-func TestACutoverClosesTheWholeApplicationAndNoOther(t *testing.T) {
-	w := newWorld(t, true)
-	w.connect(Source, broker.ClientConnection{Name: "server/consumer", Delivered: 9, Published: 9}, "a.q")
-	w.connect(Source, broker.ClientConnection{Name: "server/publisher", Published: 9, DirectReplies: new(false)})
-	w.connect(Source, broker.ClientConnection{Name: "server/unconfirmed", Published: 9, DirectReplies: new(false), Unconfirmed: true})
-	w.connect(Source, broker.ClientConnection{Name: "caller/queue", Published: 9, Unconfirmed: true}, "replies")
-	w.connect(Source, broker.ClientConnection{Name: "caller/direct", Published: 9, DirectReplies: new(true), Unconfirmed: true})
-	w.connect(Source, broker.ClientConnection{Name: "other/consumer", Delivered: 9, Published: 9}, "b.q", "other.replies")
-	w.connect(Source, broker.ClientConnection{Name: "other/poller", Polls: 9})
-	w.connect(Source, broker.ClientConnection{Name: "publisher", Published: 9, DirectReplies: new(false)})
-	w.move(0)
-	w.pass(80 * time.Second)
-	closed := []string{"caller/direct", "caller/queue", "server/publisher", "server/unconfirmed", "server/consumer"}
-	w.hasClosed(closed...)
-	for _, name := range closed {
-		w.disconnect(Source, name)
-	}
-	w.connect("a", broker.ClientConnection{Name: "server/again"}, "a.q")
-	w.settle()
-	w.hasClosed(closed...)
-	w.expect(half, linksHalf)
-}
-
-// withPublisher has an application with a consumer of class a and a publisher without confirms. Its consumer follows the cutover.
-func withPublisher(t *testing.T, arrange func(*world)) *world {
-	w := newWorld(t, true)
-	w.connect(Source, broker.ClientConnection{Name: "app/consumer"}, "a.q")
-	w.connect(Source, broker.ClientConnection{Name: "app/publisher", Published: 9, DirectReplies: new(false), Unconfirmed: true})
-	arrange(w)
-	consumer := w.cluster(Source).Clients.ByVHost["/"][0]
-	for w.move(0); len(w.closed) == 0; {
-		w.step()
-	}
-	w.disconnect(Source, consumer.Name)
-	w.connect("a", consumer, "a.q")
-	w.cluster("a").Clients.ByVHost["/"][0] = consumer
-	return w
-}
-
-func TestAPublisherThatReturnsKeepsItsClassFromSettling(t *testing.T) {
-	w := withPublisher(t, func(*world) {})
-	publisher := w.cluster(Source).Clients.ByVHost["/"][0]
-	w.disconnect(Source, publisher.Name)
-	w.pass(10 * time.Second)
-	w.reports("the publishers to reconnect")
-	w.connect(Source, publisher)
-	w.settle()
-	w.hasClosed("app/publisher", "app/consumer", "app/publisher", "app/publisher")
-	w.expect("Target/Draining Source/Settled", linksHalf)
-	w.reports("the publishers of class a to leave old: connection app/publisher")
-	w.Split.Spec.Classes[0].AllowSeparating = []v1alpha1.SplitSeparation{v1alpha1.SeparatePublishers}
-	w.settle()
-	w.expect(half, linksHalf)
-}
-
-func TestOnlyAPollerOfTheClassTakesItsPublisherAlong(t *testing.T) {
-	for queue, closed := range map[string]bool{"a.q": true, "b.q": false} {
-		w := newWorld(t, true)
-		w.queue(Source, "a.q").Polled, w.queue("a", queue).Polled = new(int64(9)), new(int64(9))
-		w.connect(Source, broker.ClientConnection{Name: "app/publisher", Published: 9, DirectReplies: new(false), Unconfirmed: true})
-		w.connect("a", broker.ClientConnection{Name: "app/poller", Polls: 9})
-		w.move(0)
-		if w.pass(80 * time.Second); slices.Contains(w.closed, "app/publisher") != closed {
-			t.Errorf("with a poller of %s, closed are %q", queue, w.closed)
-		}
-	}
-}
-
-func TestAPublisherThatStaysOpenIsNamed(t *testing.T) {
-	for name, arrange := range map[string]func(*world){
-		"the class allows it": func(w *world) {
-			w.Split.Spec.Classes[0].AllowSeparating = []v1alpha1.SplitSeparation{v1alpha1.SeparatePublishers}
-		},
-		"a sidecar proxy hides whose it is": func(w *world) {
-			for i := range 2 {
-				c := &w.cluster(Source).Clients.ByVHost["/"][i]
-				c.Host, c.ClientName = "127.0.0.6", ""
-			}
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			w := withPublisher(t, arrange)
-			w.settle()
-			w.hasClosed("app/consumer")
-			w.expect(half, linksHalf)
-			w.reports("an application of class a is still connected to old, such as by connection app/publisher")
-		})
-	}
-}
-
-func TestAnIdentityThatSeveralClassesShareClosesOnlyConsumers(t *testing.T) {
-	w := newWorld(t, true)
-	w.connect(Source, broker.ClientConnection{Name: "nat/a", Delivered: 1}, "a.q")
-	w.connect(Source, broker.ClientConnection{Name: "nat/b", Delivered: 1}, "b.q")
-	w.connect(Source, broker.ClientConnection{Name: "nat/publisher", Published: 9, DirectReplies: new(false)})
-	w.move(0)
-	w.pass(80 * time.Second)
-	w.hasClosed("nat/a")
 }
 
 func TestAPollerIsClosedAndNeverSilentlyLeftBehind(t *testing.T) {

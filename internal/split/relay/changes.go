@@ -138,9 +138,10 @@ func (v *vhost) idleCopy(q *queue, s *site) bool {
 }
 
 // revive accepts a consumer of a deleted queue's copy as a declaration. The declaration itself changed nothing on that cluster.
+// A queue with x-expires is wanted for as long as it has a copy.
 func (v *vhost) revive(q *queue) {
 	for _, s := range v.observed() {
-		if q.Want == "" && q.has(s) && len(s.applications(q.name)) > 0 {
+		if q.Want == "" && q.has(s) && (len(s.applications(q.name)) > 0 || q.lease != nil) {
 			q.declare(q.shapeOn(s))
 		}
 	}

@@ -1,6 +1,7 @@
 package relay
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -32,6 +33,7 @@ func (v *vhost) copyTo(s *site) {
 	}
 	for _, q := range v.queues {
 		v.dropQueue(q, s)
+		v.renew(q, s)
 	}
 	if !s.retired {
 		v.createMissing(s, names)
@@ -43,8 +45,11 @@ func (v *vhost) createMissing(s *site, exchanges []string) {
 		v.declareExchange(v.exchanges[name], s)
 	}
 	for _, q := range v.queues {
-		if has := v.original(q); has != nil && q.has(s) && s.lacks(q.Entry) && q.fitting(v.observed()) {
+		if has := v.original(q); has != nil && q.has(s) && s.lacks(q.Entry) && q.fitting(v.observed()) && !v.dormant(q) {
 			v.create(s, q.Entry, broker.Action{Verb: broker.DeclareQueue, Queue: v.copyOf(q, *has, s)})
+			if q.lease != nil {
+				q.lease.renewed[s.Key] = v.in.Now
+			}
 		}
 	}
 	for _, b := range v.bindings {
@@ -71,7 +76,11 @@ func (s *site) announce(e *Entry, creates bool) {
 
 func (v *vhost) create(s *site, e *Entry, a broker.Action) {
 	a.Why = whyDeclared
-	v.act(s, a)
+	if q := v.byName[cmp.Or(a.Queue.Name, a.Binding.Destination)]; q != nil && q.is(local) && !a.Binding.ToExchange {
+		v.out.Subscriptions[s.Key] = append(v.out.Subscriptions[s.Key], a)
+	} else {
+		v.act(s, a)
+	}
 	s.announce(e, true)
 }
 
@@ -142,7 +151,7 @@ func (v *vhost) dropQueue(q *queue, s *site) {
 	case v.droppable(q, s) && !linked && count(has.Consumers) == 0:
 		v.act(s, broker.Action{Verb: broker.DeleteQueue, Queue: *has, Why: whyRemoved})
 		v.deleted(s, q.Entry)
-	case q.Want == "" && count(has.Messages) > 0 && !v.expired(has):
+	case q.Want == "" && count(has.Messages) > 0:
 		v.problem("queue %s was deleted, but its copy on %s holds messages: declare the queue again, or delete the copy",
 			v.named(q.name), s.Cluster.Name)
 	case q.Want != "" && !v.droppable(q, s):

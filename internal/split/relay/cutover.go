@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
@@ -13,22 +12,6 @@ import (
 	"github.com/warren-mq/warren/internal/split"
 )
 
-const (
-	// closeAtOnce is how many connections of a class one reconcile closes.
-	closeAtOnce = 50
-	// closeRounds is how often the consumers of a class are closed. A client that returns each time does not use the Service.
-	closeRounds = 3
-)
-
-// closing is a round of closing connections.
-type closing struct {
-	rounds int
-	began  time.Time
-	left   []string
-	// publishers: it includes connections that only publish.
-	publishers bool
-}
-
 // advance takes each class to its next phase, or records what that waits for. One class moves to its target at a time.
 func (p *pass) advance() {
 	for _, v := range p.vhosts {
@@ -36,13 +19,16 @@ func (p *pass) advance() {
 	}
 	busy := p.busy()
 	for i, c := range p.classes {
-		p.reportRemaining(c)
+		if !c.settled() {
+			p.takeCensus(c, Announced(p.out.Classes[i]))
+		}
 		home, phase, waits := p.next(c, busy)
 		if p.in.Split.Spec.Paused && p.in.Split.DeletionTimestamp.IsZero() && (phase != c.Phase || waits != "") {
 			waits = "spec.paused to be unset"
 		}
 		if p.out.Classes[i].WaitsFor = waits; waits == "" && phase != c.Phase {
 			p.out.Classes[i], busy = c.status(home, phase, p.in.Now), "the cutover of class "+c.Name
+			p.takeCensus(c, Announced(p.out.Classes[i]))
 		}
 		if c.Service && c.Phase == v1alpha1.CutoverSwitching && p.in.Services[c.Name] == c.Home && waits != "" {
 			p.out.Classes[i].Since = c.status(home, phase, p.in.Now).Since // DNS caches expire from when the Service changes
@@ -79,7 +65,7 @@ func (p *pass) next(c *class, busy string) (home v1alpha1.SplitHome, phase v1alp
 		return c.Home, v1alpha1.CutoverSwitching, p.unfit(c)
 	case c.Phase == v1alpha1.CutoverDraining:
 		p.close(c)
-		return c.Home, v1alpha1.CutoverSettled, p.undrained(c)
+		return c.Home, v1alpha1.CutoverSettled, cmp.Or(p.undrained(c), p.leftBehind(c), p.awaited(c), p.out.Pending)
 	case moves:
 		if waits = cmp.Or(p.in.Hold, busy, p.held(c), p.unfit(c)); waits == "" {
 			waits = p.unrehearsed(c)
@@ -112,7 +98,7 @@ func (p *pass) unfit(c *class) string {
 			return "the end of the " + to.Alarms[0]
 		case len(p.out.Actions[to.Key]) > 0:
 			return "the queues, bindings and policies of " + to.Cluster.Name
-		case q.queue.deleted():
+		case q.queue.deleted(), q.is(local):
 		case there == nil || there.State != "running" || there.Consumers == nil:
 			return "queue " + q.named(q.queue.name) + " to run on " + to.Cluster.Name + " and report its consumers"
 		}
@@ -194,47 +180,7 @@ func (p *pass) undrained(c *class) string {
 			return "the backlog of " + q.named(name) + " to leave " + old.Cluster.Name
 		}
 	}
-	return cmp.Or(p.leftBehind(c), p.out.Pending)
-}
-
-// close disconnects the applications that a class with a Service has on its previous home, once the links from there run. Their own
-// recovery takes them to the new home. Before the home changes, only single active consumers are closed.
-func (p *pass) close(c *class) {
-	to, stage := Announced(c.status(c.Home, c.Phase, c.Since)), c.Name+"/"+string(c.Phase)
-	old, round := c.key(other(to)), p.in.Memory.closing[stage]
-	defer func() { p.out.Memory.closing[stage] = round }()
-	if !c.Service || !p.linked(c, old) || p.unreadable(old) || p.in.Services[c.Name] != to || p.in.Split.Spec.Paused {
-		return
-	}
-	if len(round.left) == 0 && round.rounds < closeRounds && p.in.Now.Sub(round.began) >= p.in.Split.Spec.Migration.Quiet.Duration {
-		if names := c.connections(old, round.rounds == 0); len(names) > 0 {
-			round = closing{rounds: round.rounds + 1, began: p.in.Now, left: names}
-			round.publishers = slices.ContainsFunc(c.departures(old, c.key(to)), func(d departure) bool { return len(d.publishers()) > 0 })
-		}
-	}
-	if n := min(len(round.left), closeAtOnce); n > 0 {
-		p.out.Close[old], round.left = append(p.out.Close[old], round.left[:n]...), round.left[n:]
-	}
-}
-
-// connections are those that a round closes on a cluster. Callers go before consumers: a request waits for its server in the queue, but
-// the reply to a caller that is still on the previous home is lost.
-func (c *class) connections(old string, first bool) []string {
-	var companions, names []string
-	if c.Phase != v1alpha1.CutoverSwitching {
-		for _, d := range c.departures(old, c.key(c.Home)) {
-			companions = append(companions, d.companions(first)...)
-		}
-	}
-	for _, q := range c.queues {
-		for _, consumer := range q.at(old).applications(q.queue.name) {
-			if consumer.Connection != "" && (c.Phase != v1alpha1.CutoverSwitching || q.singleActive()) {
-				names = append(names, consumer.Connection)
-			}
-		}
-	}
-	slices.Sort(names)
-	return append(companions, slices.Compact(names)...)
+	return ""
 }
 
 // abandoned reports whether a cluster that cannot be read has nothing left to wait for: a deleted target, or a retired source.

@@ -158,7 +158,11 @@ func (v *vhost) unlink(l Link) {
 
 // link maintains the link of a relay, or removes the relay.
 func (v *vhost) link(q *queue, s *site) {
-	if v.checkOutbox(q, s); !q.relayed(s) {
+	switch v.checkOutbox(q, s); {
+	case s == q.home && q.is(parking, testingHome):
+		v.park(q)
+		return
+	case !q.relayed(s):
 		v.emptyOutbox(q, s)
 		return
 	}
@@ -174,7 +178,9 @@ func (v *vhost) link(q *queue, s *site) {
 		l.Out = v.links[l.Name].Out
 	} else if v.usesOutbox(q, s) {
 		l.Out = v.outboxName(q.name)
-		v.fillOutbox(q, s)
+		if v.fillOutbox(q, s); v.paused(q) {
+			return
+		}
 	} else if v.slowed(q, s, q.home) {
 		v.warn("the links of mirrored queues from %s to %s take one message at a time: enable %s on %[1]s", s.Cluster.Name,
 			q.home.Cluster.Name, strings.Join(split.ShovelPlugins, " and "))

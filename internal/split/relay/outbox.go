@@ -187,13 +187,6 @@ func (v *vhost) emptyOutbox(q *queue, s *site) {
 	}
 }
 
-// expired reports whether a copy is that of a queue with x-expires that is gone from its home. One broker would no longer have its
-// messages either. Without its intake, the copy expires by itself.
-func (v *vhost) expired(has *broker.Queue) bool {
-	e := v.entries[queueID(has.Name)]
-	return has.Arguments["x-expires"] != nil && e != nil && e.Want == ""
-}
-
 // dropOutboxes deletes the outboxes of a site that no relay uses, once their links are gone.
 func (v *vhost) dropOutboxes(s *site) {
 	for i := range s.Queues {
@@ -205,8 +198,6 @@ func (v *vhost) dropOutboxes(s *site) {
 			v.out.Left++
 		}
 		switch relay := s.outboxes[v.queueOf(box.Name)].relay; {
-		case relay != nil && v.expired(relay):
-			v.act(s, broker.Action{Verb: broker.DropQueue, Queue: *box, Why: "its queue has expired"})
 		case count(box.Messages) > 0 && relay == nil:
 			v.problem("outbox %s on %s holds messages of a queue that was deleted: declare that queue again, or delete the outbox",
 				v.named(box.Name), s.Cluster.Name)

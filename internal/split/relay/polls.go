@@ -39,9 +39,15 @@ func (s *site) pollers(queue string) []*split.Use {
 	})
 }
 
-// isPolled reports whether an application polls the copy of a queue. A single poll without a connection is a user of the management UI.
-func (v *vhost) isPolled(q *queue, s *site) bool {
-	seen := v.traffic(q, s).polls
+// isPolled reports whether an application polls the copy of a queue away from its home.
+func (v *vhost) isPolled(q *queue, s *site) bool { return v.polling(v.traffic(q, s).polls, q, s) }
+
+func (v *vhost) isPolledAtHome(q *queue) bool {
+	return v.polling(v.out.Memory.homePolls[place{q.home.Key, v.name, q.name}], q, q.home)
+}
+
+// polling reports whether an application makes these polls. A single poll without a connection is a user of the management UI.
+func (v *vhost) polling(seen polls, q *queue, s *site) bool {
 	if seen.last.IsZero() || !s.readable() {
 		return false
 	}

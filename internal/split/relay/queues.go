@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
@@ -23,14 +24,21 @@ type queue struct {
 	*Entry
 	// linked are the clusters that have one of its relays or links.
 	linked []string
+	// lease is nil unless it has x-expires, which is expiry. paired: only the source and its target have its local copies.
+	lease  *lease
+	expiry time.Duration
+	paired bool
 }
 
 // deleted reports whether an application has deleted the queue.
 func (q *queue) deleted() bool { return q.Want == "" }
 
+// settled reports whether it is not in a cutover.
+func (q *queue) settled() bool { return q.class == nil || q.class.settled() }
+
 // has reports whether a cluster is to have a copy.
 func (q *queue) has(s *site) bool {
-	return q.reach != split.SourceAndTarget || s.Key == Source || (q.class != nil && s.Key == q.class.Target)
+	return (q.reach != split.SourceAndTarget && !q.paired) || s.Key == Source || (q.class != nil && s.Key == q.class.Target)
 }
 
 // relayed reports whether the copy on a cluster is a relay.
@@ -75,7 +83,8 @@ func (v *vhost) find() {
 }
 
 func (v *vhost) add(q *queue) {
-	if v.queues = append(v.queues, q); q.class != nil {
+	v.followLease(q)
+	if v.queues, v.byName[q.name] = append(v.queues, q), q; q.class != nil {
 		q.class.queues = append(q.class.queues, placed{v, q})
 	}
 }
@@ -196,6 +205,12 @@ func (v *vhost) copyOf(q *queue, has broker.Queue, s *site) broker.Queue {
 	case s.Key == Source:
 		if q.planned != nil && q.planned.Type == broker.Classic && !slices.ContainsFunc(slices.Collect(maps.Keys(want.Arguments)),
 			func(name string) bool { return !broker.Classic.TakesArgument(name) }) {
+			want.Type = broker.Classic
+		}
+	case q.lease != nil && (q.planned == nil || q.is(local)): // declaring a quorum queue does not renew it
+		if (q.planned != nil && q.planned.Type == broker.Classic) || slices.ContainsFunc(v.sites, func(at *site) bool {
+			return at.queues[q.name] != nil && at.queues[q.name].Type == broker.Classic
+		}) {
 			want.Type = broker.Classic
 		}
 	case q.planned != nil || q.home.Key == Source:

@@ -29,6 +29,8 @@ type Record struct {
 	Booted map[string]map[string]time.Time `json:"booted"`
 	// VHosts have an entry for each exchange, queue and binding, under a hash of its name.
 	VHosts map[string]map[string]*Entry `json:"vhosts"`
+	// Census of each class that is changing its home.
+	Census map[string]*Census `json:"census,omitempty"`
 }
 
 // Entry is one exchange, queue or binding.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -93,8 +94,8 @@ func TestASilentPublisherKeepsTheRelaysOfTheSource(t *testing.T) {
 	link := broker.Connection{Name: "link", User: Owner(w.Split) + "0123456789abcdef-relay-000000-000000", VHost: "/"}
 	w.cluster(Source).Connections = []broker.Connection{link, {Name: "c0", User: "other", VHost: "other"}, {Name: "c1", User: "app", VHost: "/"}}
 	w.pass(time.Hour)
-	if w.expect(moved, linksMoved); w.last.Connected != "connection c1 of user app to vhost /" {
-		t.Errorf("the status names %q", w.last.Connected)
+	if w.expect(moved, linksMoved); len(w.last.Remains) != 2 || !strings.Contains(w.last.Remains[0], "of user app to vhost /") {
+		t.Errorf("the status names %q", w.last.Remains)
 	}
 	w.cluster(Source).Connections = w.cluster(Source).Connections[:2]
 	w.settle()

@@ -5,6 +5,7 @@
 package relay
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -59,9 +60,13 @@ type Cluster struct {
 	// Nodes were read at NodesReadAt, after the vhosts.
 	Nodes       []broker.Node
 	NodesReadAt time.Time
-	// Connections are read only on the source, and only if sourceRetention is set.
+	// Plugins that all its nodes have; nil if they are unknown.
+	Plugins []string
+	Clients broker.Clients
+	// Connections and Others are read only on the source, once all classes have moved. Others are the vhosts without relays, each nil if
+	// it cannot be read.
 	Connections []broker.Connection
-	Clients     broker.Clients
+	Others      map[string]*policy.Vhost
 }
 
 // VHost is what was read of one vhost.
@@ -82,6 +87,9 @@ type Shovel = link.Shovel
 // Memory is what earlier decisions saw. Without it, Warren waits again and removes nothing.
 type Memory struct {
 	traffic map[place]traffic
+	// homePolls are the polls of each queue at home, and leases the use of the queues with x-expires.
+	homePolls map[place]polls
+	leases    map[place]*lease
 	// missing is since when an entry of the Record is missing on a cluster.
 	missing map[place]time.Time
 	// uncopied is since when a binding of a subscriber is to be copied, and portions when a link last delivered one.
@@ -104,10 +112,13 @@ type Decision struct {
 	Actions map[string][]broker.Action
 	// Unlink must succeed before Link: two links in opposite directions would pass messages back and forth.
 	Unlink, Link []Link
-	// Subscriptions follow the Actions, by cluster key. Subscribers come and go at any time, so nothing waits for these writes, and one
-	// that finds its queue gone has not failed. Subscribed: a cluster without events has helpers, so only polls find its subscribers.
+	// Subscriptions follow the Actions, by cluster key. Subscribers and queues that expire come and go at any time, so nothing waits for
+	// these writes, and one that finds its queue gone has not failed. Subscribed: a cluster without events has helpers, so only polls
+	// find its subscribers.
 	Subscriptions map[string][]broker.Action
 	Subscribed    bool
+	// Expiry is the shortest x-expires of a queue; 0 if none has one.
+	Expiry time.Duration
 	// Close are connections by cluster key.
 	Close map[string][]string
 	// Rehearse is a rehearsal to begin, and RehearsalFailure why the last one holds the split back.
@@ -125,10 +136,13 @@ type Decision struct {
 	// SourceIdle: all queues have moved, and nothing uses the source. Left counts the relays that are yet to be removed.
 	SourceIdle bool
 	Left       int
-	// Connected names an application that keeps the relays on the source after sourceRetention.
-	Connected string
-	Callers   Callers
-	Memory    Memory
+	// Remains is what would be lost with the source, once all queues have moved. SourceHidden: it exists, and cannot be read.
+	Remains      []string
+	SourceHidden bool
+	// Missing names the clients that have not returned after a cutover.
+	Missing string
+	Callers Callers
+	Memory  Memory
 }
 
 // Writes reports whether the decision changes a broker.
@@ -168,11 +182,12 @@ func Next(in Input) Decision {
 	p.leaving = !in.Split.DeletionTimestamp.IsZero() && in.Split.Annotations[v1alpha1.AnnotationRemoveRelays] == "true"
 	p.out = Decision{Actions: map[string][]broker.Action{}, Close: map[string][]string{}, Queues: map[string]int{}, Memory: Memory{
 		traffic: map[place]traffic{}, missing: map[place]time.Time{}, notices: map[string]time.Time{},
-		uncopied: map[place]time.Time{}, portions: map[place]time.Time{},
+		uncopied: map[place]time.Time{}, portions: map[place]time.Time{}, homePolls: map[place]polls{}, leases: map[place]*lease{},
 		health: map[string]link.Health{}, closing: map[string]closing{}, callers: map[client]time.Time{},
 	}}
 	p.out.Subscriptions = map[string][]broker.Action{}
-	p.out.Record = Record{Version: recordVersion, Booted: map[string]map[string]time.Time{}, VHosts: map[string]map[string]*Entry{}}
+	p.out.Record = Record{Version: recordVersion, Booted: map[string]map[string]time.Time{}, VHosts: map[string]map[string]*Entry{},
+		Census: map[string]*Census{}}
 	if p.index(); !p.resume() {
 		p.rehearsePlan()
 		p.out.Record = in.Record
@@ -193,7 +208,8 @@ func Next(in Input) Decision {
 	for _, c := range in.Clusters {
 		p.idleClusters[c.Key] = p.idle(c.Key)
 	}
-	p.out.SourceIdle = p.idleClusters[Source] && allMoved(in.Split, in.Plan)
+	p.out.Remains = p.remains()
+	p.out.SourceIdle = p.idleClusters[Source] && AllMoved(in.Split, in.Plan) && len(p.out.Remains) == 0
 	for _, v := range p.vhosts {
 		v.tend()
 	}
@@ -208,6 +224,9 @@ func Next(in Input) Decision {
 // VHosts are the vhosts in which a plan has relays.
 func VHosts(plan *split.Plan) []string {
 	all := map[string]bool{}
+	for _, name := range plan.WithoutQueues {
+		all[name] = true
+	}
 	for i := range plan.Queues {
 		if plan.Queues[i].Relay != "" {
 			all[plan.Queues[i].VHost] = true
@@ -216,8 +235,8 @@ func VHosts(plan *split.Plan) []string {
 	return slices.Sorted(maps.Keys(all))
 }
 
-// allMoved reports whether every class has settled on its target and is to stay there, and no queue stays on the source.
-func allMoved(s *v1alpha1.ClusterSplit, plan *split.Plan) bool {
+// AllMoved reports whether every class has settled on its target and is to stay there, and no queue stays on the source.
+func AllMoved(s *v1alpha1.ClusterSplit, plan *split.Plan) bool {
 	return len(s.Status.Classes) > 0 &&
 		!slices.ContainsFunc(s.Status.Classes, func(c v1alpha1.SplitClassStatus) bool {
 			return c.Home != v1alpha1.HomeTarget || c.Phase != v1alpha1.CutoverSettled || Wanted(s, c.Name) != c.Home
@@ -227,17 +246,29 @@ func allMoved(s *v1alpha1.ClusterSplit, plan *split.Plan) bool {
 
 // Retiring reports whether sourceRetention has passed since the last class settled on its target.
 func Retiring(s *v1alpha1.ClusterSplit, plan *split.Plan, now time.Time) bool {
-	return s.Spec.SourceRetention != nil && allMoved(s, plan) &&
+	return s.Spec.SourceRetention != nil && AllMoved(s, plan) &&
 		!slices.ContainsFunc(s.Status.Classes, func(c v1alpha1.SplitClassStatus) bool {
 			return now.Sub(c.Since.Time) < s.Spec.SourceRetention.Duration
 		})
 }
 
 func (p *pass) retireAdvice(c *Cluster) string {
-	if c.Key == Source && allMoved(p.in.Split, p.in.Plan) {
+	if c.Key == Source && AllMoved(p.in.Split, p.in.Plan) {
 		return " (if you removed it on purpose, set spec.sourceRetention to 0s)"
 	}
 	return ""
+}
+
+func (p *pass) cluster(key string) *Cluster {
+	return p.in.Clusters[slices.IndexFunc(p.in.Clusters, func(c *Cluster) bool { return c.Key == key })]
+}
+
+// vhost returns nil for one without relays.
+func (p *pass) vhost(name string) *vhost {
+	if at, found := slices.BinarySearchFunc(p.vhosts, name, func(v *vhost, name string) int { return cmp.Compare(v.name, name) }); found {
+		return p.vhosts[at]
+	}
+	return nil
 }
 
 // retires reports whether a cluster is to leave the split.

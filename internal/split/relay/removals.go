@@ -106,7 +106,7 @@ func (v *vhost) judgeQueue(q *queue) {
 	if !q.missing() {
 		return
 	}
-	if v.expires(q) {
+	if q.lease != nil || v.expires(q) {
 		v.restore(q.Entry, func(*binding) bool { return true })
 		return
 	}
@@ -131,13 +131,9 @@ func (q *queue) emptyAtHome() bool {
 	return (has == nil && (q.home.readable() || q.home.retired)) || (has != nil && link.Empty(has))
 }
 
-// expires reports whether a copy of a queue can expire while the queue is used on another cluster: it is a real queue on several
-// clusters, or a relay whose intake did not run.
+// expires reports whether a queue is a real queue on several clusters, of which one can expire while another is used.
 func (v *vhost) expires(q *queue) bool {
 	has := v.original(q)
-	if has != nil && has.Arguments["x-expires"] != nil && !q.Copies[q.home.Key].Missing {
-		return true
-	}
 	return (q.reach == split.SharedCopies || q.reach == split.LocalCopies) && has != nil &&
 		broker.WithArguments(has.Type, has.Arguments, has.EffectiveDefinition)["expires"] != nil
 }

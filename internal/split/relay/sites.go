@@ -1,7 +1,6 @@
 package relay
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -18,6 +17,7 @@ type vhost struct {
 	// sites are in the order of the clusters.
 	sites  []*site
 	queues []*queue
+	byName map[string]*queue
 	// links exist in some part, by name. wanted are the names of those that are to stay.
 	links  map[string]Link
 	wanted map[string]bool
@@ -78,7 +78,7 @@ func (p *pass) index() {
 		lost[c] = p.noteBoots(c)
 	}
 	for _, name := range VHosts(p.in.Plan) {
-		v := &vhost{pass: p, name: name, links: map[string]Link{}, wanted: map[string]bool{}}
+		v := &vhost{pass: p, name: name, byName: map[string]*queue{}, links: map[string]Link{}, wanted: map[string]bool{}}
 		for _, c := range p.in.Clusters {
 			s := p.site(c, c.VHosts[name])
 			v.sites, s.losses, s.retired = append(v.sites, s), lost[c], p.retires(c) && !v.connected(c)
@@ -98,11 +98,7 @@ func (p *pass) index() {
 // connected reports whether an application is connected to this vhost of a cluster. It may publish at any time, however long it has
 // been silent.
 func (v *vhost) connected(c *Cluster) bool {
-	at := slices.IndexFunc(c.Connections, func(one broker.Connection) bool { return one.VHost == v.name && !one.Internal() })
-	if at >= 0 {
-		v.out.Connected = fmt.Sprintf("connection %s of user %s to vhost %s", c.Connections[at].Name, c.Connections[at].User, v.name)
-	}
-	return at >= 0
+	return slices.ContainsFunc(c.Connections, func(one broker.Connection) bool { return one.VHost == v.name && one.OfApplication() })
 }
 
 func (p *pass) site(c *Cluster, has *VHost) *site {

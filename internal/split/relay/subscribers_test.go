@@ -146,7 +146,7 @@ func TestASieveRemembersTheKeysOfCallers(t *testing.T) {
 
 func TestAQueueThatExpiresHasAConsumerThroughoutItsCutover(t *testing.T) {
 	w := newWorld(t, false)
-	w.queue(Source, "a.q").Arguments = map[string]any{"x-expires": int64(5)}
+	w.queue(Source, "a.q").Arguments = map[string]any{"x-expires": int64(86_400_000)}
 	w.settle()
 	w.expect(before, "a.q:a>a a.q:b>b b.q:a>old b.q:b>old out:a>old out:b>old")
 	w.drop("b", "a.q") // its intake was down
@@ -174,21 +174,22 @@ func TestAQueueThatExpiresHasAConsumerThroughoutItsCutover(t *testing.T) {
 	}
 }
 
-func TestAQueueThatHasExpiredLeavesNoProblem(t *testing.T) {
+func TestAQueueThatHasExpiredReturnsForTheMessagesOfAnOutbox(t *testing.T) {
 	w := newWorld(t, false)
-	w.queue(Source, "a.q").Arguments = map[string]any{"x-expires": int64(5)}
+	w.queue(Source, "a.q").Arguments = map[string]any{"x-expires": int64(86_400_000)}
 	w.settle()
 	box := (&vhost{pass: &pass{owner: Owner(w.Split)}}).outboxName("a.q")
 	w.drop(Source, "a.q")
-	w.queue("a", "a.q").Messages, w.queue("a", box).Messages = new(int64(1)), new(int64(3))
-	if w.settle(); len(w.last.Problems) > 0 || w.queue("a", box) != nil || w.queue(Source, "a.q") != nil {
+	w.queue("a", box).Messages = new(int64(3))
+	if w.settle(); w.queue("a", box) == nil || w.queue(Source, "a.q") == nil {
 		t.Errorf("problems %q with %+v", w.last.Problems, w.on("a").Queues)
 	}
+	w.binds("a.q", 3)
 }
 
 func TestAClassWithOutboxesWaitsForTheEndOfAnAlarm(t *testing.T) {
 	w := newWorld(t, true)
-	w.queue(Source, "a.q").Arguments, w.cluster(Source).Shovelling = map[string]any{"x-expires": int64(5)}, true
+	w.queue(Source, "a.q").Arguments, w.cluster(Source).Shovelling = map[string]any{"x-expires": int64(86_400_000)}, true
 	w.settle()
 	w.on(Source).Alarms = []string{"memory alarm on rabbit@old"}
 	w.move(0)

@@ -43,9 +43,12 @@ func (v *vhost) watch() {
 			}
 			others := s.applications(q.name)
 			v.out.Memory.traffic[at] = v.in.Memory.traffic[at].after(has, len(others) > 0, v.in.Now)
-			if q.relayed(s) && (q.class == nil || q.class.settled()) {
+			if q.relayed(s) && q.settled() {
 				v.reportUsers(q, s, others)
 			}
+		}
+		if has, at := q.home.queues[q.name], (place{q.home.Key, v.name, q.name}); has != nil && has.Polled != nil {
+			v.out.Memory.homePolls[at] = v.in.Memory.homePolls[at].after(has, v.in.Now)
 		}
 		if q.reach == split.LocalCopies && len(q.home.applications(q.name)) > 0 {
 			v.warn("delay queue %s has consumers, which get only messages of their own cluster", v.named(q.name))

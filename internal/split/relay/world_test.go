@@ -110,6 +110,9 @@ func (w *world) send(key string, a broker.Action) {
 	case broker.DeleteOperatorPolicy:
 		v.OperatorPolicies = without(v.OperatorPolicies)
 	case broker.DeclareQueue:
+		if w.queue(key, a.Queue.Name) != nil {
+			return
+		}
 		q := durable(a.Queue.Name)
 		q.Type, q.Arguments = a.Queue.Type, a.Queue.Arguments
 		v.Queues = append(v.Queues, q)

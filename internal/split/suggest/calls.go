@@ -8,19 +8,18 @@ import (
 	"github.com/warren-mq/warren/internal/split"
 )
 
-// addCalls ties the queues of each RPC caller to that of its likeliest server. A caller that consumes from none needs no class.
+// addCalls ties the queues of each RPC caller, including those for its replies, to that of its likeliest server.
 func (t *topology) addCalls(in Input, v *policy.Vhost, byName map[string]*queue) {
 	if in.Source.Clients == nil {
 		return
 	}
 	consumers := func(queue string) []broker.Consumer { return in.Consumers[split.Object{VHost: v.Name, Name: queue}] }
 	for _, c := range split.CallsOf(v, split.Uses(v, in.Source.Clients.ByVHost[v.Name], consumers)) {
-		if len(c.Own) == 0 {
-			continue
-		}
 		var tied fanOut
-		for _, q := range append(slices.Clone(c.Own), c.Likeliest().Queue) {
-			tied.to = append(tied.to, byName[q.Name])
+		for _, q := range slices.Concat(c.Own, c.Caller.Replies, []*broker.Queue{c.Likeliest().Queue}) {
+			if byName[q.Name] != nil {
+				tied.to = append(tied.to, byName[q.Name])
+			}
 		}
 		t.calls = append(t.calls, tied)
 	}

@@ -25,3 +25,14 @@ func TestACallerAndItsServerShareAClass(t *testing.T) {
 		t.Errorf("got %+v, %v", s, err)
 	}
 }
+
+func TestALastingReplyQueueStaysWithItsServer(t *testing.T) {
+	in := input("reply_1f", "compute", "mail.out").argument("x-expires", int64(9000), "reply_1f")
+	in.consumes("caller", "reply_1f").consumes("server", "compute").Source.Has.Queues[0].Published = new(int64(40))
+	in.Source.Clients = &broker.Clients{ByVHost: map[string][]broker.ClientConnection{"/": {
+		{Name: "caller", Counted: true, Delivered: 40, Published: 40}, {Name: "server", Counted: true, Delivered: 40, Published: 40},
+	}}}
+	if s, err := Make(*in); err != nil || summary(s) != `compute=^compute$,^reply_ mail=^mail\.` {
+		t.Errorf("got %s, %v", summary(s), err)
+	}
+}

@@ -33,6 +33,7 @@ spec:
 		}
 		list(out, "      ", "vhosts", c.VHosts, strconv.Quote)
 		list(out, "      ", "queues", c.Patterns, singleQuoted)
+		fmt.Fprintf(out, "      service: true # point its applications at the Service split-%s\n", c.Name)
 		fmt.Fprintf(out, "      target:\n        template:\n          spec: {replicas: 3, version: %q}\n", broker.NewestLine)
 	}
 	if len(s.SharedQueues) > 0 {

@@ -54,7 +54,11 @@ func partitionOf(t *topology, groups []*group) *partition {
 	for _, f := range t.exchanges {
 		exchanges = append(exchanges, link{groupsOf(f.to), fmt.Sprintf("exchange %q", f.name)})
 	}
-	for i, g := range groups { // shared queues alone are no class
+	origin := origins(t, groups)
+	for i, g := range groups { // dead-letter queues alone are no class
+		if from := g.origins(origin); len(from) == 1 {
+			p.merge(link{[]int{from[0], i}, "dead-lettering"}, total)
+		}
 		if !slices.ContainsFunc(g.queues, func(q *queue) bool { return p.shared[q] == nil }) {
 			p.merge(link{append([]int{i}, p.shared[g.queues[0]][0]), "dead-lettering"}, total)
 		}
@@ -71,11 +75,7 @@ func partitionOf(t *topology, groups []*group) *partition {
 
 // sharedQueues numbers the queues by group, and finds those that only hold the rejected messages of several groups.
 func sharedQueues(t *topology, groups []*group) map[*queue][]int {
-	for i, g := range groups {
-		for _, q := range g.queues {
-			q.group = i
-		}
-	}
+	number(groups)
 	senders := map[*queue][]int{}
 	for _, f := range t.deadLetters {
 		from := groupsOf(f.from)

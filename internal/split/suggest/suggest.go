@@ -1,7 +1,7 @@
 // Package suggest proposes a first ClusterSplit for a broker. It is pure.
 //
-// Queues are grouped by the first word of their names. Groups that one connection consumes from are merged, then groups that dead letters
-// or an exchange connect, as long as the result is still a split. The largest sets become classes.
+// Queues are grouped by vhost, or else by the first word of their names. Groups that one connection consumes from are merged, then groups
+// that dead letters or an exchange connect, as long as the result is still a split. The largest sets become classes.
 package suggest
 
 import (
@@ -42,18 +42,57 @@ var ErrNoQueues = errors.New("there are no queues to split; exclusive, auto-dele
 
 // Make suggests classes. The result does not depend on the order in which a broker lists its objects.
 func Make(in Input) (Suggestion, error) {
-	t := topologyOf(in)
+	t := topologyOf(in, func(string) bool { return true })
 	if len(t.queues) == 0 {
 		return Suggestion{}, ErrNoQueues
 	}
-	s := suggestionOf(t, byPrefix(t.queues, 0), in.MaxClasses, matchPrefixes)
-	if vhosts := groupBy(t.queues, func(q *queue) string { return q.VHost }); len(vhosts) > 1 && s.largest()*4 > len(t.queues)*3 {
-		// The names divide the broker badly. Vhosts may do better, and nothing is routed between them.
-		if other := suggestionOf(t, vhosts, in.MaxClasses, matchVHosts); other.largest() < s.largest() {
-			return other, nil
+	vhosts := groupBy(t.queues, func(q *queue) string { return q.VHost })
+	s := suggestionOf(t, vhosts, in.MaxClasses, matchVHosts)
+	if s.largest()*4 > len(t.queues)*3 { // whole vhosts give no useful classes
+		divided := divide(in, vhosts, len(t.temporary) > 0)
+		if len(vhosts) == 1 || divided.largest() < s.largest() {
+			s = divided
 		}
 	}
+	s.add(t.temporary, 0, in.MaxClasses)
 	return s, nil
+}
+
+// divide makes classes of the names in the largest vhost, and keeps the others whole. temporary: there are vhosts beside these.
+func divide(in Input, vhosts []*group, temporary bool) Suggestion {
+	largest := slices.MaxFunc(vhosts, func(a, b *group) int { return len(a.queues) - len(b.queues) })
+	t := topologyOf(in, func(vhost string) bool { return vhost == largest.prefix })
+	s := suggestionOf(t, apartFromTheirOrigins(t, byPrefix(t.queues, 0)), in.MaxClasses, matchPrefixes)
+	for i := range s.Classes {
+		if (len(vhosts) > 1 || temporary) && s.Classes[i].Name != restName {
+			s.Classes[i].VHosts = []string{largest.prefix}
+		}
+	}
+	others, queues := []string{}, 0
+	for _, g := range vhosts {
+		if g != largest {
+			others, queues = append(others, g.prefix), queues+len(g.queues)
+		}
+	}
+	s.add(others, queues, in.MaxClasses)
+	return s
+}
+
+// add gives whole vhosts a class of their own. If no place is left, the last class takes all that remains.
+func (s *Suggestion) add(vhosts []string, queues, maxClasses int) {
+	last, taken := &s.Classes[len(s.Classes)-1], map[string]bool{restName: true}
+	switch {
+	case len(vhosts) == 0:
+	case last.Name != restName && len(s.Classes) < maxClasses && len(vhosts) <= maxVHosts:
+		for _, c := range s.Classes {
+			taken[c.Name] = true
+		}
+		s.Classes = append(s.Classes, Class{Name: className(vhosts[0], taken), Patterns: []string{".*"}, VHosts: vhosts, Queues: queues})
+	case last.Name != restName && len(s.Classes) < maxClasses:
+		s.Classes = append(s.Classes, Class{Name: restName, Patterns: []string{".*"}, Queues: queues})
+	default:
+		*last = Class{Name: restName, Patterns: []string{".*"}, Queues: last.Queues + queues}
+	}
 }
 
 func (s Suggestion) largest() (queues int) {

@@ -69,13 +69,21 @@ func TestMake(t *testing.T) {
 		in   *Input
 		want string
 	}{
-		"prefixes":         {three(), `a=^a\. b=^b\. c=^c\.`},
-		"other word ends":  {input("mail", "mail_out", "OrderNew", "OrderPaid", "job1", "job2"), `order=^Order[A-Z] job=^job[0-9] mail=^mail(_|$)`},
-		"a common prefix":  {input("prod.a.1", "prod.a.2", "prod.b.1", "prod.b.2"), `prod-a=^prod\.a\. prod-b=^prod\.b\.`},
-		"one prefix":       {input("a.x", "a.y", "a.z"), `a=^a\.`},
-		"too many":         {three("d.1", "e.1"), `a=^a\. b=^b\. c=^c\. rest=.*`},
-		"many alike":       {input("a.1", "b.1", "c.1", "d.1", "e.1", "f.1", "g.1", "h.1"), `a=^a\.,^d\. b=^b\.,^e\. c=^c\.,^f\. rest=.*`},
-		"vhosts":           {input("x|q.a", "x|q.b", "y|q.c"), `x=x,.* y=y,.*`},
+		"prefixes":                     {three(), `a=^a\. b=^b\. c=^c\.`},
+		"other word ends":              {input("mail", "mail_out", "OrderNew", "OrderPaid", "job1", "job2"), `order=^Order[A-Z] job=^job[0-9] mail=^mail(_|$)`},
+		"a common prefix":              {input("prod.a.1", "prod.a.2", "prod.b.1", "prod.b.2"), `prod-a=^prod\.a\. prod-b=^prod\.b\.`},
+		"one prefix":                   {input("a.x", "a.y", "a.z"), `a=^a\.`},
+		"too many":                     {three("d.1", "e.1"), `a=^a\. b=^b\. c=^c\. rest=.*`},
+		"many alike":                   {input("a.1", "b.1", "c.1", "d.1", "e.1", "f.1", "g.1", "h.1"), `a=^a\.,^d\. b=^b\.,^e\. c=^c\.,^f\. rest=.*`},
+		"vhosts":                       {input("x|q.a", "x|q.b", "y|q.c"), `x=x,.* y=y,.*`},
+		"vhosts before names":          {input("x|a.1", "x|b.1", "y|a.2", "y|b.2"), `x=x,.* y=y,.*`},
+		"one large vhost":              {three("x|a.3"), `a=/,^a\. b=/,^b\. c=/,^c\. x=x,.*`},
+		"and no place left":            {three("d.1", "x|a.3"), `a=/,^a\. b=/,^b\. c=/,^c\. rest=.*`},
+		"a temporary vhost":            {input("x|q", "y|q", "rpc|amq.gen-1"), `x=x,.* y=y,.* rpc=rpc,.*`},
+		"a queue and its dead letters": {input("work", "dead").fanout("x", "dead").argument(dlx, "x", "work"), `dead=^dead$,^work$`},
+		"dead letters with one prefix": {
+			three("dlq.a", "dlq.b").fanout("xa", "dlq.a").fanout("xb", "dlq.b").argument(dlx, "xa", "a.1").argument(dlx, "xb", "b.1"),
+			`a=^a\.,^dlq\.a$ b=^b\.,^dlq\.b$ c=^c\.`},
 		"an exchange":      {three().fanout("x", "a.1", "c.1"), `a=^a\.,^c\. b=^b\.`},
 		"a hub":            {three().fanout("x", "a.1", "b.1", "c.1"), `a=^a\. b=^b\. c=^c\.`},
 		"a consumer first": {three().fanout("x", "a.1", "c.1").consumes("one", "b.1", "c.2"), `b=^b\.,^c\. a=^a\.`},

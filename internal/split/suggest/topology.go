@@ -48,13 +48,22 @@ type topology struct {
 	exchanges, deadLetters, connections []fanOut
 	// calls are the queues of each RPC caller with that of its server.
 	calls []fanOut
+	// temporary are the vhosts that applications use without a queue that needs a class.
+	temporary []string
 }
 
-func topologyOf(in Input) *topology {
+func topologyOf(in Input, includes func(vhost string) bool) *topology {
 	t := &topology{}
 	consumed := map[string][]*queue{}
 	for _, v := range vhostsOf(in.Source) {
+		if !includes(v.Name) {
+			continue
+		}
 		byName := t.addQueues(v)
+		used := len(v.Queues) > 0 || (in.Source.Clients != nil && len(in.Source.Clients.ByVHost[v.Name]) > 0)
+		if len(byName) == 0 && used {
+			t.temporary = append(t.temporary, v.Name)
+		}
 		t.addRoutes(v, byName)
 		t.addCalls(in, v, byName)
 	}
@@ -72,7 +81,7 @@ func topologyOf(in Input) *topology {
 	return t
 }
 
-// vhostsOf divides a source into its vhosts that have queues, sorted by name.
+// vhostsOf divides a source into its vhosts that are in use, sorted by name.
 func vhostsOf(source split.Source) []*policy.Vhost {
 	all := map[string]*policy.Vhost{}
 	of := func(name string) *policy.Vhost {
@@ -83,6 +92,11 @@ func vhostsOf(source split.Source) []*policy.Vhost {
 			}}
 		}
 		return all[name]
+	}
+	if source.Clients != nil {
+		for name := range source.Clients.ByVHost {
+			of(name)
+		}
 	}
 	for _, q := range source.Has.Queues {
 		of(q.VHost).Queues = append(of(q.VHost).Queues, q)
