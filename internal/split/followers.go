@@ -70,6 +70,9 @@ func (v *vhost) judgeFollowers(uses []*Use) {
 			if class.Service || !d.Shared || d.Consumes(u) {
 				v.judgeFollower(u, class, report)
 			}
+			if !d.Shared && !d.Consumes(u) && !u.consumesNothing() && v.rejected(u, class) { // affectedClients has the other consumers
+				report(ClientsCannotConnect, fmt.Sprintf("%s of user %s (vhost %s)", u.Name, u.User, v.has.Name))
+			}
 		}
 	}
 }
@@ -88,6 +91,12 @@ func (v *vhost) judgeFollower(u *Use, class *Class, report func(Code, string)) {
 			report(ProtocolUnsupported, fmt.Sprintf("%s with %s (%s needs %s)", u.Identity(), u.Wire.Family(), t.Name, lacks))
 		}
 	}
+}
+
+// rejected reports whether the version of a class's target would reject a connection. An approved plan stands.
+func (v *vhost) rejected(u *Use, class *Class) bool {
+	changes := changesOfAMove(v.has.Capabilities.Version, v.in.Targets[class.Target].Capabilities.Version)
+	return v.in.Accepted == nil && slices.ContainsFunc(changes, func(c broker.Change) bool { return c.Breaks && c.AffectsClient(u.Wire) })
 }
 
 // lacksFor returns what a target needs for the clients that use a protocol on a source of this version; "" for nothing.

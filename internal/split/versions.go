@@ -14,7 +14,7 @@ const ClientsCannotConnect Code = "ClientsCannotConnect"
 
 // init adds a note for each change that a plan names.
 func init() {
-	meanings[ClientsCannotConnect] = meaning{"connections", Blocks, "These connections consume from a queue whose target has a version " +
+	meanings[ClientsCannotConnect] = meaning{"connections", Blocks, "These connections consume from a queue or in a vhost whose target has a version " +
 		"of RabbitMQ that would reject them. Change the clients as the note on that version describes."}
 	oldest, _ := broker.ParseVersion(broker.OldestLine)
 	newest, _ := broker.ParseVersion(broker.NewestLine)
@@ -71,7 +71,7 @@ func (p *planner) affectedBy(change broker.Change, i int) (affected []string) {
 				affected = append(affected, v.named(q.Name))
 			}
 		}
-		if len(moving) > 0 {
+		if len(moving) > 0 || (v.all&(1<<i) != 0 && slices.Contains(p.plan.WithoutQueues, v.has.Name)) {
 			affected = append(affected, v.affectedClients(change, moving)...)
 		}
 	}

@@ -24,3 +24,14 @@ func TestALivePlanNamesTheChangesOfTheTargetsVersion(t *testing.T) {
 		t.Errorf("an approved plan: %+v", p.Findings)
 	}
 }
+
+func TestAConsumerInAVHostThatMovesWholeHasToBeAccepted(t *testing.T) {
+	in := crossing(t, definitions.Document{Queues: []broker.Queue{queue("q", func(q *broker.Queue) { q.VHost, q.AutoDelete = "rpc", true })}})
+	old := broker.ClientConnection{Name: "old", User: "shop", Wire: broker.Wire{Protocol: "AMQP 0-9-1", FrameMax: broker.Known(4096)}}
+	in.Source.Clients = &broker.Clients{ByVHost: map[string][]broker.ClientConnection{"rpc": {old}}}
+	in.Source.Consumers = map[Object][]broker.Consumer{{"rpc", "q"}: {{Connection: "old", User: "shop"}}}
+	in.Classes[1].VHosts = []string{"/", "rpc"}
+	if p := Make(in); finding(p, ClientsCannotConnect) != "old of user shop (vhost rpc)" || finding(p, "ChangedFrameMax") == "" {
+		t.Errorf("the findings are %+v", p.Findings)
+	}
+}

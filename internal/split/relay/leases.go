@@ -81,12 +81,7 @@ func (v *vhost) observeLease(q *queue, was *lease) (used bool) {
 	l := &lease{stage: was.stage, since: was.since, renewed: map[string]time.Time{}}
 	for _, s := range v.sites {
 		has := s.queues[q.name]
-		switch _, intake := v.links[v.linkName(q.name, s.Key, s.Key)]; {
-		case intake || (was.stage != local && v.protected(has, s)): // a shovel consumes from it
-			l.renewed[s.Key] = v.in.Now
-		case has != nil || !s.readable():
-			l.renewed[s.Key] = was.renewed[s.Key]
-		}
+		l.renewed[s.Key] = v.lastRenewal(q, s, was)
 		if has != nil && s == q.home {
 			l.taken = count(has.Polled) + count(has.Delivered)
 		} else if has != nil {
@@ -97,6 +92,17 @@ func (v *vhost) observeLease(q *queue, was *lease) (used bool) {
 	used = l.away || len(q.home.applications(q.name)) > 0 || (l.taken > was.taken && q.home.outboxes[q.name].Queue == nil)
 	q.lease, l.consumed, l.away = l, was.consumed || used, l.away || was.renewed == nil
 	return used
+}
+
+// lastRenewal returns when Warren last kept the copy of a queue alive, by a declaration or with a shovel; zero if it has not.
+func (v *vhost) lastRenewal(q *queue, s *site, was *lease) time.Time {
+	switch _, intake := v.links[v.linkName(q.name, s.Key, s.Key)]; {
+	case intake || (was.stage != local && v.protected(s.queues[q.name], s)):
+		return v.in.Now
+	case s.queues[q.name] != nil || !s.readable():
+		return was.renewed[s.Key]
+	}
+	return time.Time{}
 }
 
 // age takes a queue without a consumer to its next stage.

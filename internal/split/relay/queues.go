@@ -197,6 +197,16 @@ func (v *vhost) copyOn(q *queue, s *site) *broker.Queue {
 	return nil
 }
 
+// staysClassic reports whether a classic queue with x-expires keeps its type, because declaring a quorum queue does not renew it. Only the
+// relays of a plan that converts it do not.
+func (v *vhost) staysClassic(q *queue) bool {
+	if q.planned != nil {
+		return q.is(local) && q.planned.Type == broker.Classic
+	}
+	return q.lease != nil &&
+		slices.ContainsFunc(v.sites, func(s *site) bool { return s.queues[q.name] != nil && s.queues[q.name].Type == broker.Classic })
+}
+
 // copyOf returns the declaration of a queue on a cluster. A class that converts its queues has them as classic queues on the source.
 func (v *vhost) copyOf(q *queue, has broker.Queue, s *site) broker.Queue {
 	want := split.RelayOf(has)
@@ -207,12 +217,8 @@ func (v *vhost) copyOf(q *queue, has broker.Queue, s *site) broker.Queue {
 			func(name string) bool { return !broker.Classic.TakesArgument(name) }) {
 			want.Type = broker.Classic
 		}
-	case q.lease != nil && (q.planned == nil || q.is(local)): // declaring a quorum queue does not renew it
-		if (q.planned != nil && q.planned.Type == broker.Classic) || slices.ContainsFunc(v.sites, func(at *site) bool {
-			return at.queues[q.name] != nil && at.queues[q.name].Type == broker.Classic
-		}) {
-			want.Type = broker.Classic
-		}
+	case v.staysClassic(q):
+		want.Type = broker.Classic
 	case q.planned != nil || q.home.Key == Source:
 		if becomes := definitions.Retype(want, broker.Quorum); len(becomes.Hindrances) == 0 &&
 			(q.planned == nil || q.planned.TargetType == broker.Quorum) {
