@@ -137,7 +137,8 @@ func (v *vhost) scriptRelay(script *rehearsal.Script, q *queue, s, home *site) {
 		script.Add(v.trial(end(from), v.plain(s, box.Type), Link{Queue: q.name}.reading(from, s)))
 		from = box
 	}
-	script.Add(v.trial(end(from), v.plain(home, v.copyOn(q, home).Type), Link{Queue: q.name}.reading(from, s)))
+	into := split.RelayOf(*v.copyOn(q, home)).Type // a stream cannot be polled for the message
+	script.Add(v.trial(end(from), v.plain(home, into), Link{Queue: q.name}.reading(from, s)))
 }
 
 func (v *vhost) plain(s *site, kind broker.QueueType) rehearsal.End {

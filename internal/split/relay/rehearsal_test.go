@@ -149,3 +149,12 @@ func TestFederationIsRehearsedWhereTheSubscribersOfAClassCanBe(t *testing.T) {
 		}
 	}
 }
+
+func TestNoRehearsalPollsAStream(t *testing.T) {
+	w := newWorld(t, true)
+	w.Rehearsal, w.queue(Source, "a.q").Type = &rehearsal.State{}, broker.Stream
+	w.move(0)
+	if w.step(); !strings.Contains(rehearsed(w.last.Rehearse), ">old:quorum") {
+		t.Errorf("it rehearses %s", rehearsed(w.last.Rehearse))
+	}
+}
