@@ -82,7 +82,11 @@ func relays(t *testing.T, version string) {
 	s.edit(func(o *v1alpha1.ClusterSplit) {
 		o.Spec.Classes[1].RollBack, o.Spec.SourceRetention = false, &metav1.Duration{}
 	})
-	s.awaitTrue(v1alpha1.ConditionReady, v1alpha1.ConditionOldQueuesRemoved)
+	s.awaitCondition(v1alpha1.ConditionOldQueuesRemoved, metav1.ConditionFalse, v1alpha1.ReasonRemoving, "-untouched")
+	s.await("the source has no links", func(now *v1alpha1.ClusterSplitStatus) bool {
+		return meta.IsStatusConditionTrue(now.Conditions, v1alpha1.ConditionReady) &&
+			!slices.ContainsFunc(now.Relays.Directions, func(d v1alpha1.RelayDirection) bool { return strings.HasSuffix(d.From, source) })
+	})
 	s.probe("retired", "a", "b")
 	s.edit(func(o *v1alpha1.ClusterSplit) {
 		o.Annotations = map[string]string{v1alpha1.AnnotationRemoveRelays: "true"}
