@@ -165,8 +165,9 @@ func (v *vhost) lastingRouter() *policy.Router {
 // replyPolicies returns the policies that give exchanges their sieves, and the one that keeps users' policies off the queues for replies.
 func (v *vhost) replyPolicies() (out []broker.Policy) {
 	for _, name := range slices.Sorted(maps.Keys(v.replies)) {
-		one := groups{name: {names: []string{name}, definition: map[string]any{alternateExchange: v.sieveName(name)}}}
-		out = append(out, one.policies(broker.Policy{VHost: v.name, ApplyTo: broker.ApplyToExchanges, Priority: highest}, v.policyName)...)
+		sieve := map[string]any{alternateExchange: v.sieveName(name)}
+		one := groups{name: {names: []string{name}, applyTo: broker.ApplyToExchanges, definition: sieve}}
+		out = append(out, one.policies(broker.Policy{VHost: v.name, Priority: highest}, v.policyName)...)
 	}
 	if out == nil {
 		return nil

@@ -102,6 +102,7 @@ func (w *world) send(key string, a broker.Action) {
 	}
 	switch a.Verb {
 	case broker.PutPolicy:
+		a.Policy.ApplyTo = cmp.Or(a.Policy.ApplyTo, broker.ApplyToAll) // as a broker reports it
 		v.Policies = append(without(v.Policies), a.Policy)
 	case broker.PutOperatorPolicy:
 		v.OperatorPolicies = append(without(v.OperatorPolicies), a.Policy)
