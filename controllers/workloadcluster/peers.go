@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
@@ -25,7 +26,7 @@ func isCluster(c *v1alpha1.WorkloadCluster, namespace string, ref v1alpha1.Split
 	return policy.From(namespace, ref, []*v1alpha1.WorkloadCluster{c}).Cluster != nil
 }
 
-// relayPeers are the other clusters of the splits that have relays on c.
+// relayPeers are the other clusters of the splits that have relays on c, or are about to rehearse them.
 func relayPeers(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster) (out []peer, err error) {
 	if !r.Kinds.Has("ClusterSplit") {
 		return nil, nil
@@ -36,7 +37,7 @@ func relayPeers(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadClust
 	}
 	for i := range list.Items {
 		s := &list.Items[i]
-		if len(s.Status.Classes) == 0 {
+		if len(s.Status.Classes) == 0 && meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionRelaysHealthy) == nil {
 			continue
 		}
 		all := []peer{{s.Namespace, s.Spec.Source}}
