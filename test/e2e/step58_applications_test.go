@@ -42,7 +42,7 @@ var wholeFlows = []flow{
 	{name: "polled", title: "pika: basic.get"},
 	{name: "exclusive", title: "pika: exclusive consumer"},
 	{name: "commands", title: "MQTT: to a persistent session that moves"},
-	{name: "readings", title: "MQTT: to a clean session that stays"},
+	{name: "readings", title: "MQTT: to a clean session that stays", transient: true},
 }
 
 // planAge is how old the reading of a cluster can be that Warren makes a plan from.
