@@ -186,6 +186,9 @@ func TestVersionsOfAMoveWhenAMirrorTakesOver(t *testing.T) {
 			from.send(letters(backlog, "", "q", ""))
 			m.apply()
 			m.approve()
+			m.edit(func(s *v1alpha1.ClusterSplit) { // the census sees the connections with which this test counts messages
+				s.Annotations = map[string]string{v1alpha1.AnnotationAcceptMissing: from.target.Username}
+			})
 			if !slices.ContainsFunc(m.object.Status.Plan.Findings, func(f v1alpha1.SplitFinding) bool { return f.Reason == string(note) }) {
 				t.Errorf("the plan has no note %s: %+v", note, m.object.Status.Plan.Findings)
 			}
