@@ -50,8 +50,7 @@ type Linker interface {
 	DropExchange(ctx context.Context, vhost, name string) error
 	// Declarations empties the queue of SubscribeToDeclarations. Without that queue, it returns an error of kind NotFound.
 	Declarations(ctx context.Context, queue string) ([]Declaration, error)
-	// Upstreams lists the federation upstreams of a vhost by name. The value is true if an upstream has a running link into an exchange of Warren.
-	// It needs the plugins rabbitmq_federation and rabbitmq_federation_management.
+	// Upstreams returns the set of the federation upstreams of a vhost, by name. It needs the plugin rabbitmq_federation.
 	Upstreams(ctx context.Context, vhost string) (map[string]bool, error)
 	// PutUpstream creates or replaces an upstream whose messages make one hop, and wait for an hour while its link is down.
 	PutUpstream(ctx context.Context, upstream Upstream) error

@@ -204,11 +204,12 @@ func (s Stage) check(ctx context.Context, t rehearsal.Trial, state *rehearsal.St
 		}
 	}
 	if t.Federation {
-		running, err := ends.Runner.Upstreams(ctx, l.VHost)
-		if err == nil && running[l.Name] && !t.Blocked { // a message that is published before the link has bound its queue is dropped
+		bindings, err := ends.Peer.Bindings(ctx, l.VHost)
+		bound := slices.ContainsFunc(bindings, func(b broker.Binding) bool { return b.Source == l.Queue }) // the link's last step
+		if bound && !t.Blocked {
 			_, err = ends.Peer.Tell(ctx, l.VHost, l.Queue, "rehearsal")
 		}
-		return t.Blocked && running[l.Name], err
+		return t.Blocked && bound, err
 	}
 	runs, err := ends.Runner.RunningShovels(ctx, l.VHost)
 	for _, run := range runs {

@@ -48,7 +48,7 @@ func testLinker(t *testing.T, s *subject) {
 		for range 2 {
 			must(t, client.PutUpstream(ctx, broker.Upstream{VHost: vhost, Name: name, Exchange: name, URIs: []string{address}}))
 		}
-		are(map[string]bool{name: false}) // no exchange uses it
+		are(map[string]bool{name: true})
 		must(t, client.DeleteUpstream(ctx, vhost, name))
 		are(nil)
 		s.wantKind(t, client.DeleteUpstream(ctx, vhost, name), broker.NotFound)

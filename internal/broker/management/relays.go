@@ -75,20 +75,7 @@ func (c *client) Upstreams(ctx context.Context, vhost string) (map[string]bool, 
 	}
 	out := map[string]bool{}
 	for _, upstream := range declared {
-		out[upstream.Name] = false
-	}
-	var links []struct {
-		Upstream string `json:"upstream"`
-		Exchange string `json:"exchange"`
-		Status   string `json:"status"`
-	}
-	if err := c.list(ctx, op, at("federation-links").named(vhost), nil, &links); err != nil {
-		return nil, err
-	}
-	for _, link := range links {
-		if _, declared := out[link.Upstream]; declared && link.Status == "running" && broker.OfRelay(link.Exchange) {
-			out[link.Upstream] = true
-		}
+		out[upstream.Name] = true
 	}
 	return out, nil
 }

@@ -20,6 +20,12 @@ type sample struct {
 	// obstacle is why its home accepts no messages, and stalledAfter how long its backlog may stay unacknowledged.
 	obstacle     string
 	stalledAfter time.Duration
+	// shownAfter is how long it may run before a broker reports that.
+	shownAfter time.Duration
+}
+
+func (s sample) down(h link.Health, now time.Time) bool {
+	return h.Down(now) >= max(downAfter, s.shownAfter)
 }
 
 func (v *vhost) sample(l Link, q *queue, intact bool) sample {
@@ -49,9 +55,11 @@ func (v *vhost) maintain(l Link, q *queue, intact bool) bool {
 	return v.out.Memory.health[l.Name].Doubtful(v.in.Now)
 }
 
-// repair maintains a federation link that does not run.
-func (v *vhost) repair(l Link, what string, intact, possible bool) {
-	v.mend(l, what, unmeasured(Shovel{State: broker.ShovelStarting}), intact, possible)
+// repair maintains a federation link that the statistics of its upstream cluster do not show.
+func (v *vhost) repair(l Link, what string, intact bool) {
+	s := unmeasured(Shovel{State: broker.ShovelStarting})
+	s.shownAfter = link.Patience(v.at(l.From).Vhost, 0)
+	v.mend(l, what, s, intact, true)
 }
 
 // unmeasured is the sample of a link of which only the state is known.
@@ -63,7 +71,7 @@ func unmeasured(shovel Shovel) sample {
 func (v *vhost) mend(l Link, what string, s sample, intact, possible bool) {
 	runner, peer := l.Ends()
 	health := v.in.Memory.health[l.Name].Observe(s.Sample, v.in.Now)
-	starting := !s.Shovel.Runs() && health.Down(v.in.Now) < downAfter
+	starting := !s.Shovel.Runs() && !s.down(health, v.in.Now)
 	possible = possible && v.at(runner).Untrusted[peer] == ""
 	if possible && (!intact || (!starting && health.Restart(v.in.Now))) {
 		v.out.Link = append(v.out.Link, l)
@@ -88,7 +96,7 @@ func (v *vhost) mend(l Link, what string, s sample, intact, possible bool) {
 // symptom is how a link fails; "" if it delivers, or may be about to.
 func (s sample) symptom(h link.Health, now time.Time) string {
 	switch {
-	case h.Down(now) >= downAfter:
+	case s.down(h, now):
 		return "is down"
 	case h.Stalled(now) >= s.stalledAfter && (s.Shovel.Runs() || h.Reason != ""):
 		return "has a backlog and delivers nothing"

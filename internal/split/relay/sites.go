@@ -56,6 +56,8 @@ type site struct {
 	written map[*Entry]bool
 	// usage caches uses.
 	usage *[]*split.Use
+	// consuming caches the users that have a consumer.
+	consuming map[string]bool
 	// helpers are the exchanges with subscribers, by the name of their helper.
 	helpers map[string]*broker.Exchange
 	taps    *fixtures

@@ -125,6 +125,24 @@ func (v *vhost) upstreams(s *site, helper string) (out []Link) {
 	return out
 }
 
+// federates reports whether a federation link runs: its user then consumes on the upstream cluster. The list of links would show that
+// too, but it reads every channel, and RabbitMQ 3 can crash on it while any link starts.
+func (v *vhost) federates(l Link) bool {
+	from := v.at(l.From)
+	if !from.readable() || !v.at(l.To).Upstreams[l.Name] {
+		return false
+	}
+	if from.consuming == nil {
+		from.consuming = map[string]bool{}
+		for _, all := range from.Consumers {
+			for _, c := range all {
+				from.consuming[c.User] = true
+			}
+		}
+	}
+	return from.consuming[l.Name]
+}
+
 // helperPolicies returns the policies that federate the helpers of a site. Earlier releases federated the exchanges themselves: their
 // policies and upstreams stay until the links of all helpers run.
 func (v *vhost) helperPolicies(s *site) (out []broker.Policy) {
@@ -132,7 +150,7 @@ func (v *vhost) helperPolicies(s *site) (out []broker.Policy) {
 	for _, helper := range slices.Sorted(maps.Keys(s.helpers)) {
 		out = append(out, broker.Policy{VHost: v.name, Name: helper, Pattern: "^" + helper + "$", ApplyTo: broker.ApplyToExchanges,
 			Priority: highest, Definition: map[string]any{"federation-upstream-pattern": "^" + v.linkPrefix(helper)}})
-		running = running && !slices.ContainsFunc(v.upstreams(s, helper), func(l Link) bool { return !s.Upstreams[l.Name] })
+		running = running && !slices.ContainsFunc(v.upstreams(s, helper), func(l Link) bool { return !v.federates(l) })
 	}
 	for _, earlier := range s.Policies {
 		if !running && strings.HasPrefix(earlier.Name, v.owner) && earlier.Definition["federation-upstream-set"] != nil {
@@ -173,10 +191,9 @@ func (v *vhost) subscribe(s *site) {
 		e := s.helpers[name]
 		helpers.exchanges[name] = broker.Exchange{VHost: v.name, Name: name, Type: e.Type, Durable: true}
 		for _, l := range v.upstreams(s, name) {
-			running, declared := s.Upstreams[l.Name]
-			from, x := v.at(l.From), v.exchanges[e.Name]
-			if v.wanted[l.Name] = declared || x == nil || from.holds(x.Entry); v.wanted[l.Name] && !running {
-				v.repair(l, "federation link of exchange "+v.named(e.Name), declared, from.readable())
+			declared, from, x := s.Upstreams[l.Name], v.at(l.From), v.exchanges[e.Name]
+			if v.wanted[l.Name] = declared || x == nil || from.holds(x.Entry); v.wanted[l.Name] && from.readable() && !v.federates(l) {
+				v.repair(l, "federation link of exchange "+v.named(e.Name), declared)
 			}
 		}
 	}

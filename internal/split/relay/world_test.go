@@ -183,12 +183,13 @@ func (w *world) relink() {
 			delete(w.on(runner).Shovels, l.Name)
 			delete(w.on(runner).Upstreams, l.Name)
 		}
+		delete(w.on(l.From).Consumers, "federation: "+l.Name)
 		w.unbind(w.on(l.To), binding)
 	}
 	for _, l := range w.last.Link {
 		runner, _ := l.Ends()
 		if l.Federation {
-			w.on(runner).Upstreams[l.Name] = true
+			w.on(runner).Upstreams[l.Name], w.on(l.From).Consumers["federation: "+l.Name] = true, []broker.Consumer{{User: l.Name}}
 			continue
 		}
 		if w.on(runner).Shovels[l.Name] = running(l); l.Queue == "" {
