@@ -38,6 +38,8 @@ type lease struct {
 	// since is when the stage began, or the queue was last seen in use. consumed: it has been seen consumed or polled.
 	since    time.Time
 	consumed bool
+	// unrelayed: its copies are ordinary queues by their nature, and not for a test.
+	unrelayed bool
 	// away: this reading is the first, or shows a consumer or a poll on another cluster than its home.
 	away bool
 	// taken counts the deliveries and polls at home, and polled the polls of the other copies.
@@ -65,7 +67,7 @@ func (v *vhost) followLease(q *queue) {
 	v.out.Memory.leases[at], v.out.Expiry = l, min(cmp.Or(v.out.Expiry, q.expiry), q.expiry)
 	switch {
 	case q.reach == split.LocalCopies, split.Delays(has) && !l.consumed && (q.is(local) || v.complete()):
-		l.stage = local
+		l.stage, l.unrelayed = local, true
 	case used || v.unattended():
 		l.stage, l.since = inUse, v.in.Now
 	default:

@@ -53,7 +53,7 @@ func (v *vhost) reportExpiring(q *queue, s *site) {
 	if box := s.outboxes[q.name]; box.relay != nil {
 		own = box.relay
 	}
-	if count(own.Messages) > 0 && q.lease.consumed && ((q.is(testingHome) && s == q.home) || v.dormant(q)) {
+	if count(own.Messages) > 0 && ((q.is(testingHome) && s == q.home) || (v.dormant(q) && !q.lease.unrelayed)) {
 		v.warn("queue %s has had no consumer for longer than its x-expires, and expires on %s with its messages unless an application "+
 			"declares it there", v.named(q.name), s.Cluster.Name)
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/link"
 	"github.com/warren-mq/warren/internal/policy"
 )
 
@@ -87,13 +88,31 @@ func TestSubscribersThatComeAndGoDoNotHoldACutover(t *testing.T) {
 	w.expect(moved, linksMoved)
 }
 
+func TestAFederationLinkWithoutAConsumerUpstreamIsRestarted(t *testing.T) {
+	for slow, after := range map[time.Duration]time.Duration{0: downAfter, time.Minute: link.StatisticsRounds * time.Minute} {
+		w := newWorld(t, false)
+		w.cluster("a").Federation, w.on("b").SlowStatistics = true, slow
+		w.subscribe("a", "amq.gen-1", "order.*")
+		w.settle()
+		clear(w.on("b").Consumers)
+		if w.pass(after); len(w.on("b").Consumers)+len(w.last.Problems) > 0 {
+			t.Fatalf("the link did not get %s to start: %+v", after, w.last)
+		}
+		w.step()
+		w.reports("the federation link of exchange events from b to a is down")
+		if w.settle(); len(w.last.Problems) > 0 {
+			t.Errorf("the link was not restarted: %q", w.last.Problems)
+		}
+	}
+}
+
 func TestTheFederationOfAnEarlierReleaseStaysUntilTheHelpersRun(t *testing.T) {
 	w := newWorld(t, false)
 	v := &vhost{pass: &pass{owner: Owner(w.Split)}, name: "/"}
 	earlier, upstream := v.policyName(digest(8, "earlier")), v.linkName("", "b", "a")
 	w.on("a").Policies = append(w.on("a").Policies, broker.Policy{VHost: "/", Name: earlier, Pattern: policy.ExactPatterns([]string{"events"})[0],
 		ApplyTo: broker.ApplyToExchanges, Priority: highest, Definition: map[string]any{"federation-upstream-set": "set"}})
-	w.cluster("a").Federation, w.on("a").Upstreams[upstream] = true, false
+	w.cluster("a").Federation, w.on("a").Upstreams[upstream] = true, true
 	w.subscribe("a", "amq.gen-1", "order.*")
 	for _, stays := range []bool{true, false} {
 		w.step()
@@ -185,6 +204,15 @@ func TestAQueueThatHasExpiredReturnsForTheMessagesOfAnOutbox(t *testing.T) {
 		t.Errorf("problems %q with %+v", w.last.Problems, w.on("a").Queues)
 	}
 	w.binds("a.q", 3)
+}
+
+func TestACopyThatMayExpireWithMessagesIsNamed(t *testing.T) {
+	w := newWorld(t, false)
+	q := w.queue(Source, "a.q")
+	q.Arguments, q.Messages, q.Ready = map[string]any{"x-expires": int64(60_000)}, new(int64(3)), new(int64(3))
+	w.restart()
+	w.pass(90 * time.Second)
+	w.reports("queue a.q has had no consumer for longer than its x-expires, and expires on old with its messages")
 }
 
 func TestAClassWithOutboxesWaitsForTheEndOfAnAlarm(t *testing.T) {
