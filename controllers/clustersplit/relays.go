@@ -163,7 +163,7 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 	in.Services, failure = r.switchServices(ctx, s, approved.plan, all[0].Where.Hosts)
 	in.Now = r.Now()
 	out.Decision = relay.Next(in)
-	failure = cmp.Or(failure, r.rememberRelays(ctx, s, is, out.Decision))
+	failure = cmp.Or(failure, r.rememberRelays(ctx, s, is, &out.Decision))
 	if failure = cmp.Or(r.applyRelays(ctx, s, all, out.Decision), failure, r.narrowUsers(ctx, s, all), r.rehearse(ctx, s, all, out)); failure != nil {
 		out.Failure = failure.Error()
 	}

@@ -46,21 +46,24 @@ func (r *Reconciler) recallRelays(ctx context.Context, s *v1alpha1.ClusterSplit)
 	return is, nil
 }
 
-// rememberRelays keeps what a decision has learned. If the record cannot be stored, the relays continue with the one in memory.
-func (r *Reconciler) rememberRelays(ctx context.Context, s *v1alpha1.ClusterSplit, is remembered, d relay.Decision) (err error) {
+// rememberRelays keeps what a decision has learned. If the record cannot be stored, the relays continue with the one in memory,
+// but no cutover begins.
+func (r *Reconciler) rememberRelays(ctx context.Context, s *v1alpha1.ClusterSplit, is remembered, d *relay.Decision) (err error) {
 	is.memory, is.record = d.Memory, d.Record
 	if d.Record.Len()+len(d.Record.Census) > 0 || is.stored != nil {
-		is.stored, err = r.storeRecord(ctx, s, is)
+		if is.stored, err = r.storeRecord(ctx, s, is); is.stored == nil {
+			d.Postpone(s)
+		}
 	}
 	r.relays.Set(s.UID, is)
 	return err
 }
 
-// storeRecord returns what the ConfigMap holds afterwards. A record that is too large leaves it empty, since an old one would mislead.
+// storeRecord returns what the ConfigMap holds afterwards; nil if that is unknown. A record that is too large leaves it empty, since an old one would mislead.
 func (r *Reconciler) storeRecord(ctx context.Context, s *v1alpha1.ClusterSplit, is remembered) ([]byte, error) {
 	live, err := SplitPages(ctx, r.Reader, s, split.Copies)
 	if err != nil {
-		return is.stored, err
+		return nil, err
 	}
 	var tooLarge error
 	if n := is.record.Len(); n > relay.MostRecorded {

@@ -120,8 +120,11 @@ func (d *Relayed) progress(s *v1alpha1.ClusterSplit) execution.Progress {
 	case !d.Retiring:
 		out.Old = &metav1.Condition{Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonRetained,
 			Message: "the source keeps its relays until all queues have left it and sourceRetention has passed"}
-	case d.SourceHidden && last != nil && last.Reason == v1alpha1.ReasonRemoving: // an outage removes nothing
+	case d.SourceHidden && last != nil && last.Status == metav1.ConditionTrue:
 		out.Old = last.DeepCopy()
+	case d.SourceHidden:
+		out.Old = &metav1.Condition{Status: metav1.ConditionUnknown, Reason: v1alpha1.ReasonUnreachable,
+			Message: "the source cannot be read, so what it still has is unknown. If it is gone, delete its WorkloadCluster or connection Secret"}
 	case d.Left > 0:
 		out.Old = &metav1.Condition{Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonRemoving,
 			Message: fmt.Sprintf("%d relays stay on the source until all of them are empty and unused", d.Left)}

@@ -11,6 +11,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/execution"
+	"github.com/warren-mq/warren/internal/split/relay"
 	"github.com/warren-mq/warren/internal/status"
 )
 
@@ -104,5 +105,18 @@ func TestHowFarASplitIs(t *testing.T) {
 				t.Errorf("ready is %+v", ready)
 			}
 		})
+	}
+}
+
+func TestASourceThatCannotBeReadIsNotReportedAsEmpty(t *testing.T) {
+	hidden := Relayed{Retiring: true, Decision: relay.Decision{SourceHidden: true}}
+	for last, want := range map[metav1.ConditionStatus]metav1.ConditionStatus{
+		metav1.ConditionFalse: metav1.ConditionUnknown, metav1.ConditionUnknown: metav1.ConditionUnknown, metav1.ConditionTrue: metav1.ConditionTrue,
+	} {
+		s := &v1alpha1.ClusterSplit{}
+		s.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionOldQueuesRemoved, Status: last}}
+		if got := hidden.progress(s).Old; got.Status != want {
+			t.Errorf("after %s: %+v", last, got)
+		}
 	}
 }

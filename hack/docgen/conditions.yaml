@@ -427,7 +427,7 @@ reasons:
     - "Correct the cause that the message names."
   Removing:
     - "Source queues are being deleted, or the source of a split still has what the message names."
-    - "Wait."
+    - "Wait for the queues. Move or delete what else the message names, and point its clients at their class."
   RepliesDropped:
     - "A consumer publishes to no queue while its messages come from another cluster. It may serve callers there by direct reply-to."
     - "If it does, connect them to its cluster."

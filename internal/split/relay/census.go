@@ -64,6 +64,18 @@ func (p *pass) takeCensus(c *class, to v1alpha1.SplitHome) {
 	next.Expected, p.out.Record.Census[c.Name] = next.Expected[:min(len(next.Expected), MostExpected)], &next
 }
 
+// Postpone keeps the classes settled that a decision begins to move to their targets, because their Census could not be stored. A
+// rollback does not wait.
+func (d *Decision) Postpone(s *v1alpha1.ClusterSplit) {
+	for i, next := range d.Classes {
+		is := Recorded(s, next.Name)
+		if is != nil && is.Phase == v1alpha1.CutoverSettled && next.Phase == v1alpha1.CutoverSwitching && is.Home == v1alpha1.HomeSource {
+			d.Classes[i] = *is
+			d.Classes[i].WaitsFor = "the census of its clients to be stored"
+		}
+	}
+}
+
 // clients are those that are to follow the class.
 func (d departure) clients() (out []Client) {
 	for _, q := range d.own {

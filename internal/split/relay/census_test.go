@@ -69,6 +69,24 @@ func TestAMissingClientHoldsItsClassAndTheNext(t *testing.T) {
 	w.expect(moved, linksMoved)
 }
 
+func TestOnlyARollbackBeginsWithoutAStoredCensus(t *testing.T) {
+	w := newWorld(t, true)
+	w.move(0)
+	w.settle()
+	for class, want := range []v1alpha1.CutoverPhase{v1alpha1.CutoverSwitching, v1alpha1.CutoverSettled} {
+		in := w.Input
+		in.Split = w.Split.DeepCopy()
+		in.Split.Spec.Classes[class].RollBack = class == 0
+		d := Next(in)
+		if d.Classes[class].Phase != v1alpha1.CutoverSwitching {
+			t.Fatalf("no cutover begins: %+v", d.Classes)
+		}
+		if d.Postpone(in.Split); d.Classes[class].Phase != want {
+			t.Errorf("want %s: %+v", want, d.Classes[class])
+		}
+	}
+}
+
 func TestAnApplicationThatWasScaledToZeroIsReleased(t *testing.T) {
 	for name, release := range map[string]func(*world){
 		"an empty queue": func(w *world) { w.queue("a", "a.q").Messages = new(int64) },
