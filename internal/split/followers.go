@@ -2,8 +2,8 @@ package split
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
@@ -16,6 +16,7 @@ const (
 
 	ClientsNeedRestart    Code = "ClientsNeedRestart"
 	PublishersUnconfirmed Code = "PublishersUnconfirmed"
+	SubscribersReconnect  Code = "SubscribersReconnect"
 )
 
 // The deprecated features that clients can need.
@@ -33,6 +34,9 @@ func init() {
 	meanings[PublishersUnconfirmed] = meaning{"publishers", Notes, "These applications publish without confirms, so they can lose the " +
 		"messages that are in flight when the cutover closes their connections, as at a restart of the broker. Enable publisher " +
 		"confirms. To keep connections open that only publish, add Publishers to allowSeparating of the class."}
+	meanings[SubscribersReconnect] = meaning{"subscribers", Notes, "The cutover closes the connections of these applications, so their " +
+		"temporary queues miss what is published until they have reconnected, as at a restart of the broker. Give an application " +
+		"that needs every message a durable queue, or a persistent MQTT session."}
 }
 
 // departure describes how a class will leave the vhost. ok is false if it has no part in the vhost, or has begun to move.
@@ -83,8 +87,13 @@ func (v *vhost) judgeFollower(u *Use, class *Class, report func(Code, string)) {
 	case !class.Service:
 	case !v.has.Capabilities.Disconnects(u.Wire):
 		report(ClientsNeedRestart, who)
-	case u.Unconfirmed:
-		report(PublishersUnconfirmed, who)
+	default:
+		if u.Unconfirmed {
+			report(PublishersUnconfirmed, who)
+		}
+		if len(u.Temporary) > len(u.Replies) {
+			report(SubscribersReconnect, who)
+		}
 	}
 	if t := v.in.Targets[class.Target]; v.in.Accepted == nil && !t.yetToBeCreated() {
 		if lacks := t.lacksFor(u.Wire.Family(), v.has.Capabilities); lacks != "" {
@@ -169,5 +178,6 @@ func deniedBy(c *v1alpha1.WorkloadCluster, can broker.Capabilities) []string {
 // mayPermit reports whether a cluster permits a deprecated feature, or may do so in configuration that its spec only references.
 func mayPermit(c *v1alpha1.WorkloadCluster, feature string) bool {
 	referenced, key := len(c.Spec.ConfigFrom) > 0 || c.Spec.AdvancedConfigFrom != nil, broker.PermitKey(feature)
-	return sets(c, key, "true") || strings.Contains(c.Spec.AdvancedConfig, feature) || (referenced && !sets(c, key, "false"))
+	advanced := regexp.MustCompile(`(?m)^[^%\n]*\b` + feature + `'?\s*=>\s*true`) // % begins a comment
+	return sets(c, key, "true") || advanced.MatchString(c.Spec.AdvancedConfig) || (referenced && !sets(c, key, "false"))
 }

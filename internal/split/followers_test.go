@@ -89,6 +89,32 @@ func TestTheUnconfirmedPublishersThatACutoverClosesAreNamed(t *testing.T) {
 	}
 }
 
+func TestTheSubscribersThatACutoverClosesAreNamed(t *testing.T) {
+	for want, queues := range map[string][]string{
+		"listener (user app at 10.0.0.1), of class worker": {"replies"},
+		"": {"replies", "log"}, // its stream stays
+	} {
+		s := newClientScene(t)
+		s.Classes[1].Service = true
+		s.Source.Has.Bindings = []broker.Binding{{VHost: "/", Source: "amq.topic", Destination: "replies"}}
+		s.connect(broker.ClientConnection{Name: "listener"}, queues...)
+		if got := finding(Make(s.Input), SubscribersReconnect); got != want {
+			t.Errorf("a consumer of %v: %q", queues, got)
+		}
+	}
+}
+
+func TestAdvancedConfigPermitsAFeatureOnlyWithTrue(t *testing.T) {
+	for entry, want := range map[string]bool{
+		"amqp_address_v1 => true": true, "'amqp_address_v1'=>\n true": true, "amqp_address_v1 => false": false, "% amqp_address_v1 => true\n": false,
+	} {
+		c := templateOf("4.3")
+		if c.Spec.AdvancedConfig = "[{rabbit, [{permit_deprecated_features, #{" + entry + "}}]}]."; mayPermit(c, oldAddresses) != want {
+			t.Errorf("%q: want %t", entry, want)
+		}
+	}
+}
+
 func TestAVHostWithoutLastingQueuesIsCopied(t *testing.T) {
 	server := queue("worker.rpc", func(q *broker.Queue) { q.VHost, q.AutoDelete = "rpc", true })
 	for name, c := range map[string]struct {

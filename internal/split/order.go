@@ -9,7 +9,8 @@ import (
 var noteOrder = []Code{
 	// Messages can be lost, or miss a queue.
 	SubscriberElsewhere, DeadLettersMayLeave, AssumedDeadLettersOnly, OnlyOnTheirTarget, NotRelayedEverywhere, SubscribersStayLocal,
-	DelayedMessages, PublishersUnconfirmed, RelayLimited, DeadLettersVanish, FederatedExchange, OfFederation, LocalDelayQueue,
+	DelayedMessages, PublishersUnconfirmed, SubscribersReconnect, RelayLimited, DeadLettersVanish, FederatedExchange, OfFederation,
+	LocalDelayQueue,
 	// Applications or the move can stop working.
 	ClientsNeedRestart, SeparationAllowed, CallersMustFollow, RepliesDoNotCross, LimitIsTight, MessageSizeDiffers, ExchangeTypeUnverified,
 	IsStream, LeftOut, MirrorsMoveSlowly,

@@ -38,7 +38,7 @@ var separationMeanings = map[Code]meaning{
 	SeparationAllowed: {objects, Notes, "These RPC callers or streams would block the plan, but allowSeparating accepts them, or the " +
 		"plan is already approved. Connect callers to the cluster of their server, and the clients of streams to the source."},
 	ApplicationsUnknown: {clusters, Notes, "Warren cannot see the applications of the source, so the plan cannot check RPC callers, " +
-		"and a cutover cannot find polling workers. Fix the named cause, or check the applications yourself."},
+		"and a cutover closes and expects only consumers. Fix the named cause, or restart the other applications of each class yourself."},
 }
 
 // classOfQueue returns the class that a queue moves with; nil for one that stays on the source.

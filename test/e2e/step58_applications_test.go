@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/test/cluster"
 )
 
@@ -86,7 +87,11 @@ func TestWholeApplicationsFollowASplit(t *testing.T) {
 
 	periods = append(periods, period{title: "during the split", from: periods[0].until, reconnects: true})
 	s.patch(types.MergePatchType, `{"spec": {"migration": {"maxInFlight": 1}}}`) // any edit makes a new plan
-	s.approve(5)
+	if plan := s.approve(5); !slices.ContainsFunc(plan.Findings, func(f v1alpha1.SplitFinding) bool {
+		return f.Reason == string(split.SubscribersReconnect)
+	}) {
+		t.Error("the plan does not name the subscribers that will miss messages")
+	}
 	func() {
 		defer func() { periods[1].until = time.Now() }()
 		s.isTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionRelaysHealthy, v1alpha1.ConditionReady)

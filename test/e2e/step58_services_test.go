@@ -221,7 +221,7 @@ func (s *serviceSplit) patch(kind types.PatchType, text string) {
 }
 
 // approve the first executable plan that moves all queues of the applications.
-func (s *serviceSplit) approve(queues int32) {
+func (s *serviceSplit) approve(queues int32) *v1alpha1.SplitPlan {
 	s.t.Helper()
 	var split v1alpha1.ClusterSplit
 	eventually(s.t, 3*time.Minute, "an executable plan", func(ctx context.Context) (string, error) {
@@ -235,6 +235,7 @@ func (s *serviceSplit) approve(queues int32) {
 		s.t.Logf("finding %s: %v", f.Reason, f.Examples)
 	}
 	s.patch(types.MergePatchType, fmt.Sprintf(`{"spec": {"approvedPlan": %q}}`, split.Status.Plan.Hash))
+	return split.Status.Plan
 }
 
 func (s *serviceSplit) isTrue(conditions ...string) {
