@@ -4,14 +4,18 @@ package e2e_test
 
 import (
 	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
+	"net/http"
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/test/cluster"
 )
 
@@ -59,6 +63,51 @@ func upgradeUnderCutover(t *testing.T, upgrade func()) {
 	wantSamePods(t, pods, source, target)
 }
 
+// upgradeUnderDraining has a class whose consumer has yet to leave the source, and a second class that waits for it. The plan has a queue
+// with x-expires and a vhost without queues, so the checkout gives it another hash. Its approval has to stand.
+func upgradeUnderDraining(t *testing.T, upgrade func()) {
+	const namespace, backlog = "e2e-released-draining", 100
+	ownNamespace(t, namespace)
+	explainFailure(t, namespace)
+	source, target := k.Rabbit(namespace, "legacy"), k.Rabbit(namespace, "jobs")
+	legacy, jobs := single(namespace, source.Name, "3.10"), single(namespace, target.Name, "4.3")
+	legacy.Spec.Plugins, jobs.Spec.Plugins = split.ShovelPlugins, split.ShovelPlugins
+	createAll(t, legacy, jobs)
+	waitCluster(t, namespace, source.Name)
+	waitCluster(t, namespace, target.Name)
+	declareClassic(t, source, 0, "jobs.live")
+	declareClassic(t, source, backlog, "mail.waiting")
+	expiring := json.RawMessage(`{"durable": true, "arguments": {"x-expires": 86400000}}`)
+	if err := errors.Join(source.Call(t.Context(), http.MethodPut, "queues/%2F/mail.expiring", expiring, nil),
+		source.Call(t.Context(), http.MethodPut, "vhosts/empty", struct{}{}, nil)); err != nil {
+		t.Fatal(err)
+	}
+	publish(t, source, "mail.expiring", backlog)
+	flow := startTraffic(t, source, "jobs.live")
+	s := &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "draining"}}
+	s.Spec.Source, s.Spec.Migration.Quiet, s.Spec.MaxMessageSize = endAt(source), shortestQuiet, new(quantity("16Mi"))
+	for _, name := range []string{"jobs", "mail"} {
+		s.Spec.Classes = append(s.Spec.Classes, v1alpha1.SplitClass{Name: name, Queues: []string{"^" + name + `\.`}, RelayEverywhere: true,
+			Target: v1alpha1.SplitTarget{ClusterRef: endAt(target).ClusterRef}})
+	}
+	createAll(t, s)
+	approvePlan(t, s)
+	waitPhase(t, s, v1alpha1.HomeSource, v1alpha1.CutoverSwitching)
+	flow.Route(t.Context(), target, source, target)
+	waitPhase(t, s, v1alpha1.HomeTarget, v1alpha1.CutoverDraining)
+	hash := s.Spec.ApprovedPlan
+
+	upgrade()
+	reconcileSplit(t, s, v1alpha1.ConditionRelaysHealthy)
+	waitPhase(t, s, v1alpha1.HomeTarget, v1alpha1.CutoverDraining)
+	flow.flows(t)
+	flow.Route(t.Context(), source, target)
+	waitSplit(t, s, v1alpha1.ConditionMoved, v1alpha1.ConditionRelaysHealthy, v1alpha1.ConditionReady)
+	wantHash(t, s, hash)
+	flow.finishMoved(t)
+	wantBacklog(t, target, backlog, "mail.waiting", "mail.expiring")
+}
+
 // adoptOneNode starts a RabbitmqCluster of one node, has Warren adopt it, and deletes the RabbitmqCluster.
 func adoptOneNode(t *testing.T, namespace, name string) *cluster.Rabbit {
 	t.Helper()
@@ -73,12 +122,12 @@ func adoptOneNode(t *testing.T, namespace, name string) *cluster.Rabbit {
 	return a.Rabbit
 }
 
-// waitPhase waits until the only class of a split is at a home and in a phase.
+// waitPhase waits until the first class of a split is at a home and in a phase.
 func waitPhase(t *testing.T, split *v1alpha1.ClusterSplit, home v1alpha1.SplitHome, phase v1alpha1.CutoverPhase) {
 	t.Helper()
 	eventually(t, patience, fmt.Sprintf("the class is at %s and %s", home, phase), func(ctx context.Context) (string, error) {
 		err := k.Client.Get(ctx, client.ObjectKeyFromObject(split), split)
-		if is := split.Status.Classes; len(is) != 1 || is[0].Home != home || is[0].Phase != phase {
+		if is := split.Status.Classes; len(is) == 0 || is[0].Home != home || is[0].Phase != phase {
 			return fmt.Sprintf("%+v; %s", is, readiness(split, split.Status.Conditions)), err
 		}
 		return "", err

@@ -33,6 +33,9 @@ func TestUpgradeOfWarren(t *testing.T) {
 	if !strings.HasPrefix(k.Released, "a881408") { // that release has no relays, WorkloadUsers or adoption
 		scenarios["SettledSplit"], scenarios["CutoverOfAnAdoptedCluster"] = upgradeUnderSettledSplit, upgradeUnderCutover
 	}
+	if !strings.HasPrefix(k.Released, "a881408") && !strings.HasPrefix(k.Released, "c15f4b1") { // they block queues with x-expires
+		scenarios["DrainingClass"] = upgradeUnderDraining
+	}
 	var preparing, running sync.WaitGroup
 	install := sync.OnceValue(func() error {
 		preparing.Wait()
