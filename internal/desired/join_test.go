@@ -17,8 +17,8 @@ func TestJoin(t *testing.T) {
 		name, members, queues, forget string
 		want                          string
 	}{
-		{"it holds nothing", "rabbit@a", "0", "0", "start_app cluster_status drain eval stop_app forget_cluster_node reset join_cluster start_app"},
-		{"the others do not know it", "rabbit@a", "0", "69", "start_app cluster_status drain eval stop_app forget_cluster_node reset join_cluster start_app"},
+		{"it holds nothing", "rabbit@a", "0", "0", "start_app cluster_status drain eval stop_app eval reset join_cluster start_app"},
+		{"the others do not know it", "rabbit@a", "0", "69", "start_app cluster_status drain eval stop_app eval reset join_cluster start_app"},
 		{"it has queues", "rabbit@a", "2", "0", "start_app cluster_status drain eval"},
 		{"it has joined", "rabbit@a rabbit@b", "0", "0", "start_app cluster_status"},
 	} {
@@ -68,8 +68,7 @@ func commandsOf(t *testing.T, action Action, members, queues, forget string, coo
 for word in "$@"; do case $word in *_*|drain|revive|eval|reset) echo "$word" >> "` + dir + `/calls"; verb=$word; break;; esac; done
 case $verb in
 cluster_status) echo "` + members + `";;
-eval) case "$*" in *ra:members*) for said in "` + dir + `"/coordinating-*; do cat "$said"; rm "$said"; break; done;; *) echo ` + queues + `;; esac;;
-forget_cluster_node) exit ` + forget + `;;
+eval) case "$*" in *ra:members*) for said in "` + dir + `"/coordinating-*; do cat "$said"; rm "$said"; break; done;; *forget_member*) exit ` + forget + `;; *) echo ` + queues + `;; esac;;
 esac
 `
 	for _, name := range []string{"rabbitmqctl", "rabbitmq-upgrade"} {

@@ -15,7 +15,8 @@ var SetLogin = render("set_login.sh", nil)
 // Leave removes the running node $0 from the cluster of node $1, unless it has queues.
 var Leave = render("leave.sh", nil)
 
-// Join resets node $0 and adds it to the cluster of node $1, unless it has queues.
+// Join resets node $0 and adds it to the cluster of node $1, unless it has queues. Only the metadata store forgets the node first. The
+// command forget_cluster_node would also remove its members of quorum queues and streams, and a refill would then find nothing to wait for.
 var Join = render("join.sh", nil)
 
 // EnablePlugins has node $0 start the plugins in its file. Its output contains refused if a plugin does not start.

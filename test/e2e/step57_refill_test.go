@@ -51,6 +51,7 @@ func TestReplacedVolumesAreRefilled(t *testing.T) {
 				began := time.Now()
 				awaitEvictable(t, c.Namespace, pod)
 				t.Logf("pod %s could be evicted after %.0f s", pod, time.Since(began).Seconds())
+				wantMembers(t, rabbit, 3)
 				loseDisk(t, c.Namespace, pod)
 			}
 			awaitEvictable(t, c.Namespace, "refill-2")
@@ -81,6 +82,29 @@ func awaitEvictable(t *testing.T, namespace, name string) {
 		}
 		return "", nil
 	})
+}
+
+// wantMembers checks that each queue of the default vhost has this many members.
+func wantMembers(t *testing.T, rabbit *cluster.Rabbit, members int) {
+	t.Helper()
+	var queues []struct {
+		Name    string
+		Members []string
+	}
+	eventually(t, time.Minute, "the queues report their members", func(ctx context.Context) (string, error) {
+		err := rabbit.Call(ctx, "GET", "queues/%2F", nil, &queues)
+		for _, q := range queues {
+			if q.Members == nil {
+				return q.Name + " does not", err
+			}
+		}
+		return "", err
+	})
+	for _, q := range queues {
+		if len(q.Members) != members {
+			t.Fatalf("queue %s has the members %v", q.Name, q.Members)
+		}
+	}
 }
 
 func awaitStream(t *testing.T, rabbit *cluster.Rabbit, name string, messages int) {
