@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/test/cluster"
 )
@@ -72,6 +73,7 @@ func upgradeUnderDraining(t *testing.T, upgrade func()) {
 	source, target := k.Rabbit(namespace, "legacy"), k.Rabbit(namespace, "jobs")
 	legacy, jobs := single(namespace, source.Name, "3.10"), single(namespace, target.Name, "4.3")
 	legacy.Spec.Plugins, jobs.Spec.Plugins = split.ShovelPlugins, split.ShovelPlugins
+	jobs.Spec.Config = append(jobs.Spec.Config, v1alpha1.ConfigLine{Key: broker.RelaxedRedeclarationKey, Value: "true"})
 	createAll(t, legacy, jobs)
 	waitCluster(t, namespace, source.Name)
 	waitCluster(t, namespace, target.Name)
