@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -12,6 +13,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/split/relay"
 )
 
 // content is what a queue holds, and how it is used.
@@ -101,8 +103,11 @@ type expiryRun struct {
 	publisher           string
 	period              int
 	declares, consuming bool
-	// kept: an application at home declares the queue every few seconds.
-	kept bool
+	// kept: an application declares the queue every few seconds, on keeper or else at home.
+	kept   bool
+	keeper string
+	// second is the cluster of another publisher, which never declares the queue; "" for none.
+	second string
 }
 
 func (r *expiryRun) bind(c *cluster) {
@@ -110,7 +115,9 @@ func (r *expiryRun) bind(c *cluster) {
 	c.bind(broker.Binding{Source: "x", Destination: expiring, RoutingKey: "one"})
 }
 
-func (r *expiryRun) applications(c *cluster, home, publishes bool, second int) {
+func (r *expiryRun) applications(c *cluster, name string, second int) {
+	on := func(cluster string) bool { return c == r.untouched || cluster == name }
+	home := on(Home(r.in.Split, work))
 	consumed := expiring
 	if split.Delays(&r.queue) {
 		consumed = work
@@ -123,10 +130,13 @@ func (r *expiryRun) applications(c *cluster, home, publishes bool, second int) {
 		}
 		c.content(consumed).consumed = true
 	}
-	if home && r.kept && second%5 == 0 {
+	if r.kept && on(cmp.Or(r.keeper, Home(r.in.Split, work))) && second%5 == 0 {
 		r.bind(c)
 	}
-	if publishes && r.period > 0 && second%r.period == 0 {
+	if r.second != "" && on(r.second) && second%3 == 0 {
+		c.publish(Address{"x", "one"}, -second)
+	}
+	if on(r.publisher) && r.period > 0 && second%r.period == 0 {
 		if r.declares {
 			r.bind(c)
 		}
@@ -155,13 +165,13 @@ func (r *expiryRun) pass(seconds int) {
 		r.now = r.now.Add(time.Second)
 		second := int(r.now.Unix())
 		r.untouched.now = r.now
-		r.applications(r.untouched, true, true, second)
+		r.applications(r.untouched, "", second)
 		r.untouched.age(r.expected)
 		for _, name := range Clusters {
 			r.clusters[name].now = r.now
 		}
 		for _, name := range Clusters {
-			r.applications(r.clusters[name], name == Home(r.in.Split, work), name == r.publisher, second)
+			r.applications(r.clusters[name], name, second)
 			r.forward(r.clusters[name])
 			r.clusters[name].age(r.received)
 		}
@@ -189,16 +199,20 @@ func newExpiryRun(seed uint64) (*expiryRun, error) {
 }
 
 func (r *expiryRun) change(chance *rand.Rand) string {
-	switch chance.IntN(6) {
+	switch chance.IntN(7) {
 	case 0:
 		r.consuming = !r.consuming
 	case 1:
-		r.period = []int{0, 1, 1, 7, 50}[chance.IntN(5)]
+		if r.period = []int{0, 1, 1, 7, 50}[chance.IntN(5)]; r.declares && r.period%50 == 0 {
+			r.second = "" // the queue may expire, and its next declaration takes a reading to reach the other clusters
+		}
 	case 2:
 		Edit(r.in.Split, Event{Cluster: "a", Verb: []Verb{CutOver, RollBack}[chance.IntN(2)]})
+	case 3:
+		r.in.Memory = relay.Memory{}
 	default:
-		// A publisher that leaves a copy while Warren tests it exposes its messages there, unless they leave by their TTL.
-		if r.consuming || split.Delays(&r.queue) {
+		// A publisher that does not declare the queue can find its new cluster without a copy, in the moment after a test.
+		if r.declares || (r.consuming && !split.Delays(&r.queue)) {
 			r.pass(30)
 			r.publisher = Clusters[chance.IntN(len(Clusters))]
 		}
@@ -209,9 +223,8 @@ func (r *expiryRun) change(chance *rand.Rand) string {
 		r.publisher, r.period, map[bool]v1alpha1.SplitHome{true: v1alpha1.HomeSource, false: v1alpha1.HomeTarget}[r.in.Split.Spec.Classes[0].RollBack])
 }
 
-// A queue with x-expires delivers all that it delivers on the untouched broker, whether its publisher declares it on any cluster, or another application
-// at home. When
-// nobody uses it any more it goes from all clusters, although messages keep coming.
+// A queue with x-expires delivers all that it delivers on the untouched broker, wherever its publishers are, and whether one of them
+// declares it or another application. When nobody uses it any more it goes from all clusters, although messages keep coming.
 func TestAQueueThatExpiresLosesNoMessage(t *testing.T) {
 	for seed := *first; seed < *first+*seeds/10; seed++ {
 		r, err := newExpiryRun(seed)
@@ -219,18 +232,24 @@ func TestAQueueThatExpiresLosesNoMessage(t *testing.T) {
 			t.Fatal(err)
 		}
 		r.pass(60)
-		r.kept, r.declares = seed%4 == 3, seed%4 != 3
-		var story []string
-		for chance := rand.New(rand.NewPCG(seed, 1)); len(story) < 8; {
+		chance := rand.New(rand.NewPCG(seed, 1))
+		somewhere := func() string { return append([]string{""}, Clusters...)[chance.IntN(1+len(Clusters))] }
+		if r.kept = seed%4 > 1; r.kept {
+			r.declares, r.keeper, r.period = false, somewhere(), 0
+			r.pass(90)
+		}
+		r.period, r.second = 1, somewhere()
+		story := []string{fmt.Sprintf(" a start with the keeper on %q and a second publisher on %q", r.keeper, r.second)}
+		for len(story) <= 8 {
 			story = append(story, "\n"+r.change(chance))
 		}
-		r.consuming, r.period = true, 0
+		r.consuming, r.period, r.second = true, 0, ""
 		r.pass(120)
 		if maps.DeleteFunc(r.expected, func(n int, _ bool) bool { return r.received[n] }); len(r.expected) > 0 {
 			t.Fatalf("seed %d loses the messages %v after%s", seed, slices.Sorted(maps.Keys(r.expected)), story)
 		}
 		r.consuming, r.declares, r.kept, r.period = false, false, false, 1
-		r.pass(900)
+		r.pass(1500)
 		for _, name := range Clusters {
 			for _, q := range r.clusters[name].Queues {
 				if q.Name == expiring || strings.HasSuffix(q.Name, "-out") || len(r.last.Problems) > 0 {
@@ -238,5 +257,30 @@ func TestAQueueThatExpiresLosesNoMessage(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+func TestAnAbandonedQueueWithMessagesFromSeveralClustersIsNamed(t *testing.T) {
+	r, err := newExpiryRun(1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.pass(60)
+	r.consuming, r.declares, r.publisher, r.second = false, false, "a", "b"
+	if r.pass(900); !slices.ContainsFunc(r.last.Warnings, func(w string) bool { return strings.Contains(w, "if it is abandoned") }) {
+		t.Errorf("the warnings are %q", r.last.Warnings)
+	}
+}
+
+// An application that only declares a delay queue leaves the cluster of its publisher, without a cutover.
+func TestACopyThatExpiredWhileTheQueueWasInUseIsNamed(t *testing.T) {
+	r, err := newExpiryRun(2)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.pass(60)
+	r.declares, r.kept, r.keeper = false, true, "a"
+	if r.pass(120); !slices.ContainsFunc(r.last.Warnings, func(w string) bool { return strings.Contains(w, "expired on old with") }) {
+		t.Errorf("the warnings are %q", r.last.Warnings)
 	}
 }

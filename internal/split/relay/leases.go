@@ -20,7 +20,8 @@ const (
 	inUse stage = iota
 	// bridged: messages wait for a consumer, so Warren renews the home for one lease.
 	bridged
-	// parking: the backlog at home moves into an outbox. testingHome: all messages wait in outboxes, and the home may expire.
+	// parking: the backlog at home moves into an outbox, and the links pause to show whether applications publish there.
+	// testingHome: all messages wait in outboxes, and the home may expire.
 	parking
 	testingHome
 	// restoring: the home has expired. It returns for the messages of the outboxes.
@@ -35,17 +36,17 @@ const expiresWithin = 30 * time.Second
 // lease is what is known of the use of a queue with x-expires.
 type lease struct {
 	stage stage
-	// since is when the stage began, or the queue was last seen in use. consumed: it has been seen consumed or polled.
-	since    time.Time
+	// since is when the stage began, or the queue was last seen in use. read is the time of this reading.
+	since, read time.Time
+	// consumed: it has been seen consumed or polled.
 	consumed bool
-	// unrelayed: its copies are ordinary queues by their nature, and not for a test.
-	unrelayed bool
 	// away: this reading is the first, or shows a consumer or a poll on another cluster than its home.
 	away bool
 	// taken counts the deliveries and polls at home, and polled the polls of the other copies.
 	taken, polled int64
 	// renewed is when Warren last kept each copy alive, by cluster key.
 	renewed map[string]time.Time
+	trials  map[string]trial
 }
 
 // is reports whether a queue has x-expires, and is in one of these stages.
@@ -64,10 +65,11 @@ func (v *vhost) followLease(q *queue) {
 	q.expiry = split.Expiry(has.Arguments)
 	used := v.observeLease(q, was)
 	l := q.lease
+	v.observeTrials(q, was)
 	v.out.Memory.leases[at], v.out.Expiry = l, min(cmp.Or(v.out.Expiry, q.expiry), q.expiry)
 	switch {
 	case q.reach == split.LocalCopies, split.Delays(has) && !l.consumed && (q.is(local) || v.complete()):
-		l.stage, l.unrelayed = local, true
+		l.stage = local
 	case used || v.unattended():
 		l.stage, l.since = inUse, v.in.Now
 	default:
@@ -80,7 +82,7 @@ func (v *vhost) followLease(q *queue) {
 
 // observeLease adds a reading to what is known of a queue, and reports whether that shows a consumer or a poller.
 func (v *vhost) observeLease(q *queue, was *lease) (used bool) {
-	l := &lease{stage: was.stage, since: was.since, renewed: map[string]time.Time{}}
+	l := &lease{stage: was.stage, since: was.since, read: v.in.Now, renewed: map[string]time.Time{}, trials: map[string]trial{}}
 	for _, s := range v.sites {
 		has := s.queues[q.name]
 		l.renewed[s.Key] = v.lastRenewal(q, s, was)
@@ -101,6 +103,8 @@ func (v *vhost) lastRenewal(q *queue, s *site, was *lease) time.Time {
 	switch _, intake := v.links[v.linkName(q.name, s.Key, s.Key)]; {
 	case intake || (was.stage != local && v.protected(s.queues[q.name], s)):
 		return v.in.Now
+	case was.renewed == nil && v.recorded(q, s): // the operator has restarted, so a renewal is due
+		return v.in.Now.Add(-q.expiry / renewalsPerLease)
 	case s.queues[q.name] != nil || !s.readable():
 		return was.renewed[s.Key]
 	}
@@ -115,11 +119,11 @@ func (v *vhost) age(q *queue) {
 }
 
 func (v *vhost) nextStage(q *queue) stage {
-	holds := slices.ContainsFunc(v.sites, func(s *site) bool { return s.holdsMessages(q.name) })
-	switch {
-	case q.is(local) && (!v.dormant(q) || slices.ContainsFunc(v.sites, q.stranded)):
+	holds := v.holdsAny(q)
+	switch _, busy := v.suspects(q); {
+	case v.declared(q), q.is(local) && (slices.ContainsFunc(v.sites, q.stranded) || (holds && (len(busy) > 1 || !q.settled()))):
 		return bridged
-	case q.is(inUse) && holds, q.is(parking, testingHome, restoring) && !q.settled(), q.is(local) && holds && !q.settled():
+	case q.is(inUse) && holds, q.is(parking, testingHome, restoring) && !q.settled(), q.is(parking, testingHome) && v.fed(q, q.home):
 		return bridged
 	case q.is(local) || !v.complete() || !q.settled():
 		return q.lease.stage
@@ -135,7 +139,7 @@ func (v *vhost) nextTest(q *queue, holds bool) stage {
 		return local
 	case q.is(bridged) && lasted:
 		return v.afterBridging(q, holds)
-	case q.is(parking) && home != nil && (count(home.Ready) == 0 || lasted):
+	case q.is(parking) && home != nil && count(home.Ready) == 0 && v.in.Now.Sub(q.lease.since) >= q.expiry+statisticsLag:
 		return testingHome
 	case q.is(parking, testingHome) && q.home.queues[q.name] == nil:
 		return restoring
@@ -145,15 +149,20 @@ func (v *vhost) nextTest(q *queue, holds bool) stage {
 	return q.lease.stage
 }
 
-// afterBridging tests the home first, so that a queue that is declared there loses nothing. A home without shovels cannot park.
+// afterBridging chooses the order of the tests, so that the copy that receives messages is the last. A home without shovels cannot park.
 func (v *vhost) afterBridging(q *queue, holds bool) stage {
+	fed := slices.DeleteFunc(v.members(), func(s *site) bool { return !v.fed(q, s) })
 	switch {
 	case !holds:
 		return inUse
-	case q.home.Shovelling:
+	case len(fed) == 0 || (len(fed) == 1 && fed[0] == q.home):
+		return local
+	case len(fed) == 1 && q.home.Shovelling:
 		return parking
 	}
-	return testingHome
+	v.warn("queue %s has had no consumer for longer than its x-expires. Warren keeps it, because it has messages from several clusters "+
+		"and an application may declare it on one of them: if it is abandoned, remove its bindings", v.named(q.name))
+	return bridged
 }
 
 // restored reports whether the home of a queue has the messages of its outboxes. A busy outbox may never be seen empty, so it is enough
@@ -167,8 +176,17 @@ func (v *vhost) restored(q *queue, lasted bool) bool {
 
 // expiredAtHome reports whether the home of a queue has lost it since the last reading, without an outage.
 func (v *vhost) expiredAtHome(q *queue) bool {
-	had := cmp.Or(v.in.Record.VHosts[v.name][queueID(q.name)], &Entry{}).Copies[q.home.Key]
-	return q.home.queues[q.name] == nil && had.Shape != "" && q.home.losses == losses{}
+	return q.home.queues[q.name] == nil && v.recorded(q, q.home) && q.home.losses == losses{}
+}
+
+// recorded reports whether a site had a copy of a queue at its last reading.
+func (v *vhost) recorded(q *queue, s *site) bool {
+	return cmp.Or(v.in.Record.VHosts[v.name][queueID(q.name)], &Entry{}).Copies[s.Key].Shape != ""
+}
+
+// holdsAny reports whether any copy of a queue is known to hold messages.
+func (v *vhost) holdsAny(q *queue) bool {
+	return slices.ContainsFunc(v.sites, func(s *site) bool { return s.holdsMessages(q.name) })
 }
 
 // holdsMessages reports whether the copy of a queue or its outbox is known to hold any.
@@ -179,16 +197,6 @@ func (s *site) holdsMessages(queue string) bool {
 
 // stranded reports whether an outbox holds messages although its relay is gone.
 func (q *queue) stranded(s *site) bool { return s.queues[q.name] == nil && s.holdsMessages(q.name) }
-
-// outlives reports whether the copy of a queue on a site shows that an application uses it there.
-func (v *vhost) outlives(q *queue, s *site) bool {
-	return s.queues[q.name] != nil && v.in.Now.Sub(q.lease.renewed[s.Key]) > q.expiry+expiresWithin
-}
-
-// dormant reports whether a queue is left to expire, so that no cluster gets a new copy.
-func (v *vhost) dormant(q *queue) bool {
-	return q.is(local) && !slices.ContainsFunc(v.sites, func(s *site) bool { return v.outlives(q, s) })
-}
 
 // paused reports whether new messages of a queue stay in its outboxes, because its home may expire at any time.
 func (v *vhost) paused(q *queue) bool {

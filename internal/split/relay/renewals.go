@@ -1,39 +1,27 @@
 package relay
 
-import (
-	"slices"
+import "github.com/warren-mq/warren/internal/broker"
 
-	"github.com/warren-mq/warren/internal/broker"
-)
+// renewalsPerLease is how often Warren declares a copy that it keeps alive.
+const renewalsPerLease = 4
 
 // needsRenewal reports whether Warren has to keep the copy of a queue with x-expires alive.
 func (v *vhost) needsRenewal(q *queue, s *site) bool {
-	switch {
-	case !q.is(local):
-		return s == q.home && (q.lease.away || q.is(bridged, parking, restoring))
-	case !v.dormant(q):
-		return !v.outlives(q, s)
-	case !v.complete(): // the copy that is in use may be out of sight
-		return s.holdsMessages(q.name)
+	if q.is(local) {
+		return v.spared(q, s)
 	}
-	// The backlog at home waits until the other copies have expired, or have shown that they are in use.
-	return s == q.home && s.holdsMessages(q.name) &&
-		slices.ContainsFunc(v.sites, func(elsewhere *site) bool { return elsewhere != s && elsewhere.queues[q.name] != nil })
+	return s == q.home && (q.lease.away || q.is(bridged, parking, restoring))
 }
 
-// renew declares the copy of a queue again, which has no effect on a quorum queue. It warns of messages that it leaves to expire.
+// renew declares the copy of a queue again, which has no effect on a quorum queue.
 func (v *vhost) renew(q *queue, s *site) {
 	has := s.queues[q.name]
 	if q.lease == nil || has == nil || has.Type != broker.Classic || len(s.applications(q.name)) > 0 || q.outdated(s) ||
-		(s.retired && count(has.Messages) == 0) {
-		return
-	}
-	if !v.needsRenewal(q, s) {
-		v.reportExpiring(q, s)
+		(s.retired && count(has.Messages) == 0) || !v.needsRenewal(q, s) {
 		return
 	}
 	age := v.in.Now.Sub(q.lease.renewed[s.Key])
-	if age < q.expiry/4 {
+	if age < q.expiry/renewalsPerLease {
 		return
 	}
 	q.lease.renewed[s.Key] = v.in.Now
@@ -44,18 +32,6 @@ func (v *vhost) renew(q *queue, s *site) {
 		if age > q.expiry*3/4 && s.holds(b.Entry) { // the queue may expire first, and no application has then removed the binding
 			s.announce(b.Entry, true)
 		}
-	}
-}
-
-// reportExpiring names a copy that is being tested while it holds messages.
-func (v *vhost) reportExpiring(q *queue, s *site) {
-	own := s.queues[q.name]
-	if box := s.outboxes[q.name]; box.relay != nil {
-		own = box.relay
-	}
-	if count(own.Messages) > 0 && ((q.is(testingHome) && s == q.home) || (v.dormant(q) && !q.lease.unrelayed)) {
-		v.warn("queue %s has had no consumer for longer than its x-expires, and expires on %s with its messages unless an application "+
-			"declares it there", v.named(q.name), s.Cluster.Name)
 	}
 }
 

@@ -206,15 +206,6 @@ func TestAQueueThatHasExpiredReturnsForTheMessagesOfAnOutbox(t *testing.T) {
 	w.binds("a.q", 3)
 }
 
-func TestACopyThatMayExpireWithMessagesIsNamed(t *testing.T) {
-	w := newWorld(t, false)
-	q := w.queue(Source, "a.q")
-	q.Arguments, q.Messages, q.Ready = map[string]any{"x-expires": int64(60_000)}, new(int64(3)), new(int64(3))
-	w.restart()
-	w.pass(90 * time.Second)
-	w.reports("queue a.q has had no consumer for longer than its x-expires, and expires on old with its messages")
-}
-
 func TestAClassWithOutboxesWaitsForTheEndOfAnAlarm(t *testing.T) {
 	w := newWorld(t, true)
 	w.queue(Source, "a.q").Arguments, w.cluster(Source).Shovelling = map[string]any{"x-expires": int64(86_400_000)}, true

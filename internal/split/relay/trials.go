@@ -1,0 +1,132 @@
+package relay
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/split"
+)
+
+// A copy of a queue with x-expires that is left to age would take its messages with it. So the copies without messages are tested first,
+// and one that receives messages only when no other is left: the queue then expires with it, as it would on one broker.
+
+// fedFor is for how many leases after its last message a copy may get another.
+const fedFor = 5
+
+// trial is what is known of one copy of a queue with x-expires.
+type trial struct {
+	// arrivals grows with the messages that reach it, and fed is when an application last sent one.
+	arrivals int64
+	fed      time.Time
+	// cleared: it has expired since, so no application declares the queue there.
+	cleared bool
+	// held is the number of its messages, and dropped that with which it expired.
+	held, dropped int64
+}
+
+// ownCopy returns a queue without the messages of its outbox.
+func (s *site) ownCopy(name string) *broker.Queue {
+	return cmp.Or(s.outboxes[name].relay, s.queues[name])
+}
+
+// observeTrials adds a reading to the trials of a queue. They begin again with any sign of use, and with a cutover, which moves clients.
+func (v *vhost) observeTrials(q *queue, was *lease) {
+	again := q.is(inUse, bridged) || v.declared(q) || v.moving()
+	for _, s := range v.sites {
+		t := v.observeTrial(q, s, was)
+		t.cleared = s.readable() && (s.queues[q.name] == nil || (t.cleared && !again))
+		if t.dropped > 0 && (q.is(inUse) || v.declared(q)) {
+			v.out.Memory.notices[fmt.Sprintf("queue %s expired on %s with %s, and is in use again: let its publishers declare it",
+				v.named(q.name), s.Cluster.Name, split.Counted(int(t.dropped), "messages"))] = v.in.Now
+			t.dropped = 0
+		}
+		q.lease.trials[s.Key] = t
+	}
+}
+
+func (v *vhost) observeTrial(q *queue, s *site, was *lease) trial {
+	t, known := was.trials[s.Key]
+	own, before := s.ownCopy(q.name), t.arrivals
+	switch {
+	case !s.readable():
+		return t
+	case own == nil:
+		return trial{dropped: t.dropped + t.held}
+	}
+	if t.held, t.arrivals = count(own.Messages), count(own.Published)+count(own.Messages); s != q.home {
+		t.arrivals += count(own.Delivered) // dead-lettered messages are not counted as published
+	}
+	switch {
+	case t.arrivals <= before:
+	case !known: // when its messages came is unknown, so it counts as fed for one lease
+		t.fed = v.in.Now.Add((1 - fedFor) * q.expiry)
+	case s != q.home || was.unlinked(s.outboxes[q.name]):
+		t.fed, t.cleared = v.in.Now, false
+	}
+	return t
+}
+
+// unlinked reports whether the statistics of a home, at this reading and since, showed no message of a link.
+func (l *lease) unlinked(box outbox) bool {
+	return l.stage == testingHome || (l.read.Sub(l.since) >= statisticsLag && (l.stage == parking || (l.stage == local && box.Queue == nil)))
+}
+
+// moving reports whether any class is in a cutover.
+func (p *pass) moving() bool {
+	return slices.ContainsFunc(p.classes, func(c *class) bool { return !c.settled() })
+}
+
+// fed reports whether applications have lately sent messages to the copy of a queue on a site.
+func (v *vhost) fed(q *queue, s *site) bool {
+	return v.in.Now.Sub(q.lease.trials[s.Key].fed) < fedFor*q.expiry
+}
+
+// suspects returns the sites on which an application may still declare a queue. The busy ones have messages to lose.
+func (v *vhost) suspects(q *queue) (quiet, busy []*site) {
+	for _, s := range v.members() {
+		switch {
+		case q.lease.trials[s.Key].cleared:
+		case v.fed(q, s) || s.holdsMessages(q.name):
+			busy = append(busy, s)
+		default:
+			quiet = append(quiet, s)
+		}
+	}
+	return quiet, busy
+}
+
+// outlives reports whether the copy of a queue on a site shows that an application uses it there.
+func (v *vhost) outlives(q *queue, s *site) bool {
+	return s.queues[q.name] != nil && v.in.Now.Sub(q.lease.renewed[s.Key]) > q.expiry+expiresWithin
+}
+
+// declared reports whether one of the ordinary copies of a queue shows that it is in use.
+func (v *vhost) declared(q *queue) bool {
+	return q.is(local) && slices.ContainsFunc(v.sites, func(s *site) bool { return v.outlives(q, s) })
+}
+
+// dormant reports whether a queue is left to expire everywhere, so that no cluster gets a new copy.
+func (v *vhost) dormant(q *queue) bool {
+	if !q.is(local) || v.declared(q) {
+		return false
+	}
+	quiet, busy := v.suspects(q)
+	return len(busy) == 0 && (len(quiet) == 0 || !v.holdsAny(q))
+}
+
+// spared reports whether an ordinary copy of a queue is not to be tested now.
+func (v *vhost) spared(q *queue, s *site) bool {
+	quiet, busy := v.suspects(q)
+	switch {
+	case len(busy) > 0 && v.moving(), len(busy) > 1 && slices.Contains(busy, s):
+		return true
+	case v.declared(q):
+		return !v.outlives(q, s)
+	case slices.Contains(busy, s):
+		return len(quiet) > 0
+	}
+	return !slices.Contains(quiet, s) && !v.dormant(q)
+}
