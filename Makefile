@@ -262,6 +262,13 @@ migration-long: ## Move queues between clusters of three nodes, with and without
 	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); \
 	go test -v -tags broker -timeout 90m -parallel 4 -count 1 ./test/migration -long -run 'TestMovesOutliveFaults|TestDifferential|TestRelaxedChecks|Relays|Link|TestSequences|TestSubscribers|TestApplications|TestQueuesWithExpiry|TestAFullQueue|TestALargeMessage' -report $(CURDIR)/$(OUT)/migration-long.json $(ARGS) 2>&1 | tee $(OUT)/migration-long.log
 
+.PHONY: isolation-long
+isolation-long: ## Measure one class while another bursts, has an alarm and is stopped, with relays and on one cluster (on a quiet machine)
+	@mkdir -p $(OUT)
+	@$(LOCAL) images
+	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); \
+	go test -v -tags broker -timeout 60m -count 1 ./test/migration -long -run TestIsolation $(ARGS) 2>&1 | tee $(OUT)/isolation-long.log
+
 .PHONY: test-series
 test-series: ## Run the broker contract on every release series; needs micromamba or conda
 	@mkdir -p $(OUT)

@@ -71,6 +71,8 @@ func TestClusterSplitSchema(t *testing.T) {
 		}, "must start with a letter"},
 		{"no message", func(s *v1alpha1.ClusterSplit) { s.Spec.MaxMessageSize = quantity("0") }, "maxMessageSize must be greater than 0"},
 		{"messages above any limit", func(s *v1alpha1.ClusterSplit) { s.Spec.MaxMessageSize = quantity("513Mi") }, "at most 512Mi"},
+		{"a tiny budget", func(s *v1alpha1.ClusterSplit) { s.Spec.Classes[0].RelayBudget = quantity("1Ki") }, "a relay budget must be at least 1Mi"},
+		{"a huge budget", func(s *v1alpha1.ClusterSplit) { s.Spec.SourceRelayBudget = quantity("1Pi") }, "at most 100Ti"},
 		{"no hash", func(s *v1alpha1.ClusterSplit) { s.Spec.ApprovedPlan = "yes" }, "approvedPlan"},
 		{"too short a silence", func(s *v1alpha1.ClusterSplit) { s.Spec.Migration.Quiet.Duration = time.Second }, "quiet must be between 15s and 24h"},
 		{"a strict class without a shovel", func(s *v1alpha1.ClusterSplit) { s.Spec.Classes[0].Ordering = v1alpha1.OrderingStrict }, "ordering Strict requires strategy Shovel"},

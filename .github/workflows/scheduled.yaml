@@ -30,6 +30,7 @@ jobs:
           - faults-client
           - faults-cluster
           - faults-nodes
+          - isolation-long
           - load-long
           - migration-long
           - neighbours-long

@@ -67,11 +67,33 @@ type SplitRelayStatus struct {
 	// +listType=atomic
 	// +optional
 	Directions []RelayDirection `json:"directions,omitempty"`
+	// Budgets lists the budget of each cluster that has relays, and its use.
+	// +listType=atomic
+	// +optional
+	Budgets []RelayBudget `json:"budgets,omitempty"`
 	// Warnings name up to ten queues and exchanges whose clients do not get what they would get on one cluster. Once all classes
 	// have moved, they also name what is left on the source.
 	// +listType=atomic
 	// +optional
 	Warnings []string `json:"warnings,omitempty"`
+}
+
+// RelayBudget is what a cluster may hold for the queues of other clusters. Absent values are unknown.
+type RelayBudget struct {
+	// Cluster is the name of the source or of a target.
+	Cluster string `json:"cluster"`
+	// Bytes is the budget for message bodies.
+	// +optional
+	Bytes *int64 `json:"bytes,omitempty"`
+	// Messages is the budget for their number, which bounds their memory.
+	// +optional
+	Messages *int64 `json:"messages,omitempty"`
+	// UsedBytes is the use of the budget. Each message counts with at least bytes divided by messages.
+	// +optional
+	UsedBytes *int64 `json:"usedBytes,omitempty"`
+	// Lasts is the time until relays overflow. It is absent while their backlog does not grow.
+	// +optional
+	Lasts *metav1.Duration `json:"lasts,omitempty"`
 }
 
 // RelayDirection summarizes the links from one cluster to another.

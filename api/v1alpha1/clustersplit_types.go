@@ -85,6 +85,11 @@ type ClusterSplitSpec struct {
 	// +optional
 	SourceRetention *metav1.Duration `json:"sourceRetention,omitempty"`
 
+	// SourceRelayBudget is the relayBudget of the source.
+	// +kubebuilder:validation:XValidation:rule="quantity(string(self)).compareTo(quantity('1Mi')) >= 0 && quantity(string(self)).compareTo(quantity('100Ti')) <= 0",message="a relay budget must be at least 1Mi and at most 100Ti"
+	// +optional
+	SourceRelayBudget *resource.Quantity `json:"sourceRelayBudget,omitempty"`
+
 	// ApprovedPlan is the hash of the plan to execute, from status.plan.hash. Queues start to move when it matches the current plan. If a
 	// later change affects queues that have not started, no more queues start until the new plan is approved.
 	// +kubebuilder:validation:Pattern=`^([0-9a-f]{8})?$`
@@ -243,6 +248,15 @@ type SplitClass struct {
 	// +optional
 	AllowSeparating []SplitSeparation `json:"allowSeparating,omitempty"`
 
+	// RelayBudget is how many bytes of messages the target of this class may hold for queues of other clusters, such as 2Gi. Beyond it,
+	// relays reject or drop messages as their queues would. Defaults to a quarter of the target's free disk space. If classes share a
+	// target, the smallest budget applies. A change needs no new approval.
+	// +kubebuilder:validation:XIntOrString
+	// +kubebuilder:validation:MaxLength=32
+	// +kubebuilder:validation:XValidation:rule="quantity(string(self)).compareTo(quantity('1Mi')) >= 0 && quantity(string(self)).compareTo(quantity('100Ti')) <= 0",message="a relay budget must be at least 1Mi and at most 100Ti"
+	// +optional
+	RelayBudget *resource.Quantity `json:"relayBudget,omitempty"`
+
 	// LoginSecretRef names a Secret in this namespace with the username and password that the applications of this class use on both source
 	// and target. If set, Warren creates the service binding Secret NAME-CLASS-binding, with all keys of that Secret and the address of the
 	// cluster that currently serves the class.
@@ -384,6 +398,12 @@ type SplitPlan struct {
 	// +listType=atomic
 	// +optional
 	Targets []SplitTargetPlan `json:"targets,omitempty"`
+
+	// RelayBudgets lists the budget of each cluster, and how long it would last if the other classes published there at their
+	// rates and no link delivered.
+	// +listType=atomic
+	// +optional
+	RelayBudgets []RelayBudget `json:"relayBudgets,omitempty"`
 
 	// ConfigMaps lists, in order, the ConfigMaps that hold the full plan as gzip-compressed JSON.
 	// +listType=atomic

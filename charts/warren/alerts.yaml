@@ -107,6 +107,14 @@
     summary: The relay of {{ $labels.queue }} on {{ $labels.from }} has a backlog of at least {{ $value | humanize }} messages
     description: Its link is slower than the publishers, or the queue on {{ $labels.to }} is full or blocked. Check that queue, or connect the publishers to {{ $labels.to }}.
     runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#warrenrelaybacklog
+- alert: WarrenRelayBudget
+  expr: warren_clustersplit_relay_budget_used_bytes / warren_clustersplit_relay_budget_bytes >= 0.7
+  for: 1m
+  labels: {severity: critical}
+  annotations:
+    summary: Relays take {{ $value | humanizePercentage }} of their budget on {{ $labels.from }} of ClusterSplit {{ $labels.namespace }}/{{ $labels.name }}
+    description: The cluster will soon reject or drop messages for other clusters. status.relays.warnings has the time that is left, and the RelaysHealthy condition names the links that do not deliver.
+    runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#warrenrelaybudget
 - alert: WarrenBackupOverdue
   expr: time() - warren_workloadbackup_due_timestamp_seconds > 2 * 3600
   for: 5m

@@ -32,6 +32,7 @@ spec:
     - name: admin
       queues: ['.*']
       target: {clusterRef: {name: admin}}
+      relayBudget: 2Gi                   # with relays: what this target may hold for the other classes
       # allowSeparating: [Callers]       # only if you move the RPC callers of this class yourself
   sharedQueues: ['^dead-letters$']       # every cluster gets one
   maxMessageSize: 16Mi                   # no message is larger; by default, the targets must accept all that the source does

@@ -7,12 +7,14 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/relay"
 )
 
-// Metrics are gauges of each relay.
+// Metrics are gauges of each relay, and of the relay budget of each cluster.
 type Metrics struct {
 	up, backlog, rate, idle *prometheus.GaugeVec
+	budget, used, lasts     *prometheus.GaugeVec
 	replacing               sync.Mutex
 }
 
@@ -32,9 +34,9 @@ func (g guarded) Collect(out chan<- prometheus.Metric) {
 func NewMetrics(registry prometheus.Registerer) (*Metrics, error) {
 	var failures error
 	m := &Metrics{}
+	labels := []string{"namespace", "name", "from", "to", "vhost", "queue"}
 	gauge := func(name, help string) *prometheus.GaugeVec {
-		out := prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "warren_clustersplit_relay_" + name, Help: help},
-			[]string{"namespace", "name", "from", "to", "vhost", "queue"})
+		out := prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "warren_clustersplit_relay_" + name, Help: help}, labels)
 		failures = errors.Join(failures, registry.Register(guarded{out, &m.replacing}))
 		return out
 	}
@@ -42,17 +44,31 @@ func NewMetrics(registry prometheus.Registerer) (*Metrics, error) {
 	m.backlog = gauge("backlog_messages", "Messages in a relay; absent if the broker does not report them.")
 	m.rate = gauge("messages_per_second", "Messages per second that leave a relay; absent until measured.")
 	m.idle = gauge("idle_seconds", "How long the running operator has seen a relay empty and unused.")
+	labels = []string{"namespace", "name", "from"}
+	m.budget = gauge("budget_bytes", "What a cluster may hold for the queues of other clusters; absent if it cannot be read.")
+	m.used = gauge("budget_used_bytes", "The use of a cluster's relay budget; absent if the broker does not report the length of a relay.")
+	m.lasts = gauge("budget_left_seconds", "The time until the relays of a cluster overflow; absent while their backlog does not grow.")
 	return m, failures
 }
 
-func (m *Metrics) show(s *v1alpha1.ClusterSplit, links []relay.LinkState) {
+func (m *Metrics) show(s *v1alpha1.ClusterSplit, links []relay.LinkState, budgets ...split.Budget) {
 	if m == nil {
 		return
 	}
 	m.replacing.Lock()
 	defer m.replacing.Unlock()
-	for _, gauge := range []*prometheus.GaugeVec{m.up, m.backlog, m.rate, m.idle} {
+	for _, gauge := range []*prometheus.GaugeVec{m.up, m.backlog, m.rate, m.idle, m.budget, m.used, m.lasts} {
 		gauge.DeletePartialMatch(prometheus.Labels{"namespace": s.Namespace, "name": s.Name})
+	}
+	for _, b := range budgets {
+		for gauge, bytes := range map[*prometheus.GaugeVec]*int64{m.budget: b.Bytes, m.used: b.Used} {
+			if bytes != nil {
+				gauge.WithLabelValues(s.Namespace, s.Name, b.Cluster).Set(float64(*bytes))
+			}
+		}
+		if b.Seconds != nil {
+			m.lasts.WithLabelValues(s.Namespace, s.Name, b.Cluster).Set(*b.Seconds)
+		}
 	}
 	for _, l := range links {
 		labels := []string{s.Namespace, s.Name, l.From, l.To, l.VHost, l.Queue}

@@ -168,7 +168,7 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 		out.Failure = failure.Error()
 	}
 	checkLimits(ctx, all, out)
-	r.Metrics.show(s, out.Links)
+	r.Metrics.show(s, out.Links, out.Budgets...)
 	return out, nil
 }
 
@@ -208,7 +208,7 @@ func (d *Relayed) soon(poll time.Duration) time.Duration {
 	switch {
 	case (d.Writes() || d.Rehearsing) && d.Failure == "":
 		return min(poll, time.Second)
-	case !d.Settled() || d.Confirms() || d.Subscribed ||
+	case !d.Settled() || d.Confirms() || d.Subscribed || d.Filling ||
 		slices.ContainsFunc(d.Links, func(l relay.LinkState) bool { return l.Doubtful }):
 		return min(poll, busy)
 	case d.Expiry > 0:

@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/execution"
 	"github.com/warren-mq/warren/internal/split/relay"
 	"github.com/warren-mq/warren/internal/status"
@@ -135,11 +136,12 @@ func (d *Relayed) progress(s *v1alpha1.ClusterSplit) execution.Progress {
 }
 
 func summaryOf(d *Relayed, now time.Time) *v1alpha1.SplitRelayStatus {
-	out := &v1alpha1.SplitRelayStatus{ReadAt: metav1.NewTime(now.Truncate(time.Second)), SourceIdle: d.SourceIdle}
-	warnings := d.Warnings
+	out := &v1alpha1.SplitRelayStatus{ReadAt: metav1.NewTime(now.Truncate(time.Second)), SourceIdle: d.SourceIdle, Budgets: budgetsOf(d.Budgets)}
+	warnings := slices.Clone(d.Urgent)
 	if len(d.Remains) > 0 {
-		warnings = append([]string{remaining(d.Remains, mostWarnings/2)}, warnings...)
+		warnings = append(warnings, remaining(d.Remains, mostWarnings/2))
 	}
+	warnings = append(warnings, d.Warnings...)
 	for _, warning := range warnings[:min(len(warnings), mostWarnings)] {
 		out.Warnings = append(out.Warnings, status.Cut(warning, status.ExampleMost))
 	}
@@ -154,6 +156,17 @@ func summaryOf(d *Relayed, now time.Time) *v1alpha1.SplitRelayStatus {
 	slices.SortFunc(out.Directions, func(a, b v1alpha1.RelayDirection) int {
 		return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To))
 	})
+	return out
+}
+
+func budgetsOf(all []split.Budget) (out []v1alpha1.RelayBudget) {
+	for _, b := range all {
+		one := v1alpha1.RelayBudget{Cluster: b.Cluster, Bytes: b.Bytes, Messages: b.Messages, UsedBytes: b.Used}
+		if b.Seconds != nil {
+			one.Lasts = &metav1.Duration{Duration: time.Duration(*b.Seconds) * time.Second}
+		}
+		out = append(out, one)
+	}
 	return out
 }
 
@@ -185,7 +198,8 @@ func directionOf(links []relay.LinkState) v1alpha1.RelayDirection {
 	return out
 }
 
-// relaysRenewed reports whether a summary replaces the last one. Changed backlogs and rates alone do so only after figuresAge.
+// relaysRenewed reports whether a summary replaces the last one. Changed backlogs and rates alone do so only after figuresAge,
+// and the use of a budget with each tenth.
 func relaysRenewed(last, next *v1alpha1.SplitRelayStatus, now time.Time) bool {
 	if last == nil {
 		return true
@@ -197,6 +211,12 @@ func relaysRenewed(last, next *v1alpha1.SplitRelayStatus, now time.Time) bool {
 		for i := 0; !aged && i < len(summary.Directions); i++ {
 			d := &summary.Directions[i]
 			d.Backlog, d.Rate, d.Idle, d.IdleQueues = nil, nil, 0, nil
+		}
+		for i := 0; !aged && i < len(summary.Budgets); i++ {
+			b := &summary.Budgets[i]
+			if b.Lasts = nil; b.UsedBytes != nil && b.Bytes != nil {
+				*b.UsedBytes = *b.UsedBytes * 10 / max(1, *b.Bytes)
+			}
 		}
 		return summary
 	}

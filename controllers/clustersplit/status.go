@@ -244,5 +244,8 @@ func planOf(p *split.Plan, pages []string, now time.Time) *v1alpha1.SplitPlan {
 		}
 		out.Targets = append(out.Targets, target)
 	}
+	if p.Relays != nil {
+		out.RelayBudgets = budgetsOf(p.Relays.Budgets)
+	}
 	return out
 }

@@ -44,6 +44,8 @@ type Capabilities struct {
 	// RefillsMembers: a member of a quorum queue that comes back with an empty disk gets what the others have, also while nobody uses the queue (seen on 4.3.6; on 3.10.8 it
 	// stays empty until there is another leader).
 	RefillsMembers bool
+	// BodiesInMemory: classic queues keep messages in memory until that runs short (before 3.12).
+	BodiesInMemory bool
 	// RaftMetadataStore: a node runs Khepri, also while it keeps its metadata in Mnesia (3.13).
 	RaftMetadataStore bool
 	// DefaultQueueType: vhosts have one (3.11; under this name in the management API since 3.11.12).
@@ -124,6 +126,7 @@ func CapabilitiesOf(v Version) (Capabilities, error) {
 		DeprecatedFeatures:       v.atLeast(3, 13, 0),
 		DefaultQueueType:         v.atLeast(3, 11, 12),
 		RefillsMembers:           v.atLeast(4, 3, 0),
+		BodiesInMemory:           !v.atLeast(3, 12, 0),
 		RaftMetadataStore:        v.atLeast(3, 13, 0),
 		QuotedConfigValues:       v.atLeast(3, 13, 7),
 		PredeclaredShovels:       v.atLeast(4, 0, 0),

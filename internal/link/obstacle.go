@@ -24,7 +24,7 @@ func Obstacle(cluster string, v *policy.Vhost, q *broker.Queue) string {
 	if most, limited := settings["max-length"].(int64); limited && count(q.Ready) >= most {
 		return fmt.Sprintf("the queue on %s has reached its max-length of %d, and rejects messages"+advice, cluster, most)
 	}
-	if most, limited := settings["max-length-bytes"].(int64); limited { // the size of the next message is not known
+	if most, limited := settings["max-length-bytes"].(int64); limited && most < NoLimit { // the size of the next message is not known
 		return fmt.Sprintf("the queue on %s holds %d bytes, and rejects messages beyond its max-length-bytes of %d"+advice,
 			cluster, count(q.MessageBytes), most)
 	}

@@ -5,12 +5,12 @@ import "github.com/warren-mq/warren/internal/broker"
 // Priority of the policies that keep limits away from the queues of links.
 const Priority = 2_000_000_000
 
-// noLimit is a length in bytes that no queue reaches. A policy needs a key, and every version and queue type accepts this one.
-const noLimit = int64(1) << 50
+// NoLimit is a length in bytes that no queue reaches. A policy needs a key, and every version and queue type accepts this one.
+const NoLimit = int64(1) << 50
 
 // Unlimited returns the definition of a policy under which a queue of this type drops no message.
 func Unlimited(kind broker.QueueType, can broker.Capabilities) map[string]any {
-	out := map[string]any{"max-length-bytes": noLimit}
+	out := map[string]any{"max-length-bytes": NoLimit}
 	if kind == broker.Quorum && can.UnlimitedDelivery {
 		out["delivery-limit"] = int64(-1)
 	}

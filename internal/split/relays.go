@@ -52,6 +52,8 @@ type Relays struct {
 	MemoryBytes int64 `json:"estimatedMemoryBytes"`
 	// Directions are the links after all classes have moved.
 	Directions []Direction `json:"directions"`
+	// Budgets are those of the source and of each target. They do not enter the hash.
+	Budgets []Budget `json:"budgets,omitempty"`
 	// Federation: an exchange is federated.
 	Federation bool `json:"federation,omitempty"`
 	// Foreign queues exist on a target and not on the source. They never get relays.
@@ -397,6 +399,7 @@ func (p *planner) concludeRelays() {
 		r.Directions = append(r.Directions, direction)
 	}
 	slices.SortFunc(r.Directions, func(a, b Direction) int { return cmp.Or(cmp.Compare(a.Class, b.Class), cmp.Compare(a.From, b.From)) })
+	p.budgets()
 	cost := fmt.Sprintf("%s, each with a shovel and a connection; %s", Counted(r.Links, "relays"), p.relayMemory())
 	if p.find(UsesRelays, p.plan.Source+" ("+cost+")"); r.Links > MostLinks {
 		p.find(TooManyRelays, fmt.Sprintf("%s (%d relays)", p.plan.Source, r.Links))

@@ -26,6 +26,7 @@ func Room(t *Target, nodes []broker.Node) {
 	}
 	t.Disk = least(func(n broker.Node) (has, limit *int64) { return n.DiskFree, n.DiskFreeLimit })
 	t.Memory = least(func(n broker.Node) (has, limit *int64) { return n.MemoryLimit, n.MemoryUsed })
+	t.MemoryLimit = least(func(n broker.Node) (has, limit *int64) { return n.MemoryLimit, new(int64) })
 	for i, node := range running {
 		if node.EnabledPlugins == nil {
 			t.Plugins = nil

@@ -113,6 +113,8 @@ type Target struct {
 	Nodes    *int
 	// Disk and Memory are the bytes that the fullest node has left until its alarm.
 	Disk, Memory *int64
+	// MemoryLimit is the lowest memory alarm of its nodes, in bytes.
+	MemoryLimit *int64
 	// Rate is how many messages a second it can take.
 	Rate *float64
 	// Plugins that all its nodes have.
@@ -148,6 +150,8 @@ type Options struct {
 	AllowUnmirrored bool
 	// MessageSize is the size of the largest message in bytes; 0 for the limit of the source.
 	MessageSize int64
+	// Budgets are those of OwnBudgets.
+	Budgets map[string]int64
 	// MessagesPerSecond and BytesPerSecond are what a move is assumed to reach.
 	MessagesPerSecond, BytesPerSecond float64
 }

@@ -51,7 +51,7 @@ func Read(spec v1alpha1.ClusterSplitSpec, namespace string) Input {
 		BytesPerSecond:    cmp.Or(spec.Estimate.BytesPerSecond.AsApproximateFloat64(), usualBytes),
 		Throttled:         spec.Migration.MessagesPerSecond != nil, Relays: relayMode(spec), MaxInFlight: int(spec.Migration.MaxInFlight),
 	}
-	in.Options.AllowUnmirrored = spec.AllowUnmirrored
+	in.Options.AllowUnmirrored, in.Options.Budgets = spec.AllowUnmirrored, OwnBudgets(spec, namespace)
 	if spec.MaxMessageSize != nil {
 		in.Options.MessageSize = spec.MaxMessageSize.Value()
 	}
@@ -118,7 +118,7 @@ func (t Target) Describe(c *v1alpha1.WorkloadCluster) Target {
 		free := c.Spec.Storage.Size.Value() - *settings.DiskFreeLimit
 		t.Disk = &free
 	}
-	t.Memory = settings.MemoryHighWatermark
+	t.Memory, t.MemoryLimit = settings.MemoryHighWatermark, settings.MemoryHighWatermark
 	t.Plugins = append([]string{}, c.Spec.AllPlugins()...)
 	return t
 }

@@ -73,6 +73,9 @@ func upgradeUnderSettledSplit(t *testing.T, upgrade func()) {
 
 	waitSplit(t, split, v1alpha1.ConditionMoved, v1alpha1.ConditionRelaysHealthy, v1alpha1.ConditionReady)
 	wantHash(t, split, hash)
+	if budgets := split.Status.Relays.Budgets; len(budgets) != len(all) {
+		t.Errorf("after the upgrade, the clusters have the budgets %+v", budgets)
+	}
 	wantSameLinks(t, links, split, all...)
 	wantFollowed(t, apps, source)
 	for _, r := range all {

@@ -63,6 +63,8 @@ type layout struct {
 	plugins, sourcePlugins []string
 	// moreNodes join the source. The operator and the links reach only its first node.
 	moreNodes int
+	// arguments are additional options of the broker of each cluster.
+	arguments map[string][]string
 	// front returns a broker as the operator is to see it; nil for as it is.
 	front func(cluster string, b brokers.Broker) *brokers.Broker
 }
@@ -83,7 +85,7 @@ func (l layout) start(t *testing.T, namespace string, classes ...v1alpha1.SplitC
 	network, err := operator.NewNetwork(0)
 	must(t, err)
 	t.Cleanup(network.Close)
-	m.start(source, l.source, network, l.sourcePlugins)
+	m.start(source, l.source, network, l.sourcePlugins, l.arguments[source]...)
 	for i := range l.moreNodes {
 		m.others = append(m.others, startNode(t, l.source, fmt.Sprint(namespace, "-", i), l.sourcePlugins, "--join", m.brokers[source].Name))
 	}
@@ -98,7 +100,7 @@ func (l layout) start(t *testing.T, namespace string, classes ...v1alpha1.SplitC
 			runs = "3.10.8"
 		}
 		c := targetOf(namespace, class.Name, runs, l.plugins)
-		m.start(class.Name, runs, network, l.plugins)
+		m.start(class.Name, runs, network, l.plugins, l.arguments[class.Name]...)
 		must(t, errors.Join(lab.Kube.Create(t.Context(), c), network.Front(c, l.front(class.Name, *m.brokers[class.Name]))))
 	}
 	m.introduce(append(slices.Collect(maps.Values(m.brokers)), m.others...)...)
@@ -139,8 +141,8 @@ func startNode(t *testing.T, version, name string, plugins []string, arguments .
 	return b
 }
 
-func (m *mesh) start(name, version string, network *operator.Network, plugins []string) {
-	b := startNode(m.t, version, m.object.Namespace+"-"+name, plugins)
+func (m *mesh) start(name, version string, network *operator.Network, plugins []string, arguments ...string) {
+	b := startNode(m.t, version, m.object.Namespace+"-"+name, plugins, arguments...)
 	address := fmt.Sprintf("%s%d:%d", strings.TrimSuffix(network.Address, "1"), 2+len(m.lines), desired.PortAMQP)
 	line, err := brokers.NewLineAt(address, nil, b.Target().Hosts)
 	must(m.t, err)

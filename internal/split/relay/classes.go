@@ -33,6 +33,8 @@ type placed struct {
 
 func (c *class) settled() bool { return c.Phase == v1alpha1.CutoverSettled }
 
+func (c *class) switching() bool { return c.Phase == v1alpha1.CutoverSwitching }
+
 // key of one of its two clusters.
 func (c *class) key(home v1alpha1.SplitHome) string {
 	if home == v1alpha1.HomeTarget {

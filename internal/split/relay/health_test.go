@@ -27,10 +27,9 @@ func TestALinkThatCannotDeliverIsReportedWithItsCause(t *testing.T) {
 			backlog(w)
 			w.on(Source).Alarms = []string{"memory alarm"}
 		},
-		"has a backlog and delivers nothing: the queue on old has reached its max-length of 2": func(w *world, _ int) {
-			backlog(w)
-			home := w.queue(Source, "a.q")
-			home.Ready, home.EffectiveDefinition = new(int64(2)), map[string]any{"max-length": int64(2), "overflow": "reject-publish"}
+		"has a backlog and delivers nothing: the queue on old holds 0 bytes, and rejects messages beyond": func(w *world, _ int) {
+			backlog(w) // its next message is larger than the limit
+			w.queue(Source, "a.q").EffectiveDefinition = map[string]any{"max-length-bytes": int64(2), "overflow": "reject-publish"}
 		},
 		`has a backlog and delivers nothing: its shovel terminated with "PRECONDITION_FAILED - too large"`: func(w *world, step int) {
 			backlog(w)

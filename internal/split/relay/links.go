@@ -196,6 +196,10 @@ func (v *vhost) connect(l Link, q *queue, s *site) LinkState {
 		state.Doubtful = true
 		return state
 	}
+	if v.fullness(q).stuck { // the link would only retry its messages at full speed, so it is removed for now, and is not down
+		state.Running = nil
+		return state
+	}
 	if v.wanted[l.Name] = true; q.home.readable() && q.home.queues[q.name] == nil {
 		return state
 	}

@@ -143,7 +143,7 @@ func (v *vhost) fillOutbox(q *queue, s *site) {
 	if s.kept[name] = true; s.queues[name] == nil {
 		v.act(s, broker.Action{Verb: broker.DeclareQueue, Why: "its link cannot safely empty the relay itself", Queue: *v.outboxOn(q, s, q.home)})
 	}
-	if v.lockedLimit(v.outboxOn(q, s, q.home), s) != "" { // the messages stay in the relay, and the limit is reported
+	if v.lockedLimit(v.outboxOn(q, s, q.home), s) != "" || v.intakeStops(q, s) { // the messages stay in the relay, and that is reported
 		return
 	}
 	intake := v.within(q, s, q.name, name)

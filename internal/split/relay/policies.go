@@ -62,8 +62,8 @@ func (g groups) policies(like broker.Policy, name func(hash string) string) (out
 
 func (v *vhost) policyName(hash string) string { return v.owner + hash + "-relay" }
 
-// protect gives the relays of a cluster a policy and an operator policy that keep all their settings but the limits. The operator policy
-// also keeps out a limit that a user adds later.
+// protect gives the relays of a cluster a policy and an operator policy that keep all their settings, but replace the limits by
+// shares of the budget. The operator policy also keeps out a limit that a user adds later.
 func (v *vhost) protect(s *site) {
 	for kind, has := range s.policies() {
 		if kind == 1 && s.Capabilities.OperatorPoliciesLocked {
@@ -73,8 +73,15 @@ func (v *vhost) protect(s *site) {
 		relays := groups{}
 		for _, q := range v.queues {
 			for _, one := range v.unlimitedOn(q, s) {
-				relays.add(q, one.Name, link.ApplyTo(one.Type, s.Capabilities), v.unlimited(kind, q, one, s))
+				definition := v.unlimited(kind, q, one, s)
+				if delete(definition, overflowKey); kind == 0 {
+					v.limit(definition, q, one, s)
+				}
+				relays.add(q, one.Name, link.ApplyTo(one.Type, s.Capabilities), definition)
 			}
+		}
+		if kind == 0 {
+			v.limitBuffers(relays, s)
 		}
 		wanted := relays.policies(broker.Policy{VHost: v.name, Priority: highest}, v.policyName)
 		if kind == 0 && slices.Contains(v.members(), s) {
@@ -144,7 +151,7 @@ func (v *vhost) replace(s *site, kind int, has, wanted []broker.Policy) {
 	for _, want := range wanted {
 		if !policy.Same(want, policy.Find(has, want.Name)) {
 			complete = false
-			v.act(s, broker.Action{Verb: put[kind], Policy: want, Why: "relays must not drop messages"})
+			v.act(s, broker.Action{Verb: put[kind], Policy: want, Why: "relays have their share of the budget instead of their queues' limits"})
 		}
 	}
 	for _, one := range has {

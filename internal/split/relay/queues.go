@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/warren-mq/warren/internal/broker"
@@ -170,9 +169,8 @@ func (v *vhost) unadoptable(q *queue) string {
 // protected reports whether a queue of a site has the policies of this split's relays. Where operator policies are locked, it needs
 // only the ordinary one, unless an operator policy limits it.
 func (v *vhost) protected(q *broker.Queue, s *site) bool {
-	ours := func(name *string) bool { return name != nil && strings.HasPrefix(*name, v.owner) }
-	return q != nil && ours(q.Policy) &&
-		(ours(q.OperatorPolicy) || (s.Capabilities.OperatorPoliciesLocked && split.Limit(s.base(1, q).Definition) == ""))
+	return q != nil && v.owns(q.Policy) &&
+		(v.owns(q.OperatorPolicy) || (s.Capabilities.OperatorPoliciesLocked && split.Limit(s.base(1, q).Definition) == ""))
 }
 
 // original is a copy in the shape that is wanted, or else any copy; nil for none. The one at home goes first.

@@ -31,6 +31,8 @@ type Record struct {
 	VHosts map[string]map[string]*Entry `json:"vhosts"`
 	// Census of each class that is changing its home.
 	Census map[string]*Census `json:"census,omitempty"`
+	// Budgets are the default budgets in bytes, by cluster key.
+	Budgets map[string]int64 `json:"budgets,omitempty"`
 }
 
 // Entry is one exchange, queue or binding.

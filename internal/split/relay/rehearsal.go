@@ -2,6 +2,7 @@ package relay
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
@@ -129,6 +130,8 @@ func (v *vhost) scriptRelay(script *rehearsal.Script, q *queue, s, home *site) {
 		if out.Policy = v.unlimited(0, q, one, s); !s.Capabilities.OperatorPoliciesLocked {
 			out.Operator = v.unlimited(1, q, one, s)
 		}
+		delete(out.Operator, overflowKey)
+		out.Policy[overflowKey], out.Policy[maxLength] = rejectPublish, int64(math.MaxInt32) // a relay has these for its budget
 		return out
 	}
 	from := v.copyOn(q, s)

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
@@ -98,6 +99,10 @@ type Memory struct {
 	notices map[string]time.Time
 	// health of each link, by name.
 	health map[string]link.Health
+	// holders have shares of the budgets, whose use grows by growth. full are the queues that reject messages at home.
+	holders map[place]*holder
+	growth  map[string]gauge
+	full    map[place]fullness
 	// closing is the state of closing the connections of each class.
 	closing map[string]closing
 	// callers by direct reply-to, with the time when they last had a connection.
@@ -133,6 +138,11 @@ type Decision struct {
 	// Problems need a user, and Pending is the first thing that Warren is still working on.
 	Problems, Warnings []string
 	Pending            string
+	// Urgent are warnings that come before the others.
+	Urgent []string
+	// Budgets are those of the clusters that have relays. Filling: a queue may soon need another share.
+	Budgets []split.Budget
+	Filling bool
 	// SourceIdle: all queues have moved, and nothing uses the source. Left counts the relays that are yet to be removed.
 	SourceIdle bool
 	Left       int
@@ -184,10 +194,11 @@ func Next(in Input) Decision {
 		traffic: map[place]traffic{}, missing: map[place]time.Time{}, notices: map[string]time.Time{},
 		uncopied: map[place]time.Time{}, portions: map[place]time.Time{}, homePolls: map[place]polls{}, leases: map[place]*lease{},
 		health: map[string]link.Health{}, closing: map[string]closing{}, callers: map[client]time.Time{},
+		holders: map[place]*holder{}, growth: map[string]gauge{}, full: map[place]fullness{},
 	}}
 	p.out.Subscriptions = map[string][]broker.Action{}
 	p.out.Record = Record{Version: recordVersion, Booted: map[string]map[string]time.Time{}, VHosts: map[string]map[string]*Entry{},
-		Census: map[string]*Census{}}
+		Census: map[string]*Census{}, Budgets: map[string]int64{}}
 	if p.index(); !p.resume() {
 		p.rehearsePlan()
 		p.out.Record = in.Record
@@ -210,6 +221,7 @@ func Next(in Input) Decision {
 	}
 	p.out.Remains = p.remains()
 	p.out.SourceIdle = p.idleClusters[Source] && AllMoved(in.Split, in.Plan) && len(p.out.Remains) == 0
+	p.budget()
 	for _, v := range p.vhosts {
 		v.tend()
 	}
@@ -273,6 +285,9 @@ func (p *pass) vhost(name string) *vhost {
 
 // retires reports whether a cluster is to leave the split.
 func (p *pass) retires(c *Cluster) bool { return c.Former || (c.Key == Source && p.retiring) }
+
+// owns reports whether a policy, whose name may be unknown, is one of this split.
+func (p *pass) owns(name *string) bool { return name != nil && strings.HasPrefix(*name, p.owner) }
 
 // act adds a write to a cluster.
 func (p *pass) act(at *site, a broker.Action) {

@@ -163,13 +163,38 @@ func (v *vhost) helperPolicies(s *site) (out []broker.Policy) {
 	return out
 }
 
+// helperOfBuffer returns the helper for which federation has declared a queue or an exchange; "" for any other name.
+func (v *vhost) helperOfBuffer(name string) string {
+	helper, _, _ := strings.Cut(name[strings.LastIndex(name, ":")+1:], " ") // an exchange has a letter after it
+	if !strings.HasPrefix(name, "federation: ") || !v.isFixture(helper, helperSuffix) {
+		return ""
+	}
+	return helper
+}
+
+// limitBuffers gives the queues of federation their shares of the budget. They drop their oldest messages: a rejection would fail
+// publishers for subscribers that may be gone.
+func (v *vhost) limitBuffers(relays groups, s *site) {
+	for i := range s.Queues {
+		q := &s.Queues[i]
+		if v.helperOfBuffer(q.Name) == "" || v.holder(q.Name, s).cost == 0 || v.holder(q.Name, s).share == 0 { // it keeps its policy
+			continue
+		}
+		definition := map[string]any{}
+		maps.Copy(definition, s.base(0, q).Definition)
+		maps.DeleteFunc(definition, func(key string, _ any) bool { return key == overflowKey || slices.Contains(deadLetterKeys, key) })
+		v.holder(q.Name, s).enforce(definition)
+		relays.add(&queue{}, q.Name, broker.ApplyToQueues, definition)
+	}
+}
+
 // dropBuffers deletes the queues and exchanges in which federation collects the messages of a site for helpers that no longer exist. A
 // queue whose helper is on a cluster that cannot be read expires by itself.
 func (v *vhost) dropBuffers(s *site) {
 	const why = "its helper was removed"
 	abandoned := func(name string) bool {
-		helper, _, _ := strings.Cut(name[strings.LastIndex(name, ":")+1:], " ") // an exchange has a letter after it
-		return strings.HasPrefix(name, "federation: ") && v.isFixture(helper, helperSuffix) &&
+		helper := v.helperOfBuffer(name)
+		return helper != "" &&
 			(s.retired || !slices.ContainsFunc(v.members(), func(to *site) bool { return !to.readable() || to.helpers[helper] != nil }))
 	}
 	for i := range s.Queues {

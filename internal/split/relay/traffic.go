@@ -36,6 +36,7 @@ func count(n *int64) int64 { return *cmp.Or(n, new(int64)) }
 // watch records the traffic of every copy that Warren may delete, and reports its consumers and pollers.
 func (v *vhost) watch() {
 	for _, q := range v.queues {
+		v.watchHome(q)
 		for _, s := range v.sites {
 			has, at := s.queues[q.name], place{s.Key, v.name, q.name}
 			if has == nil || has.Consumers == nil || (s == q.home && !q.outdated(s)) { // without consumers it has no statistics

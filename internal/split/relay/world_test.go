@@ -50,6 +50,7 @@ func newWorld(t *testing.T, service bool) *world {
 		Split:    &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Namespace: "n", Name: "s"}},
 		Clusters: []*Cluster{cluster(t, Source, "3.10.8"), cluster(t, "a", "4.3.6"), cluster(t, "b", "4.3.6")}}}
 	w.Split.Spec.Migration.Quiet.Duration = time.Minute
+	w.Record.Budgets = map[string]int64{Source: 1 << 30, "a": 1 << 30, "b": 1 << 30} // they stay while no disk space is reported
 	old := w.on(Source)
 	old.Queues, old.Bindings = []broker.Queue{durable("a.q"), durable("b.q")}, []broker.Binding{bound("a.q", "k"), bound("b.q", "k")}
 	old.Exchanges = []broker.Exchange{{VHost: "/", Name: "events", Type: "topic", Durable: true}}

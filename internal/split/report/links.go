@@ -3,6 +3,7 @@ package report
 import (
 	"fmt"
 	"slices"
+	"strconv"
 
 	"github.com/warren-mq/warren/internal/split"
 )
@@ -12,6 +13,7 @@ type linksView struct {
 	From, To []end
 	Paths    []way
 	Cost     string
+	Budgets  []budgetView
 }
 
 // end is a cluster or a class on that picture.
@@ -20,11 +22,30 @@ type end struct {
 	Links       int
 }
 
+// budgetView is the relay budget of a cluster.
+type budgetView struct{ Cluster, Size, Messages, Lasts string }
+
+func budgetsOf(p *split.Plan) (out []budgetView) {
+	for i := 0; p.Relays != nil && i < len(p.Relays.Budgets); i++ {
+		b := p.Relays.Budgets[i]
+		v := budgetView{b.Cluster, unknown, unknown, unknown}
+		if b.Bytes != nil && b.Messages != nil {
+			v.Size, v.Messages = size(float64(*b.Bytes)), strconv.FormatInt(*b.Messages, 10)
+		}
+		if b.Seconds != nil {
+			v.Lasts = duration(*b.Seconds)
+		}
+		out = append(out, v)
+	}
+	return out
+}
+
 func linksOf(p *split.Plan) *linksView {
 	if p.Relays == nil || p.Relays.Links == 0 {
 		return nil
 	}
 	v := &linksView{Cost: fmt.Sprintf("%d relays and as many connections, about %d MiB", p.Relays.Links, p.Relays.MemoryBytes>>20+1)}
+	v.Budgets = budgetsOf(p)
 	place := func(all *[]end, one end) int {
 		at := slices.IndexFunc(*all, func(e end) bool { return e.Name == one.Name && e.Aside == one.Aside })
 		if at < 0 {

@@ -70,6 +70,12 @@ func text(out io.Writer, p *split.Plan) error {
 		fmt.Fprintf(w, "%s\t%s\t%d\t%d\t%d\t%d\t%s\t%s\t%s\t%s\n", printable.Line(t.Name), t.Version, t.Queues+len(t.Shared)+t.Relays, len(t.Exchanges), len(t.Bindings), made,
 			verdict(t.Capacity, 0), verdict(t.Capacity, 1), verdict(t.Capacity, 2), t.Assumed)
 	}
+	for i, b := range budgetsOf(p) {
+		if i == 0 {
+			fmt.Fprintln(w, "\nRELAYS ON\tBUDGET\tMESSAGES\tLASTS")
+		}
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", printable.Line(b.Cluster), b.Size, b.Messages, b.Lasts)
+	}
 	return w.Flush()
 }
 

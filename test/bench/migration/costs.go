@@ -82,6 +82,9 @@ func (p *pair) manyRelays(ctx context.Context) error {
 		p.report.Add(name+"allocated by Erlang", after[i].allocated-before[i].allocated, "MiB", goal, "after garbage collection; "+what)
 		total += counted
 	}
+	if err := p.shares(ctx, s); err != nil {
+		return err
+	}
 	estimate, err := estimated(s)
 	if err != nil {
 		return err
@@ -90,6 +93,24 @@ func (p *pair) manyRelays(ctx context.Context) error {
 		fmt.Sprintf("%.0f MiB against %.0f MiB towards the alarms of both brokers", estimate, total))
 	p.report.Add(fmt.Sprintf("operator memory with %d relays", p.relays), p.operator.PeakMemory(), "MiB", figures.AtMost(mostMemory),
 		"resident, the whole program, at the most")
+	return nil
+}
+
+// shares compares the limits that the target reports for its relays with their budget.
+func (p *pair) shares(ctx context.Context, s *v1alpha1.ClusterSplit) error {
+	queues, err := p.now.api.Queues(ctx, idleVHost)
+	if err != nil {
+		return err
+	}
+	var sum int64
+	for i := range queues {
+		limit, limited := queues[i].EffectiveDefinition["max-length-bytes"].(int64)
+		if sum += limit; !limited || len(s.Status.Relays.Budgets) != 1 {
+			return fmt.Errorf("relay %s has the settings %v, with the budgets %+v", queues[i].Name, queues[i].EffectiveDefinition, s.Status.Relays.Budgets)
+		}
+	}
+	p.report.Add(fmt.Sprintf("limits of %d relays by their budget", len(queues)), float64(sum)/float64(*s.Status.Relays.Budgets[0].Bytes), "x",
+		figures.AtMost(1), "the sum of max-length-bytes in effect on the target")
 	return nil
 }
 

@@ -194,6 +194,22 @@ spec:
                       minItems: 1
                       type: array
                       x-kubernetes-list-type: atomic
+                    relayBudget:
+                      anyOf:
+                      - type: integer
+                      - type: string
+                      description: |-
+                        RelayBudget is how many bytes of messages the target of this class may hold for queues of other clusters, such as 2Gi. Beyond it,
+                        relays reject or drop messages as their queues would. Defaults to a quarter of the target's free disk space. If classes share a
+                        target, the smallest budget applies. A change needs no new approval.
+                      maxLength: 32
+                      pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
+                      x-kubernetes-int-or-string: true
+                      x-kubernetes-validations:
+                      - message: a relay budget must be at least 1Mi and at most 100Ti
+                        rule: quantity(string(self)).compareTo(quantity('1Mi')) >=
+                          0 && quantity(string(self)).compareTo(quantity('100Ti'))
+                          <= 0
                     relayEverywhere:
                       description: |-
                         RelayEverywhere gives every queue of the class a relay on all clusters, including queues without bindings. Set it if
@@ -491,6 +507,17 @@ spec:
                 x-kubernetes-validations:
                 - message: set exactly one of clusterRef and connectionSecretRef
                   rule: has(self.clusterRef) != has(self.connectionSecretRef)
+              sourceRelayBudget:
+                anyOf:
+                - type: integer
+                - type: string
+                description: SourceRelayBudget is the relayBudget of the source.
+                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
+                x-kubernetes-int-or-string: true
+                x-kubernetes-validations:
+                - message: a relay budget must be at least 1Mi and at most 100Ti
+                  rule: quantity(string(self)).compareTo(quantity('1Mi')) >= 0 &&
+                    quantity(string(self)).compareTo(quantity('100Ti')) <= 0
               sourceRetention:
                 description: |-
                   SourceRetention is the minimum time that source queues are kept after they have moved, such as 168h. They are always kept until all
@@ -787,6 +814,44 @@ spec:
                     format: date-time
                     pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
+                  relayBudgets:
+                    description: |-
+                      RelayBudgets lists the budget of each cluster, and how long it would last if the other classes published there at their
+                      rates and no link delivered.
+                    items:
+                      description: RelayBudget is what a cluster may hold for the
+                        queues of other clusters. Absent values are unknown.
+                      properties:
+                        bytes:
+                          description: Bytes is the budget for message bodies.
+                          format: int64
+                          type: integer
+                        cluster:
+                          description: Cluster is the name of the source or of a target.
+                          type: string
+                        lasts:
+                          description: Lasts is the time until relays overflow. It
+                            is absent while their backlog does not grow.
+                          type: string
+                          x-kubernetes-validations:
+                          - message: 'a duration has the units h, m, s or ms, and
+                              there is none for days: write 168h for 7 days'
+                            rule: duration(self) == duration(self)
+                        messages:
+                          description: Messages is the budget for their number, which
+                            bounds their memory.
+                          format: int64
+                          type: integer
+                        usedBytes:
+                          description: UsedBytes is the use of the budget. Each message
+                            counts with at least bytes divided by messages.
+                          format: int64
+                          type: integer
+                      required:
+                      - cluster
+                      type: object
+                    type: array
+                    x-kubernetes-list-type: atomic
                   revision:
                     description: Revision changes when a blocker appears or is resolved.
                     type: string
@@ -848,6 +913,43 @@ spec:
                 description: Relays summarizes the relays, if the approved plan has
                   any.
                 properties:
+                  budgets:
+                    description: Budgets lists the budget of each cluster that has
+                      relays, and its use.
+                    items:
+                      description: RelayBudget is what a cluster may hold for the
+                        queues of other clusters. Absent values are unknown.
+                      properties:
+                        bytes:
+                          description: Bytes is the budget for message bodies.
+                          format: int64
+                          type: integer
+                        cluster:
+                          description: Cluster is the name of the source or of a target.
+                          type: string
+                        lasts:
+                          description: Lasts is the time until relays overflow. It
+                            is absent while their backlog does not grow.
+                          type: string
+                          x-kubernetes-validations:
+                          - message: 'a duration has the units h, m, s or ms, and
+                              there is none for days: write 168h for 7 days'
+                            rule: duration(self) == duration(self)
+                        messages:
+                          description: Messages is the budget for their number, which
+                            bounds their memory.
+                          format: int64
+                          type: integer
+                        usedBytes:
+                          description: UsedBytes is the use of the budget. Each message
+                            counts with at least bytes divided by messages.
+                          format: int64
+                          type: integer
+                      required:
+                      - cluster
+                      type: object
+                    type: array
+                    x-kubernetes-list-type: atomic
                   directions:
                     description: Directions lists the links by the clusters that they
                       connect.

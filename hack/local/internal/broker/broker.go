@@ -41,6 +41,8 @@ type Options struct {
 	TLS string
 	// DiskWrites is how many writes a second the disk of its data makes; 0 is as many as this machine's makes.
 	DiskWrites int
+	// DiskBytes is the size of a volume for its data; 0 for none.
+	DiskBytes int64
 	// CPUs is how many of this machine's it may use; 0 is all.
 	CPUs float64
 	// LinkRate bounds its network both ways, as "20mbit" of tc; empty is loopback.
@@ -181,8 +183,8 @@ func prepare(built rabbit.Built, opts Options, dir string, seed record) (record,
 	if err := folders(dir); err != nil {
 		return rec, err
 	}
-	if rec.Writes > 0 {
-		if err := ownDisk(rec); err != nil {
+	if rec.Writes > 0 || opts.DiskBytes > 0 {
+		if err := ownDisk(rec, cmp.Or(opts.DiskBytes, diskBytes)); err != nil {
 			return rec, err
 		}
 	}

@@ -42,13 +42,13 @@ func words(format string, args ...any) error {
 // ownDisk puts the data on a disk of their own, a file. The disk passes requests on as they come, without the page cache, so that
 // the kernel's figures of it (/proc/diskstats) show what waits when the broker's control group may write only so often to
 // the disk below; and it has no journal, whose writes would be those of a thread of the kernel.
-func ownDisk(rec record) error {
+func ownDisk(rec record, bytes int64) error {
 	image, data := imageOf(rec), filepath.Join(rec.Dir, "data")
 	file, err := os.Create(image)
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(file.Truncate(diskBytes), file.Close()); err != nil {
+	if err := errors.Join(file.Truncate(bytes), file.Close()); err != nil {
 		return err
 	}
 	if err := words("mkfs.ext4 -q -F -O ^has_journal %s", image); err != nil {

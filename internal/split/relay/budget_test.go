@@ -1,0 +1,204 @@
+package relay
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/link"
+)
+
+// Some of 1,000 queues fill as far as their shares let them. The shares never exceed the budget, and seldom change.
+func TestSharesStayWithinTheBudgetAndUseMostOfIt(t *testing.T) {
+	const budget = 3 << 30
+	for _, filling := range []int{1, 7, 500, 1000} {
+		random, all, rates := rand.New(rand.NewPCG(1, uint64(filling))), make([]*claim, 1000), make([]int64, 1000)
+		for i := range all {
+			if all[i] = (&claim{}); i < filling {
+				rates[i] = (1 + random.Int64N(9)) * budget / int64(filling) / 2000
+			}
+		}
+		changes, used := 0, int64(0)
+		for range 3000 {
+			var before, after []int64
+			for _, c := range all {
+				before = append(before, c.share)
+			}
+			divide(budget, all)
+			sum := int64(0)
+			used = 0
+			for i, c := range all {
+				if c.share < c.used {
+					t.Fatalf("%d queues: a share is less than its queue holds: %+v", filling, c)
+				}
+				c.used = min(c.share, c.used+rates[i])
+				after, sum, used = append(after, c.share), sum+c.share, used+c.used
+			}
+			if !slices.Equal(before, after) {
+				changes++
+			}
+			if sum > budget {
+				t.Fatalf("%d queues: the shares are %d", filling, sum)
+			}
+		}
+		if t.Logf("%d queues use %d%% after %d changes", filling, 100*used/budget, changes); used < budget/5*4 || changes > 60 {
+			t.Errorf("%d queues use too little, or their shares change too often", filling)
+		}
+	}
+}
+
+func TestSharesKeepWhatExceedsTheBudget(t *testing.T) {
+	all := []*claim{{used: 5000}, {}, {fixed: true}}
+	if divide(1000, all); all[0].share < 5000 || all[1].share == 0 || all[2].share != 0 {
+		t.Errorf("the shares are %+v, %+v and %+v", all[0], all[1], all[2])
+	}
+}
+
+// limits returns the definition of the oldest policy of Warren that matches a queue on a cluster.
+func (w *world) limits(key, queue string) map[string]any {
+	all := w.on(key).Policies
+	return all[slices.IndexFunc(all, func(p broker.Policy) bool {
+		return broker.OfRelay(p.Name) && regexp.MustCompile(p.Pattern).MatchString(queue)
+	})].Definition
+}
+
+func (w *world) hold(key, queue string, messages, size int64) {
+	q := w.queue(key, queue)
+	q.Messages, q.Ready, q.MessageBytes = new(messages), new(messages), new(messages*size)
+}
+
+func (w *world) limitsAre(key, queue string, want map[string]any) {
+	w.t.Helper()
+	for name, value := range want {
+		if got := w.limits(key, queue); got[name] != value {
+			w.t.Fatalf("%s on %q has %v, want %v", queue, key, got, want)
+		}
+	}
+}
+
+func TestABudgetIsReportedAsItFills(t *testing.T) {
+	w := newWorld(t, false)
+	w.Record.Budgets["a"] = 96 << 20
+	w.settle()
+	w.cluster(Source).Unreadable = "it is stopped"
+	warned, held := "", int64(0)
+	for range 200 {
+		held = min(held+100, w.limits("a", "b.q")[maxBytes].(int64)/(10<<10))
+		w.hold("a", "b.q", held, 10<<10)
+		if w.step(); warned == "" && len(w.last.Urgent) > 0 {
+			warned = w.last.Urgent[0]
+		}
+	}
+	if want := "over 70% of the relay budget of a (about 1 minute left)"; !strings.Contains(warned, want) {
+		t.Errorf("%q is not in %q", want, warned)
+	}
+	w.reports("the relay budget of a is used up, so it rejects or drops messages for queue b.q")
+	w.limitsAre("a", "b.q", map[string]any{overflowKey: rejectPublish})
+	before := fmt.Sprint(w.on("a").Policies)
+	w.restart()
+	if w.pass(time.Minute); fmt.Sprint(w.on("a").Policies) != before || held*10<<10 < 80<<20 {
+		t.Errorf("with %d messages, a restart changed the policies from\n%s\nto\n%v", held, before, w.on("a").Policies)
+	}
+}
+
+func TestTheDefaultBudgetFollowsOnlyLargeChangesOfTheDisk(t *testing.T) {
+	w := newWorld(t, false)
+	w.Record.Budgets = nil
+	w.step()
+	w.reports("the relays on a have no budget")
+	for _, c := range [][2]int64{{9, 2}, {8, 2}, {10, 2}, {5, 1}} {
+		w.cluster("a").Nodes = []broker.Node{{Name: "n", Running: true, DiskFree: new(c[0] << 30), DiskFreeLimit: new(int64(1 << 30)),
+			MemoryLimit: new(int64(256 << 20))}}
+		w.restart()
+		if w.step(); *w.last.Budgets[0].Bytes != c[1]<<30 || *w.last.Budgets[0].Messages != 1<<19 {
+			t.Errorf("with %d GiB free: %d bytes and %d messages", c[0], *w.last.Budgets[0].Bytes, *w.last.Budgets[0].Messages)
+		}
+	}
+}
+
+func TestARelayOverflowsAsItsQueueDoes(t *testing.T) {
+	for _, c := range []struct {
+		home       map[string]any
+		want, dead string
+	}{
+		{map[string]any{}, rejectPublish, "dlx"},
+		{map[string]any{overflowKey: dropHead}, rejectPublish, "dlx"},
+		{map[string]any{maxLength: int64(9), overflowKey: rejectToDead}, rejectPublish, "dlx"}, // a quorum relay would drop its oldest
+		{map[string]any{maxBytes: int64(9), "dead-letter-exchange": "at-home"}, dropHead, "at-home"},
+	} {
+		w := newWorld(t, false)
+		w.on("a").Policies = append(w.on("a").Policies, broker.Policy{Name: "p", Pattern: ".*", ApplyTo: broker.ApplyToQueues,
+			Definition: map[string]any{"dead-letter-exchange": "dlx"}})
+		w.queue(Source, "b.q").EffectiveDefinition = c.home
+		w.pass(time.Minute)
+		w.cluster(Source).Unreadable = "it is stopped"
+		w.restart()
+		w.pass(time.Minute)
+		w.limitsAre("a", "b.q", map[string]any{overflowKey: c.want, "dead-letter-exchange": c.dead})
+	}
+}
+
+func TestTheRelaysOfAFullQueueRejectUntilItHasRoom(t *testing.T) {
+	w := newWorld(t, false)
+	open, home := w.limits("a", "b.q")[maxLength], w.queue(Source, "b.q")
+	home.EffectiveDefinition = map[string]any{maxLength: int64(100), overflowKey: rejectPublish}
+	w.hold(Source, "b.q", 100, 1)
+	for i := range int64(6) { // a slow consumer
+		home.Delivered = new(i)
+		w.step()
+	}
+	w.limitsAre("a", "b.q", map[string]any{maxLength: int64(1), overflowKey: rejectPublish})
+	w.expect(before, linksBefore)
+	w.pass(30 * time.Second)
+	w.limitsAre("a", "b.q", map[string]any{maxLength: int64(0)})
+	w.expect(before, "a.q:a>old a.q:b>old")
+	w.reports("the relays of b.q reject messages: the queue on old has reached its max-length of 100")
+	w.hold(Source, "b.q", 99, 1)
+	w.pass(15 * time.Second)
+	w.limitsAre("a", "b.q", map[string]any{maxLength: open})
+	w.expect(before, linksBefore)
+}
+
+func TestTheBacklogOfACutoverCountsForNoBudget(t *testing.T) {
+	w := newWorld(t, false)
+	w.Split.Spec.SourceRelayBudget = new(resource.MustParse("1Mi"))
+	w.hold(Source, "a.q", 1_000_000, 1000)
+	w.move(0)
+	w.pass(time.Minute)
+	w.limitsAre(Source, "a.q", map[string]any{maxBytes: link.NoLimit, maxLength: nil})
+	w.hold(Source, "a.q", 0, 0)
+	w.settle()
+	w.limitsAre(Source, "a.q", map[string]any{maxBytes: int64(512 << 10), maxLength: int64(512)})
+}
+
+func TestAFullOutboxClosesItsRelay(t *testing.T) {
+	for argument, links := range map[string]string{"x-expires": "b.q:a>a", "x-delivery-limit": ""} {
+		w := newWorld(t, false)
+		w.Record.Budgets["a"] = 16 << 20
+		for _, key := range []string{Source, "a", "b"} {
+			w.queue(key, "b.q").Arguments = map[string]any{argument: int64(86_400_000)}
+			if argument == "x-expires" {
+				w.queue(key, "b.q").Type = broker.Classic
+			}
+		}
+		w.settle()
+		box := (&vhost{pass: &pass{owner: Owner(w.Split)}}).outboxName("b.q")
+		if limited := w.limits("a", box)[maxLength] != nil; limited != (argument == "x-expires") {
+			t.Errorf("%s: the outbox has %v", argument, w.limits("a", box))
+		}
+		w.hold("a", box, 1700, 10<<10)
+		w.pass(time.Minute)
+		w.limitsAre("a", "b.q", map[string]any{maxLength: int64(0)})
+		w.limitsAre("a", box, map[string]any{maxBytes: link.NoLimit})
+		if w.reports("the relay budget of a is used up"); strings.Contains(w.links(), "b.q:a>a") != (links != "") {
+			t.Errorf("%s: the links are %s", argument, w.links())
+		}
+	}
+}

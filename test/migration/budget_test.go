@@ -1,0 +1,217 @@
+//go:build broker
+
+package migration
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/split"
+)
+
+const (
+	smallBudget = 24 << 20
+	parcel      = 16 << 10
+)
+
+// offer publishes messages one by one until one is rejected, and returns how many were confirmed. Their IDs count from first.
+func (v *tenant) offer(queue string, first, most int) (confirmed int) {
+	v.t.Helper()
+	channel, done := v.channel()
+	defer done()
+	must(v.t, channel.Confirm(false))
+	for ; confirmed < most; confirmed++ {
+		confirm, err := channel.PublishWithDeferredConfirm("ev", queue, false, false,
+			amqp.Publishing{DeliveryMode: amqp.Persistent, MessageId: fmt.Sprint(first + confirmed), Body: make([]byte, parcel)})
+		if must(v.t, err); !confirm.Wait() {
+			break
+		}
+	}
+	return confirmed
+}
+
+// budgetScene has queues of class a on its target, and their relays on the source, or the other way round.
+type budgetScene struct {
+	*mesh
+	home, away *tenant
+	// sent counts the confirmed messages of each queue.
+	sent map[string]int
+}
+
+// Relays of both types stay within their budget, overflow as their queues do, and pass on the rejections of a full queue.
+func TestVersionsOfABudget(t *testing.T) {
+	versionsLong(t)
+	for _, c := range []struct {
+		source, target string
+		stays          bool
+	}{{"3.10.8", "4.3.6", false}, {"3.13.7", "4.1.3", false}, {"3.13.7", "4.1.3", true}, {"4.1.3", "3.13.7", true}, {"4.1.3", "4.3.6", true}} {
+		t.Run(fmt.Sprintf("%s-%s-%.1s", c.source, c.target, fmt.Sprint(c.stays)), func(t *testing.T) {
+			t.Parallel()
+			plugins := slices.Concat(split.ShovelPlugins, split.FederationPlugins)
+			s := newBudgetScene(t, layout{source: c.source, target: c.target, plugins: plugins, sourcePlugins: plugins}, c.stays)
+			defer s.subscribe()()
+			s.backPressure()
+			s.withoutOperator()
+			s.withOperator()
+			s.belowItsUse()
+			s.mended()
+		})
+	}
+}
+
+func newBudgetScene(t *testing.T, l layout, stays bool) *budgetScene {
+	budget := resource.NewQuantity(smallBudget, resource.BinarySI)
+	m := l.start(t, "b"+nameOf(t), v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, RollBack: stays, RelayEverywhere: true, RelayBudget: budget})
+	m.object.Spec.SourceRelayBudget = budget
+	from := newTenant(t, m.brokers[source], "budget")
+	must(t, from.api.PermitAll(t.Context(), m.brokers[source].Username, from.vhost))
+	from.exchange("ev", "direct", nil)
+	for name, arguments := range map[string]table{"a.plain": nil, "a.full": nil, "a.newest": nil, "a.dead": nil,
+		"a.counted": {"x-queue-type": "quorum", "x-delivery-limit": int64(2)}} {
+		from.queue(name, arguments, "ev", name)
+	}
+	from.policy("full", "a.full", table{"max-length": int64(100), "overflow": "reject-publish"})
+	from.policy("newest", "a.newest", table{"max-length": int64(100), "dead-letter-exchange": "ev", "dead-letter-routing-key": "a.dead"})
+	m.apply()
+	m.approve()
+	s := &budgetScene{mesh: m, home: m.on("a", from), away: from, sent: map[string]int{}}
+	if m.awaitTrue(v1alpha1.ConditionRelaysHealthy); stays {
+		s.home, s.away = s.away, s.home
+	} else {
+		m.awaitTrue(v1alpha1.ConditionReady)
+	}
+	return s
+}
+
+func (s *budgetScene) offer(queue string, most int) (confirmed int) {
+	confirmed = s.away.offer(queue, s.sent[queue], most)
+	s.sent[queue] += confirmed
+	return confirmed
+}
+
+func (m *mesh) warns(text string) {
+	m.t.Helper()
+	m.await("a warning with "+text, func(is *v1alpha1.ClusterSplitStatus) bool {
+		return is.Relays != nil && slices.ContainsFunc(is.Relays.Warnings, func(w string) bool { return strings.Contains(w, text) })
+	})
+}
+
+func (s *budgetScene) backPressure() {
+	s.sent["a.full"] = s.home.offer("a.full", 0, 4000)
+	began := time.Now()
+	until(s.t, "the relay rejects", func() bool { return s.offer("a.full", 1) == 0 || !sleep(s.t.Context(), time.Second) })
+	s.t.Logf("the relay rejected %.0f s after its queue was full", time.Since(began).Seconds())
+	s.degraded("a.full", "max-length")
+	if more := s.offer("a.full", 4000); more > 10 {
+		s.t.Errorf("the relay of a full queue confirmed %d more messages", more)
+	}
+	s.home.gets("a.full", s.sent["a.full"], "a.full")
+	s.sent["a.full"] = 0
+	until(s.t, "the relay accepts again", func() bool { return s.offer("a.full", 1) == 1 || !sleep(s.t.Context(), time.Second) })
+	s.home.gets("a.full", 1, "a.full")
+	s.awaitTrue(v1alpha1.ConditionRelaysHealthy)
+}
+
+// subscribe starts a temporary subscriber at home, and waits until federation serves it.
+func (s *budgetScene) subscribe() (done func()) {
+	_, _, deliveries, done := s.home.subscribe("ev", "heard")
+	until(s.t, "the subscriber hears the other cluster", func() bool {
+		s.offer("heard", 1)
+		select {
+		case <-deliveries:
+			return true
+		case <-time.After(time.Second):
+			return false
+		}
+	})
+	return done
+}
+
+// withoutOperator kills the operator and cuts the links. The brokers keep each relay within its share.
+func (s *budgetScene) withoutOperator() {
+	s.operator.Kill()
+	for _, line := range s.lines {
+		line.Cut()
+	}
+	if n := s.offer("a.plain", 4000); n == 0 || n == 4000 {
+		s.t.Errorf("a relay confirmed %d of 4000 messages", n)
+	}
+	for _, key := range []string{"a.newest", "heard"} {
+		if n := s.offer(key, 2000); n != 2000 {
+			s.t.Errorf("%d of 2000 messages for %s were confirmed, although the oldest are to be dropped", n, key)
+		}
+	}
+	until(s.t, "the oldest messages are dead-lettered", func() bool { return s.away.ready("a.dead") > 0 })
+	sleep(s.t.Context(), 2*s.settings.Poll) // for the statistics
+	held, each := s.held()
+	if s.t.Logf("without the operator, the cluster holds %d of %d bytes: %v", held, smallBudget, each); held > smallBudget || each["federation:"] == 0 {
+		s.t.Error("the budget is exceeded, or federation holds nothing")
+	}
+}
+
+// withOperator fills the relays as far as the operator moves room to them.
+func (s *budgetScene) withOperator() {
+	s.program.start()
+	until(s.t, "the budget is used up", func() bool {
+		accepted := s.offer("a.plain", 100) + s.offer("a.counted", 10)
+		held, _ := s.held()
+		return sleep(s.t.Context(), time.Second) && accepted == 0 && held > smallBudget/10*7
+	})
+	s.warns("of the relay budget of")
+	sleep(s.t.Context(), 2*s.settings.Poll)
+	held, each := s.held()
+	if s.t.Logf("with the operator, the cluster holds %d of %d bytes: %v", held, smallBudget, each); held > smallBudget+smallBudget/8 {
+		s.t.Error("the budget is exceeded by more than reaches the outbox of a.counted between two readings")
+	}
+}
+
+// belowItsUse lowers the budget, which drops nothing that the relays hold.
+func (s *budgetScene) belowItsUse() {
+	before, _ := s.held()
+	s.setBudget(1 << 20)
+	sleep(s.t.Context(), 3*s.settings.Poll)
+	if after, each := s.held(); after < before {
+		s.t.Errorf("the cluster held %d bytes, and now holds %d: %v", before, after, each)
+	}
+	s.setBudget(smallBudget)
+}
+
+func (s *budgetScene) setBudget(bytes int64) {
+	s.edit(func(o *v1alpha1.ClusterSplit) {
+		o.Spec.SourceRelayBudget = resource.NewQuantity(bytes, resource.BinarySI)
+		o.Spec.Classes[0].RelayBudget = o.Spec.SourceRelayBudget
+	})
+	s.await("the status has the new budget", func(is *v1alpha1.ClusterSplitStatus) bool {
+		return slices.ContainsFunc(is.Relays.Budgets, func(b v1alpha1.RelayBudget) bool { return *b.Bytes == bytes })
+	})
+}
+
+func (s *budgetScene) mended() {
+	for _, line := range s.lines {
+		line.Mend()
+	}
+	for _, queue := range []string{"a.plain", "a.counted"} {
+		s.home.gets(queue, s.sent[queue], queue)
+		until(s.t, "the relay accepts again", func() bool { return s.offer(queue, 1) == 1 || !sleep(s.t.Context(), time.Second) })
+	}
+	s.awaitTrue(v1alpha1.ConditionRelaysHealthy)
+}
+
+// held returns the bytes on the cluster that has the relays, and the messages of each queue by the first word of its name.
+func (s *budgetScene) held() (bytes int64, each map[string]int64) {
+	queues, err := s.away.api.Queues(s.t.Context(), s.away.vhost)
+	must(s.t, err)
+	each = map[string]int64{}
+	for _, q := range slices.DeleteFunc(queues, func(q broker.Queue) bool { return q.Messages == nil }) {
+		bytes, each[strings.Fields(q.Name)[0]] = bytes+*q.Messages*parcel, *q.Messages
+	}
+	return bytes, each
+}

@@ -1,0 +1,263 @@
+//go:build broker
+
+package migration
+
+import (
+	"context"
+	"slices"
+	"strconv"
+	"sync"
+	"testing"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/test/brokers"
+)
+
+const (
+	// window is how long a calm or a fault is measured. longestStop is more than class a's messages for b need to fill a volume.
+	window      = 40 * time.Second
+	longestStop = 200 * time.Second
+)
+
+// smallNode has a volume of 1 GiB, and a write-ahead log that fits it.
+var smallNode = []string{"--disk-mib", "1024", "--erl-args", "+S 1:1 -ra wal_max_size_bytes 33554432"}
+
+// stream publishes confirmed messages to a queue at a fixed rate, and notes which of them a consumer receives, and when.
+type stream struct {
+	queue      string
+	rate, size int
+
+	mu        sync.Mutex
+	confirmed map[int64]bool
+	// delays are those of the received messages, by the time at which each was due, in Unix nanoseconds.
+	delays map[int64]time.Duration
+}
+
+func newStream(queue string, rate, size int) *stream {
+	return &stream{queue: queue, rate: rate, size: size, confirmed: map[int64]bool{}, delays: map[int64]time.Duration{}}
+}
+
+func (s *stream) publish(ctx context.Context, v *tenant) {
+	channel, done := v.channel()
+	must(v.t, channel.Confirm(false))
+	confirms, body := make(chan func(), 500), make([]byte, s.size)
+	go func() {
+		for wait := range confirms {
+			wait()
+		}
+		done()
+	}()
+	defer close(confirms)
+	for due := time.Now(); sleep(ctx, time.Until(due)); due = due.Add(time.Second / time.Duration(s.rate)) {
+		id := due.UnixNano()
+		confirm, err := channel.PublishWithDeferredConfirm("ev", s.queue, false, false,
+			amqp.Publishing{DeliveryMode: amqp.Persistent, MessageId: strconv.FormatInt(id, 10), Body: body})
+		if err != nil {
+			return
+		}
+		confirms <- func() {
+			if confirm.Wait() {
+				s.mu.Lock()
+				s.confirmed[id] = true
+				s.mu.Unlock()
+			}
+		}
+	}
+}
+
+// consume returns a function that stops the consumer.
+func (s *stream) consume(v *tenant) (stop func()) {
+	channel, done := v.channel()
+	must(v.t, channel.Qos(200, 0, false))
+	deliveries, err := channel.Consume(s.queue, "", false, false, false, false, nil)
+	must(v.t, err)
+	go func() {
+		for d := range deliveries {
+			id, _ := strconv.ParseInt(d.MessageId, 10, 64)
+			s.mu.Lock()
+			if s.delays[id] == 0 {
+				s.delays[id] = time.Since(time.Unix(0, id))
+			}
+			s.mu.Unlock()
+			_ = d.Ack(false) // it fails when the consumer stops, and the message then returns
+		}
+	}()
+	return done
+}
+
+// behind counts the messages that were confirmed before a time, and have not been received.
+func (s *stream) behind(before time.Time) (n int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for id := range s.confirmed {
+		if id < before.UnixNano() && s.delays[id] == 0 {
+			n++
+		}
+	}
+	return n
+}
+
+// figures returns the messages per second that were due and received within a period, and their P99.
+func (s *stream) figures(from, to time.Time) (rate float64, p99 time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	var all []time.Duration
+	for id, delay := range s.delays {
+		if due := time.Unix(0, id); due.After(from) && due.Add(delay).Before(to) {
+			all = append(all, delay)
+		}
+	}
+	if slices.Sort(all); len(all) > 0 {
+		p99 = all[len(all)*99/100]
+	}
+	return float64(len(all)) / to.Sub(from).Seconds(), p99
+}
+
+// neighbours are the applications of classes a and b. Those of a publish to a queue of their own, and to one of b.
+type neighbours struct {
+	t          *testing.T
+	a, b       *tenant
+	own, cross *stream
+	stopB      func()
+	// restarted prepares the broker of class b after its restart.
+	restarted func(*brokers.Broker)
+	// alarms are the faults during which the cluster of class a had one.
+	alarms []string
+}
+
+func declareNeighbours(v *tenant) {
+	v.exchange("ev", "direct", nil)
+	for _, name := range []string{"a.own", "b.cross", "b.burst"} {
+		v.queue(name, table{"x-queue-type": "quorum"}, "ev", name)
+	}
+}
+
+func startNeighbours(t *testing.T, a, b *tenant) *neighbours {
+	n := &neighbours{t: t, a: a, b: b, own: newStream("a.own", 500, 1<<10), cross: newStream("b.cross", 100, 64<<10)}
+	n.own.consume(a)
+	n.stopB = n.cross.consume(b)
+	go n.own.publish(t.Context(), a)
+	go n.cross.publish(t.Context(), a)
+	sleep(t.Context(), window/2)
+	return n
+}
+
+// watch measures class a for a time, or until its cluster has had an alarm for a window.
+func (n *neighbours) watch(fault string, lasts time.Duration) (rate float64, p99 time.Duration) {
+	from, api := time.Now(), admin(n.t, n.a.at)
+	for end := from.Add(lasts); time.Now().Before(end) && sleep(n.t.Context(), 2*time.Second); {
+		nodes, err := api.Nodes(n.t.Context())
+		must(n.t, err)
+		if has := nodes[0]; has.DiskAlarm != nil && (*has.DiskAlarm || *has.MemoryAlarm) && !slices.Contains(n.alarms, fault) {
+			n.alarms, end = append(n.alarms, fault), time.Now().Add(window/2)
+		}
+	}
+	return n.own.figures(from, time.Now())
+}
+
+// endure compares class a during a fault with the calm just before, and then waits until b has every confirmed message.
+func (n *neighbours) endure(fault string, lasts time.Duration, begin func() (end func())) {
+	calm, calmP99 := n.watch("calm", window)
+	end := begin()
+	rate, p99 := n.watch(fault, lasts)
+	end()
+	ended := time.Now()
+	until(n.t, "class b has its messages", func() bool {
+		return sleep(n.t.Context(), time.Second) && n.cross.behind(time.Now().Add(-time.Second)) == 0
+	})
+	n.t.Logf("%s: alarm %t; throughput %.2f (%.0f against %.0f per second); P99 %.2f (%s against %s); %d messages for b are missing", fault,
+		slices.Contains(n.alarms, fault), rate/calm, rate, calm, p99.Seconds()/calmP99.Seconds(), p99.Round(100*time.Microsecond),
+		calmP99.Round(100*time.Microsecond), n.cross.behind(ended))
+	sleep(n.t.Context(), window/2)
+}
+
+func (n *neighbours) burst() (end func()) {
+	ctx, cancel := context.WithCancel(n.t.Context())
+	burst := newStream("b.burst", 1_000_000, 1<<10)
+	stop := burst.consume(n.b)
+	go burst.publish(ctx, n.b)
+	return func() { cancel(); stop() }
+}
+
+func (n *neighbours) memoryAlarm() (end func()) {
+	set := func(watermark string) {
+		_, err := n.b.at.Run("rabbitmqctl", "set_vm_memory_high_watermark", watermark)
+		must(n.t, err)
+	}
+	set("0.0001")
+	return func() { set("0.4") }
+}
+
+// stop stops the consumer of class b, and its cluster if it has its own.
+func (n *neighbours) stop() (end func()) {
+	if n.stopB(); n.b.at != n.a.at {
+		must(n.t, n.b.at.Kill())
+	}
+	return func() {
+		if n.b.at != n.a.at {
+			must(n.t, n.b.at.Restart())
+			n.restarted(n.b.at)
+		}
+		n.stopB = n.cross.consume(n.b)
+	}
+}
+
+// TestIsolation measures class a while class b bursts, has a memory alarm and is stopped: on one cluster, after a split, and after a split
+// whose budget is out of reach. It fails if class a has an alarm with the default budget, or none in the other two.
+func TestIsolation(t *testing.T) {
+	if !*long {
+		t.Skip("takes a quiet machine: make isolation-long")
+	}
+	all := func(n *neighbours) {
+		n.endure("burst", window, n.burst)
+		n.endure("memory alarm", window, n.memoryAlarm)
+		n.endure("stopped", longestStop, n.stop)
+	}
+	t.Run("split", func(t *testing.T) {
+		n := splitNeighbours(t, nil)
+		if all(n); len(n.alarms) > 0 {
+			t.Errorf("class a had alarms: %q", n.alarms)
+		}
+	})
+	t.Run("without a budget", func(t *testing.T) {
+		n := splitNeighbours(t, new(resource.MustParse("100Ti")))
+		if n.endure("stopped", longestStop, n.stop); len(n.alarms) == 0 {
+			t.Error("class a had no alarm, so the volume is too large to prove anything")
+		}
+	})
+	t.Run("one cluster", func(t *testing.T) {
+		v := newTenant(t, startNode(t, "4.3.6", "isolation-one", nil, smallNode...), "isolation")
+		declareNeighbours(v)
+		n := startNeighbours(t, v, v)
+		if all(n); !slices.Contains(n.alarms, "stopped") {
+			t.Error("the cluster had no disk alarm, so the volume is too large to prove anything")
+		}
+	})
+}
+
+func splitNeighbours(t *testing.T, budget *resource.Quantity) *neighbours {
+	l := layout{source: "4.3.6", target: "4.3.6", plugins: split.ShovelPlugins, sourcePlugins: split.ShovelPlugins,
+		arguments: map[string][]string{"a": smallNode, "b": append([]string{"--cpus", "0.5"}, smallNode...)}}
+	m := l.start(t, "isolation-"+nameOf(t), v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, RelayBudget: budget},
+		v1alpha1.SplitClass{Name: "b", Queues: []string{`^b\.`}})
+	m.operator.Kill()
+	m.settings.Poll = 30 * time.Second // the default
+	m.program.start()
+	from := newTenant(t, m.brokers[source], "isolation")
+	must(t, from.api.PermitAll(t.Context(), m.brokers[source].Username, from.vhost))
+	declareNeighbours(from)
+	m.apply()
+	m.approve()
+	m.awaitTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionReady)
+	for _, b := range m.object.Status.Relays.Budgets {
+		t.Logf("%s has a budget of %d MiB", b.Cluster, *b.Bytes>>20)
+	}
+	n := startNeighbours(t, m.on("a", from), m.on("b", from))
+	n.restarted = func(b *brokers.Broker) { m.introduce(b) }
+	return n
+}
