@@ -1,0 +1,115 @@
+//go:build broker
+
+package migration
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"slices"
+	"strings"
+	"testing"
+
+	admissionv1 "k8s.io/api/admissionregistration/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/yaml"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/split"
+)
+
+func TestVersionsOfACensus(t *testing.T) {
+	versionsLong(t)
+	for _, pair := range [][2]string{{"3.13.7", "4.1.3"}, {"4.1.3", "4.3.6"}} {
+		t.Run(pair[0]+" to "+pair[1], func(t *testing.T) {
+			t.Parallel()
+			namespace, stomp := "census-"+strings.ReplaceAll(pair[0], ".", "-"), freePort(t)
+			s := &wholeScene{mesh: layout{source: pair[0], target: pair[1], plugins: split.ShovelPlugins,
+				sourcePlugins: append([]string{"rabbitmq_stomp"}, split.ShovelPlugins...),
+				arguments:     map[string][]string{source: {"--erl-args", fmt.Sprintf("-rabbitmq_stomp tcp_listeners [{{127,0,0,1},%d}]", stomp)}},
+			}.start(t, namespace, v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, Service: true, QueueType: v1alpha1.SplitToClassic})}
+			s.from = newTenant(t, s.brokers[source], namespace)
+			must(t, s.from.api.PermitAll(t.Context(), s.brokers[source].Username, s.from.vhost))
+			s.from.queue("a.jobs", nil)
+			s.blocksSTOMP(stomp)
+			s.suggestsWholeVHosts()
+
+			channel, done := s.from.channel() // this consumer never reconnects
+			defer done()
+			_, err := channel.Consume("a.jobs", "", true, false, false, false, nil)
+			must(t, err)
+			admit := s.rejectRecord()
+			s.approve()
+			s.await("the cutover waits for its census", func(is *v1alpha1.ClusterSplitStatus) bool {
+				return len(is.Classes) > 0 && strings.Contains(is.Classes[0].WaitsFor, "census")
+			})
+			sleep(t.Context(), 4*s.settings.Poll)
+			if at := s.resolve(t.Context(), namespace, "a"); at == "a" || channel.IsClosed() {
+				t.Fatalf("the cutover began without a stored census: the Service leads to %q", at)
+			}
+			admit()
+			s.warns("the consumer of a.jobs of vhost " + namespace + " (user " + namespace + ") did not return")
+			s.awaitTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionReady)
+
+			must(t, s.brokers[source].Kill())
+			s.edit(func(o *v1alpha1.ClusterSplit) { o.Spec.SourceRetention = &metav1.Duration{} })
+			s.awaitCondition(v1alpha1.ConditionOldQueuesRemoved, metav1.ConditionUnknown, v1alpha1.ReasonUnreachable, "what it still has is unknown")
+		})
+	}
+}
+
+func freePort(t *testing.T) int {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	must(t, listener.Close())
+	return listener.Addr().(*net.TCPAddr).Port
+}
+
+// blocksSTOMP applies the split while a STOMP client consumes, which the target could not serve.
+func (s *wholeScene) blocksSTOMP(port int) {
+	connection, err := net.Dial("tcp", fmt.Sprint("127.0.0.1:", port))
+	must(s.t, err)
+	_, err = fmt.Fprintf(connection, "CONNECT\naccept-version:1.2\nhost:%s\nlogin:%s\npasscode:%s\n\n\x00"+
+		"SUBSCRIBE\nid:1\ndestination:/amq/queue/a.jobs\n\n\x00", s.from.vhost, s.from.target.Username, s.from.target.Password)
+	must(s.t, err)
+	s.apply()
+	s.awaitCondition(v1alpha1.ConditionExecutable, metav1.ConditionFalse, v1alpha1.ReasonInTheWay, string(split.ProtocolUnsupported),
+		"a needs rabbitmq_stomp")
+	must(s.t, connection.Close())
+}
+
+// suggestsWholeVHosts adds a second vhost for as long as warren plan --suggest reads the source.
+func (s *wholeScene) suggestsWholeVHosts() {
+	other := newTenant(s.t, s.brokers[source], "billing")
+	must(s.t, other.api.PermitAll(s.t.Context(), s.from.target.Username, other.vhost))
+	for _, name := range []string{"invoices.new", "invoices.paid", "mail.out", "mail.in"} {
+		other.queue(name, nil)
+	}
+	var suggestion v1alpha1.ClusterSplit
+	must(s.t, yaml.UnmarshalStrict(s.plan(nil, "--suggest"), &suggestion))
+	if all := suggestion.Spec.Classes; len(all) != 2 || slices.ContainsFunc(all, func(c v1alpha1.SplitClass) bool { return !c.Service }) {
+		s.t.Errorf("want a class with a Service for each vhost, got %+v", all)
+	}
+	_, err := other.at.Run("rabbitmqctl", "delete_vhost", other.vhost)
+	must(s.t, err)
+}
+
+// rejectRecord makes the API server reject the ConfigMap of the split's record, until admit is called.
+func (m *mesh) rejectRecord() (admit func()) {
+	named := metav1.ObjectMeta{Name: m.object.Namespace}
+	record := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: named.Name, Name: split.PageName(m.object.Name, split.Copies, 0)}}
+	must(m.t, lab.Kube.Create(m.t.Context(), &admissionv1.ValidatingAdmissionPolicy{ObjectMeta: named, Spec: admissionv1.ValidatingAdmissionPolicySpec{
+		MatchConstraints: &admissionv1.MatchResources{ResourceRules: []admissionv1.NamedRuleWithOperations{{
+			ResourceNames: []string{record.Name},
+			RuleWithOperations: admissionv1.RuleWithOperations{Operations: []admissionv1.OperationType{admissionv1.Create, admissionv1.Update},
+				Rule: admissionv1.Rule{APIGroups: []string{""}, APIVersions: []string{"v1"}, Resources: []string{"configmaps"}}}}}},
+		Validations: []admissionv1.Validation{{Expression: fmt.Sprintf("request.namespace != %q", named.Name)}},
+	}}))
+	binding := &admissionv1.ValidatingAdmissionPolicyBinding{ObjectMeta: named, Spec: admissionv1.ValidatingAdmissionPolicyBindingSpec{
+		PolicyName: named.Name, ValidationActions: []admissionv1.ValidationAction{admissionv1.Deny}}}
+	must(m.t, lab.Kube.Create(m.t.Context(), binding))
+	until(m.t, "the API server rejects the record", func() bool { return lab.Kube.Create(m.t.Context(), record.DeepCopy(), client.DryRunAll) != nil })
+	return func() { must(m.t, lab.Kube.Delete(context.Background(), binding)) }
+}
