@@ -3,6 +3,7 @@
 package migration
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -63,6 +64,7 @@ func TestVersionsOfABudget(t *testing.T) {
 			s.withOperator()
 			s.belowItsUse()
 			s.mended()
+			s.alarm()
 		})
 	}
 }
@@ -74,12 +76,13 @@ func newBudgetScene(t *testing.T, l layout, stays bool) *budgetScene {
 	from := newTenant(t, m.brokers[source], "budget")
 	must(t, from.api.PermitAll(t.Context(), m.brokers[source].Username, from.vhost))
 	from.exchange("ev", "direct", nil)
-	for name, arguments := range map[string]table{"a.plain": nil, "a.full": nil, "a.newest": nil, "a.dead": nil,
+	for name, arguments := range map[string]table{"a.plain": nil, "a.full": nil, "a.newest": nil, "a.dead": nil, "a.second": nil, "a.third": nil,
 		"a.counted": {"x-queue-type": "quorum", "x-delivery-limit": int64(2)}} {
 		from.queue(name, arguments, "ev", name)
 	}
 	from.policy("full", "a.full", table{"max-length": int64(100), "overflow": "reject-publish"})
 	from.policy("newest", "a.newest", table{"max-length": int64(100), "dead-letter-exchange": "ev", "dead-letter-routing-key": "a.dead"})
+	from.policy("dead", "a.dead", table{"max-length": int64(100)})
 	m.apply()
 	m.approve()
 	s := &budgetScene{mesh: m, home: m.on("a", from), away: from, sent: map[string]int{}}
@@ -141,6 +144,10 @@ func (s *budgetScene) withoutOperator() {
 	for _, line := range s.lines {
 		line.Cut()
 	}
+	until(s.t, "the links have noticed", func() bool {
+		queues, err := s.away.api.Queues(s.t.Context(), s.away.vhost)
+		return err == nil && !slices.ContainsFunc(queues, func(q broker.Queue) bool { return q.Name != "a.counted" && *cmp.Or(q.Consumers, new(int64)) > 0 })
+	})
 	if n := s.offer("a.plain", 4000); n == 0 || n == 4000 {
 		s.t.Errorf("a relay confirmed %d of 4000 messages", n)
 	}
@@ -201,6 +208,33 @@ func (s *budgetScene) mended() {
 	for _, queue := range []string{"a.plain", "a.counted"} {
 		s.home.gets(queue, s.sent[queue], queue)
 		until(s.t, "the relay accepts again", func() bool { return s.offer(queue, 1) == 1 || !sleep(s.t.Context(), time.Second) })
+	}
+	s.awaitTrue(v1alpha1.ConditionRelaysHealthy)
+}
+
+// alarm blocks the home. The links then collect messages that no length limit counts, until the operator removes them.
+func (s *budgetScene) alarm() {
+	watermark := func(fraction string) {
+		_, err := s.home.at.Run("rabbitmqctl", "set_vm_memory_high_watermark", fraction)
+		must(s.t, err)
+	}
+	queues := []string{"a.second", "a.third"}
+	watermark("0.0001")
+	until(s.t, "the relays reject", func() bool {
+		most := 8
+		if held, _ := s.held(); held < smallBudget/3 {
+			most = 30
+		}
+		return s.offer(queues[0], most)+s.offer(queues[1], most) == 0 || !sleep(s.t.Context(), time.Second)
+	})
+	sleep(s.t.Context(), 2*s.settings.Poll)
+	held, each := s.held()
+	if s.t.Logf("during an alarm, the cluster holds %d of %d bytes: %v", held, smallBudget, each); held > smallBudget+smallBudget/8 {
+		s.t.Error("the budget is exceeded by more than arrives between two readings")
+	}
+	watermark("0.4")
+	for _, queue := range queues {
+		s.home.gets(queue, s.sent[queue], queue)
 	}
 	s.awaitTrue(v1alpha1.ConditionRelaysHealthy)
 }

@@ -84,7 +84,7 @@ func (s *wholeScene) blocksSTOMP(port int) {
 func (s *wholeScene) suggestsWholeVHosts() {
 	other := newTenant(s.t, s.brokers[source], "billing")
 	must(s.t, other.api.PermitAll(s.t.Context(), s.from.target.Username, other.vhost))
-	for _, name := range []string{"invoices.new", "invoices.paid", "mail.out", "mail.in"} {
+	for _, name := range []string{"invoices.new", "mail.out"} {
 		other.queue(name, nil)
 	}
 	var suggestion v1alpha1.ClusterSplit

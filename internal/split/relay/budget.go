@@ -61,6 +61,7 @@ func (g gauge) after(value int64, now time.Time) gauge {
 // budget divides the budget of each cluster among its holders, and reports its use.
 func (p *pass) budget() {
 	own := split.OwnBudgets(p.in.Split.Spec, p.in.Split.Namespace)
+	p.spent = map[string]bool{}
 	for _, c := range p.in.Clusters {
 		var all []*holder
 		room := split.Target{}
@@ -203,7 +204,7 @@ func (p *pass) spend(c *Cluster, bytes, cost int64, all []*holder) {
 	if p.out.Memory.growth[c.Key] = growth; known {
 		use.Used = &used
 	}
-	p.out.Budgets = append(p.out.Budgets, use)
+	p.out.Budgets, p.spent[c.Key] = append(p.out.Budgets, use), used >= bytes-bytes/split.ReserveDivisor
 	p.reportBudget(use, used, full)
 	p.reportSmallShares(c, all)
 }

@@ -202,3 +202,17 @@ func TestAFullOutboxClosesItsRelay(t *testing.T) {
 		}
 	}
 }
+
+func TestLinksIntoAnAlarmAreRemovedOnceTheBudgetIsUsedUp(t *testing.T) {
+	w := newWorld(t, false)
+	w.Record.Budgets["a"] = 16 << 20
+	w.on(Source).Alarms = []string{"memory alarm"}
+	w.pass(time.Minute)
+	w.expect(before, linksBefore)
+	w.hold("a", "b.q", 900, 16<<10)
+	w.pass(time.Minute)
+	w.expect(before, "a.q:b>old b.q:b>old")
+	w.on(Source).Alarms = nil
+	w.pass(time.Minute)
+	w.expect(before, linksBefore)
+}

@@ -196,7 +196,7 @@ func (v *vhost) connect(l Link, q *queue, s *site) LinkState {
 		state.Doubtful = true
 		return state
 	}
-	if v.fullness(q).stuck { // the link would only retry its messages at full speed, so it is removed for now, and is not down
+	if v.suspended(q, s) { // the link is removed for now, and is not down
 		state.Running = nil
 		return state
 	}

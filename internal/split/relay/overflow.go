@@ -142,6 +142,17 @@ func (v *vhost) fullness(q *queue) fullness {
 	return v.out.Memory.full[place{vhost: v.name, queue: q.name}]
 }
 
+// suspended reports whether a link would do harm. Into a stuck queue it retries at full speed. Into a cluster with an alarm it collects
+// unacknowledged messages, which no length limit counts.
+func (v *vhost) suspended(q *queue, s *site) bool {
+	if !v.spent[s.Key] || !q.home.readable() || len(q.home.Alarms) == 0 {
+		return v.fullness(q).stuck
+	}
+	v.warn("the links from %s to %s are removed until the end of the %s, to keep %[1]s within its relay budget", s.Cluster.Name,
+		q.home.Cluster.Name, q.home.Alarms[0])
+	return true
+}
+
 // closed reports whether the relay of a queue on a site rejects below its share: the queue is full at home, or its outbox is.
 func (v *vhost) closed(q *queue, s *site) bool {
 	if since := v.fullness(q).since; !since.IsZero() && v.in.Now.Sub(since) >= statisticsLag {

@@ -182,6 +182,8 @@ type pass struct {
 	rehearsing string
 	// idleClusters have only unused relays, by key.
 	idleClusters map[string]bool
+	// spent are the clusters that have only the reserve of their budget left, by key.
+	spent map[string]bool
 	// retiring: the source's relays are to be removed. leaving: all are.
 	retiring, leaving bool
 }
