@@ -22,7 +22,8 @@ func (c *client) RunningShovels(ctx context.Context, vhost string) ([]broker.Sho
 		Since  string `json:"timestamp"`
 	}
 	op := fmt.Sprintf("list running shovels of vhost %q", vhost)
-	if err := c.get(ctx, op, at("shovels").named(vhost), nil, &replies); err != nil {
+	// Without columns, RabbitMQ 4.1 formats every message that a blocked shovel holds, which can raise its memory alarm.
+	if err := c.get(ctx, op, at("shovels").named(vhost), columns("vhost,name,state,reason,timestamp"), &replies); err != nil {
 		return nil, err
 	}
 	var out []broker.ShovelRun
