@@ -15,6 +15,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/link"
 	"github.com/warren-mq/warren/internal/split"
 )
 
@@ -47,7 +48,7 @@ type budgetScene struct {
 	sent map[string]int
 }
 
-// Relays of both types stay within their budget, overflow as their queues do, and pass on the rejections of a full queue.
+// Relays of both types, outboxes and queues of federation stay within their budget, overflow as their queues do, and pass on the rejections of a full queue.
 func TestVersionsOfABudget(t *testing.T) {
 	versionsLong(t)
 	for _, c := range []struct {
@@ -180,22 +181,35 @@ func (s *budgetScene) withOperator() {
 	}
 }
 
-// belowItsUse lowers the budget, which drops nothing that the relays hold.
+// belowItsUse leaves the relays without limits, as earlier releases did, and sets a budget below what they hold. They drop nothing.
 func (s *budgetScene) belowItsUse() {
 	before, _ := s.held()
-	s.setBudget(1 << 20)
-	sleep(s.t.Context(), 3*s.settings.Poll)
+	s.operator.Kill()
+	policies, err := s.away.api.Policies(s.t.Context(), s.away.vhost)
+	must(s.t, err)
+	for _, p := range policies {
+		if p.Definition["max-length"] != nil && broker.OfRelay(p.Name) {
+			delete(p.Definition, "max-length")
+			delete(p.Definition, "overflow")
+			p.Definition["max-length-bytes"] = link.NoLimit
+			must(s.t, s.away.api.PutPolicy(s.t.Context(), p))
+		}
+	}
+	s.setBudget(1<<20, s.program.start)
+	until(s.t, "the relay rejects again", func() bool { return s.offer("a.plain", 20) == 0 || !sleep(s.t.Context(), time.Second) })
+	sleep(s.t.Context(), 2*s.settings.Poll)
 	if after, each := s.held(); after < before {
 		s.t.Errorf("the cluster held %d bytes, and now holds %d: %v", before, after, each)
 	}
-	s.setBudget(smallBudget)
+	s.setBudget(smallBudget, func() {})
 }
 
-func (s *budgetScene) setBudget(bytes int64) {
+func (s *budgetScene) setBudget(bytes int64, then func()) {
 	s.edit(func(o *v1alpha1.ClusterSplit) {
 		o.Spec.SourceRelayBudget = resource.NewQuantity(bytes, resource.BinarySI)
 		o.Spec.Classes[0].RelayBudget = o.Spec.SourceRelayBudget
 	})
+	then()
 	s.await("the status has the new budget", func(is *v1alpha1.ClusterSplitStatus) bool {
 		return slices.ContainsFunc(is.Relays.Budgets, func(b v1alpha1.RelayBudget) bool { return *b.Bytes == bytes })
 	})
@@ -220,12 +234,12 @@ func (s *budgetScene) alarm() {
 	}
 	queues := []string{"a.second", "a.third"}
 	watermark("0.0001")
-	until(s.t, "the relays reject", func() bool {
+	until(s.t, "the relays reject, or a link within RabbitMQ 4.1 has ignored the alarm", func() bool {
 		most := 8
 		if held, _ := s.held(); held < smallBudget/3 {
 			most = 30
 		}
-		return s.offer(queues[0], most)+s.offer(queues[1], most) == 0 || !sleep(s.t.Context(), time.Second)
+		return s.offer(queues[0], most)+s.offer(queues[1], most) == 0 || s.sent[queues[0]] > 1100 || !sleep(s.t.Context(), time.Second)
 	})
 	sleep(s.t.Context(), 2*s.settings.Poll)
 	held, each := s.held()

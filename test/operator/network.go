@@ -82,22 +82,32 @@ func (n *Network) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case real != nil && r.URL.Path != "/api/nodes":
 		real.ServeHTTP(w, r)
 	case real != nil:
-		server.SetNodes(withUptime(nodes[0], real, r))
+		server.SetNodes(withReadings(nodes[0], real, r))
 		server.ServeHTTP(w, r)
 	default:
 		server.ServeHTTP(w, r)
 	}
 }
 
-// withUptime adds the uptime of a real broker to that of a node, so that a restart of the broker shows.
-func withUptime(node broker.Node, real http.Handler, r *http.Request) broker.Node {
-	var answer []struct{ Uptime int64 }
+// withReadings gives a node the alarms and the disk space of a real broker, and adds its uptime, so that a restart of the broker shows.
+func withReadings(node broker.Node, real http.Handler, r *http.Request) broker.Node {
+	var answer []struct {
+		Uptime        int64
+		MemoryAlarm   bool  `json:"mem_alarm"`
+		DiskAlarm     bool  `json:"disk_free_alarm"`
+		DiskFree      int64 `json:"disk_free"`
+		DiskFreeLimit int64 `json:"disk_free_limit"`
+	}
 	recorder := httptest.NewRecorder()
 	r = r.Clone(r.Context())
 	r.Header.Del("Accept-Encoding")
 	real.ServeHTTP(recorder, r)
 	if json.Unmarshal(recorder.Body.Bytes(), &answer) == nil && len(answer) > 0 { // otherwise it is down, or rejects the operator
-		node.Uptime = new(*node.Uptime + answer[0].Uptime)
+		is := answer[0]
+		node.Uptime, node.MemoryAlarm, node.DiskAlarm = new(*node.Uptime+is.Uptime), &is.MemoryAlarm, &is.DiskAlarm
+		if is.DiskFree > 0 {
+			node.DiskFree = new(*node.DiskFreeLimit + is.DiskFree - is.DiskFreeLimit)
+		}
 	}
 	return node
 }

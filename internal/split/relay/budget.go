@@ -39,6 +39,8 @@ type holder struct {
 	// size is that of its messages, when it last had any.
 	size      int64
 	published gauge
+	// drained: it is on the previous home of a cutover, and has been seen empty there.
+	drained bool
 }
 
 // gauge measures how fast a number grows.
@@ -117,7 +119,7 @@ func (v *vhost) holders(s *site) (counted []*holder) {
 		if limit, _ := h.current[maxBytes].(int64); was == nil && limit < link.NoLimit {
 			h.share = limit
 		} else if was != nil {
-			h.share, h.flow, h.size, h.published = was.share, was.flow, was.size, was.published
+			h.share, h.flow, h.size, h.published, h.drained = was.share, was.flow, was.size, was.published, was.drained
 			if h.current == nil { // statistics still name a policy that was replaced
 				h.current = was.current
 			}
@@ -131,7 +133,7 @@ func (v *vhost) holders(s *site) (counted []*holder) {
 			if one.Name != q.name {
 				h.feeder = s.ownCopy(q.name)
 			}
-			if q.holdsItsOwn(s, h) {
+			if v.holdsItsOwn(q, s, h) {
 				h.share, counted = 0, counted[:len(counted)-1]
 			}
 		}
@@ -144,13 +146,21 @@ func (v *vhost) holders(s *site) (counted []*holder) {
 	return counted
 }
 
-// holdsItsOwn reports whether a holder is on the home of its queue or on the next one, or still has the backlog of the previous one.
-func (q *queue) holdsItsOwn(s *site, h *holder) bool {
-	if q.settled() || s.Key != q.class.key(other(q.class.Home)) {
-		return s == q.home
+// changesHome reports whether a site is the next home of a queue in a cutover, or the previous one.
+func (q *queue) changesHome(s *site) bool {
+	return !q.settled() && s.Key == q.class.key(other(q.class.Home))
+}
+
+// holdsItsOwn reports whether a holder is on the home of its queue or on the next one, or has the backlog of the previous one while
+// the home takes it.
+func (v *vhost) holdsItsOwn(q *queue, s *site, h *holder) bool {
+	if !q.changesHome(s) || q.class.switching() {
+		h.drained = false
+		return s == q.home || q.changesHome(s)
 	}
 	both := s.queues[q.name]
-	return q.class.switching() || (h.share == 0 && both != nil && (both.Ready == nil || *both.Ready > 0))
+	h.drained = h.drained || both == nil || (both.Ready != nil && *both.Ready == 0)
+	return !h.drained && q.home.readable() && len(q.home.Alarms) == 0 && v.fullness(q, s).since.IsZero()
 }
 
 // measure adds the last reading to what is known of a holder.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/link"
@@ -61,12 +62,15 @@ func TestSharesKeepWhatExceedsTheBudget(t *testing.T) {
 	}
 }
 
-// limits returns the definition of the oldest policy of Warren that matches a queue on a cluster.
+// policiesOf returns the policies of Warren that match a queue on a cluster, the oldest first.
+func (w *world) policiesOf(key, queue string) []broker.Policy {
+	return slices.DeleteFunc(slices.Clone(w.on(key).Policies), func(p broker.Policy) bool {
+		return !broker.OfRelay(p.Name) || !regexp.MustCompile(p.Pattern).MatchString(queue)
+	})
+}
+
 func (w *world) limits(key, queue string) map[string]any {
-	all := w.on(key).Policies
-	return all[slices.IndexFunc(all, func(p broker.Policy) bool {
-		return broker.OfRelay(p.Name) && regexp.MustCompile(p.Pattern).MatchString(queue)
-	})].Definition
+	return w.policiesOf(key, queue)[0].Definition
 }
 
 func (w *world) hold(key, queue string, messages, size int64) {
@@ -131,6 +135,7 @@ func TestARelayOverflowsAsItsQueueDoes(t *testing.T) {
 		{map[string]any{}, rejectPublish, "dlx"},
 		{map[string]any{overflowKey: dropHead}, rejectPublish, "dlx"},
 		{map[string]any{maxLength: int64(9), overflowKey: rejectToDead}, rejectPublish, "dlx"}, // a quorum relay would drop its oldest
+		{map[string]any{maxLength: int64(1e9)}, rejectPublish, "dlx"},                          // it would drop what its queue keeps
 		{map[string]any{maxBytes: int64(9), "dead-letter-exchange": "at-home"}, dropHead, "at-home"},
 	} {
 		w := newWorld(t, false)
@@ -173,6 +178,11 @@ func TestTheBacklogOfACutoverCountsForNoBudget(t *testing.T) {
 	w.move(0)
 	w.pass(time.Minute)
 	w.limitsAre(Source, "a.q", map[string]any{maxBytes: link.NoLimit, maxLength: nil})
+	w.on("a").Alarms = []string{"disk alarm"}
+	if w.pass(time.Minute); w.limits(Source, "a.q")[maxLength].(int64) < 1_000_000 {
+		t.Errorf("while the home takes nothing, the previous one has %v", w.limits(Source, "a.q"))
+	}
+	w.on("a").Alarms = nil
 	w.hold(Source, "a.q", 0, 0)
 	w.settle()
 	w.limitsAre(Source, "a.q", map[string]any{maxBytes: int64(512 << 10), maxLength: int64(512)})
@@ -214,5 +224,40 @@ func TestLinksIntoAnAlarmAreRemovedOnceTheBudgetIsUsedUp(t *testing.T) {
 	w.expect(before, "a.q:b>old b.q:b>old")
 	w.on(Source).Alarms = nil
 	w.pass(time.Minute)
+	w.expect(before, linksBefore)
+}
+
+func TestAClassicRelayRejectsBeforeItGetsALimit(t *testing.T) {
+	w := newWorld(t, false)
+	w.queue("a", "b.q").Type = broker.Classic
+	for i, p := range w.on("a").Policies { // as a release without budgets left them
+		if broker.OfRelay(p.Name) {
+			w.on("a").Policies[i].Name, w.on("a").Policies[i].Definition = Owner(w.Split)+fmt.Sprint(i, "-relay"), link.Unlimited(broker.Classic, broker.Capabilities{})
+			w.on("a").Policies[i].ApplyTo = broker.ApplyToQueues
+		}
+	}
+	w.restart()
+	for range 5 {
+		rejected := !slices.ContainsFunc(w.policiesOf("a", "b.q"), func(p broker.Policy) bool { return !rejecting(p.Definition) })
+		w.step()
+		if all := w.policiesOf("a", "b.q"); !rejected && slices.ContainsFunc(all, func(p broker.Policy) bool { return p.Definition[maxLength] != nil }) {
+			t.Fatalf("the relay got a limit while it could drop messages: %+v", all)
+		}
+	}
+	if w.limits("a", "b.q")[maxLength] == nil {
+		t.Errorf("the relay has no limit: %v", w.limits("a", "b.q"))
+	}
+}
+
+func TestRelaysOpenBeforeTheirSplitIsDeleted(t *testing.T) {
+	w := newWorld(t, false)
+	open := w.limits("a", "b.q")[maxLength]
+	w.queue(Source, "b.q").EffectiveDefinition = map[string]any{maxLength: int64(100), overflowKey: rejectPublish}
+	w.hold(Source, "b.q", 100, 1)
+	w.pass(time.Minute)
+	w.limitsAre("a", "b.q", map[string]any{maxLength: int64(0)})
+	w.Split.DeletionTimestamp = new(metav1.NewTime(w.Now))
+	w.settle()
+	w.limitsAre("a", "b.q", map[string]any{maxLength: open})
 	w.expect(before, linksBefore)
 }

@@ -160,8 +160,8 @@ func (v *vhost) afterBridging(q *queue, holds bool) stage {
 	case len(fed) == 1 && q.home.Shovelling:
 		return parking
 	}
-	v.warn("queue %s has had no consumer for longer than its x-expires. Warren keeps it, because it has messages from several clusters "+
-		"and an application may declare it on one of them: if it is abandoned, remove its bindings", v.named(q.name))
+	v.warn("queue %s has had no consumer for longer than its x-expires. Warren keeps it, because it receives messages and an application "+
+		"may declare it on another cluster: if it is abandoned, remove its bindings", v.named(q.name))
 	return bridged
 }
 

@@ -3,11 +3,13 @@ package relay
 import (
 	"cmp"
 	"maps"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/link"
+	"github.com/warren-mq/warren/internal/policy"
 )
 
 const (
@@ -36,7 +38,9 @@ func (v *vhost) limit(definition map[string]any, q *queue, one *broker.Queue, s 
 	closed := v.closed(q, s)
 	switch {
 	case overflow == dropHead:
-	case one.Type == broker.Classic && one.Arguments["x-overflow"] == dropHead: // the argument prevails, and the queue drops nothing
+	case one.Type == broker.Classic && !v.rejects(h, s):
+		return
+	case alwaysDrops(one): // its queue drops nothing
 		v.warn("the budget of %s does not bound the relay of %s, whose x-overflow would drop messages: give the queue a length limit",
 			s.Cluster.Name, v.named(q.name))
 		return
@@ -49,6 +53,40 @@ func (v *vhost) limit(definition map[string]any, q *queue, one *broker.Queue, s 
 		return
 	}
 	h.enforce(definition)
+}
+
+// alwaysDrops reports whether a queue has an argument that prevails over the overflow of its policy.
+func alwaysDrops(q *broker.Queue) bool {
+	return q.Type == broker.Classic && q.Arguments["x-overflow"] == dropHead
+}
+
+// rejects reports whether a classic holder can get a limit. It applies a new limit before a new overflow, so one policy with both
+// would drop its oldest messages.
+func (v *vhost) rejects(h *holder, s *site) bool {
+	if h.is == nil {
+		return true
+	}
+	matches := func(r *policy.Ranking) bool {
+		found, known := r.OnQueue(h.is)
+		return found != nil || !known
+	}
+	if s.dropping == nil {
+		of := func(holds func(map[string]any) bool) *policy.Ranking {
+			return policy.Rank(slices.DeleteFunc(slices.Clone(s.Policies), func(p broker.Policy) bool {
+				return !v.owns(&p.Name) || !holds(p.Definition)
+			}), s.Capabilities)
+		}
+		s.dropping = of(func(d map[string]any) bool { return !rejecting(d) })
+		s.limiting = of(func(d map[string]any) bool { return rejecting(d) && d[maxLength] != nil })
+	}
+	is := !matches(s.dropping) && (rejecting(h.current) || matches(s.limiting))
+	v.out.Filling = v.out.Filling || !is
+	return is
+}
+
+func rejecting(settings map[string]any) bool {
+	overflow, _ := settings[overflowKey].(string)
+	return strings.HasPrefix(overflow, rejectPublish)
 }
 
 func (v *vhost) holder(name string, s *site) *holder {
@@ -78,12 +116,28 @@ func (v *vhost) overflowOf(q *queue, one *broker.Queue, s *site) (overflow strin
 	case from[maxLength] == nil && from[maxBytes] == nil:
 	case overflow == rejectToDead && one.Type == broker.Classic && one.Name == q.name:
 		return rejectToDead, from
-	case strings.HasPrefix(overflow, rejectPublish):
-	case was == rejectPublish && h.share > 0 && h.used > h.share/2: // a quorum queue that has begun to reject would never stop
+	case rejecting(from):
+	case alwaysDrops(one):
+		return dropHead, from
+	case !h.covers(from): // it would drop messages that its queue keeps
+	case was == rejectPublish && (h.used > h.share/2 || h.closed()): // a quorum queue that has begun to reject would never stop
 	default:
 		return dropHead, from
 	}
 	return rejectPublish, from
+}
+
+// covers reports whether the share of a holder has room for all that a queue with these settings holds.
+func (h *holder) covers(settings map[string]any) bool {
+	length, byLength := settings[maxLength].(int64)
+	bytes, byBytes := settings[maxBytes].(int64)
+	return h.cost > 0 && ((byLength && length <= h.share/max(h.cost, h.size)) || (byBytes && bytes <= h.share))
+}
+
+// closed reports whether the policy of a holder is that of a closed relay.
+func (h *holder) closed() bool {
+	length, limited := h.current[maxLength].(int64)
+	return limited && length <= 1
 }
 
 // homeSettings are the limits that a queue has at home; nil if they are unknown. The retention of a stream is no limit.
@@ -110,7 +164,7 @@ type fullness struct {
 // watchHome notes whether a queue is full at home. A quorum queue rejects until it is a fifth below its limit.
 func (v *vhost) watchHome(q *queue) {
 	at, home, settings := place{vhost: v.name, queue: q.name}, q.home.queues[q.name], v.homeSettings(q)
-	if overflow, _ := settings[overflowKey].(string); !q.settled() || !strings.HasPrefix(overflow, rejectPublish) {
+	if !rejecting(settings) {
 		return
 	}
 	was, known := v.in.Memory.full[at]
@@ -138,15 +192,20 @@ func filledPercent(q *broker.Queue, settings map[string]any) (percent int64) {
 	return percent
 }
 
-func (v *vhost) fullness(q *queue) fullness {
+// fullness returns how full a queue is, as far as that concerns its relay on a site. Consumers need the next home of a cutover and the
+// previous one, and without the operator nothing would open a relay again.
+func (v *vhost) fullness(q *queue, s *site) fullness {
+	if v.unattended() || (q.changesHome(s) && (q.class.switching() || len(s.applications(q.name)) > 0)) {
+		return fullness{}
+	}
 	return v.out.Memory.full[place{vhost: v.name, queue: q.name}]
 }
 
 // suspended reports whether a link would do harm. Into a stuck queue it retries at full speed. Into a cluster with an alarm it collects
 // unacknowledged messages, which no length limit counts.
 func (v *vhost) suspended(q *queue, s *site) bool {
-	if !v.spent[s.Key] || !q.home.readable() || len(q.home.Alarms) == 0 {
-		return v.fullness(q).stuck
+	if !v.spent[s.Key] || v.unattended() || !q.home.readable() || len(q.home.Alarms) == 0 {
+		return v.fullness(q, s).stuck
 	}
 	v.warn("the links from %s to %s are removed until the end of the %s, to keep %[1]s within its relay budget", s.Cluster.Name,
 		q.home.Cluster.Name, q.home.Alarms[0])
@@ -155,10 +214,10 @@ func (v *vhost) suspended(q *queue, s *site) bool {
 
 // closed reports whether the relay of a queue on a site rejects below its share: the queue is full at home, or its outbox is.
 func (v *vhost) closed(q *queue, s *site) bool {
-	if since := v.fullness(q).since; !since.IsZero() && v.in.Now.Sub(since) >= statisticsLag {
+	if since := v.fullness(q, s).since; !since.IsZero() && v.in.Now.Sub(since) >= statisticsLag {
 		return true
 	}
-	if box := s.outboxes[q.name].Queue; box != nil && q.relayed(s) {
+	if box := s.outboxes[q.name].Queue; box != nil && q.relayed(s) && !v.unattended() {
 		h := v.holder(box.Name, s)
 		overflow, _ := v.overflowOf(q, box, s)
 		return overflow != dropHead && h.share > 0 && !h.fixed && h.used >= h.share-h.share/8
@@ -168,7 +227,7 @@ func (v *vhost) closed(q *queue, s *site) bool {
 
 // closedLength is the limit of a closed relay. With 1, it accepts messages for as long as its link takes them.
 func (v *vhost) closedLength(q *queue, s *site) int64 {
-	if v.fullness(q).stuck || s.outboxes[q.name].Queue != nil {
+	if v.fullness(q, s).stuck || s.outboxes[q.name].Queue != nil {
 		return 0
 	}
 	return 1
@@ -183,12 +242,12 @@ func (v *vhost) closable(q *queue, s *site) bool {
 
 // intakeStops reports whether a relay is closed by stopping its intake.
 func (v *vhost) intakeStops(q *queue, s *site) bool {
-	return q.settled() && q.relayed(s) && v.copyOn(q, s).Type == broker.Quorum && v.closed(q, s) && v.closable(q, s)
+	return q.relayed(s) && v.copyOn(q, s).Type == broker.Quorum && v.closed(q, s) && v.closable(q, s)
 }
 
 // reportClosed reports why a relay rejects messages. That is a problem if messages are stuck in it, or its budget is the cause.
 func (v *vhost) reportClosed(q *queue, s *site) {
-	full, report := v.fullness(q), v.warn
+	full, report := v.fullness(q, s), v.warn
 	if full.since.IsZero() {
 		v.usedUp(s.Cluster.Name, "queue "+v.named(q.name))
 		return

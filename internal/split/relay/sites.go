@@ -49,6 +49,8 @@ type site struct {
 	inlets map[string]string
 	// rankings of the policies and operator policies that are not those of relays.
 	rankings [2]*policy.Ranking
+	// dropping and limiting cache the policies of relays that do not reject, and those that reject at a limit.
+	dropping, limiting *policy.Ranking
 	// retired: it no longer takes part in routing, so its relays are to be removed.
 	retired bool
 	losses
