@@ -15,7 +15,7 @@ const (
 	// leastCost covers what a broker stores beside the body of a message, and indexBytes what it keeps of each in memory.
 	leastCost  = 1 << 10
 	indexBytes = 128
-	// ReserveDivisor: this part of a budget stays with the relays that have no backlog.
+	// ReserveDivisor gives the part of a budget that stays with the relays that have no backlog.
 	ReserveDivisor = 8
 	// longestLasts keeps an estimate within the range of a duration.
 	longestLasts = 365 * 24 * time.Hour

@@ -119,9 +119,7 @@ func (v *vhost) overflowOf(q *queue, one *broker.Queue, s *site) (overflow strin
 	case rejecting(from):
 	case alwaysDrops(one):
 		return dropHead, from
-	case !h.covers(from): // it would drop messages that its queue keeps
-	case was == rejectPublish && (h.used > h.share/2 || h.closed()): // a quorum queue that has begun to reject would never stop
-	default:
+	case h.covers(from) && !h.mayReject(): // a quorum queue that has begun to reject would never stop
 		return dropHead, from
 	}
 	return rejectPublish, from
@@ -134,10 +132,10 @@ func (h *holder) covers(settings map[string]any) bool {
 	return h.cost > 0 && ((byLength && length <= h.share/max(h.cost, h.size)) || (byBytes && bytes <= h.share))
 }
 
-// closed reports whether the policy of a holder is that of a closed relay.
-func (h *holder) closed() bool {
+// mayReject reports whether a holder is near its share or closed, under a policy that rejects.
+func (h *holder) mayReject() bool {
 	length, limited := h.current[maxLength].(int64)
-	return limited && length <= 1
+	return rejecting(h.current) && limited && (h.used > h.share/2 || length <= 1)
 }
 
 // homeSettings are the limits that a queue has at home; nil if they are unknown. The retention of a stream is no limit.
