@@ -33,8 +33,8 @@ func TestVersionsOfACensus(t *testing.T) {
 			s.from = newTenant(t, s.brokers[source], namespace)
 			must(t, s.from.api.PermitAll(t.Context(), s.brokers[source].Username, s.from.vhost))
 			s.from.queue("a.jobs", nil)
-			s.blocksSTOMP(stomp)
 			s.suggestsWholeVHosts()
+			s.blocksSTOMP(stomp)
 
 			channel, done := s.from.channel() // this consumer never reconnects
 			defer done()
@@ -50,7 +50,7 @@ func TestVersionsOfACensus(t *testing.T) {
 				t.Fatalf("the cutover began without a stored census: the Service leads to %q", at)
 			}
 			admit()
-			s.warns("the consumer of a.jobs of vhost " + namespace + " (user " + namespace + ") did not return")
+			s.warns("because the queue was empty")
 			s.awaitTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionReady)
 
 			must(t, s.brokers[source].Kill())

@@ -28,7 +28,7 @@ type budgetView struct{ Cluster, Size, Messages, Lasts string }
 func budgetsOf(p *split.Plan) (out []budgetView) {
 	for i := 0; p.Relays != nil && i < len(p.Relays.Budgets); i++ {
 		b := p.Relays.Budgets[i]
-		v := budgetView{b.Cluster, unknown, unknown, unknown}
+		v := budgetView{b.Cluster, "a quarter of its free disk space", unknown, unknown}
 		if b.Bytes != nil && b.Messages != nil {
 			v.Size, v.Messages = size(float64(*b.Bytes)), strconv.FormatInt(*b.Messages, 10)
 		}
