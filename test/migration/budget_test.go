@@ -3,7 +3,6 @@
 package migration
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -146,8 +145,10 @@ func (s *budgetScene) withoutOperator() {
 		line.Cut()
 	}
 	until(s.t, "the links have noticed", func() bool {
-		queues, err := s.away.api.Queues(s.t.Context(), s.away.vhost)
-		return err == nil && !slices.ContainsFunc(queues, func(q broker.Queue) bool { return q.Name != "a.counted" && *cmp.Or(q.Consumers, new(int64)) > 0 })
+		queues, err := s.away.api.Queues(s.t.Context(), s.away.vhost, broker.WithStatistics)
+		return err == nil && !slices.ContainsFunc(queues, func(q broker.Queue) bool {
+			return q.Name != "a.counted" && (q.Consumers == nil || *q.Consumers > 0) // its intake stays
+		})
 	})
 	if n := s.offer("a.plain", 4000); n == 0 || n == 4000 {
 		s.t.Errorf("a relay confirmed %d of 4000 messages", n)

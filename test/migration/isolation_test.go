@@ -4,6 +4,7 @@ package migration
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"strconv"
 	"sync"
@@ -20,12 +21,15 @@ import (
 
 const (
 	// window is how long a calm or a fault is measured. longestStop is more than class a's messages for b need to fill a volume.
-	window      = 40 * time.Second
-	longestStop = 200 * time.Second
+	window      = 20 * time.Second
+	longestStop = 160 * time.Second
 )
 
-// smallNode has a volume of 1 GiB, and a write-ahead log that fits it.
-var smallNode = []string{"--disk-mib", "1024", "--erl-args", "+S 1:1 -ra wal_max_size_bytes 33554432"}
+var (
+	// smallNode has a volume of 1 GiB, and a write-ahead log that fits it. cappedNode also has half a CPU.
+	smallNode  = []string{"--disk-mib", "1024", "--erl-args", "+S 1:1 -ra wal_max_size_bytes 33554432"}
+	cappedNode = append([]string{"--cpus", "0.5"}, smallNode...)
+)
 
 // stream publishes confirmed messages to a queue at a fixed rate, and notes which of them a consumer receives, and when.
 type stream struct {
@@ -128,6 +132,8 @@ type neighbours struct {
 	restarted func(*brokers.Broker)
 	// alarms are the faults during which the cluster of class a had one.
 	alarms []string
+	// throughput and p99 are the ratios of each fault to the calm before it.
+	throughput, p99 map[string][]float64
 }
 
 func declareNeighbours(v *tenant) {
@@ -138,12 +144,19 @@ func declareNeighbours(v *tenant) {
 }
 
 func startNeighbours(t *testing.T, a, b *tenant) *neighbours {
-	n := &neighbours{t: t, a: a, b: b, own: newStream("a.own", 500, 1<<10), cross: newStream("b.cross", 100, 64<<10)}
+	n := &neighbours{t: t, a: a, b: b, own: newStream("a.own", 500, 1<<10), cross: newStream("b.cross", 100, 64<<10),
+		throughput: map[string][]float64{}, p99: map[string][]float64{}}
 	n.own.consume(a)
 	n.stopB = n.cross.consume(b)
 	go n.own.publish(t.Context(), a)
 	go n.cross.publish(t.Context(), a)
-	sleep(t.Context(), window/2)
+	t.Cleanup(func() {
+		median := func(all []float64) float64 { return slices.Sorted(slices.Values(all))[len(all)/2] }
+		for _, fault := range slices.Sorted(maps.Keys(n.p99)) {
+			t.Logf("%s, medians: throughput %.2f; P99 %.2f of %.2f", fault, median(n.throughput[fault]), median(n.p99[fault]), n.p99[fault])
+		}
+	})
+	sleep(t.Context(), window)
 	return n
 }
 
@@ -154,7 +167,7 @@ func (n *neighbours) watch(fault string, lasts time.Duration) (rate float64, p99
 		nodes, err := api.Nodes(n.t.Context())
 		must(n.t, err)
 		if has := nodes[0]; has.DiskAlarm != nil && (*has.DiskAlarm || *has.MemoryAlarm) && !slices.Contains(n.alarms, fault) {
-			n.alarms, end = append(n.alarms, fault), time.Now().Add(window/2)
+			n.alarms, end = append(n.alarms, fault), time.Now().Add(window)
 		}
 	}
 	return n.own.figures(from, time.Now())
@@ -167,20 +180,22 @@ func (n *neighbours) endure(fault string, lasts time.Duration, begin func() (end
 	rate, p99 := n.watch(fault, lasts)
 	end()
 	ended := time.Now()
+	n.throughput[fault], n.p99[fault] = append(n.throughput[fault], rate/calm), append(n.p99[fault], p99.Seconds()/calmP99.Seconds())
 	until(n.t, "class b has its messages", func() bool {
 		return sleep(n.t.Context(), time.Second) && n.cross.behind(time.Now().Add(-time.Second)) == 0
 	})
 	n.t.Logf("%s: alarm %t; throughput %.2f (%.0f against %.0f per second); P99 %.2f (%s against %s); %d messages for b are missing", fault,
 		slices.Contains(n.alarms, fault), rate/calm, rate, calm, p99.Seconds()/calmP99.Seconds(), p99.Round(100*time.Microsecond),
 		calmP99.Round(100*time.Microsecond), n.cross.behind(ended))
-	sleep(n.t.Context(), window/2)
+	sleep(n.t.Context(), window/4)
 }
 
-func (n *neighbours) burst() (end func()) {
-	ctx, cancel := context.WithCancel(n.t.Context())
+// burst publishes and consumes as fast as a broker confirms.
+func (v *tenant) burst() (end func()) {
+	ctx, cancel := context.WithCancel(v.t.Context())
 	burst := newStream("b.burst", 1_000_000, 1<<10)
-	stop := burst.consume(n.b)
-	go burst.publish(ctx, n.b)
+	stop := burst.consume(v)
+	go burst.publish(ctx, v)
 	return func() { cancel(); stop() }
 }
 
@@ -213,14 +228,16 @@ func TestIsolation(t *testing.T) {
 	if !*long {
 		t.Skip("takes a quiet machine: make isolation-long")
 	}
-	all := func(n *neighbours) {
-		n.endure("burst", window, n.burst)
-		n.endure("memory alarm", window, n.memoryAlarm)
-		n.endure("stopped", longestStop, n.stop)
-	}
 	t.Run("split", func(t *testing.T) {
+		stranger := newTenant(t, startNode(t, "4.3.6", "isolation-stranger", nil, cappedNode...), "isolation")
+		declareNeighbours(stranger)
 		n := splitNeighbours(t, nil)
-		if all(n); len(n.alarms) > 0 {
+		for range 3 {
+			n.endure("burst", window, n.b.burst)
+			n.endure("burst outside the split", window, stranger.burst) // shows what the shared cores and disk contribute
+			n.endure("memory alarm", window, n.memoryAlarm)
+		}
+		if n.endure("stopped", longestStop, n.stop); len(n.alarms) > 0 {
 			t.Errorf("class a had alarms: %q", n.alarms)
 		}
 	})
@@ -234,7 +251,9 @@ func TestIsolation(t *testing.T) {
 		v := newTenant(t, startNode(t, "4.3.6", "isolation-one", nil, smallNode...), "isolation")
 		declareNeighbours(v)
 		n := startNeighbours(t, v, v)
-		if all(n); !slices.Contains(n.alarms, "stopped") {
+		n.endure("burst", window, n.b.burst)
+		n.endure("memory alarm", window, n.memoryAlarm)
+		if n.endure("stopped", longestStop, n.stop); !slices.Contains(n.alarms, "stopped") {
 			t.Error("the cluster had no disk alarm, so the volume is too large to prove anything")
 		}
 	})
@@ -242,7 +261,7 @@ func TestIsolation(t *testing.T) {
 
 func splitNeighbours(t *testing.T, budget *resource.Quantity) *neighbours {
 	l := layout{source: "4.3.6", target: "4.3.6", plugins: split.ShovelPlugins, sourcePlugins: split.ShovelPlugins,
-		arguments: map[string][]string{"a": smallNode, "b": append([]string{"--cpus", "0.5"}, smallNode...)}}
+		arguments: map[string][]string{"a": smallNode, "b": cappedNode}}
 	m := l.start(t, "isolation-"+nameOf(t), v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, RelayBudget: budget},
 		v1alpha1.SplitClass{Name: "b", Queues: []string{`^b\.`}})
 	m.operator.Kill()
