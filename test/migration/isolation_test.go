@@ -62,6 +62,9 @@ func (s *stream) publish(ctx context.Context, v *tenant) {
 		confirm, err := channel.PublishWithDeferredConfirm("ev", s.queue, false, false,
 			amqp.Publishing{DeliveryMode: amqp.Persistent, MessageId: strconv.FormatInt(id, 10), Body: body})
 		if err != nil {
+			if ctx.Err() == nil {
+				v.t.Errorf("the publisher of %s has failed: %v", s.queue, err)
+			}
 			return
 		}
 		confirms <- func() {
@@ -178,6 +181,7 @@ func (n *neighbours) endure(fault string, lasts time.Duration, begin func() (end
 	calm, calmP99 := n.watch("calm", window)
 	end := begin()
 	rate, p99 := n.watch(fault, lasts)
+	n.t.Logf("%s: %d confirmed messages wait for b", fault, n.cross.behind(time.Now()))
 	end()
 	ended := time.Now()
 	n.throughput[fault], n.p99[fault] = append(n.throughput[fault], rate/calm), append(n.p99[fault], p99.Seconds()/calmP99.Seconds())
@@ -241,7 +245,7 @@ func TestIsolation(t *testing.T) {
 			t.Errorf("class a had alarms: %q", n.alarms)
 		}
 	})
-	t.Run("without a budget", func(t *testing.T) {
+	t.Run("no budget", func(t *testing.T) {
 		n := splitNeighbours(t, new(resource.MustParse("100Ti")))
 		if n.endure("stopped", longestStop, n.stop); len(n.alarms) == 0 {
 			t.Error("class a had no alarm, so the volume is too large to prove anything")
@@ -252,8 +256,8 @@ func TestIsolation(t *testing.T) {
 		declareNeighbours(v)
 		n := startNeighbours(t, v, v)
 		n.endure("burst", window, n.b.burst)
-		n.endure("memory alarm", window, n.memoryAlarm)
-		if n.endure("stopped", longestStop, n.stop); !slices.Contains(n.alarms, "stopped") {
+		n.endure("stopped", 2*longestStop, n.stop)
+		if n.endure("memory alarm", window, n.memoryAlarm); !slices.Contains(n.alarms, "stopped") {
 			t.Error("the cluster had no disk alarm, so the volume is too large to prove anything")
 		}
 	})
@@ -262,7 +266,7 @@ func TestIsolation(t *testing.T) {
 func splitNeighbours(t *testing.T, budget *resource.Quantity) *neighbours {
 	l := layout{source: "4.3.6", target: "4.3.6", plugins: split.ShovelPlugins, sourcePlugins: split.ShovelPlugins,
 		arguments: map[string][]string{"a": smallNode, "b": cappedNode}}
-	m := l.start(t, "isolation-"+nameOf(t), v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, RelayBudget: budget},
+	m := l.start(t, "iso-"+nameOf(t), v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, RelayBudget: budget},
 		v1alpha1.SplitClass{Name: "b", Queues: []string{`^b\.`}})
 	m.operator.Kill()
 	m.settings.Poll = 30 * time.Second // the default
