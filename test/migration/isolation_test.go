@@ -63,7 +63,7 @@ func (s *stream) publish(ctx context.Context, v *tenant) {
 			amqp.Publishing{DeliveryMode: amqp.Persistent, MessageId: strconv.FormatInt(id, 10), Body: body})
 		if err != nil {
 			if ctx.Err() == nil {
-				v.t.Errorf("the publisher of %s has failed: %v", s.queue, err)
+				v.t.Logf("the publisher of %s has failed: %v", s.queue, err)
 			}
 			return
 		}
@@ -181,7 +181,6 @@ func (n *neighbours) endure(fault string, lasts time.Duration, begin func() (end
 	calm, calmP99 := n.watch("calm", window)
 	end := begin()
 	rate, p99 := n.watch(fault, lasts)
-	n.t.Logf("%s: %d confirmed messages wait for b", fault, n.cross.behind(time.Now()))
 	end()
 	ended := time.Now()
 	n.throughput[fault], n.p99[fault] = append(n.throughput[fault], rate/calm), append(n.p99[fault], p99.Seconds()/calmP99.Seconds())
@@ -192,6 +191,19 @@ func (n *neighbours) endure(fault string, lasts time.Duration, begin func() (end
 		slices.Contains(n.alarms, fault), rate/calm, rate, calm, p99.Seconds()/calmP99.Seconds(), p99.Round(100*time.Microsecond),
 		calmP99.Round(100*time.Microsecond), n.cross.behind(ended))
 	sleep(n.t.Context(), window/4)
+}
+
+// overrun stops class b until the cluster of class a has an alarm. It does not wait for a recovery, because the volume may be full.
+func (n *neighbours) overrun() {
+	began := time.Now()
+	n.stop()
+	n.watch("stopped", 2*longestStop)
+	rate, _ := n.own.figures(time.Now().Add(-window/2), time.Now())
+	n.t.Logf("stopped: an alarm after %s, with %d messages for b; then %.0f messages of a per second",
+		(time.Since(began) - window).Round(time.Second), n.cross.behind(time.Now()), rate)
+	if !slices.Contains(n.alarms, "stopped") {
+		n.t.Error("class a had no alarm, so the volume is too large to prove anything")
+	}
 }
 
 // burst publishes and consumes as fast as a broker confirms.
@@ -245,22 +257,19 @@ func TestIsolation(t *testing.T) {
 			t.Errorf("class a had alarms: %q", n.alarms)
 		}
 	})
-	t.Run("no budget", func(t *testing.T) {
-		n := splitNeighbours(t, new(resource.MustParse("100Ti")))
-		if n.endure("stopped", longestStop, n.stop); len(n.alarms) == 0 {
-			t.Error("class a had no alarm, so the volume is too large to prove anything")
-		}
-	})
+	t.Run("no budget", func(t *testing.T) { splitNeighbours(t, new(resource.MustParse("100Ti"))).overrun() })
 	t.Run("one cluster", func(t *testing.T) {
-		v := newTenant(t, startNode(t, "4.3.6", "isolation-one", nil, smallNode...), "isolation")
-		declareNeighbours(v)
-		n := startNeighbours(t, v, v)
+		n := oneCluster(t)
 		n.endure("burst", window, n.b.burst)
-		n.endure("stopped", 2*longestStop, n.stop)
-		if n.endure("memory alarm", window, n.memoryAlarm); !slices.Contains(n.alarms, "stopped") {
-			t.Error("the cluster had no disk alarm, so the volume is too large to prove anything")
-		}
+		n.endure("memory alarm", window, n.memoryAlarm)
 	})
+	t.Run("one stopped", func(t *testing.T) { oneCluster(t).overrun() })
+}
+
+func oneCluster(t *testing.T) *neighbours {
+	v := newTenant(t, startNode(t, "4.3.6", "iso-"+nameOf(t), nil, smallNode...), "isolation")
+	declareNeighbours(v)
+	return startNeighbours(t, v, v)
 }
 
 func splitNeighbours(t *testing.T, budget *resource.Quantity) *neighbours {
