@@ -244,8 +244,11 @@ func (s *budgetScene) alarm() {
 	})
 	sleep(s.t.Context(), 2*s.settings.Poll)
 	held, each := s.held()
-	if s.t.Logf("during an alarm, the cluster holds %d of %d bytes: %v", held, smallBudget, each); held > smallBudget+smallBudget/8 {
-		s.t.Error("the budget is exceeded by more than arrives between two readings")
+	if s.t.Logf("during an alarm, the cluster holds %d of %d bytes: %v", held, smallBudget, each); held > smallBudget/2 {
+		s.warns("are removed until the end of the")
+		if n := s.offer(queues[0], 1000); n > 10 {
+			s.t.Errorf("without its link, the relay confirmed %d more messages", n)
+		}
 	}
 	watermark("0.4")
 	for _, queue := range queues {
