@@ -168,8 +168,9 @@ func (n *neighbours) watch(fault string, lasts time.Duration) (rate float64, p99
 	from, api := time.Now(), admin(n.t, n.a.at)
 	for end := from.Add(lasts); time.Now().Before(end) && sleep(n.t.Context(), 2*time.Second); {
 		nodes, err := api.Nodes(n.t.Context())
-		must(n.t, err)
-		if has := nodes[0]; has.DiskAlarm != nil && (*has.DiskAlarm || *has.MemoryAlarm) && !slices.Contains(n.alarms, fault) {
+		failed := err != nil // a volume can fill before the broker has raised its alarm
+		if (failed || (nodes[0].DiskAlarm != nil && (*nodes[0].DiskAlarm || *nodes[0].MemoryAlarm))) && !slices.Contains(n.alarms, fault) {
+			n.t.Logf("%s: the cluster of class a has an alarm, or has failed (%v)", fault, err)
 			n.alarms, end = append(n.alarms, fault), time.Now().Add(window)
 		}
 	}
