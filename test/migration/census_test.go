@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -34,6 +35,7 @@ func TestVersionsOfACensus(t *testing.T) {
 			must(t, s.from.api.PermitAll(t.Context(), s.brokers[source].Username, s.from.vhost))
 			s.from.queue("a.jobs", nil)
 			s.suggestsWholeVHosts()
+			s.suggestsDeadLettersWithTheirOrigin()
 			s.blocksSTOMP(stomp)
 
 			channel, done := s.from.channel() // this consumer never reconnects
@@ -94,6 +96,30 @@ func (s *wholeScene) suggestsWholeVHosts() {
 	}
 	_, err := other.at.Run("rabbitmqctl", "delete_vhost", other.vhost)
 	must(s.t, err)
+}
+
+// suggestsDeadLettersWithTheirOrigin divides one vhost, in which two dead-letter queues have the same prefix and different origins.
+func (s *wholeScene) suggestsDeadLettersWithTheirOrigin() {
+	for _, name := range []string{"mail", "print"} {
+		s.from.queue("dlq."+name, nil)
+		s.from.queue(name+".out", table{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "dlq." + name})
+	}
+	var suggestion v1alpha1.ClusterSplit
+	must(s.t, yaml.UnmarshalStrict(s.plan(nil, "--suggest"), &suggestion))
+	classOf := func(queue string) int {
+		return slices.IndexFunc(suggestion.Spec.Classes, func(c v1alpha1.SplitClass) bool {
+			return regexp.MustCompile(strings.Join(c.Queues, "|")).MatchString(queue)
+		})
+	}
+	if classOf("mail.out") == classOf("print.out") || classOf("dlq.mail") != classOf("mail.out") || classOf("dlq.print") != classOf("print.out") {
+		s.t.Errorf("want each dead-letter queue in the class of its origin, got %+v", suggestion.Spec.Classes)
+	}
+	channel, done := s.from.channel()
+	defer done()
+	for _, name := range []string{"mail.out", "print.out", "dlq.mail", "dlq.print"} {
+		_, err := channel.QueueDelete(name, false, false, false)
+		must(s.t, err)
+	}
 }
 
 // rejectRecord makes the API server reject the ConfigMap of the split's record, until admit is called.

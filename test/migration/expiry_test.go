@@ -3,11 +3,16 @@
 package migration
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
@@ -16,12 +21,21 @@ import (
 
 const lease = 15 * time.Second
 
-// leased is a queue with x-expires and no consumer. An application declares it only away from its home.
+// leased is a queue with x-expires and no consumer. An application declares it only away from its home, or else on keeper.
 type leased struct {
 	name, arrivesIn string
 	arguments       table
+	keeper          *tenant
 	publishers      []*tenant
 	sent            int
+}
+
+// lasting ends the name of the queue to which a delay queue passes its messages.
+const lasting = ".lasting"
+
+func delayed(name string, publisher *tenant) *leased {
+	return &leased{name: name, arrivesIn: name + lasting, publishers: []*tenant{publisher},
+		arguments: table{"x-message-ttl": int64(5000), "x-dead-letter-exchange": "", "x-dead-letter-routing-key": name + lasting}}
 }
 
 func (q *leased) declare(v *tenant) {
@@ -41,8 +55,8 @@ func (q *leased) publish(on ...*tenant) {
 	}
 }
 
-// Such queues keep all their messages for ten times their lease and through a restart of the operator, wherever those are published.
-// Once nobody declares them, they expire everywhere although messages keep coming.
+// Such queues keep all their messages for eleven times their lease and through a restart of the operator, wherever those are published.
+// Once nobody declares them, they expire everywhere although messages keep coming, and the delay queues without messages.
 func TestVersionsOfAQueueThatExpires(t *testing.T) {
 	versionsLong(t)
 	for _, pair := range [][2]string{{"3.10.8", "4.3.6"}, {"3.13.7", "4.1.3"}, {"4.1.3", "3.13.7"}} {
@@ -54,44 +68,73 @@ func TestVersionsOfAQueueThatExpires(t *testing.T) {
 			home := newTenant(t, m.brokers[source], namespace)
 			must(t, home.api.PermitAll(t.Context(), m.brokers[source].Username, home.vhost))
 			home.exchange("ev", "direct", nil)
-			home.queue("a.lasting", nil)
+			home.queue("a.delay"+lasting, nil)
+			home.queue("a.moving"+lasting, nil)
 			m.apply()
 			m.approve()
 			m.awaitTrue(v1alpha1.ConditionRelaysHealthy)
 			away := m.on("a", home)
+			moving := delayed("a.moving", home)
+			moving.keeper = home
 			queues := []*leased{
 				{name: "a.away", arrivesIn: "a.away", arguments: table{}, publishers: []*tenant{away}},
 				{name: "a.home", arrivesIn: "a.home", arguments: table{}, publishers: []*tenant{home}},
 				{name: "a.both", arrivesIn: "a.both", arguments: table{}, publishers: []*tenant{away, home}},
-				{name: "a.delay", arrivesIn: "a.lasting", publishers: []*tenant{home},
-					arguments: table{"x-message-ttl": int64(5000), "x-dead-letter-exchange": "", "x-dead-letter-routing-key": "a.lasting"}},
+				delayed("a.delay", home), moving,
 			}
 			m.use(queues, home, away, 3*lease)
 			m.operator.Kill()
 			m.program.start()
-			m.use(queues, home, away, 7*lease)
+			m.use(queues, home, away, 5*lease)
+			moving.keeper = nil
+			m.use(queues, home, away, 3*lease)
 			m.collect(queues, home, away)
 			until(t, "the queues have expired on both clusters", func() bool {
-				for _, q := range queues {
+				for _, q := range queues[:3] {
 					q.publish(q.publishers[0])
 				}
 				return sleep(t.Context(), time.Second) && !slices.ContainsFunc([]*tenant{home, away}, func(v *tenant) bool {
 					left, err := v.api.Queues(t.Context(), v.vhost)
-					return err != nil || slices.ContainsFunc(left, func(q broker.Queue) bool { return q.Name != "a.lasting" })
+					return err != nil || slices.ContainsFunc(left, func(q broker.Queue) bool { return !strings.HasSuffix(q.Name, lasting) })
 				})
 			})
 			m.awaitTrue(v1alpha1.ConditionRelaysHealthy)
+			m.evadeTheTests(home, away)
 		})
 	}
 }
 
-// use declares the queues away from their home, and publishes to each once it is bound at home.
+// evadeTheTests declares a queue at home until its other copy has expired, and then only away from its home. The home expires with its
+// messages, which has to be a problem.
+func (m *mesh) evadeTheTests(home, away *tenant) {
+	q := &leased{name: "a.evading", arguments: table{}}
+	exists := func(on *tenant) bool {
+		bindings, err := on.api.Bindings(m.t.Context(), on.vhost)
+		must(m.t, err)
+		return slices.ContainsFunc(bindings, func(b broker.Binding) bool { return b.Destination == q.name })
+	}
+	for _, want := range []bool{true, false, true} {
+		until(m.t, fmt.Sprint("the other cluster has a copy: ", want), func() bool {
+			q.declare(home)
+			q.publish(home)
+			return exists(away) == want
+		})
+	}
+	until(m.t, "RelaysHealthy names the copy that expired", func() bool {
+		q.declare(away)
+		must(m.t, lab.Kube.Get(m.t.Context(), client.ObjectKeyFromObject(m.object), m.object))
+		return meta.IsStatusConditionFalse(m.object.Status.Conditions, v1alpha1.ConditionRelaysHealthy)
+	})
+	m.awaitCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonRelaysDegraded, q.name, "although an application declares it")
+}
+
+// use declares the queues, and publishes to each once it is bound at home.
 func (m *mesh) use(queues []*leased, home, away *tenant, lasts time.Duration) {
 	for end := time.Now().Add(lasts); time.Now().Before(end); sleep(m.t.Context(), time.Second) {
 		bindings, err := home.api.Bindings(m.t.Context(), home.vhost)
 		must(m.t, err)
 		for _, q := range queues {
-			if q.declare(away); q.sent > 0 || slices.ContainsFunc(bindings, func(b broker.Binding) bool { return b.RoutingKey == q.name }) {
+			if q.declare(cmp.Or(q.keeper, away)); q.sent > 0 || slices.ContainsFunc(bindings, func(b broker.Binding) bool { return b.RoutingKey == q.name }) {
 				q.publish(q.publishers...)
 			}
 		}

@@ -198,6 +198,9 @@ func newExpiryRun(seed uint64) (*expiryRun, error) {
 	return r, r.Split()
 }
 
+// delaying reports whether the queue is a delay queue that receives messages.
+func (r *expiryRun) delaying() bool { return split.Delays(&r.queue) && r.period > 0 }
+
 func (r *expiryRun) change(chance *rand.Rand) string {
 	switch chance.IntN(7) {
 	case 0:
@@ -211,10 +214,12 @@ func (r *expiryRun) change(chance *rand.Rand) string {
 	case 3:
 		r.in.Memory = relay.Memory{}
 	default:
-		// A publisher that does not declare the queue can find its new cluster without a copy, in the moment after a test.
-		if r.declares || (r.consuming && !split.Delays(&r.queue)) {
-			r.pass(30)
+		// While the copies are tested, a publisher that does not declare the queue can find its new cluster without one.
+		if r.pass(30); r.declares || r.delaying() || (r.consuming && !split.Delays(&r.queue)) {
 			r.publisher = Clusters[chance.IntN(len(Clusters))]
+		}
+		if r.delaying() {
+			r.keeper = Clusters[chance.IntN(len(Clusters))]
 		}
 	}
 	seconds := []int{5, 30, 100, 400}[chance.IntN(4)]
@@ -224,7 +229,8 @@ func (r *expiryRun) change(chance *rand.Rand) string {
 }
 
 // A queue with x-expires delivers all that it delivers on the untouched broker, wherever its publishers are, and whether one of them
-// declares it or another application. When nobody uses it any more it goes from all clusters, although messages keep coming.
+// declares it or another application. When nobody uses it any more it goes from all clusters, although messages keep coming,
+// and a delay queue once they have stopped.
 func TestAQueueThatExpiresLosesNoMessage(t *testing.T) {
 	for seed := *first; seed < *first+*seeds/10; seed++ {
 		r, err := newExpiryRun(seed)
@@ -248,7 +254,9 @@ func TestAQueueThatExpiresLosesNoMessage(t *testing.T) {
 		if maps.DeleteFunc(r.expected, func(n int, _ bool) bool { return r.received[n] }); len(r.expected) > 0 {
 			t.Fatalf("seed %d loses the messages %v after%s", seed, slices.Sorted(maps.Keys(r.expected)), story)
 		}
-		r.consuming, r.declares, r.kept, r.period = false, false, false, 1
+		if r.consuming, r.declares, r.kept, r.period = false, false, false, 1; r.delaying() {
+			r.period = 0
+		}
 		r.pass(1500)
 		for _, name := range Clusters {
 			for _, q := range r.clusters[name].Queues {
@@ -272,15 +280,29 @@ func TestAnAbandonedQueueWithMessagesFromSeveralClustersIsNamed(t *testing.T) {
 	}
 }
 
-// An application that only declares a delay queue leaves the cluster of its publisher, without a cutover.
-func TestACopyThatExpiredWhileTheQueueWasInUseIsNamed(t *testing.T) {
-	r, err := newExpiryRun(2)
-	if err != nil {
-		t.Fatal(err)
+// An application that only declares a queue leaves the cluster of its publisher at any time, without a cutover. No message is lost, or
+// the loss is a problem.
+func TestACopyThatExpiredWhileTheQueueWasInUseIsAProblem(t *testing.T) {
+	outcomes := map[bool]int{}
+	for after := 0; after < 900; after += 30 {
+		r, err := newExpiryRun(1)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r.pass(60)
+		r.consuming, r.declares, r.kept = false, false, true
+		r.pass(after)
+		r.keeper = "a"
+		r.pass(600)
+		r.consuming, r.period = true, 0
+		r.pass(120)
+		lost := len(r.received) < len(r.expected)
+		if outcomes[lost]++; lost != slices.ContainsFunc(r.last.Problems, func(p string) bool { return strings.Contains(p, "expired on old with") }) {
+			t.Errorf("after %d s, %d of %d messages arrive, and the problems are %q", after, len(r.received), len(r.expected), r.last.Problems)
+		}
 	}
-	r.pass(60)
-	r.declares, r.kept, r.keeper = false, true, "a"
-	if r.pass(120); !slices.ContainsFunc(r.last.Warnings, func(w string) bool { return strings.Contains(w, "expired on old with") }) {
-		t.Errorf("the warnings are %q", r.last.Warnings)
+	if len(outcomes) < 2 {
+		t.Errorf("want runs with and without a loss, got %v", outcomes)
 	}
+	t.Log(outcomes)
 }

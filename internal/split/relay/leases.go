@@ -38,8 +38,8 @@ type lease struct {
 	stage stage
 	// since is when the stage began, or the queue was last seen in use. read is the time of this reading.
 	since, read time.Time
-	// consumed: it has been seen consumed or polled.
-	consumed bool
+	// consumed: it has been seen consumed or polled. delays: it has not, and dead-letters its messages after a TTL.
+	consumed, delays bool
 	// away: this reading is the first, or shows a consumer or a poll on another cluster than its home.
 	away bool
 	// taken counts the deliveries and polls at home, and polled the polls of the other copies.
@@ -65,10 +65,11 @@ func (v *vhost) followLease(q *queue) {
 	q.expiry = split.Expiry(has.Arguments)
 	used := v.observeLease(q, was)
 	l := q.lease
+	l.delays = split.Delays(has) && !l.consumed
 	v.observeTrials(q, was)
 	v.out.Memory.leases[at], v.out.Expiry = l, min(cmp.Or(v.out.Expiry, q.expiry), q.expiry)
 	switch {
-	case q.reach == split.LocalCopies, split.Delays(has) && !l.consumed && (q.is(local) || v.complete()):
+	case q.reach == split.LocalCopies, l.delays && (q.is(local) || v.complete()):
 		l.stage = local
 	case used || v.unattended():
 		l.stage, l.since = inUse, v.in.Now

@@ -95,8 +95,8 @@ type Memory struct {
 	missing map[place]time.Time
 	// uncopied is since when a binding of a subscriber is to be copied, and portions when a link last delivered one.
 	uncopied, portions map[place]time.Time
-	// notices are warnings about past events, with their time.
-	notices map[string]time.Time
+	// notices are warnings about past events, and faults such problems, with their time.
+	notices, faults map[string]time.Time
 	// health of each link, by name.
 	health map[string]link.Health
 	// holders have shares of the budgets, whose use grows by growth. full are the queues that reject messages at home.
@@ -196,7 +196,7 @@ func Next(in Input) Decision {
 		traffic: map[place]traffic{}, missing: map[place]time.Time{}, notices: map[string]time.Time{},
 		uncopied: map[place]time.Time{}, portions: map[place]time.Time{}, homePolls: map[place]polls{}, leases: map[place]*lease{},
 		health: map[string]link.Health{}, closing: map[string]closing{}, callers: map[client]time.Time{},
-		holders: map[place]*holder{}, growth: map[string]gauge{}, full: map[place]fullness{},
+		holders: map[place]*holder{}, growth: map[string]gauge{}, full: map[place]fullness{}, faults: map[string]time.Time{},
 	}}
 	p.out.Subscriptions = map[string][]broker.Action{}
 	p.out.Record = Record{Version: recordVersion, Booted: map[string]map[string]time.Time{}, VHosts: map[string]map[string]*Entry{},

@@ -64,16 +64,20 @@ func (v *vhost) judgeExchanges() {
 	}
 }
 
-// remind keeps the notices of the last hour among the warnings.
+// remind keeps the notices of the last hour among the warnings, and its faults among the problems.
 func (p *pass) remind() {
-	for text, at := range p.in.Memory.notices {
-		if _, again := p.out.Memory.notices[text]; !again && p.in.Now.Sub(at) < noticeFor {
-			p.out.Memory.notices[text] = at
+	p.out.Warnings = append(p.out.Warnings, p.recent(p.in.Memory.notices, p.out.Memory.notices)...)
+	p.out.Problems = append(p.out.Problems, p.recent(p.in.Memory.faults, p.out.Memory.faults)...)
+}
+
+// recent adds the events of the last hour to those of this reading, and returns all.
+func (p *pass) recent(earlier, now map[string]time.Time) []string {
+	for text, at := range earlier {
+		if _, again := now[text]; !again && p.in.Now.Sub(at) < noticeFor {
+			now[text] = at
 		}
 	}
-	for text := range p.out.Memory.notices {
-		p.warn("%s", text)
-	}
+	return slices.Sorted(maps.Keys(now))
 }
 
 // overdue reports whether an object has been missing on a cluster for long enough. One that has stopped responding may be restarting.

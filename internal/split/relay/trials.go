@@ -11,7 +11,8 @@ import (
 )
 
 // A copy of a queue with x-expires that is left to age would take its messages with it. So the copies without messages are tested first,
-// and one that receives messages only when no other is left: the queue then expires with it, as it would on one broker.
+// and one that receives messages only when no other is left: the queue then expires with it, as it would on one broker. A delay queue
+// empties itself, so it is not tested at all while it receives messages.
 
 // fedFor is for how many leases after its last message a copy may get another.
 const fedFor = 5
@@ -32,18 +33,33 @@ func (s *site) ownCopy(name string) *broker.Queue {
 	return cmp.Or(s.outboxes[name].relay, s.queues[name])
 }
 
-// observeTrials adds a reading to the trials of a queue. They begin again with any sign of use, and with a cutover, which moves clients.
+// observeTrials adds a reading to the trials of a queue. They begin again with any sign of use, with a cutover, which moves clients, and
+// with the messages of a delay queue.
 func (v *vhost) observeTrials(q *queue, was *lease) {
 	again := q.is(inUse, bridged) || v.declared(q) || v.moving()
 	for _, s := range v.sites {
-		t := v.observeTrial(q, s, was)
+		q.lease.trials[s.Key] = v.observeTrial(q, s, was)
+		again = again || (q.lease.delays && v.fed(q, s))
+	}
+	for _, s := range v.sites {
+		t := q.lease.trials[s.Key]
 		t.cleared = s.readable() && (s.queues[q.name] == nil || (t.cleared && !again))
 		if t.dropped > 0 && (q.is(inUse) || v.declared(q)) {
-			v.out.Memory.notices[fmt.Sprintf("queue %s expired on %s with %s, and is in use again: let its publishers declare it",
-				v.named(q.name), s.Cluster.Name, split.Counted(int(t.dropped), "messages"))] = v.in.Now
+			v.reportExpired(q, s, t.dropped)
 			t.dropped = 0
 		}
 		q.lease.trials[s.Key] = t
+	}
+}
+
+// reportExpired names a copy that expired with messages. One broker would have kept them if an application went on declaring the queue,
+// but not for a consumer that returned afterwards.
+func (v *vhost) reportExpired(q *queue, s *site, dropped int64) {
+	what := fmt.Sprintf("queue %s expired on %s with %s", v.named(q.name), s.Cluster.Name, split.Counted(int(dropped), "messages"))
+	if v.declared(q) {
+		v.out.Memory.faults[what+" or more, although an application declares it on another cluster: let its publishers declare it"] = v.in.Now
+	} else {
+		v.out.Memory.notices[what+", and is in use again: let its publishers declare it"] = v.in.Now
 	}
 }
 
@@ -114,19 +130,23 @@ func (v *vhost) dormant(q *queue) bool {
 		return false
 	}
 	quiet, busy := v.suspects(q)
-	return len(busy) == 0 && (len(quiet) == 0 || !v.holdsAny(q))
+	return len(quiet)+len(busy) == 0
 }
 
 // spared reports whether an ordinary copy of a queue is not to be tested now.
 func (v *vhost) spared(q *queue, s *site) bool {
 	quiet, busy := v.suspects(q)
 	switch {
-	case len(busy) > 0 && v.moving(), len(busy) > 1 && slices.Contains(busy, s):
+	case len(busy) > 0 && (q.lease.delays || v.moving()), len(busy) > 1 && slices.Contains(busy, s):
 		return true
 	case v.declared(q):
 		return !v.outlives(q, s)
 	case slices.Contains(busy, s):
 		return len(quiet) > 0
+	case slices.Contains(quiet, s): // the next message is likeliest where there has been one
+		return !q.neverFed(s) && slices.ContainsFunc(quiet, q.neverFed)
 	}
-	return !slices.Contains(quiet, s) && !v.dormant(q)
+	return !v.dormant(q)
 }
+
+func (q *queue) neverFed(s *site) bool { return q.lease.trials[s.Key].fed.IsZero() }
