@@ -114,7 +114,7 @@ func (c *cluster) describe(q *broker.Queue, rankings [2]*policy.Ranking) {
 		q.State, q.Messages, q.Ready, q.Unacknowledged, q.Consumers = "running", none, none, none, none
 		if in := c.contents[q.Name]; in != nil {
 			q.Messages, q.Published, q.Delivered = new(int64(len(in.messages))), new(in.published), new(in.delivered)
-			q.Ready, q.Acknowledged = q.Messages, q.Delivered
+			q.Ready, q.Acknowledged, q.Polled = q.Messages, q.Delivered, new(in.polled)
 		}
 	}
 }

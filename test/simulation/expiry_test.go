@@ -18,8 +18,8 @@ import (
 
 // content is what a queue holds, and how it is used.
 type content struct {
-	messages             []message
-	published, delivered int64
+	messages                     []message
+	published, delivered, polled int64
 	// used is when its lease began. consumed: an application consumes from it.
 	used     time.Time
 	consumed bool
@@ -305,4 +305,28 @@ func TestACopyThatExpiredWhileTheQueueWasInUseIsAProblem(t *testing.T) {
 		t.Errorf("want runs with and without a loss, got %v", outcomes)
 	}
 	t.Log(outcomes)
+}
+
+// A poller that returns at any time gets the messages that wait in outboxes as soon as a consumer would.
+func TestAPollerEndsTheTestsOfAQueue(t *testing.T) {
+	for after := 300; after < 1200; after += 60 {
+		r, err := newExpiryRun(1)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r.pass(60)
+		r.consuming, r.publisher = false, "a"
+		r.pass(after)
+		r.period, r.kept, r.keeper = 0, true, "a"
+		for home := r.clusters[Source]; len(r.received) < len(r.expected)+len(r.untouched.content(expiring).messages); {
+			r.bind(home)
+			home.content(expiring).polled++
+			for _, m := range home.take(expiring) {
+				r.received[m.number] = true
+			}
+			if r.pass(1); home.content(expiring).polled > 30 {
+				t.Fatalf("after %d s without a consumer, 30 polls get %d messages", after, len(r.received))
+			}
+		}
+	}
 }

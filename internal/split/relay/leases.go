@@ -42,8 +42,8 @@ type lease struct {
 	consumed, delays bool
 	// away: this reading is the first, or shows a consumer or a poll on another cluster than its home.
 	away bool
-	// taken counts the deliveries and polls at home, and polled the polls of the other copies.
-	taken, polled int64
+	// delivered and asked count the deliveries and the polls at home, and polled the polls of the other copies.
+	delivered, asked, polled int64
 	// renewed is when Warren last kept each copy alive, by cluster key.
 	renewed map[string]time.Time
 	trials  map[string]trial
@@ -88,13 +88,14 @@ func (v *vhost) observeLease(q *queue, was *lease) (used bool) {
 		has := s.queues[q.name]
 		l.renewed[s.Key] = v.lastRenewal(q, s, was)
 		if has != nil && s == q.home {
-			l.taken = count(has.Polled) + count(has.Delivered)
+			l.delivered, l.asked = count(has.Delivered), count(has.Polled)
 		} else if has != nil {
 			l.polled, l.away = l.polled+count(has.Polled), l.away || len(s.applications(q.name)) > 0
 		}
 	}
 	l.away = l.away || l.polled > was.polled
-	used = l.away || len(q.home.applications(q.name)) > 0 || (l.taken > was.taken && q.home.outboxes[q.name].Queue == nil)
+	delivers := l.delivered > was.delivered && q.home.outboxes[q.name].Queue == nil // otherwise they may be those to the outbox
+	used = l.away || len(q.home.applications(q.name)) > 0 || l.asked > was.asked || delivers
 	q.lease, l.consumed, l.away = l, was.consumed || used, l.away || was.renewed == nil
 	return used
 }
