@@ -11,6 +11,7 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -93,6 +94,70 @@ func TestAReplacedVolumeIsRefilledBeforeAnotherPodGoes(t *testing.T) {
 	budgetAllows(t, c, 1)
 	allow(t, c, 1)
 	goes(t, c, "runtime-2", before)
+}
+
+// loseClaim deletes the claim of a node once it is recorded.
+func loseClaim(t *testing.T, c *v1alpha1.WorkloadCluster, claim *corev1.PersistentVolumeClaim) {
+	t.Helper()
+	eventually(t, "the volume is recorded", func() error {
+		if must(t, get(t, c.Namespace, c.Name, c)); len(c.Status.NodeVolumes) != 1 {
+			return fmt.Errorf("%+v", c.Status.NodeVolumes)
+		}
+		return nil
+	})
+	must(t, kube.Delete(t.Context(), claim))
+	edit(t, claim, func() { claim.Finalizers = nil })
+}
+
+// A node that a pending scale-in would remove is refilled like any other. If it does not return, it does not block its own removal.
+func TestANodeThatIsToLeaveIsRefilled(t *testing.T) {
+	t.Parallel()
+	c := newCluster(newNamespace(t), "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) { c.Spec.Replicas = new(int32(5)) })
+	server := startCluster(t, c, brokertest.V4)
+	edit(t, c, func() { c.Spec.Replicas, c.Spec.ScaleIn.Mode = new(int32(3)), v1alpha1.ScaleInDryRun })
+	scalingIs(t, c, v1alpha1.ScalingSafe, "")
+	loseClaim(t, c, makeClaim(t, c, 4))
+	budgetAllows(t, c, 0)
+	endJob(t, awaitJob(t, c, "refill"), batchv1.JobComplete)
+	budgetAllows(t, c, 1)
+
+	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "runtime-4"}}
+	editStatus(t, pod, func() {
+		pod.Status.Conditions[0].Status, pod.Status.ContainerStatuses[0].Ready = corev1.ConditionFalse, false
+	})
+	server.SetNodes(nodesOf(c, []string{"runtime-0", "runtime-1", "runtime-2", "runtime-3"})...)
+	makeClaim(t, c, 4)
+	budgetAllows(t, c, 0)
+	edit(t, c, func() { c.Spec.ScaleIn = v1alpha1.ScaleInSpec{} })
+	replicasAre(t, c, 4)
+	budgetAllows(t, c, 1)
+}
+
+func TestARefillDoesNotBlockAStop(t *testing.T) {
+	t.Parallel()
+	c := newCluster(newNamespace(t), "runtime", "4.3")
+	startCluster(t, c, brokertest.V4)
+	loseClaim(t, c, makeClaim(t, c, 1))
+	budgetAllows(t, c, 0)
+	edit(t, c, func() { c.Spec.Replicas = new(int32(0)) })
+	replicasAre(t, c, 0)
+}
+
+func TestARefillClosesTheBudgetWhileAServiceIsRejected(t *testing.T) {
+	t.Parallel()
+	c := newCluster(newNamespace(t), "runtime", "4.3")
+	startCluster(t, c, brokertest.V4)
+	none := corev1.ResourceList{corev1.ResourceServicesNodePorts: resource.MustParse("0")}
+	quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "ports"}}
+	quota.Spec.Hard = none
+	must(t, kube.Create(t.Context(), quota))
+	editStatus(t, quota, func() { quota.Status = corev1.ResourceQuotaStatus{Hard: none, Used: none} })
+	edit(t, c, func() { c.Spec.Service.Type = "LoadBalancer" })
+	clusterSays(t, c, v1alpha1.ConditionReconciled, metav1.ConditionFalse, v1alpha1.ReasonApplyFailed, "exceeded quota")
+	loseClaim(t, c, makeClaim(t, c, 1))
+	budgetAllows(t, c, 0)
+	endJob(t, awaitJob(t, c, "refill"), batchv1.JobComplete)
+	budgetAllows(t, c, 1)
 }
 
 func TestADiskThatWasWipedUnderItsClaimIsRefilled(t *testing.T) {

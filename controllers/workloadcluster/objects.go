@@ -41,6 +41,8 @@ func (r *Reconciler) objects(ctx context.Context, s *state) (err error) {
 	s.Object = c
 	if s.Problem != nil && err == nil {
 		s.changed, err = r.renew(ctx, s)
+	}
+	if s.Problem != nil || err != nil {
 		err = errors.Join(err, r.guardRefill(ctx, s))
 	}
 	if apierrors.IsConflict(err) {
@@ -53,7 +55,7 @@ func (r *Reconciler) objects(ctx context.Context, s *state) (err error) {
 	s.holds = gate.HoldsOf(gate.HoldFacts{
 		Paused: c.Spec.Paused, Stopped: c.Spec.Stopped(), Stop: s.Stop, Problem: s.Problem, Shrinking: desired.ShrinksTo(c) != 0,
 		CutOff: s.TLS.CutOff(r.Now()), RolledBack: s.Configuration.TakenBack, Changed: len(s.changed) > 0, Backup: s.RunningBackup,
-		Refilling: gate.Refilling(s.Volumes),
+		Refilling: s.refillsAwaited(),
 	})
 	return err
 }

@@ -19,7 +19,7 @@ import (
 // PodDisruptionBudget before its pod is ready.
 func (r *Reconciler) lostData(ctx context.Context, s *state) error {
 	c := s.Object
-	volumes := make([]gate.Volume, min(HaveNodes(s), int(c.Spec.Nodes())))
+	volumes := make([]gate.Volume, HaveNodes(s))
 	if len(volumes) == 0 { // the records outlast a stop
 		return nil
 	}
@@ -34,6 +34,19 @@ func (r *Reconciler) lostData(ctx context.Context, s *state) error {
 	all.Wait()
 	s.Volumes = gate.NextVolumes(s.Volumes, volumes, r.Now())
 	return nil
+}
+
+// refillsAwaited names the pods whose refill a scale-in waits for. A node that is to leave and is not ready is not among them: it cannot be
+// refilled, and may never return.
+func (s *state) refillsAwaited() []string {
+	pods := gate.Refilling(s.Volumes)
+	for i := int(s.Object.Spec.Nodes()); i < HaveNodes(s); i++ {
+		leaving := desired.PodAt(s.Object, i)
+		if pod := s.pod(leaving); pod == nil || !gate.Ready(pod) {
+			pods = slices.DeleteFunc(pods, func(name string) bool { return name == leaving })
+		}
+	}
+	return pods
 }
 
 func volumeOf(s *state, name string) gate.Volume {
@@ -123,9 +136,9 @@ func refillOf(c *v1alpha1.WorkloadCluster, record v1alpha1.NodeVolume) desired.A
 	return desired.Refill(desired.NodeName(c.Namespace, c.Name, record.Name), fmt.Sprintf("%s/%d", record.UID, record.RefillingSince.Unix()))
 }
 
-// guardRefill keeps the PodDisruptionBudget current while a problem blocks the spec.
+// guardRefill keeps the PodDisruptionBudget current while a problem or an error blocks the spec.
 func (r *Reconciler) guardRefill(ctx context.Context, s *state) error {
-	if s.Object.Spec.Paused || len(s.changed) > 0 {
+	if s.Object.Spec.Paused || slices.Contains(s.changed, "PodDisruptionBudget "+s.Object.Name) {
 		return nil
 	}
 	edits := desired.BudgetEdit(s.Object, s.Live, len(gate.Refilling(s.Volumes)) > 0)
