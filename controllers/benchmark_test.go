@@ -575,6 +575,24 @@ func TestMachinesOfACluster(t *testing.T) {
 }
 
 // A run that fails, one that is refused and one whose Job is deleted leave nothing, and say why.
+// The quota admits one of the two pods.
+func TestBenchmarkQuotesARejectedPod(t *testing.T) {
+	t.Parallel()
+	c := newCluster(newNamespace(t), "runtime", "4.3")
+	server := startCluster(t, c, brokertest.V4)
+	b := newBenchmark(c, "quota", func(b *v1alpha1.Benchmark) { b.Spec.Generator.Pods = 2 })
+	must(t, kube.Create(t.Context(), b))
+	made := generator{t: t, b: b, server: server}.begun(1)
+	exceedQuota(t, made)
+	editStatus(t, made, func() { made.Status.Active = 1 })
+	benchmarkIs(t, b, v1alpha1.ConditionRunning, metav1.ConditionTrue, v1alpha1.ReasonUnschedulable)
+	if conditions := fmt.Sprint(b.Status.Conditions); !strings.Contains(conditions, "exceeded quota: cpu") {
+		t.Errorf("the conditions are %s", conditions)
+	}
+	editStatus(t, made, func() { made.Status.Active = 2 })
+	benchmarkIs(t, b, v1alpha1.ConditionRunning, metav1.ConditionTrue, v1alpha1.ReasonRunActive)
+}
+
 func TestBenchmarkThatDoesNotEnd(t *testing.T) {
 	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")

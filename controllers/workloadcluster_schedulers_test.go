@@ -73,7 +73,15 @@ func TestSchedulersAreSearchedOnRunningNodes(t *testing.T) {
 		return made
 	}
 	now.advance(3 * time.Minute) // nodes that have just started say nothing
-	answers(t, job("compare"), turnsOf([2]int{2, 4}, [2]int{10_000, 15_000}))
+	first := job("compare")
+	exceedQuota(t, &first)
+	eventually(t, "the search quotes the rejection", func() error {
+		if must(t, get(t, c.Namespace, c.Name, c)); !strings.Contains(c.Status.SchedulerSearch.Message, "exceeded quota: cpu") {
+			return fmt.Errorf("%+v", c.Status.SchedulerSearch)
+		}
+		return nil
+	})
+	answers(t, first, turnsOf([2]int{2, 4}, [2]int{10_000, 15_000}))
 	setting := job("schedulers")
 	if err := ready(t, c); err != nil {
 		t.Errorf("nodes that are to get another number are no fault: %v", err)

@@ -17,6 +17,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/broker/brokertest"
 	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/gate"
 	"github.com/warren-mq/warren/internal/object"
 )
 
@@ -198,6 +199,17 @@ func TestAnUpgradeKeepsOrNamesWhatRabbitMQChanges(t *testing.T) {
 		}
 		return err
 	})
+}
+
+func TestARejectedCheckOfUpgradedQueuesIsReported(t *testing.T) {
+	t.Parallel()
+	c := newCluster(newNamespace(t), "runtime", "4.3")
+	server := startCluster(t, c, brokertest.V4)
+	must(t, admin(t, server).PutOperatorPolicy(t.Context(), gate.InterimPolicy("/")))
+	claim := makeClaim(t, c, 0)
+	edit(t, claim, func() { metav1.SetMetaDataAnnotation(&claim.ObjectMeta, v1alpha1.AnnotationUpgradedFrom, "3.13") })
+	exceedQuota(t, awaitJob(t, c, "upgraded"))
+	eventually(t, "an event reports it", func() error { return hasEvent(t, c.Namespace, c.Name, "QueuesNotUpgraded") })
 }
 
 // Kept volumes of another version are found before a node would start on them.

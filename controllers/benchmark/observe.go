@@ -38,6 +38,8 @@ type observed struct {
 	// Job and pods of the active run.
 	Job  *batchv1.Job
 	Pods []corev1.Pod
+	// Refused is why the API server rejects a pod of that Job; "" if it does not.
+	Refused string
 	// Live objects of all its runs, without the data of ConfigMaps.
 	Live map[object.Key]object.Object
 }
@@ -131,7 +133,10 @@ func run(ctx context.Context, r observe.Reader, b *v1alpha1.Benchmark, out *obse
 		return fmt.Errorf("list pods: %w", err)
 	}
 	out.Pods = pods.Items
-	return nil
+	if out.Job != nil {
+		out.Refused, err = r.JobRefused(ctx, out.Job)
+	}
+	return err
 }
 
 // Busy is another Benchmark that has a run on the same cluster; "" for none. The API server is asked and not the
@@ -278,6 +283,6 @@ func Secret(ctx context.Context, r observe.Reader, namespace string, ref v1alpha
 func (s observed) Observed(image string, mayExec bool, faults []string) plan.Observed {
 	return plan.Observed{
 		Cluster: s.Cluster, Policies: s.Policies, Job: s.Job, Pods: s.Pods, Claim: s.Claim, Image: image, MayExec: mayExec, Faults: faults,
-		Unheard: s.Unheard,
+		Refused: s.Refused, Unheard: s.Unheard,
 	}
 }

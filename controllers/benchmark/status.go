@@ -142,6 +142,9 @@ func running(in Benchmark) status.Verdict {
 	case run != nil && gate.WithoutPlace(in.Seen.Pods) != "":
 		return status.Yes(v1alpha1.ReasonUnschedulable, fmt.Sprintf("the pods of run %d are unschedulable, and the run fails after %s; lower generator.resources so that the next run fits: %s",
 			run.Number, plan.PlaceTime, gate.WithoutPlace(in.Seen.Pods)))
+	case run != nil && in.Seen.Refused != "":
+		return status.Yes(v1alpha1.ReasonUnschedulable, fmt.Sprintf("the Job of run %d cannot start, and the run fails after %s: %s",
+			run.Number, plan.PlaceTime, in.Seen.Refused))
 	case run != nil:
 		return status.Yes(v1alpha1.ReasonRunActive, fmt.Sprintf("run %d, started by %s: %s", run.Number, run.Trigger, run.Reason))
 	case slices.Contains([]plan.Verb{plan.CleanUp, plan.Collect}, in.Decision.Verb):

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -42,13 +43,28 @@ func (r *Reconciler) act(ctx context.Context, s *state, action desired.Action) (
 	return "Job " + name + " was created", r.Writer.Make(ctx, desired.ActionJob(s.Object, s.StatefulSet, action))
 }
 
+// cannotStart is in the progress of a Job whose pod the API server rejects.
+const cannotStart = " cannot start: "
+
 // jobProgress describes a Job that has not ended.
 func jobProgress(ctx context.Context, r observe.Reader, job *batchv1.Job) (string, error) {
 	refused, err := r.JobRefused(ctx, job)
 	if refused != "" {
-		return "Job " + job.Name + " cannot start: " + refused, nil
+		return "Job " + job.Name + cannotStart + refused, nil
 	}
 	return "Job " + job.Name + " is running", err
+}
+
+// refusedJob describes a Job of the cluster that has not ended and cannot start; "" if there is none.
+func refusedJob(ctx context.Context, r observe.Reader, s *state) (string, error) {
+	for i := range s.Jobs {
+		if ended, _ := desired.JobEnd(&s.Jobs[i]); ended.IsZero() {
+			if progress, err := jobProgress(ctx, r, &s.Jobs[i]); err != nil || strings.Contains(progress, cannotStart) {
+				return progress, err
+			}
+		}
+	}
+	return "", nil
 }
 
 // Acts tells whether a Job of the cluster has not ended. The API server is asked: the informers may not have the one that was just made.

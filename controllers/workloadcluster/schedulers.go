@@ -61,6 +61,9 @@ func (r *Reconciler) schedulers(ctx context.Context, s *state) error {
 // comparison is what became of the one that is recorded.
 func (r *Reconciler) comparison(ctx context.Context, s *state) (out tuning.ComparisonJob, err error) {
 	out.Runs = s.Acts()
+	if out.Refused, err = refusedJob(ctx, r.Reader, s); err != nil {
+		return out, err
+	}
 	if search := s.Object.Status.SchedulerSearch; search == nil || search.Trying == nil || len(s.Pods) == 0 {
 		return out, nil
 	}

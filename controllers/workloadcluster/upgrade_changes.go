@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -154,7 +155,7 @@ func (r *Reconciler) queuesUpgraded(ctx context.Context, s *state) (bool, error)
 		}
 	}
 	waits, err := r.act(ctx, s, action)
-	if failed && r.due(string(s.Object.UID)+"/limits-failed") {
+	if (failed || strings.Contains(waits, cannotStart)) && r.due(string(s.Object.UID)+"/limits-failed") {
 		r.Events.Eventf(s.Object, nil, corev1.EventTypeWarning, "QueuesNotUpgraded", "Upgrade", "%s",
 			reconciler.Note("the operator policy "+broker.UnlimitedPolicy+" keeps its interim limit: "+waits))
 	}

@@ -522,8 +522,8 @@ reasons:
     - "The management API does not respond."
     - "Check the pods, address, TLS, NetworkPolicies and `allowedHosts`."
   Unschedulable:
-    - "A pod cannot be scheduled."
-    - "Read the scheduler's message; check requests, node pools and volumes."
+    - "A pod cannot be scheduled, or the API server rejects a Benchmark's pod."
+    - "Read the message; check requests, node pools, volumes and quotas."
   UnsupportedByServer:
     - "The broker's version lacks the feature."
     - "Use the alternative in the message, or upgrade RabbitMQ."

@@ -10,9 +10,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// JobRefused quotes why the API server rejects the pods of a Job, as for a ResourceQuota or a LimitRange; "" if the Job has had a pod.
+// JobRefused quotes why the API server rejects the pods of a Job, as for a ResourceQuota or a LimitRange; "" if the Job has had all
+// its pods.
 func (r Reader) JobRefused(ctx context.Context, job *batchv1.Job) (string, error) {
-	if job.Status.Active+job.Status.Succeeded+job.Status.Failed > 0 {
+	had := job.Status.Active + job.Status.Succeeded + job.Status.Failed
+	if had > 0 && (job.Spec.Parallelism == nil || had >= *job.Spec.Parallelism) {
 		return "", nil
 	}
 	refused, err := r.NotCreated(ctx, job)

@@ -74,6 +74,8 @@ type Searching struct {
 type ComparisonJob struct {
 	// Runs, or any other Job of the cluster does.
 	Runs bool
+	// Refused is why that Job cannot start; "" if it can.
+	Refused string
 	// Ended, with what it said.
 	Ended, Failed bool
 	Says          string
@@ -133,6 +135,7 @@ func NextSearch(f Searching, now time.Time) SearchStep {
 	case s.Trying != nil && f.Job.Ended:
 		step.conclude(r, f.Job, now)
 	case f.Job.Runs: // nodes change their numbers meanwhile
+		step.await(f.Job)
 	case s.Trying != nil && f.InTheWay == "":
 		step.Verb = SearchCompare
 	case f.InTheWay != "":
@@ -144,6 +147,20 @@ func NextSearch(f Searching, now time.Time) SearchStep {
 		step.goOn(r, f, now)
 	}
 	return step
+}
+
+// await reports why a Job cannot start, for as long as that is so.
+func (step *SearchStep) await(job ComparisonJob) {
+	switch s := step.Search; {
+	case job.Refused != "":
+		s.Message = fmt.Sprintf("waiting: %.400s", job.Refused)
+	case s.Trying != nil:
+		s.Message = comparing(s.Count, *s.Trying)
+	}
+}
+
+func comparing(count, other int32) string {
+	return fmt.Sprintf("comparing %d with %d schedulers", count, other)
 }
 
 // wait drops a comparison that was not begun. A search that has ended waits for nothing.
@@ -174,7 +191,7 @@ func (step *SearchStep) goOn(r schedulerRange, f Searching, now time.Time) {
 	case len(tried) > 0 && now.Sub(tried[0].MeasuredAt.Time) < rest:
 		s.Message = "pausing between two comparisons"
 	default:
-		s.Trying, s.Message = &next, fmt.Sprintf("comparing %d with %d schedulers", s.Count, next)
+		s.Trying, s.Message = &next, comparing(s.Count, next)
 	}
 }
 

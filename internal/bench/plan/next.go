@@ -59,6 +59,8 @@ type Observed struct {
 	MayExec bool
 	// Job of the active run; nil when the API server has none.
 	Job *batchv1.Job
+	// Refused is why the API server rejects a pod of that Job; "" if it does not.
+	Refused string
 	// Interrupted is the ID of a run whose Job belongs to a predecessor of this Benchmark; "" for none.
 	Interrupted string
 	// Pods of the active run.
@@ -273,6 +275,9 @@ func step(b *v1alpha1.Benchmark, o Observed, now time.Time) (Verb, string, strin
 	}
 	if why := gate.WithoutPlace(o.Pods); why != "" && now.Sub(run.Started.Time) > PlaceTime {
 		return Collect, v1alpha1.ReasonUnschedulable, fmt.Sprintf("the generator pods were unschedulable for %s: %s", PlaceTime, why)
+	}
+	if o.Refused != "" && now.Sub(run.Started.Time) > PlaceTime {
+		return Collect, v1alpha1.ReasonUnschedulable, fmt.Sprintf("the Job could not start for %s: %s", PlaceTime, o.Refused)
 	}
 	return Wait, v1alpha1.ReasonRunActive, fmt.Sprintf("run %d (%s): %s", run.Number, run.Trigger, run.Reason)
 }

@@ -148,6 +148,7 @@ func TestNext(t *testing.T) {
 		"ended":                               {ran(active(v1alpha1.RunRunning)), with(func(o *Observed) { o.Job = jobWith(failed) }), Collect, v1alpha1.ReasonRunActive, ""},
 		"no node takes its pods yet":          {ran(active(v1alpha1.RunRunning), begun(9*time.Minute)), with(func(o *Observed) { o.Job, o.Pods = jobWith(), []corev1.Pod{homeless} }), Wait, v1alpha1.ReasonRunActive, ""},
 		"no node takes its pods":              {ran(active(v1alpha1.RunRunning), begun(11*time.Minute)), with(func(o *Observed) { o.Job, o.Pods = jobWith(), []corev1.Pod{homeless} }), Collect, v1alpha1.ReasonUnschedulable, "Insufficient cpu"},
+		"a quota rejects its pods":            {ran(active(v1alpha1.RunRunning), begun(11*time.Minute)), with(func(o *Observed) { o.Job, o.Refused = jobWith(), "quota" }), Collect, v1alpha1.ReasonUnschedulable, "quota"},
 		"the Job was deleted":                 {ran(active(v1alpha1.RunRunning)), good, Collect, v1alpha1.ReasonRunActive, "was deleted"},
 		"first the Job goes":                  {ran(active(v1alpha1.RunCleaningUp)), with(func(o *Observed) { o.Job = jobWith(failed) }), Stop, v1alpha1.ReasonCleaningUp, ""},
 		"then its pods":                       {ran(active(v1alpha1.RunCleaningUp)), with(func(o *Observed) { o.Job, o.Pods = going, []corev1.Pod{pod(corev1.PodRunning, time.Second)} }), Wait, v1alpha1.ReasonCleaningUp, "b-0"},
