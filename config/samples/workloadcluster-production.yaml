@@ -66,7 +66,7 @@ spec:
     queueType: Quorum # of queues that clients declare without a type
     deadLetter: {exchange: dlx, queue: runtime.dead-letters} # catch-all for dead-lettered messages
   jobs:
-    labels: {sidecar.istio.io/inject: "false"} # a Job would not finish next to a sidecar
+    labels: {purpose: maintenance} # added to the Jobs and their pods
   access: # for other namespaces
     policyNamespaces: [shop]
     migrationNamespaces: [platform] # these can move the messages of any queue out of the cluster
