@@ -41,6 +41,10 @@ func upgradeChanges(changes []gate.FoundChange) (out []v1alpha1.UpgradeChange) {
 			Name: change.Name, Since: change.Since.Line(), Message: change.Effect, Kept: change.Kept && len(change.Broken) == 0,
 			Affected: change.Affected[:min(len(change.Affected), affectedMost)],
 		}
+		if change.Name == broker.ChangeDeliveryLimit {
+			one.Kept = one.Kept && len(change.Affected) > 0
+			one.Message += " Warren prevents that only in the vhosts of the affected queues: in any other vhost, future queues get the limit."
+		}
 		if !one.Kept {
 			one.Message += " " + change.Remedy
 		}

@@ -84,6 +84,14 @@ var changes = []Change{
 	{Name: "amqp10-validation", Since: firstOf(4, 0), client: speaks("AMQP 1"),
 		Effect: "AMQP 1.0 messages need a body, and the keys of their annotations must begin with x-.",
 		Remedy: "Test these clients with the new version."},
+	{Name: "amqp10-sessions", Since: firstOf(4, 0), Kept: true, Config: ConfigLine{"session_max_per_connection", "65535"},
+		client: speaks("AMQP 1"),
+		Effect: "An AMQP 1.0 connection can have at most 64 sessions.",
+		Remedy: "Raise session_max_per_connection if clients open more."},
+	{Name: "amqp10-links", Since: firstOf(4, 0), Kept: true, Config: ConfigLine{"link_max_per_session", "4294967295"},
+		client: speaks("AMQP 1"),
+		Effect: "An AMQP 1.0 session can have at most 256 links.",
+		Remedy: "Raise link_max_per_session if clients attach more."},
 	{Name: "frame-max", Since: firstOf(4, 1), Breaks: true, client: hasSmallFrames,
 		Effect: "AMQP 0-9-1 clients with a frame_max below 8192 cannot connect. That includes amqplib for Node.js before 0.10.7.",
 		Remedy: "Upgrade the client library, or raise its frame_max."},
@@ -123,6 +131,10 @@ var changes = []Change{
 	{Name: "quorum-returns", Since: firstOf(4, 3), queue: isQuorum,
 		Effect: "Quorum queues have strict priorities, a returned message keeps its place, and basic.nack does not count as a delivery.",
 		Remedy: "Give queues with poison messages a delivery limit or a delayed retry, and return such messages with basic.reject."},
+	// This one is only named, because a node before 4.3.5 does not start with the key.
+	{Name: "stream-batch-size", Since: firstOf(4, 3), queue: isStream,
+		Effect: "From 4.3.5, the broker rejects a sub-entry batch of the stream protocol that is above 64 MiB uncompressed.",
+		Remedy: "Publish smaller batches, or raise stream.max_uncompressed_sub_entry_batch_size on 4.3.5 or later."},
 }
 
 // ChangesBetween returns the changes after one release series, up to and including another.
@@ -145,6 +157,8 @@ func (c Change) AffectsQueue(q *Queue) bool { return c.queue != nil && c.queue(q
 func (c Change) AffectsClient(w Wire) bool { return c.client != nil && c.client(w) }
 
 func isQuorum(q *Queue) bool { return q.Type == Quorum }
+
+func isStream(q *Queue) bool { return q.Type == Stream }
 
 func (q *Queue) sets(key string) bool {
 	return q.Arguments["x-"+key] != nil || q.EffectiveDefinition[key] != nil

@@ -56,3 +56,13 @@ func TestWhatAChangeAffects(t *testing.T) {
 		}
 	}
 }
+
+// The key of this limit exists only from 4.3.5, so no line may be rendered for it.
+func TestTheStreamBatchSizeIsOnlyNamed(t *testing.T) {
+	for _, c := range ChangesBetween(firstOf(4, 2), firstOf(4, 3)) {
+		if c.AffectsQueue(&Queue{Type: Stream}) && !c.Kept && c.Config.Key == "" {
+			return
+		}
+	}
+	t.Error("no change names a stream")
+}

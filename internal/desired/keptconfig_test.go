@@ -31,7 +31,8 @@ func TestUpgradedFrom(t *testing.T) {
 }
 
 func TestKeptConfig(t *testing.T) {
-	const size = "max_message_size = 134217728\n"
+	const amqp10 = "session_max_per_connection = 65535\nlink_max_per_session = 4294967295\n"
+	const size = "max_message_size = 134217728\n" + amqp10
 	mqtt, own := []string{"rabbitmq_mqtt"}, []v1alpha1.ConfigLine{{Key: broker.KeyMessageSize, Value: "1000"}}
 	for _, one := range []struct {
 		from string
@@ -41,9 +42,9 @@ func TestKeptConfig(t *testing.T) {
 		{"", v1alpha1.WorkloadClusterSpec{}, ""},
 		{"4.0", v1alpha1.WorkloadClusterSpec{Plugins: mqtt}, ""},
 		{"3.13", v1alpha1.WorkloadClusterSpec{}, size},
-		{"3.13", v1alpha1.WorkloadClusterSpec{Config: own}, ""},
+		{"3.13", v1alpha1.WorkloadClusterSpec{Config: own}, amqp10},
 		{"3.13", v1alpha1.WorkloadClusterSpec{Plugins: mqtt}, size + "mqtt.max_packet_size_authenticated = 134217728\n"},
-		{"3.13", v1alpha1.WorkloadClusterSpec{Plugins: mqtt, Config: own}, "mqtt.max_packet_size_authenticated = 1000\n"},
+		{"3.13", v1alpha1.WorkloadClusterSpec{Plugins: mqtt, Config: own}, amqp10 + "mqtt.max_packet_size_authenticated = 1000\n"},
 		{"3.13", v1alpha1.WorkloadClusterSpec{Plugins: mqtt, AdvancedConfig: "[{rabbit, [{max_message_size, 1}]}]."}, size},
 	} {
 		can, _ := broker.CapabilitiesOf(broker.Version{Major: 4, Minor: 2})

@@ -1,0 +1,19 @@
+package workloadcluster
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/gate"
+)
+
+func TestTheStatusSaysWhereDeliveriesStayUnlimited(t *testing.T) {
+	changes := broker.ChangesBetween(broker.Version{Major: 3, Minor: 13}, broker.Version{Major: 4})
+	for kind, kept := range map[broker.QueueType]bool{broker.Quorum: true, broker.Classic: false} {
+		usage := gate.Usage{Queues: []broker.Queue{{VHost: "/", Name: "jobs", Type: kind}}}
+		if got := upgradeChanges(gate.FindChanges(changes, usage))[0]; got.Kept != kept || !strings.Contains(got.Message, "any other vhost") {
+			t.Errorf("with a %s queue the change is %+v", kind, got)
+		}
+	}
+}
