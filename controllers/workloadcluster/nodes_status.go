@@ -126,7 +126,7 @@ func silentHosts(pods []corev1.Pod) string {
 
 // faultyContainers describes the containers that do not become ready, and the boot error of a node among them.
 func faultyContainers(in state) string {
-	faulty := cmp.Or(waitingContainers(in.Pods), inMaintenance(in), lapsedContainers(in.Pods))
+	faulty := cmp.Or(waitingContainers(in.Pods), inMaintenance(in), lapsedContainers(in))
 	if faulty == "" || in.BootError == "" {
 		return faulty + in.BootError
 	}
@@ -160,18 +160,32 @@ func inMaintenance(in state) string {
 			return n.Name == name && n.Running && n.BeingDrained != nil && *n.BeingDrained
 		}
 		if gate.Started(&pod) && !stopping(pod) && !desired.Apart(in.Object, pod.Name) && slices.ContainsFunc(in.Broker.Nodes, drained) {
-			out = append(out, fmt.Sprintf("the node in pod %s is in maintenance mode; end it with: kubectl exec -n %s %s -c %s -- "+
-				"rabbitmq-upgrade revive", pod.Name, pod.Namespace, pod.Name, desired.ContainerName))
+			out = append(out, fmt.Sprintf("the node in pod %s is in maintenance mode; end it with: %s", pod.Name, revive(&pod)))
 		}
 	}
 	return status.Clauses(out)
 }
 
+func revive(pod *corev1.Pod) string {
+	return fmt.Sprintf("kubectl exec -n %s %s -c %s -- rabbitmq-upgrade revive", pod.Namespace, pod.Name, desired.ContainerName)
+}
+
+// maybeInMaintenance names maintenance mode as a possible cause unless the broker rules it out. RabbitMQ 3.10 does not report it, and no
+// broker is asked while no pod is ready. A node that formed a separate cluster must not be revived.
+func maybeInMaintenance(in state, pod *corev1.Pod, container string) string {
+	name := desired.NodeName(pod.Namespace, in.Object.Name, pod.Name)
+	known := func(n broker.Node) bool { return n.Name == name && (!n.Running || n.BeingDrained != nil) }
+	if container != desired.ContainerName || desired.Apart(in.Object, pod.Name) || slices.ContainsFunc(in.Broker.Nodes, known) {
+		return ""
+	}
+	return " (if its node was put into maintenance mode, end that with: " + revive(pod) + ")"
+}
+
 // lapsedContainers names the pods with a container that runs, has been ready, and is so no more: its node stands still, has paused in a minority, or was stopped or
 // drained by somebody. In a pod that only starts, readiness last changed before the container began.
-func lapsedContainers(pods []corev1.Pod) string {
+func lapsedContainers(in state) string {
 	var out []string
-	for _, pod := range pods {
+	for _, pod := range in.Pods {
 		i := slices.IndexFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == corev1.PodReady })
 		if i < 0 || stopping(pod) {
 			continue
@@ -179,7 +193,8 @@ func lapsedContainers(pods []corev1.Pod) string {
 		since := pod.Status.Conditions[i].LastTransitionTime
 		for _, c := range pod.Status.ContainerStatuses {
 			if runs := c.State.Running; runs != nil && !c.Ready && c.Started != nil && *c.Started && since.After(runs.StartedAt.Time) {
-				out = append(out, fmt.Sprintf("pod %s: container %s is running but has failed its readiness probe since %s", pod.Name, c.Name, since.UTC().Format(time.RFC3339)))
+				out = append(out, fmt.Sprintf("pod %s: container %s is running but has failed its readiness probe since %s%s",
+					pod.Name, c.Name, since.UTC().Format(time.RFC3339), maybeInMaintenance(in, &pod, c.Name)))
 			}
 		}
 	}

@@ -190,6 +190,8 @@ func TestConditionsOfACluster(t *testing.T) {
 		{"a container that began anew before the kubelet told of its end", fails(1, false, time.Second), v1alpha1.ConditionNodesReady, no, v1alpha1.ReasonNodesStarting, "not ready: runtime-1"},
 		{"a node that has ceased to answer", fails(1, true, time.Hour), v1alpha1.ConditionNodesReady, no, v1alpha1.ReasonNodeNotReady,
 			"2 of 3 nodes ready; pod runtime-1: container rabbitmq is running but has failed its readiness probe since 2026-11-30T12:00:00Z"},
+		{"maintenance mode is a possible cause if the broker is not asked", all(fails(1, true, time.Hour), func(in *state) { in.Broker = Broker{} }),
+			v1alpha1.ConditionNodesReady, no, v1alpha1.ReasonNodeNotReady, "runtime-1 -c rabbitmq -- rabbitmq-upgrade revive"},
 		{"it speaks before the update that it holds up", all(fails(1, true, time.Hour), func(in *state) { in.Rollout = gate.Decision{Verb: gate.Wait, Rolling: true} }),
 			v1alpha1.ConditionNodesReady, no, v1alpha1.ReasonNodeNotReady, "pod runtime-1: container"},
 		{"a node that is drained since its pod goes", all(fails(1, true, time.Hour), func(in *state) { in.Pods[1].DeletionTimestamp = &metav1.Time{Time: noon} }),
