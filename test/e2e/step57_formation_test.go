@@ -99,6 +99,7 @@ func TestNodesWithLostDisksJoinAgain(t *testing.T) {
 			}
 			return "", err
 		})
+		staysUnready(t, rabbit)
 		command, _, _ = strings.Cut(command, ";")
 		if out, err := k.Kubectl(t.Context(), strings.Fields(command)...); err != nil {
 			t.Fatalf("%s: %v: %s", command, err, out)
@@ -108,6 +109,22 @@ func TestNodesWithLostDisksJoinAgain(t *testing.T) {
 		})
 		waitCluster(t, c.Namespace, c.Name)
 	})
+}
+
+// staysUnready samples the status of a cluster that is known to have a separate node, which only a user can bring back.
+func staysUnready(t *testing.T, rabbit *cluster.Rabbit) {
+	t.Helper()
+	for range 20 {
+		object, err := rabbit.Object(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		said := condition(object, object.Status.Conditions, v1alpha1.ConditionBrokerReachable)
+		if readiness(object, object.Status.Conditions) == "" {
+			t.Fatalf("the cluster is Ready while a node has its own cluster, and BrokerReachable is %s", said)
+		}
+		time.Sleep(time.Second)
+	}
 }
 
 // TestNodesWithoutVolumes: a rolling update takes the data of every node, and of the first one, too. Each joins the others again, and the queue has all its

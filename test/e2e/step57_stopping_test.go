@@ -70,6 +70,8 @@ func TestAStopWaitsForTheQueuesThatNeedIt(t *testing.T) {
 			})
 			waitCluster(t, namespace, c.Name)
 			traffic.finish(t)
+			named := map[string]string{"4.3": "is in maintenance mode", "3.10": "if its node was put into maintenance mode"}
+			drainAndRevive(t, rabbit, c.Name+"-2", named[version])
 		})
 	}
 }

@@ -7,11 +7,13 @@ import (
 	"crypto/rand"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/test/cluster"
 )
 
 // TestTheCureOfALockoutRollsOut: the administrator can log in only from the loopback interface, until the spec changes that. RabbitMQ 3.10
@@ -50,7 +52,7 @@ func TestTheCureOfALockoutRollsOut(t *testing.T) {
 	}
 }
 
-// TestAVolumeThatIgnoresFSGroup uses a hostPath volume, which belongs to root.
+// TestAVolumeThatIgnoresFSGroup uses a hostPath volume, which belongs to root. Its node also imports definitions at boot.
 func TestAVolumeThatIgnoresFSGroup(t *testing.T) {
 	t.Parallel()
 	for _, version := range []string{"4.3", "3.10"} {
@@ -72,7 +74,7 @@ func ignoresFSGroup(t *testing.T, namespace, version string) {
 			Path: "/var/lib/kubelet/" + c.Spec.Storage.ClassName, Type: new(corev1.HostPathDirectoryOrCreate),
 		}},
 	}}
-	createAll(t, volume, c)
+	createAll(t, volume, importAtBoot(c), c)
 	t.Cleanup(func() {
 		if err := k.Client.Delete(context.Background(), volume); err != nil {
 			t.Error(err)
@@ -83,6 +85,68 @@ func ignoresFSGroup(t *testing.T, namespace, version string) {
 
 	patch(t, namespace, c.Name, `{"storage": {"ownership": "InitContainer"}}`)
 	waitCluster(t, namespace, c.Name)
+	eventually(t, time.Minute, "the administrator declares a queue in each imported vhost", func(ctx context.Context) (string, error) {
+		for _, vhost := range []string{"loaded", "%2F"} {
+			if err := r.Call(ctx, "PUT", "queues/"+vhost+"/probe", map[string]any{"durable": true}, nil); err != nil {
+				return err.Error(), nil //nolint:nilerr // It is tried again.
+			}
+		}
+		return "", nil
+	})
 	declareClassic(t, r, 10, "kept")
 	wantBacklog(t, r, 10, "kept")
+}
+
+// importAtBoot makes a cluster import two vhosts from the ConfigMap that it returns.
+func importAtBoot(c *v1alpha1.WorkloadCluster) *corev1.ConfigMap {
+	const name = "boot-definitions"
+	source := &corev1.ConfigMapVolumeSource{LocalObjectReference: corev1.LocalObjectReference{Name: name}}
+	c.Spec.Pod.Volumes = []v1alpha1.ExtraVolume{{Name: name, ConfigMap: source}}
+	c.Spec.Pod.VolumeMounts = []v1alpha1.ExtraMount{{Name: name, MountPath: "/definitions", ReadOnly: true}}
+	c.Spec.Config = []v1alpha1.ConfigLine{{Key: "load_definitions", Value: "/definitions/all.json"}}
+	return &corev1.ConfigMap{
+		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: name},
+		Data:       map[string]string{"all.json": `{"vhosts": [{"name": "/"}, {"name": "loaded"}]}`},
+	}
+}
+
+// TestOutsideChangesAreNamed checks on one node that the status names maintenance mode, a Job that a ResourceQuota rejects, and a memory
+// limit that was lowered in place. Each subtest leaves the cluster ready.
+func TestOutsideChangesAreNamed(t *testing.T) {
+	t.Parallel()
+	const namespace = "e2e-outside"
+	ownNamespace(t, namespace)
+	explainFailure(t, namespace)
+	c, r := single(namespace, "orders", "4.3"), k.Rabbit(namespace, "orders")
+	createAll(t, c)
+	waitCluster(t, namespace, c.Name)
+
+	t.Run("quota", func(t *testing.T) {
+		kubectlIn(t, namespace, "create", "quota", "one-pod", "--hard=pods=1")
+		kubectlIn(t, namespace, "wait", "quota/one-pod", "--for=jsonpath={.status.hard.pods}=1", "--timeout=1m")
+		patch(t, namespace, c.Name, `{"plugins": ["rabbitmq_shovel"]}`)
+		waitSays(t, r, v1alpha1.ConditionNodesReady, "False "+v1alpha1.ReasonEnablingPlugins, "cannot start", "exceeded quota: one-pod")
+		kubectlIn(t, namespace, "delete", "quota", "one-pod")
+		waitCluster(t, namespace, c.Name)
+	})
+	t.Run("resize", func(t *testing.T) {
+		resize := func(limit string) {
+			kubectlIn(t, namespace, "patch", "pod", "orders-0", "--subresource=resize", "-p",
+				`{"spec": {"containers": [{"name": "rabbitmq", "resources": {"limits": {"memory": "`+limit+`"}}}]}}`)
+		}
+		resize("512Mi")
+		waitSays(t, r, v1alpha1.ConditionReady, "False "+v1alpha1.ReasonLimitsOverridden, "set resources.limits.memory to")
+		resize("1Gi")
+		waitCluster(t, namespace, c.Name)
+	})
+	t.Run("maintenance", func(t *testing.T) { drainAndRevive(t, r, "orders-0", "if its node was put into maintenance mode") })
+}
+
+// drainAndRevive puts a node into maintenance mode until the status has the text and the command that ends it.
+func drainAndRevive(t *testing.T, r *cluster.Rabbit, pod, text string) {
+	t.Helper()
+	kubectlIn(t, r.Namespace, "exec", pod, "-c", "rabbitmq", "--", "rabbitmq-upgrade", "drain")
+	waitSays(t, r, v1alpha1.ConditionNodesReady, "False "+v1alpha1.ReasonNodeNotReady, text, pod+" -c rabbitmq -- rabbitmq-upgrade revive")
+	kubectlIn(t, r.Namespace, "exec", pod, "-c", "rabbitmq", "--", "rabbitmq-upgrade", "revive")
+	waitCluster(t, r.Namespace, r.Name)
 }
