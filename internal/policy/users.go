@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
@@ -74,12 +75,24 @@ func ManagesLimit(c *v1alpha1.WorkloadCluster, limit broker.Limit) bool {
 	return slices.Contains(c.Status.Limits, name) || slices.ContainsFunc(WantedLimits(c), func(l broker.Limit) bool { return limitName(l) == name })
 }
 
-// WithoutUsers removes from an import the users that WorkloadUsers own on a cluster, with their permissions.
+// UserMarkerPrefix begins the tag that names the WorkloadUser of a user in the broker.
+const UserMarkerPrefix = "warren-user:"
+
+// WithoutUsers removes from an import the users that WorkloadUsers own on a cluster, with their permissions. It also removes the users
+// of WorkloadUsers that were deleted or have no grant, because nothing would revoke those logins again.
 func WithoutUsers(c *v1alpha1.WorkloadCluster, users []v1alpha1.WorkloadUser, d definitions.Document) (definitions.Document, []definitions.Finding) {
-	taken := map[string]string{}
+	taken, granted := map[string]string{}, map[string]bool{}
 	for i := range users {
-		if u := &users[i]; u.Status.Owns(c) {
+		u := &users[i]
+		if granted[u.Namespace+"/"+u.Name] = c.GrantsUsers(u.Namespace); u.Status.Owns(c) {
 			taken[u.Username()] = "is managed by WorkloadUser " + u.Namespace + "/" + u.Name
+		}
+	}
+	for _, u := range d.Users {
+		for _, tag := range u.Tags {
+			if owner, marked := strings.CutPrefix(tag, UserMarkerPrefix); marked && !granted[owner] && taken[u.Name] == "" {
+				taken[u.Name] = "belongs to WorkloadUser " + owner + ", which does not exist or has no grant"
+			}
 		}
 	}
 	return d.Without(func(o definitions.Object) string { return taken[o.User] })

@@ -12,7 +12,7 @@ import (
 	"github.com/warren-mq/warren/internal/status"
 )
 
-const markerPrefix = "warren-user:"
+const markerPrefix = policy.UserMarkerPrefix
 
 // Marker is the tag that names a user's owner in the broker. It has no UID, so ownership survives a restore of the object.
 func Marker(u *v1alpha1.WorkloadUser) string { return markerPrefix + u.Namespace + "/" + u.Name }
@@ -141,4 +141,15 @@ func foreign(in Input) *status.Problem {
 		return conflict(plan.Differences() + ": change the spec to match, or set adopt: true to overwrite it")
 	}
 	return nil
+}
+
+// Restored returns the restored clusters to which u applies, and on which it records no ownership. They may have its user, as it was at
+// the time of their backup.
+func Restored(u *v1alpha1.WorkloadUser, clusters []*v1alpha1.WorkloadCluster) (out []policy.Target) {
+	for _, c := range clusters {
+		if c.Status.Restore != nil && !c.Restoring() && policy.UserIsFor(u, c) && !u.Status.Owns(c) {
+			out = append(out, policy.Target{Key: policy.ClusterKey(c.Namespace, c.Name), Cluster: c})
+		}
+	}
+	return out
 }
