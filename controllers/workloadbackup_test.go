@@ -54,17 +54,23 @@ func createSnapshotClass(t *testing.T, name string) {
 // finishAction ends the running Job of an action.
 func finishAction(t *testing.T, c *v1alpha1.WorkloadCluster, action string) {
 	t.Helper()
+	endJob(t, runningAction(t, c, action), batchv1.JobComplete)
+}
+
+func runningAction(t *testing.T, c *v1alpha1.WorkloadCluster, action string) (running *batchv1.Job) {
+	t.Helper()
 	eventually(t, "a Job runs the action "+action, func() error {
 		var jobs batchv1.JobList
 		must(t, kube.List(t.Context(), &jobs, client.InNamespace(c.Namespace)))
 		for _, job := range jobs.Items {
 			if ended, _ := desired.JobEnd(&job); ended.IsZero() && strings.HasPrefix(job.Name, c.Name+"-"+action+"-") {
-				endJob(t, &job, batchv1.JobComplete)
+				running = &job
 				return nil
 			}
 		}
 		return errors.New("there is none")
 	})
+	return running
 }
 
 // takeSnapshot plays the snapshot controller and the driver.
@@ -248,7 +254,9 @@ func TestARestoreFromTheObjectsOfABackup(t *testing.T) {
 	server := startCluster(t, original, brokertest.V4)
 	must(t, admin(t, server).PutUser(t.Context(), broker.User{Name: "warren-0123456789ab-0123456789abcdef", Password: "link"}))
 	createSnapshotClass(t, original.Namespace)
-	b := newBackup(original, "b")
+	b, absent := newBackup(original, "b"), newWorkloadUser(original.Namespace, "absent", original)
+	must(t, kube.Create(t.Context(), absent))
+	userIs(t, absent, v1alpha1.ReasonReady)
 	must(t, kube.Create(t.Context(), b))
 	completeBackup(t, original, b)
 
@@ -291,6 +299,10 @@ func TestARestoreFromTheObjectsOfABackup(t *testing.T) {
 	start(2)
 	must(t, isolated(true))
 	finishAction(t, c, "unlink")
+	removal := runningAction(t, c, desired.ActionRemove)
+	throughout(t, "clients wait until the user is removed", func() error { return isolated(true) })
+	must(t, get(t, removal.Namespace, removal.Name, removal))
+	answers(t, *removal, "[]")
 	eventually(t, "the cluster opens", func() error { return isolated(false) })
 	if must(t, statefulSetRuns(t, c, set, 3)()); !equality.Semantic.DeepEqual(*template, set.Spec.Template) {
 		t.Error("the pods restart after the restore")

@@ -50,6 +50,8 @@ func (r *Reconciler) observePhase(ctx context.Context, f *backup.Facts) (err err
 		}
 	case phase == v1alpha1.BackupSnapshotting && f.Cluster != nil && f.Stored.Snapshots[0] != nil:
 		f.Linked = r.linked(ctx, f.Cluster)
+	case phase == v1alpha1.BackupSnapshotting:
+		f.Tenants, err = reconciler.Tenants(ctx, r.Reader)
 	case phase == v1alpha1.BackupUploading && f.Stored.Secret == nil:
 		if f.Tenants, err = reconciler.Tenants(ctx, r.Reader); err != nil {
 			return err

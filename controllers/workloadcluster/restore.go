@@ -80,14 +80,29 @@ func (r *Reconciler) observeRestore(ctx context.Context, s *state) (f backup.Res
 	if f.Claims, err = r.allClaims(ctx, c); err != nil || f.Source() == "" {
 		return f, err
 	}
-	if f.Stored, err = reconciler.StoredBackup(ctx, r.Reader, c.Namespace, f.Source()); err != nil || !f.Finishing() {
+	if f.Stored, err = reconciler.StoredBackup(ctx, r.Reader, c.Namespace, f.Source()); err != nil {
 		return f, err
 	}
+	if f.Created, err = reconciler.BackupCreated(ctx, r.Reader, c.Namespace, f.Source()); err != nil || !f.Finishing() {
+		return f, err
+	}
+	return f, r.observeLastSteps(ctx, &f)
+}
+
+func (r *Reconciler) observeLastSteps(ctx context.Context, f *backup.RestoreFacts) (err error) {
 	if f.Tenants, err = reconciler.Tenants(ctx, r.Reader); err != nil {
-		return f, err
+		return err
 	}
-	f.Moves, err = reconciler.MovesOf(ctx, r.Reader, c, true)
-	return f, err
+	f.JobResults = map[string]string{}
+	for i := range f.Jobs {
+		if ended, failed := desired.JobEnd(&f.Jobs[i]); !ended.IsZero() && !failed {
+			if f.JobResults[f.Jobs[i].Name], err = JobSays(ctx, r.Reader, &f.Jobs[i]); err != nil {
+				return err
+			}
+		}
+	}
+	f.Moves, err = reconciler.MovesOf(ctx, r.Reader, f.Cluster, true)
+	return err
 }
 
 // allClaims are those with the labels of the cluster, and those that its StatefulSet would use because of their names.

@@ -48,6 +48,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	} else if len(found) > 0 {
 		return p.recordCopies(ctx, found)
 	}
+	if found := p.findRestored(ctx, clusters); len(found) > 0 {
+		return p.recordCopies(ctx, found)
+	}
 	if !u.DeletionTimestamp.IsZero() {
 		return p.finalize(ctx, clusters)
 	}

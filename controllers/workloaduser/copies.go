@@ -48,6 +48,21 @@ func (p *pass) findCopies(ctx context.Context, clusters []*v1alpha1.WorkloadClus
 	return found, nil
 }
 
+// findRestored returns the entries that record the ownership of the users that restores have brought back. That does not wait until the
+// spec can be applied, because only an owner takes access away.
+func (p *pass) findRestored(ctx context.Context, clusters []*v1alpha1.WorkloadCluster) (found []v1alpha1.ClusterUserStatus) {
+	if !p.object.DeletionTimestamp.IsZero() { // it checks all clusters to which it applies
+		return nil
+	}
+	for _, target := range users.Restored(p.object, clusters) {
+		if p.hasCopy(ctx, target, p.PollInterval) {
+			found = append(found, v1alpha1.ClusterUserStatus{Cluster: target.Key, OwnedIn: string(target.Cluster.UID),
+				Copied: policy.UserIsCopy(p.object, target.Cluster), Reason: v1alpha1.ReasonPending, Message: "a restore has brought the user back"})
+		}
+	}
+	return found
+}
+
 // hasCopy is false for a cluster that does not respond. The next reconcile asks again.
 func (p *pass) hasCopy(ctx context.Context, target policy.Target, maxAge time.Duration) bool {
 	api, err := p.Reader.Open(ctx, p.object.Namespace, target, false)

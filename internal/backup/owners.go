@@ -3,6 +3,7 @@ package backup
 import (
 	"bytes"
 	"compress/gzip"
+	"encoding/base64"
 	"encoding/json"
 	"io"
 	"slices"
@@ -21,6 +22,9 @@ const (
 	keyOwners = "owners.json.gz"
 	// mostOwnersBytes bounds the uncompressed list. 10,000 QueuePolicies take about 3 MiB.
 	mostOwnersBytes = 32 << 20
+	// annotationOwners has the list as it was before the first snapshot, on that snapshot. Kubernetes allows 256 KiB of annotations.
+	annotationOwners    = "rabbitmq.warren.dev/owners"
+	mostAnnotationBytes = 200 << 10
 )
 
 // Tenants are the WorkloadUsers and QueuePolicies that exist now. Any of them may be for other clusters.
@@ -97,6 +101,44 @@ func (o owners) encode() []byte {
 	return out.Bytes()
 }
 
+func decodeOwners(from io.Reader) (out owners, listed bool) {
+	zipped, err := gzip.NewReader(from)
+	if err != nil || json.NewDecoder(io.LimitReader(zipped, mostOwnersBytes)).Decode(&out) != nil {
+		return owners{}, false
+	}
+	return out, true
+}
+
+// annotations keep the list until the Secret is written, unless it is too long.
+func (o owners) annotations() map[string]string {
+	if text := base64.StdEncoding.EncodeToString(o.encode()); len(text) <= mostAnnotationBytes {
+		return map[string]string{annotationOwners: text}
+	}
+	return nil
+}
+
+// withEarlier adds the owners that were deleted while the snapshots were taken, which may still have their users and policies.
+func (o owners) withEarlier(s Stored) owners {
+	names, policies := map[string]bool{}, map[[2]string]bool{}
+	for _, u := range o.Users {
+		names[u.Name] = true
+	}
+	for _, p := range o.Policies {
+		policies[[2]string{p.Owned.VHost, p.Owned.Name}] = true
+	}
+	for _, snapshot := range s.Snapshots {
+		if snapshot == nil {
+			continue
+		}
+		was, _ := decodeOwners(base64.NewDecoder(base64.StdEncoding, strings.NewReader(snapshot.Annotations[annotationOwners])))
+		o.Users = append(o.Users, slices.DeleteFunc(was.Users, func(u ownedUser) bool { return names[u.Name] })...)
+		o.Policies = append(o.Policies, slices.DeleteFunc(was.Policies, func(p ownedPolicy) bool {
+			return policies[[2]string{p.Owned.VHost, p.Owned.Name}]
+		})...)
+	}
+	return o
+}
+
 // isOf reports whether the stored backup is the one of a restore, and not a later one with its name.
 func (s Stored) isOf(p *v1alpha1.RestoreStatus) bool {
 	r, fault := s.read()
@@ -108,11 +150,7 @@ func (s Stored) owners(p *v1alpha1.RestoreStatus) (out owners, listed bool) {
 	if !s.isOf(p) {
 		return out, false
 	}
-	zipped, err := gzip.NewReader(bytes.NewReader(s.Secret.Data[keyOwners]))
-	if err != nil || json.NewDecoder(io.LimitReader(zipped, mostOwnersBytes)).Decode(&out) != nil {
-		return owners{}, false
-	}
-	return out, true
+	return decodeOwners(bytes.NewReader(s.Secret.Data[keyOwners]))
 }
 
 // passesTo reports whether a QueuePolicy gets the policy on the restored cluster. It is the previous owner, or took over from it before

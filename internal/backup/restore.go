@@ -72,10 +72,13 @@ type RestoreFacts struct {
 	Jobs           []batchv1.Job
 	// ImageTemplate resolves the version of the spec.
 	ImageTemplate string
-	// Stored is needed only if Source names a backup, and Moves and Tenants only if it is Finishing.
+	// Stored is needed only if Source names a backup, and so is the creation time of its WorkloadBackup, which is zero if there is none.
 	Stored  Stored
-	Moves   Moves
-	Tenants Tenants
+	Created metav1.Time
+	// The rest is needed only if it is Finishing. JobResults are the termination messages of the Jobs that have succeeded, by name.
+	Moves      Moves
+	Tenants    Tenants
+	JobResults map[string]string
 }
 
 // Restore is the next step of a restore.
@@ -116,9 +119,11 @@ func (f RestoreFacts) Finishing() bool {
 // isFrom reports whether a claim's progress is that of a restore from a backup. A name can be reused, so the time counts too.
 func (f RestoreFacts) isFrom(p *v1alpha1.RestoreStatus, source string) bool {
 	_, unreadable := f.Stored.read()
+	// Without its Secret, the backup may have been deleted. It is another one if its object is newer than the data.
+	same := f.Stored.isOf(p) || (unreadable != nil && !p.TakenAt.Before(&f.Created))
 	// A restore that continues without storage.restoreFrom, and has all its volumes, asks for no particular backup.
 	continues := f.Cluster.Spec.Storage.RestoreFrom == nil && len(f.Claims) >= int(p.Nodes)
-	return p.Backup == source && (unreadable != nil || continues || f.Stored.isOf(p))
+	return p.Backup == source && (same || continues)
 }
 
 // leaving reports whether the volumes or pods of a previous cluster with this name are about to be deleted.

@@ -21,7 +21,8 @@ type restoring struct{ RestoreFacts }
 func newRestoring(nodes int32) *restoring {
 	c := newCluster(nodes)
 	c.Spec.Storage.RestoreFrom = &v1alpha1.RestoreSource{Name: "b"}
-	return &restoring{RestoreFacts{Cluster: c, Stored: completed(nodes).Stored, ImageTemplate: "rabbitmq:{version}"}}
+	return &restoring{RestoreFacts{Cluster: c, Stored: completed(nodes).Stored, ImageTemplate: "rabbitmq:{version}",
+		JobResults: map[string]string{}}}
 }
 
 // step decides, and does only the first write, as an operator that is killed then. The status is never written.
@@ -55,7 +56,8 @@ func (r *restoring) settle() (last Restore) {
 }
 
 func (r *restoring) end(action *desired.Action, as batchv1.JobConditionType) {
-	r.Jobs = append(r.Jobs, *ended(desired.ActionName(r.Cluster.Name, *action), as))
+	name := desired.ActionName(r.Cluster.Name, *action)
+	r.Jobs, r.JobResults[name] = append(r.Jobs, *ended(name, as)), "[]"
 }
 
 // finish plays Kubernetes until the restore is complete.
@@ -155,6 +157,10 @@ func TestARestoreThatCannotWorkCreatesNothing(t *testing.T) {
 	}{
 		{v1alpha1.ReasonRestoreRefused, "RabbitMQ 4.3.6", func(r *restoring) { r.Cluster.Spec.Version = "4.2" }},
 		{v1alpha1.ReasonRestoreRefused, "RabbitMQ 4.3.6", func(r *restoring) { r.Cluster.Spec.Version = "4.3.1" }},
+		{v1alpha1.ReasonRestoreRefused, "other data", func(r *restoring) { // the later backup is unfinished
+			restoredFrom("b")(r)
+			r.Stored, r.Created = Stored{}, metav1.NewTime(noon.Add(time.Hour))
+		}},
 		{v1alpha1.ReasonRestoreRefused, "has 3 nodes", func(r *restoring) { r.Cluster.Spec.Replicas = new(int32(1)) }},
 		{v1alpha1.ReasonRestoreRefused, "replicas is 0", func(r *restoring) { r.Cluster.Spec.Replicas = new(int32(0)) }},
 		{v1alpha1.ReasonRestoreRefused, "orders-nodes.other", func(r *restoring) { r.Cluster.Namespace = "other" }},

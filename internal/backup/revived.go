@@ -2,7 +2,9 @@ package backup
 
 import (
 	"fmt"
+	"maps"
 	"slices"
+	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -18,14 +20,17 @@ const mostNamed = 20
 type revived struct {
 	remove            []desired.Removal
 	removed, retained []string
+	// results are those of the Jobs that have run.
+	results string
 }
 
 // revived compares the owners in the backup with those that exist now.
 func (f RestoreFacts) revived(p *v1alpha1.RestoreStatus) (out revived) {
 	all, listed := f.Stored.owners(p)
 	if !listed {
-		return revived{retained: []string{"all users and policies, because the backup does not list their owners"}}
+		return revived{retained: []string{"all users and policies, because the backup is gone or does not list their owners"}}
 	}
+	out.results = strings.Join(slices.Collect(maps.Values(f.JobResults)), " ")
 	out.addUsers(all.Users, f.Tenants.Users, f.Cluster)
 	// Beside a copy of a backup, a QueuePolicy may be missing because it has not been applied yet. Its queues could lose messages
 	// without the policy.
@@ -38,7 +43,11 @@ func (r *revived) add(name string, retained bool, removals ...desired.Removal) {
 		r.retained = append(r.retained, name)
 		return
 	}
-	r.removed, r.remove = append(r.removed, name), append(r.remove, removals...)
+	if r.remove = append(r.remove, removals...); removals[0].KeptIn(r.results) {
+		r.retained = append(r.retained, name+", because another policy could drop messages without it")
+	} else {
+		r.removed = append(r.removed, name)
+	}
 }
 
 func (r *revived) addUsers(owned []ownedUser, live []v1alpha1.WorkloadUser, c *v1alpha1.WorkloadCluster) {
@@ -96,7 +105,7 @@ func bounded(names []string) []string {
 func (f RestoreFacts) lastSteps(p *v1alpha1.RestoreStatus) (action *desired.Action, doing string) {
 	c, revived := f.Cluster, f.revived(p)
 	actions := append([]desired.Action{desired.Unlink(c)}, desired.RemoveRevived(c, revived.remove)...)
-	switch next := slices.IndexFunc(actions, func(a desired.Action) bool { return !f.succeeded(a) }); {
+	switch next := slices.IndexFunc(actions, f.outstanding); {
 	case next < 0:
 		p.Phase, p.LinksHeld = v1alpha1.RestoreCompleted, p.LinksHeld || f.Moves.Named
 		p.Removed, p.Retained = bounded(revived.removed), bounded(revived.retained)
@@ -108,4 +117,9 @@ func (f RestoreFacts) lastSteps(p *v1alpha1.RestoreStatus) (action *desired.Acti
 	default:
 		return &actions[next], "removing the users and policies of deleted WorkloadUsers and QueuePolicies"
 	}
+}
+
+// outstanding reports whether the Job of an action has yet to succeed. One whose result was lost with its pod runs again.
+func (f RestoreFacts) outstanding(a desired.Action) bool {
+	return !f.succeeded(a) || (a.Name == desired.ActionRemove && f.JobResults[desired.ActionName(f.Cluster.Name, a)] == "")
 }

@@ -2,11 +2,14 @@ package backup
 
 import (
 	"fmt"
+	"hash/crc32"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	snapshotv1 "github.com/kubernetes-csi/external-snapshotter/client/v8/apis/volumesnapshot/v1"
+	batchv1 "k8s.io/api/batch/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
@@ -56,12 +59,23 @@ func TestARestoreRemovesWhatWasDeletedSinceTheBackup(t *testing.T) {
 		change            func(*restoring)
 		removed, retained string
 	}{
-		"unchanged":          {newTenants(), func(*restoring) {}, "", ""},
-		"copied by a split":  {copied, func(r *restoring) { r.Tenants.Users[0].Status.Clusters = nil }, "", ""},
-		"deleted":            {newTenants(), deleted, "policy user", ""},
-		"retained":           {retaining(), deleted, "", "policy user"},
-		"revoked":            {retaining(), revoked, "user", ""},
-		"renamed":            {newTenants(), renamed, "user", ""},
+		"unchanged":         {newTenants(), func(*restoring) {}, "", ""},
+		"copied by a split": {copied, func(r *restoring) { r.Tenants.Users[0].Status.Clusters = nil }, "", ""},
+		"deleted":           {newTenants(), deleted, "policy user", ""},
+		"retained":          {retaining(), deleted, "", "policy user"},
+		"revoked":           {retaining(), revoked, "user", ""},
+		"renamed":           {newTenants(), renamed, "user", ""},
+		"deleted during the backup": {newTenants(), func(r *restoring) {
+			w := newWorld(1)
+			w.Tenants = r.Tenants
+			w.through(1).Stored.Snapshots[0].Status = &snapshotv1.VolumeSnapshotStatus{CreationTime: new(metav1.NewTime(noon)), ReadyToUse: new(true)}
+			w.Tenants = Tenants{}
+			w.settle()
+			r.Stored, r.Tenants = w.Stored, Tenants{}
+		}, "policy user", ""},
+		"kept by the Job": {newTenants(), func(r *restoring) {
+			r.Tenants, r.JobResults["earlier"] = Tenants{}, fmt.Sprintf("[1,\n %d]", crc32.ChecksumIEEE([]byte("/\x00app")))
+		}, "user", "policy"},
 		"a copy of a backup": {newTenants(), func(r *restoring) { deleted(r); r.Stored.Secret.OwnerReferences = nil }, "user", "policy"},
 		"an earlier release": {newTenants(), func(r *restoring) { deleted(r); delete(r.Stored.Secret.Data, keyOwners) }, "", "all"},
 	} {
@@ -74,6 +88,21 @@ func TestARestoreRemovesWhatWasDeletedSinceTheBackup(t *testing.T) {
 		if ran := len(r.Jobs) > 1; ran != (one.removed != "") {
 			t.Errorf("%s: %d Jobs ran", name, len(r.Jobs))
 		}
+	}
+}
+
+func TestARestoreWaitsForTheResultOfItsRemovals(t *testing.T) {
+	r := restoringFor(newTenants())
+	r.Tenants = Tenants{}
+	for range 4 {
+		next := r.settle()
+		if r.Pods = readyPods(r.Cluster, 1); next.Action != nil {
+			r.end(next.Action, batchv1.JobComplete)
+			clear(r.JobResults)
+		}
+	}
+	if next := r.settle(); next.Action == nil || next.Action.Name != desired.ActionRemove {
+		t.Errorf("without the result, the restore goes on to %+v", next.Status)
 	}
 }
 

@@ -40,7 +40,7 @@ type Facts struct {
 	Pods        []corev1.Pod
 	Identity    desired.Identity
 	Moves       Moves
-	// Tenants are needed only while the Secret of an uploading backup is missing.
+	// Tenants are needed only for the first snapshot, and while the Secret of an uploading backup is missing.
 	Tenants Tenants
 	// Sync is the Job of SyncAction; nil if it does not exist.
 	Sync *batchv1.Job
@@ -289,7 +289,9 @@ func (d *Decision) snapshot(f Facts) *status.Problem {
 		case snapshot == nil && slices.ContainsFunc(f.Stored.Snapshots[:i], func(s *snapshotv1.VolumeSnapshot) bool { return s != nil }):
 			return d.fail("VolumeSnapshot " + name + " was deleted, and a new one would be out of order")
 		case snapshot == nil:
-			d.Create = newSnapshot(f.Backup, name, desired.ClaimName(f.Cluster, int32(i)))
+			if d.Create = newSnapshot(f.Backup, name, desired.ClaimName(f.Cluster, int32(i))); i == len(d.Status.Nodes)-1 {
+				d.Create.SetAnnotations(f.Tenants.ownersOn(f.Cluster).annotations())
+			}
 			return problem(v1alpha1.ReasonBackingUp, "waiting for VolumeSnapshot %s to be taken", name)
 		case !metav1.IsControlledBy(snapshot, f.Backup):
 			return d.fail("VolumeSnapshot " + name + " does not belong to this backup")
@@ -316,7 +318,7 @@ func (d *Decision) finish(f Facts) *status.Problem {
 			pin := cmp.Or(f.StatefulSet, &appsv1.StatefulSet{}).Annotations[v1alpha1.AnnotationImagePin]
 			upgradedFrom := ""
 			if c := f.Cluster; c != nil {
-				saved[keyOwners], upgradedFrom = f.Tenants.ownersOn(c).encode(), c.Status.UpgradedFrom
+				saved[keyOwners], upgradedFrom = f.Tenants.ownersOn(c).withEarlier(f.Stored).encode(), c.Status.UpgradedFrom
 			}
 			d.Create = newSecret(f.Backup, saved, pin, upgradedFrom)
 			return problem(v1alpha1.ReasonBackingUp, "all snapshots are taken")

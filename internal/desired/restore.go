@@ -36,11 +36,15 @@ const (
 	RemoveOperatorPolicy = nodeops.RemoveOperatorPolicy
 )
 
-// RemoveRevived deletes users and policies from a restored cluster, in as many Jobs as their names need.
+// ActionRemove is the name of the actions of RemoveRevived.
+const ActionRemove = "remove"
+
+// RemoveRevived deletes users and policies from a restored cluster, in as many Jobs as their names need. The termination
+// message of each is the result for Removal.KeptIn.
 func RemoveRevived(c *v1alpha1.WorkloadCluster, removals []Removal) (out []Action) {
 	for _, expression := range nodeops.Remove(removals) {
-		commands := [][]string{{"rabbitmqctl", "-n", NodeAt(c, 0), "eval", expression}, {"true", string(c.UID)}}
-		out = append(out, Action{Name: "remove", Commands: commands})
+		commands := [][]string{{"sh", "-ec", nodeops.RunComparison, NodeAt(c, 0), expression, string(c.UID)}}
+		out = append(out, Action{Name: ActionRemove, Commands: commands})
 	}
 	return out
 }

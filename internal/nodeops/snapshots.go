@@ -2,8 +2,10 @@ package nodeops
 
 import (
 	"fmt"
+	"hash/crc32"
 	"slices"
 	"strings"
+	"unicode"
 )
 
 // Sync is the expression that makes each of the nodes write the file system of its data directory to disk. Classic queues and streams
@@ -50,7 +52,15 @@ const (
 // mostRemovalBytes keeps the script of a Job below Linux's limit of 128 KiB for one argument.
 const mostRemovalBytes = 100 << 10
 
+// KeptIn reports whether the result of an expression of Remove lists the policy.
+func (r Removal) KeptIn(result string) bool {
+	id := crc32.ChecksumIEEE([]byte(r.Within + "\x00" + r.Name))
+	return slices.Contains(strings.FieldsFunc(result, func(c rune) bool { return !unicode.IsDigit(c) }), fmt.Sprint(id))
+}
+
 // Remove returns the expressions that delete those of the users and policies that exist. They do not depend on the order of the removals.
+// A policy is kept if one of its queues would then fall under a policy that can drop messages. The result lists those by a checksum,
+// because a termination message has only 4 KiB.
 func Remove(removals []Removal) (expressions []string) {
 	var terms []string
 	for _, r := range removals {

@@ -8,10 +8,12 @@ import (
 	snapshotv1 "github.com/kubernetes-csi/external-snapshotter/client/v8/apis/volumesnapshot/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/backup"
+	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/policy"
 )
@@ -45,6 +47,15 @@ func StoredBackup(ctx context.Context, r observe.Reader, namespace, name string)
 		}
 	}
 	return out, nil
+}
+
+// BackupCreated returns the creation time of a WorkloadBackup; zero if it does not exist.
+func BackupCreated(ctx context.Context, r observe.Reader, namespace, name string) (created metav1.Time, err error) {
+	var b v1alpha1.WorkloadBackup
+	if r.Kinds.Has("WorkloadBackup") {
+		err = r.Cached.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, &b)
+	}
+	return b.CreationTimestamp, client.IgnoreNotFound(err)
 }
 
 // listServed fills the lists of those Kinds that are installed. Their items are the informers' own, and must not be changed.
@@ -89,7 +100,7 @@ func MovesOf(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster,
 			return backup.Lead{}
 		}
 		facts, _, err := b.Facts(asking)
-		return backup.Lead{URL: b.Target().URL, Answered: err == nil, Here: facts.Is(c)}
+		return backup.Lead{URL: b.Target().URL, Answered: err == nil || broker.KindOf(err) == broker.Unauthorized, Here: facts.Is(c)}
 	}), nil
 }
 

@@ -4,12 +4,14 @@ package e2e_test
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"slices"
 	"strings"
 	"testing"
 
+	snapshotv1 "github.com/kubernetes-csi/external-snapshotter/client/v8/apis/volumesnapshot/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -22,7 +24,7 @@ import (
 )
 
 // TestBackupsFollowTheObjectsOfToday deletes and edits WorkloadUsers and QueuePolicies after a backup, and restores it beside a migration
-// that does not concern the cluster. It then reuses the name of the backup.
+// that does not concern the cluster. It then revokes the grant of a tenant, takes a throttled backup, and reuses the name of the first.
 func TestBackupsFollowTheObjectsOfToday(t *testing.T) {
 	if !*long || !k.Snapshots {
 		t.Skip("takes many minutes: make backup-long")
@@ -37,12 +39,18 @@ func TestBackupsFollowTheObjectsOfToday(t *testing.T) {
 			b := &backupRun{T: t, version: version, rabbit: k.Rabbit(namespace, "orders")}
 			createAll(t, b.oneNode(""))
 			waitCluster(t, namespace, b.rabbit.Name)
+			tenant := b.addTenant()
 			b.changeOwnersAfterABackup()
+			b.addUnrelatedMigration()
 			b.destroy()
 			restored := b.oneNode("nightly")
-			restored.Spec.Storage.DeletionPolicy = v1alpha1.RetainOnDelete
+			restored.Spec.Storage.DeletionPolicy, restored.Spec.Access.PolicyNamespaces = v1alpha1.RetainOnDelete, nil
 			b.restore(restored, false)
+			b.revoke(tenant)
 			b.wantOwnersOfToday(restored.Status.Restore)
+			if version == "4.1" {
+				b.backUpThrottled()
+			}
 			if version == "4.3" {
 				b.reuseName(restored)
 			}
@@ -53,7 +61,58 @@ func TestBackupsFollowTheObjectsOfToday(t *testing.T) {
 func (b *backupRun) oneNode(from string) *v1alpha1.WorkloadCluster {
 	c := b.cluster(from, false)
 	c.Spec.Replicas = new(int32(1))
+	c.Spec.Access.UserNamespaces, c.Spec.Access.PolicyNamespaces = []string{b.tenants()}, []string{b.tenants()}
 	return c
+}
+
+func (b *backupRun) tenants() string { return b.rabbit.Namespace + "-tenants" }
+
+// addTenant creates a user from another namespace, with a tag that the restored cluster does not allow.
+func (b *backupRun) addTenant() *v1alpha1.WorkloadUser {
+	ownNamespace(b.T, b.tenants())
+	u := &v1alpha1.WorkloadUser{ObjectMeta: metav1.ObjectMeta{Namespace: b.tenants(), Name: "tenant"}}
+	u.Spec.ClusterRef = &v1alpha1.PolicyClusterReference{Namespace: b.rabbit.Namespace, Name: b.rabbit.Name}
+	u.Spec.Tags = []v1alpha1.UserTag{broker.ProtectedTag, v1alpha1.TagPolicymaker}
+	u.Spec.VHosts = []v1alpha1.UserVHost{{Name: "/", Permissions: v1alpha1.UserPermissions{Read: ".*"}}}
+	createAll(b.T, u)
+	b.waitReady(u, &u.Status.Conditions)
+	return u
+}
+
+// revoke waits until the tenant has lost its tag, and then its login with the grant of its namespace.
+func (b *backupRun) revoke(tenant *v1alpha1.WorkloadUser) {
+	lacks := func(text string) {
+		eventually(b.T, patience, "the users lack "+text, func(ctx context.Context) (string, error) {
+			var all json.RawMessage
+			if err := b.rabbit.Call(ctx, http.MethodGet, "users", nil, &all); err != nil || strings.Contains(string(all), text) {
+				return "a user has it", err
+			}
+			return "", nil
+		})
+	}
+	lacks(string(v1alpha1.TagPolicymaker))
+	b.must(b.rabbit.Call(b.Context(), http.MethodGet, "users/"+tenant.Username(), nil, nil))
+	kubectlIn(b.T, b.rabbit.Namespace, "patch", "wlc", b.rabbit.Name, "--type=merge", "-p", `{"spec":{"access":null}}`)
+	lacks(tenant.Namespace)
+}
+
+// backUpThrottled takes a backup whose snapshot reports an error for more than two minutes, before and after it is taken.
+func (b *backupRun) backUpThrottled() {
+	class := &snapshotv1.VolumeSnapshotClass{ObjectMeta: metav1.ObjectMeta{Name: "throttled"}, Driver: "block.warren.dev",
+		DeletionPolicy: snapshotv1.VolumeSnapshotContentDelete}
+	b.must(client.IgnoreAlreadyExists(k.Client.Create(b.Context(), class)))
+	object, quoted := &v1alpha1.WorkloadBackup{ObjectMeta: b.at("throttled")}, map[v1alpha1.BackupPhase]bool{}
+	object.Spec.ClusterRef.Name, object.Spec.VolumeSnapshotClassName = b.rabbit.Name, class.Name
+	createAll(b.T, object)
+	eventually(b.T, patience, "the throttled backup is Ready", func(ctx context.Context) (string, error) {
+		err := k.Client.Get(ctx, client.ObjectKeyFromObject(object), object)
+		missing, phase := readiness(object, object.Status.Conditions), object.Status.Phase
+		quoted[phase] = quoted[phase] || strings.Contains(missing, "the rate limit is exceeded")
+		return missing, err
+	})
+	if !quoted[v1alpha1.BackupSnapshotting] || !quoted[v1alpha1.BackupUploading] {
+		b.Errorf("the phases that quote the error are %v", quoted)
+	}
 }
 
 func (b *backupRun) at(name string) metav1.ObjectMeta {
@@ -79,14 +138,18 @@ func (b *backupRun) remove(objects ...client.Object) {
 	}
 }
 
+// sheltered is the backlog of a queue that another policy would limit to one message.
+const sheltered = 5
+
 func (b *backupRun) changeOwnersAfterABackup() {
 	ref := &v1alpha1.PolicyClusterReference{Name: b.rabbit.Name}
 	var deleted []client.Object
-	for _, name := range []string{"deleted", "retained", "edited"} {
+	for _, name := range []string{"deleted", "retained", "edited", "sheltering"} {
 		u, p := &v1alpha1.WorkloadUser{ObjectMeta: b.at(name)}, &v1alpha1.QueuePolicy{ObjectMeta: b.at(name)}
 		u.Spec.ClusterRef, u.Spec.Tags = ref, []v1alpha1.UserTag{broker.ProtectedTag}
 		u.Spec.VHosts = []v1alpha1.UserVHost{{Name: "/", Permissions: v1alpha1.UserPermissions{Read: ".*"}}}
 		p.Spec.ClusterRef, p.Spec.PolicyName, p.Spec.Pattern, p.Spec.Replication.Mode = ref, name, "^"+name, v1alpha1.ReplicationNone
+		p.Spec.Priority = 1
 		p.Spec.Limits = &v1alpha1.QueueLimits{MaxLength: new(int64(10))}
 		p.Spec.HardLimits, p.Spec.AcceptDataLoss = &v1alpha1.HardLimits{MaxLength: new(int64(1000))}, true
 		if name == "retained" {
@@ -100,16 +163,26 @@ func (b *backupRun) changeOwnersAfterABackup() {
 		}
 	}
 	b.must(b.rabbit.Call(b.Context(), http.MethodPut, "users/foreign", map[string]string{"password": "foreign", "tags": ""}, nil))
+	declareClassic(b.T, b.rabbit, sheltered, "deleted", "sheltering")
 	byHand := cluster.Policy{Pattern: "^x", ApplyTo: "queues", Definition: map[string]any{"max-length": 1}}
 	for _, name := range []string{"foreign", policy.TemporaryName("deleted", "0123456789ab", 1, 2)} {
 		b.must(b.rabbit.PutPolicy(b.Context(), name, byHand))
 	}
+	byHand.Pattern = "^sheltering"
+	b.must(b.rabbit.PutPolicy(b.Context(), "fallback", byHand))
 	b.backUp("nightly", false)
 	b.remove(deleted...)
 	kubectlIn(b.T, b.rabbit.Namespace, "patch", "qpol", "edited", "--type=merge",
 		"-p", `{"spec":{"limits":{"maxLength":20},"hardLimits":null}}`)
+}
 
-	m := &v1alpha1.QueueMigration{ObjectMeta: b.at("unrelated")}
+// addUnrelatedMigration has a connection Secret in a namespace that may not move the cluster's queues. No broker responds at its address.
+func (b *backupRun) addUnrelatedMigration() {
+	at := metav1.ObjectMeta{Namespace: b.tenants(), Name: "elsewhere"}
+	createAll(b.T, &corev1.Secret{ObjectMeta: at, StringData: map[string]string{
+		"managementUri": "http://elsewhere." + at.Namespace + ".svc:15672", "username": "mover", "password": "mover",
+	}})
+	m := &v1alpha1.QueueMigration{ObjectMeta: at}
 	m.Spec.Source.ConnectionSecretRef = &v1alpha1.LocalSecretReference{Name: "elsewhere"}
 	m.Spec.Queues = []v1alpha1.MigratedQueue{{Name: "q", Type: v1alpha1.SplitToQuorum}}
 	m.Spec.Target.ClusterRef, m.Spec.WorkloadClass = &v1alpha1.PolicyClusterReference{Name: "another"}, "another"
@@ -118,17 +191,18 @@ func (b *backupRun) changeOwnersAfterABackup() {
 }
 
 func (b *backupRun) wantOwnersOfToday(restore *v1alpha1.RestoreStatus) {
-	if len(restore.Removed) != 2 || len(restore.Retained) != 2 || !mentions(restore.Removed[0], "/deleted") ||
-		!mentions(restore.Retained[1], "/retained") || restore.LinksHeld {
+	if len(restore.Removed) != 3 || len(restore.Retained) != 3 || !mentions(restore.Removed[0], "/deleted") ||
+		!mentions(restore.Retained[1], "could drop messages") || !mentions(restore.Retained[2], "/retained") || restore.LinksHeld {
 		b.Errorf("the status of the restore is %+v", restore)
 	}
+	wantBacklog(b.T, b.rabbit, sheltered, "deleted", "sheltering")
 	edited := &v1alpha1.QueuePolicy{ObjectMeta: b.at("edited")}
 	b.waitReady(edited, &edited.Status.Conditions)
 	if has, err := b.rabbit.Policy(b.Context(), "edited"); err != nil || fmt.Sprint(has.Definition["max-length"]) != "20" {
 		b.Errorf("the edited policy is %+v: %v", has, err)
 	}
 	for path, want := range map[string]string{
-		"users": "edited foreign retained warren", "policies": "edited foreign retained", "operator-policies": "retained",
+		"users": "edited foreign retained warren", "policies": "edited fallback foreign retained sheltering", "operator-policies": "retained",
 	} {
 		var all []struct{ Name string }
 		b.must(b.rabbit.Call(b.Context(), http.MethodGet, path, nil, &all))

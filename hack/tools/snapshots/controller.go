@@ -131,14 +131,36 @@ func (c controller) contents(ctx context.Context) error {
 			if content.Finalizers = nil; failure == nil {
 				_, failure = api.Update(ctx, &content, metav1.UpdateOptions{})
 			}
-		case content.Status == nil:
-			if content.Status, failure = c.snapshot(&content); failure == nil {
+		case content.Status == nil || content.Status.Error != nil:
+			if content.Status, failure = c.throttled(&content); failure == nil {
 				_, failure = api.UpdateStatus(ctx, &content, metav1.UpdateOptions{})
 			}
 		}
 		err = errors.Join(err, failure)
 	}
 	return err
+}
+
+// throttled is snapshot with the errors that the CSI sidecar records while it retries. A snapshot of a class with the name "throttled" is
+// taken after throttledFor, and keeps the error until it is ready, ten seconds later.
+func (c controller) throttled(content *snapshotv1.VolumeSnapshotContent) (*snapshotv1.VolumeSnapshotContentStatus, error) {
+	const throttledFor = 130 * time.Second
+	if class := content.Spec.VolumeSnapshotClassName; class == nil || *class != "throttled" {
+		return c.snapshot(content)
+	}
+	status, err := cmp.Or(content.Status, &snapshotv1.VolumeSnapshotContentStatus{}), error(nil)
+	age := time.Since(content.CreationTimestamp.Time)
+	if age > throttledFor && status.CreationTime == nil {
+		if status, err = c.snapshot(content); err != nil {
+			return nil, err
+		}
+	}
+	status.ReadyToUse, status.Error = new(true), nil
+	if age < throttledFor+10*time.Second {
+		status.ReadyToUse = new(false)
+		status.Error = &snapshotv1.VolumeSnapshotError{Time: &content.CreationTimestamp, Message: new("the rate limit is exceeded")}
+	}
+	return status, nil
 }
 
 // snapshot copies the image as the loop device has written it, without freezing or flushing the file system in it.
