@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	amqp "github.com/rabbitmq/amqp091-go"
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -59,6 +60,56 @@ func TestVersionsOfACensus(t *testing.T) {
 			s.edit(func(o *v1alpha1.ClusterSplit) { o.Spec.SourceRetention = &metav1.Duration{} })
 			s.awaitCondition(v1alpha1.ConditionOldQueuesRemoved, metav1.ConditionUnknown, v1alpha1.ReasonUnreachable, "what it still has is unknown")
 		})
+	}
+}
+
+// In a vhost that the class shares, the cutover closes a publisher with confirms once, and spares one without. Queues that live as long as
+// one process do not change the plan's hash.
+func TestVersionsOfASharedVHost(t *testing.T) {
+	versionsLong(t)
+	for _, pair := range [][2]string{{"3.13.7", "4.1.3"}, {"4.1.3", "4.3.6"}} {
+		t.Run(pair[0]+" to "+pair[1], func(t *testing.T) {
+			t.Parallel()
+			namespace := "shared-" + strings.ReplaceAll(pair[0], ".", "-")
+			s := &wholeScene{mesh: layout{source: pair[0], target: pair[1], plugins: split.ShovelPlugins, sourcePlugins: split.ShovelPlugins}.start(
+				t, namespace, v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, Service: true, QueueType: v1alpha1.SplitToClassic})}
+			t.Cleanup(s.running.Wait)
+			s.from = newTenant(t, s.brokers[source], namespace)
+			must(t, s.from.api.PermitAll(t.Context(), s.brokers[source].Username, s.from.vhost))
+			s.from.exchange("ev", "direct", nil)
+			s.from.queue("a.jobs", nil)
+			s.from.queue("stays", nil, "ev", "stays")
+			careless := s.start("careless", "", publishing)
+			careful := s.start("careful", "", func(ctx context.Context, a *plainApp, channel *amqp.Channel) {
+				if channel.Confirm(false) == nil {
+					publishing(ctx, a, channel)
+				}
+			})
+			s.apply()
+			s.awaitTrue(v1alpha1.ConditionExecutable)
+			s.keepsItsHash()
+			s.approve()
+			s.awaitTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionReady)
+			until(t, "the publisher with confirms has moved", func() bool { return careful.cluster.Load() == "a" })
+			if careful.closes.Load() != 1 || careless.closes.Load() != 0 {
+				t.Errorf("closed: the publisher with confirms %d times, the other %d", careful.closes.Load(), careless.closes.Load())
+			}
+		})
+	}
+}
+
+// keepsItsHash declares an exclusive, an auto-delete and an expiring queue of the class, until a plan has read them.
+func (s *wholeScene) keepsItsHash() {
+	was := *s.object.Status.Plan
+	channel, done := s.from.channel()
+	defer done()
+	for name, arguments := range map[string]table{"a.exclusive": nil, "a.auto": nil, "a.expiring": {"x-expires": int64(3_600_000)}} {
+		_, err := channel.QueueDeclare(name, true, name == "a.auto", name == "a.exclusive", false, arguments)
+		must(s.t, err)
+	}
+	s.await("a plan has the new queues", func(is *v1alpha1.ClusterSplitStatus) bool { return is.Plan.Queues > was.Queues })
+	if is := s.object.Status.Plan; is.Hash != was.Hash {
+		s.t.Errorf("the hash has changed from %s to %s", was.Hash, is.Hash)
 	}
 }
 

@@ -330,3 +330,21 @@ func TestAPollerEndsTheTestsOfAQueue(t *testing.T) {
 		}
 	}
 }
+
+// An application pauses until its queue has expired with messages, as on one broker, and then declares it again.
+func TestAQueueThatExpiredUnusedIsNoProblem(t *testing.T) {
+	r, err := newExpiryRun(1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.pass(60)
+	r.consuming = false
+	r.pass(30)
+	for r.period = 0; r.clusters[Source].queue(expiring) != nil; {
+		r.pass(6)
+	}
+	r.period = 1
+	if r.pass(60); len(r.last.Problems) > 0 || !strings.Contains(strings.Join(r.last.Warnings, " "), "is in use again") {
+		t.Errorf("the problems are %q, and the warnings %q", r.last.Problems, r.last.Warnings)
+	}
+}

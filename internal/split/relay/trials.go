@@ -53,10 +53,10 @@ func (v *vhost) observeTrials(q *queue, was *lease) {
 }
 
 // reportExpired names a copy that expired with messages. One broker would have kept them if an application went on declaring the queue,
-// but not for a consumer that returned afterwards.
+// but not for one that returned afterwards, and declared a new copy.
 func (v *vhost) reportExpired(q *queue, s *site, dropped int64) {
 	what := fmt.Sprintf("queue %s expired on %s with %s", v.named(q.name), s.Cluster.Name, split.Counted(int(dropped), "messages"))
-	if v.declared(q) {
+	if v.declared(q) && slices.ContainsFunc(v.sites, func(o *site) bool { return v.outlives(q, o) && !q.lease.renewed[o.Key].IsZero() }) {
 		v.out.Memory.faults[what+" or more, although an application declares it on another cluster: let its publishers declare it"] = v.in.Now
 	} else {
 		v.out.Memory.notices[what+", and is in use again: let its publishers declare it"] = v.in.Now
