@@ -57,7 +57,7 @@ func (p *pass) findRestored(ctx context.Context, clusters []*v1alpha1.WorkloadCl
 	for _, target := range users.Restored(p.object, clusters) {
 		if p.hasCopy(ctx, target, p.PollInterval) {
 			found = append(found, v1alpha1.ClusterUserStatus{Cluster: target.Key, OwnedIn: string(target.Cluster.UID),
-				Copied: policy.UserIsCopy(p.object, target.Cluster), Reason: v1alpha1.ReasonPending, Message: "a restore has brought the user back"})
+				Reason: v1alpha1.ReasonPending, Message: "a restore has brought the user back"})
 		}
 	}
 	return found

@@ -31,7 +31,7 @@ func (f RestoreFacts) revived(p *v1alpha1.RestoreStatus) (out revived) {
 		return revived{retained: []string{"all users and policies, because the backup is gone or does not list their owners"}}
 	}
 	out.results = strings.Join(slices.Collect(maps.Values(f.JobResults)), " ")
-	out.addUsers(all.Users, f.Tenants.Users, f.Cluster)
+	out.addUsers(all.Users, f.Tenants.Users, f.Cluster, f.Moves.Named)
 	// Beside a copy of a backup, a QueuePolicy may be missing because it has not been applied yet. Its queues could lose messages
 	// without the policy.
 	out.addPolicies(all.Policies, f.Tenants.Policies, f.Cluster, metav1.GetControllerOf(f.Stored.Secret) == nil)
@@ -50,7 +50,8 @@ func (r *revived) add(name string, retained bool, removals ...desired.Removal) {
 	}
 }
 
-func (r *revived) addUsers(owned []ownedUser, live []v1alpha1.WorkloadUser, c *v1alpha1.WorkloadCluster) {
+// addUsers retains the copy of a user if no split names the cluster, because its WorkloadUser then cannot find it again.
+func (r *revived) addUsers(owned []ownedUser, live []v1alpha1.WorkloadUser, c *v1alpha1.WorkloadCluster, inSplit bool) {
 	byKey := map[string]*v1alpha1.WorkloadUser{}
 	for i := range live {
 		byKey[keyOf(&live[i])] = &live[i]
@@ -58,10 +59,10 @@ func (r *revived) addUsers(owned []ownedUser, live []v1alpha1.WorkloadUser, c *v
 	for _, o := range owned {
 		granted := c.GrantsUsers(o.namespace()) // a revoked grant overrides Retain
 		if u := byKey[o.Object]; u != nil && u.Username() == o.Name {
-			if u.DeletionTimestamp.IsZero() && (policy.UserIsFor(u, c) || (o.Copied && granted)) {
+			if u.DeletionTimestamp.IsZero() && (policy.UserIsFor(u, c) || (o.Copied && granted && inSplit)) {
 				continue
 			}
-			o.owner = ownerOf(u, u.Spec.DeletionPolicy == v1alpha1.RetainOnDelete)
+			o.owner = ownerOf(u, u.Spec.DeletionPolicy == v1alpha1.RetainOnDelete || (o.Copied && u.DeletionTimestamp.IsZero()))
 		}
 		r.add(fmt.Sprintf("user %q of WorkloadUser %s", o.Name, o.Object), o.Retains && granted,
 			desired.Removal{Kind: desired.RemoveUser, Name: o.Name, Within: o.Marker})

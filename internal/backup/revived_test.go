@@ -59,12 +59,13 @@ func TestARestoreRemovesWhatWasDeletedSinceTheBackup(t *testing.T) {
 		change            func(*restoring)
 		removed, retained string
 	}{
-		"unchanged":         {newTenants(), func(*restoring) {}, "", ""},
-		"copied by a split": {copied, func(r *restoring) { r.Tenants.Users[0].Status.Clusters = nil }, "", ""},
-		"deleted":           {newTenants(), deleted, "policy user", ""},
-		"retained":          {retaining(), deleted, "", "policy user"},
-		"revoked":           {retaining(), revoked, "user", ""},
-		"renamed":           {newTenants(), renamed, "user", ""},
+		"unchanged":                      {newTenants(), func(*restoring) {}, "", ""},
+		"copied by a split":              {copied, func(r *restoring) { r.Moves.Named = true }, "", ""},
+		"copied by a split that is gone": {copied, func(*restoring) {}, "", "user"},
+		"deleted":                        {newTenants(), deleted, "policy user", ""},
+		"retained":                       {retaining(), deleted, "", "policy user"},
+		"revoked":                        {retaining(), revoked, "user", ""},
+		"renamed":                        {newTenants(), renamed, "user", ""},
 		"deleted during the backup": {newTenants(), func(r *restoring) {
 			w := newWorld(1)
 			w.Tenants = r.Tenants

@@ -14,7 +14,7 @@ Needed = fun(VHost) ->
   [{policy, Family(P), VHost} || {Ps, Os} <- Matches, P <- case lists:any(Costs, Os) of true -> Ps; false -> Covering(Ps) end] ++
     [{operator_policy, Family(P), VHost} || {_, Os} <- Matches, P <- Covering(Os)]
 end,
-Of = fun(Name, Policies) -> [Get(name, P) || P <- Policies, Family(P) =:= Name] end,
+Of = fun(Name, Policies) -> lists:sort([Get(name, P) || P <- Policies, Family(P) =:= Name]) end,
 Remove = fun
   ({user, Name, Marker}) ->
     [ok = rabbit_auth_backend_internal:delete_user(Name, By) || {ok, U} <- [rabbit_auth_backend_internal:lookup_user(Name)],

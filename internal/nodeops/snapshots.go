@@ -59,8 +59,8 @@ func (r Removal) KeptIn(result string) bool {
 }
 
 // Remove returns the expressions that delete those of the users and policies that exist. They do not depend on the order of the removals.
-// A policy is kept if one of its queues would then fall under a policy that can drop messages. The result lists those by a checksum,
-// because a termination message has only 4 KiB.
+// A policy goes before the temporary ones of its rollouts, whose queues would otherwise get its limits. It is kept if one of its queues
+// would then fall under a policy that can drop messages. The result lists those by a checksum, because a termination message has only 4 KiB.
 func Remove(removals []Removal) (expressions []string) {
 	var terms []string
 	for _, r := range removals {
