@@ -4,6 +4,7 @@ package migration
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"net"
 	"regexp"
@@ -98,18 +99,20 @@ func TestVersionsOfASharedVHost(t *testing.T) {
 	}
 }
 
-// keepsItsHash declares an exclusive, an auto-delete and an expiring queue of the class, until a plan has read them.
+// keepsItsHash declares an exclusive, an auto-delete and an expiring queue of the class between two live plans.
 func (s *wholeScene) keepsItsHash() {
-	was := *s.object.Status.Plan
+	var was, is split.Plan
+	suggestion := s.plan(nil, "--suggest")
+	must(s.t, json.Unmarshal(s.plan(suggestion, "--split", "-", "-o", "json"), &was))
 	channel, done := s.from.channel()
 	defer done()
 	for name, arguments := range map[string]table{"a.exclusive": nil, "a.auto": nil, "a.expiring": {"x-expires": int64(3_600_000)}} {
 		_, err := channel.QueueDeclare(name, true, name == "a.auto", name == "a.exclusive", false, arguments)
 		must(s.t, err)
 	}
-	s.await("a plan has the new queues", func(is *v1alpha1.ClusterSplitStatus) bool { return is.Plan.Queues > was.Queues })
-	if is := s.object.Status.Plan; is.Hash != was.Hash {
-		s.t.Errorf("the hash has changed from %s to %s", was.Hash, is.Hash)
+	must(s.t, json.Unmarshal(s.plan(suggestion, "--split", "-", "-o", "json"), &is))
+	if is.Hash != was.Hash || len(is.Queues) <= len(was.Queues) {
+		s.t.Errorf("plan %s has %d queues, and then plan %s has %d", was.Hash, len(was.Queues), is.Hash, len(is.Queues))
 	}
 }
 
