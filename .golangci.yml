@@ -175,7 +175,7 @@ linters:
         # nodeops is as pure, and fills in its embedded scripts.
         pure-nodeops:
           files: ["${base-path}/internal/nodeops/**", "!$test"]
-          allow: [embed, fmt, slices, strconv, strings, time]
+          allow: [embed, fmt, hash, slices, strconv, strings, time, unicode]
         # The report of a plan is as pure, and draws a page.
         pure-split-report:
           files: ["${base-path}/internal/split/report/**", "!$test"]
