@@ -110,11 +110,12 @@ func (s *state) nextRefill() int {
 	})
 }
 
-// refill runs the Job of the next node.
+// refill runs the Job of the next node. It also runs during an adoption, whose restarts wait for it, although the StatefulSet has no
+// owner yet.
 func (r *Reconciler) refill(ctx context.Context, s *state) (err error) {
 	c, i := s.Object, s.nextRefill()
 	switch {
-	case i < 0 || len(s.Strays) > 0 || s.StatefulSet == nil || !metav1.IsControlledBy(s.StatefulSet, c):
+	case i < 0 || len(s.Strays) > 0 || s.StatefulSet == nil || (!metav1.IsControlledBy(s.StatefulSet, c) && !desired.Adopting(c)):
 	case s.holds.Strays:
 		s.Refill = gate.OnHold(s.holds.Cause)
 	default:
