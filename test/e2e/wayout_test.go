@@ -146,7 +146,7 @@ func TestOutsideChangesAreNamed(t *testing.T) {
 func drainAndRevive(t *testing.T, r *cluster.Rabbit, pod, text string) {
 	t.Helper()
 	kubectlIn(t, r.Namespace, "exec", pod, "-c", "rabbitmq", "--", "rabbitmq-upgrade", "drain")
-	waitSays(t, r, v1alpha1.ConditionNodesReady, "False "+v1alpha1.ReasonNodeNotReady, text, pod+" -c rabbitmq -- rabbitmq-upgrade revive")
+	waitSays(t, r, v1alpha1.ConditionNodesReady, "False "+v1alpha1.ReasonNodeNotReady, text, pod, "rabbitmq-upgrade revive")
 	kubectlIn(t, r.Namespace, "exec", pod, "-c", "rabbitmq", "--", "rabbitmq-upgrade", "revive")
 	waitCluster(t, r.Namespace, r.Name)
 }

@@ -21,6 +21,8 @@ var foreign = map[string]string{
 	"RabbitMQ Management":                             "RabbitMQ",
 	"unknown delivery tag":                            "RabbitMQ",
 	"Insufficient memory":                             "kube-scheduler",
+	"exceeded quota: one-pod":                         "kube-apiserver",
+	"the rate limit is exceeded":                      "hack/tools/snapshots",
 	"runtime-ha condition met":                        "kubectl",
 	"Starting workers":                                "controller-runtime",
 	"Read-only file system":                           "Linux",
