@@ -123,7 +123,7 @@ func staysUnready(t *testing.T, rabbit *cluster.Rabbit) {
 		if readiness(object, object.Status.Conditions) == "" {
 			t.Fatalf("the cluster is Ready while a node has its own cluster, and BrokerReachable is %s", said)
 		}
-		time.Sleep(time.Second)
+		time.Sleep(time.Second) // No event shows that a condition stays False, so the samples are spread over time.
 	}
 }
 
