@@ -3,30 +3,24 @@
 package controllers_test
 
 import (
-	"context"
-	"encoding/json"
-	"encoding/pem"
 	"errors"
 	"fmt"
-	"net/http/httptest"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	admissionv1 "k8s.io/api/admissionregistration/v1"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime/serializer"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/broker/brokertest"
 	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/test/platform"
 )
 
 const mirror = "mirror.example/hub/"
@@ -64,44 +58,6 @@ func asPlatform(object client.Object) {
 	}
 }
 
-// serveWebhook has the API server send the resources of a namespace through asPlatform, and waits until it does.
-func serveWebhook(t *testing.T, namespace string, resources ...string) {
-	t.Helper()
-	decoder := serializer.NewCodecFactory(kube.Scheme()).UniversalDeserializer()
-	server := httptest.NewTLSServer(&admission.Webhook{Handler: admission.HandlerFunc(
-		func(_ context.Context, request admission.Request) admission.Response {
-			object, _, err := decoder.Decode(request.Object.Raw, nil, nil)
-			if err != nil {
-				return admission.Denied(err.Error())
-			}
-			asPlatform(object.(client.Object))
-			changed, _ := json.Marshal(object) // it was just decoded
-			return admission.PatchResponseFromRaw(request.Object.Raw, changed)
-		})})
-	t.Cleanup(server.Close)
-	hook := &admissionv1.MutatingWebhookConfiguration{ObjectMeta: metav1.ObjectMeta{Name: namespace}, Webhooks: []admissionv1.MutatingWebhook{{
-		Name: "platform.example.com", AdmissionReviewVersions: []string{"v1"}, SideEffects: new(admissionv1.SideEffectClassNone),
-		NamespaceSelector: &metav1.LabelSelector{MatchLabels: map[string]string{corev1.LabelMetadataName: namespace}},
-		ClientConfig: admissionv1.WebhookClientConfig{
-			URL: &server.URL, CABundle: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}),
-		},
-		Rules: []admissionv1.RuleWithOperations{{
-			Operations: []admissionv1.OperationType{admissionv1.Create, admissionv1.Update},
-			Rule:       admissionv1.Rule{APIGroups: []string{"*"}, APIVersions: []string{"*"}, Resources: resources},
-		}},
-	}}}
-	must(t, kube.Create(t.Context(), hook))
-	t.Cleanup(func() { must(t, kube.Delete(context.Background(), hook)) })
-	eventually(t, "the webhook is called", func() error {
-		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "probe"}}
-		pod.Spec.Containers = []corev1.Container{{Name: "probe", Image: "probe"}}
-		if must(t, kube.Create(t.Context(), pod, client.DryRunAll)); pod.Spec.Containers[0].Image == "probe" {
-			return errors.New("the image is unchanged")
-		}
-		return nil
-	})
-}
-
 // seedIs waits until new nodes are told to join the node in a pod.
 func seedIs(t *testing.T, c *v1alpha1.WorkloadCluster, pod string) {
 	t.Helper()
@@ -129,7 +85,7 @@ func nothingIsSent(t *testing.T, namespace string) {
 func TestAdmissionCausesNoWritesToWhatApplicationsRead(t *testing.T) {
 	t.Parallel()
 	c := oneNodeCluster(newNamespace(t), "runtime")
-	serveWebhook(t, c.Namespace, "pods", "configmaps", "secrets")
+	platform.Serve(t, kube, c.Namespace, asPlatform, "pods", "configmaps", "secrets")
 	server := startCluster(t, c, brokertest.V4)
 	outside(t, c.Namespace, "outside", brokertest.V3).AddQueue(broker.Queue{VHost: "/", Name: "runtime.a", Durable: true})
 	must(t, kube.Create(t.Context(), connectionSecret(c.Namespace, "outside."+c.Namespace+".svc:15671", "secret")))
@@ -166,8 +122,8 @@ func TestAdmissionCausesNoWritesAndHoldsNothingUp(t *testing.T) {
 	c := newCluster(newNamespace(t), "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) {
 		c.Spec.Scheduling.Tolerations = []corev1.Toleration{{Key: "own", Operator: corev1.TolerationOpExists}}
 	})
-	serveWebhook(t, c.Namespace, "pods", "statefulsets", "services", "configmaps", "secrets", "serviceaccounts", "poddisruptionbudgets",
-		"networkpolicies")
+	platform.Serve(t, kube, c.Namespace, asPlatform, "pods", "statefulsets", "services", "configmaps", "secrets", "serviceaccounts",
+		"poddisruptionbudgets", "networkpolicies")
 	startCluster(t, c, brokertest.V4)
 	clusterSays(t, c, v1alpha1.ConditionTuned, metav1.ConditionTrue, v1alpha1.ReasonLimitsOverridden, "resources.limits.cpu")
 	pinnedTo(t, c, "")
@@ -208,7 +164,7 @@ func TestAdmissionCausesNoWritesAndHoldsNothingUp(t *testing.T) {
 func TestARewrittenImageIsNoVersionChange(t *testing.T) {
 	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
-	serveWebhook(t, c.Namespace, "pods")
+	platform.Serve(t, kube, c.Namespace, asPlatform, "pods")
 	server := startCluster(t, c, brokertest.V4)
 	pods := []string{"runtime-0", "runtime-1", "runtime-2"}
 	for _, name := range pods {

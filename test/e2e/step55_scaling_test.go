@@ -7,6 +7,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -81,7 +82,7 @@ func TestNodesComeAndLeaveUnderTraffic(t *testing.T) {
 				waitSays(t, rabbit, v1alpha1.ConditionNodesReady, "True", "dry run", "3: removing")
 			})
 			began = time.Now()
-			patch(t, namespace, c.Name, `{"scaleIn":{"mode":"Run"}}`)
+			scaleInDuringBoot(t, rabbit)
 			waitCluster(t, namespace, c.Name)
 			t.Logf("5 to 3 nodes in %.0f s", time.Since(began).Seconds())
 			for _, flow := range flows {
@@ -90,6 +91,25 @@ func TestNodesComeAndLeaveUnderTraffic(t *testing.T) {
 			eventually(t, 2*time.Minute, "three nodes, and all members on them", func(ctx context.Context) (string, error) { return onlyThree(ctx, rabbit) })
 		})
 	}
+}
+
+// scaleInDuringBoot starts the scale-in while a remaining node restarts. The nodes that leave serve until it is ready.
+func scaleInDuringBoot(t *testing.T, r *cluster.Rabbit) {
+	t.Helper()
+	booting := r.Name + "-1"
+	kubectlIn(t, r.Namespace, "delete", "pod", booting)
+	patch(t, r.Namespace, r.Name, `{"scaleIn":{"mode":"Run"}}`)
+	eventually(t, patience, "pod "+booting+" is ready again", func(ctx context.Context) (string, error) {
+		pods, err := r.Pods(ctx)
+		pods = slices.DeleteFunc(pods, func(p corev1.Pod) bool { return !cluster.PodReady(&p) || !p.DeletionTimestamp.IsZero() })
+		if err != nil || slices.ContainsFunc(pods, func(p corev1.Pod) bool { return p.Name == booting }) {
+			return "", err
+		}
+		if len(pods) != 4 {
+			t.Fatalf("%d other nodes serve while %s boots", len(pods), booting)
+		}
+		return "it boots", nil
+	})
 }
 
 // onlyThree says what is left of further nodes: a volume, a name in the broker, or a queue with another number of members.

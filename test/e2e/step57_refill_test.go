@@ -21,7 +21,8 @@ import (
 )
 
 // TestReplacedVolumesAreRefilled replaces the volumes of three nodes one by one, each as soon as Kubernetes would evict its pod, as when
-// Kubernetes nodes with local disks are replaced. Idle quorum queues and a stream keep their messages.
+// Kubernetes nodes with local disks are replaced. Idle quorum queues and a stream keep their messages. On 4.1, a webhook rewrites the
+// pods' images, and the first node still joins the others. Then a disk is wiped under its claim.
 func TestReplacedVolumesAreRefilled(t *testing.T) {
 	if !*long {
 		t.Skip("takes many minutes: make faults-cluster")
@@ -39,6 +40,9 @@ func TestReplacedVolumesAreRefilled(t *testing.T) {
 			explainFailure(t, rabbit.Namespace)
 			c := single(rabbit.Namespace, rabbit.Name, version)
 			c.Spec.Replicas = new(int32(3))
+			if version == "4.1" && k.Kind == "local" {
+				behindMirror(t, c, "pods")
+			}
 			createAll(t, c)
 			waitCluster(t, c.Namespace, c.Name)
 			if err := errors.Join(rabbit.Declare(t.Context(), "quorum", queues...), rabbit.Declare(t.Context(), "stream", "log")); err != nil {
@@ -56,6 +60,10 @@ func TestReplacedVolumesAreRefilled(t *testing.T) {
 			}
 			awaitEvictable(t, c.Namespace, "refill-2")
 			waitCluster(t, c.Namespace, c.Name)
+			if version != "3.13" { // which has no seed
+				wantNoSeparateCluster(t, rabbit)
+			}
+			wipeDisk(t, rabbit, "refill-1", queues)
 			for _, queue := range queues {
 				if got := consume(t, rabbit, queue, messages); got != messages {
 					t.Errorf("queue %s has %d of %d messages", queue, got, messages)
@@ -69,6 +77,31 @@ func TestReplacedVolumesAreRefilled(t *testing.T) {
 			loseLeader(t, rabbit)
 		})
 	}
+}
+
+func wantNoSeparateCluster(t *testing.T, rabbit *cluster.Rabbit) {
+	t.Helper()
+	said, err := events(t.Context(), rabbit.Namespace, "WorkloadCluster", rabbit.Name)
+	if err != nil || strings.Contains(strings.Join(said, "\n"), v1alpha1.ReasonSeparateCluster) {
+		t.Errorf("a node formed its own cluster: %v\n%s", err, strings.Join(said, "\n"))
+	}
+}
+
+// wipeDisk restarts a pod without its data on the same claim, and waits until its members of idle queues have their messages again.
+func wipeDisk(t *testing.T, rabbit *cluster.Rabbit, pod string, queues []string) {
+	t.Helper()
+	inPod := []string{"exec", "-n", rabbit.Namespace, pod, "-c", "rabbitmq", "--"}
+	kubectlIn(t, rabbit.Namespace, append(inPod, "sh", "-ec", "rabbitmqctl stop_app; rm -r /var/lib/rabbitmq/mnesia/rabbit@*")...)
+	kubectlIn(t, rabbit.Namespace, "delete", "pod", pod, "--grace-period=1")
+	names := "'%2F_" + strings.Join(queues, "', '%2F_") + "'"
+	empty := `[Q || Q <- [` + names + `], maps:get(last_applied, ra:key_metrics({Q, node()}), 0) < 100].`
+	eventually(t, patience, "the members on the wiped disk have caught up", func(ctx context.Context) (string, error) {
+		if out, err := k.Kubectl(ctx, append(inPod, "rabbitmqctl", "-q", "eval", empty)...); err != nil || strings.TrimSpace(out) != "[]" {
+			return fmt.Sprintf("behind: %s, %v", out, err), nil
+		}
+		return "", nil
+	})
+	waitCluster(t, rabbit.Namespace, rabbit.Name)
 }
 
 // awaitEvictable waits until the API server would evict a pod, as kubectl drain does.
