@@ -3,6 +3,7 @@ package workloadcluster
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 
@@ -23,15 +24,16 @@ func (r *Reconciler) lostData(ctx context.Context, s *state) error {
 	if len(volumes) == 0 { // the records outlast a stop
 		return nil
 	}
-	var all sync.WaitGroup
+	var ready []string
 	for i := range volumes {
-		v := &volumes[i]
-		*v = volumeOf(s, desired.PodAt(c, i))
-		if v.Ready && len(volumes) > 1 {
-			all.Go(func() { v.Emptied = r.hasEmptyMembers(ctx, s, v.Pod) || v.Emptied })
+		if volumes[i] = volumeOf(s, desired.PodAt(c, i)); volumes[i].Ready && len(volumes) > 1 {
+			ready = append(ready, volumes[i].Pod)
 		}
 	}
-	all.Wait()
+	wiped := r.wipedAmong(ctx, s, ready)
+	for i := range volumes {
+		volumes[i].Emptied = volumes[i].Emptied || slices.Contains(wiped, volumes[i].Pod)
+	}
 	s.Volumes = gate.NextVolumes(s.Volumes, volumes, r.Now())
 	return nil
 }
@@ -75,27 +77,56 @@ func volumeOf(s *state, name string) gate.Volume {
 	return out
 }
 
-// hasEmptyMembers reports whether a node that has started has quorum queue members without any log entry, as after its disk was wiped
-// under the same claim. The page has a line for each queue, so it is read only once after each start, and only from versions that leave
-// such members empty.
-func (r *Reconciler) hasEmptyMembers(ctx context.Context, s *state, name string) bool {
-	version, _ := broker.ParseVersion(s.Broker.Overview.RabbitMQVersion)
-	key := "members/" + startOf(s.pod(name))
-	capabilities, err := broker.CapabilitiesOf(version)
-	if err != nil || capabilities.RefillsMembers {
-		return false
+// wipedAmong names the ready pods whose nodes have started without their data under the same claim. The page can have a line for each
+// queue, so it is read only until a node has answered once after its start.
+func (r *Reconciler) wipedAmong(ctx context.Context, s *state, ready []string) (wiped []string) {
+	key := func(pod string) string { return "members/" + startOf(s.pod(pod)) }
+	var started []string
+	for _, pod := range ready {
+		if r.memory.has(r.Reader.Snapshots, key(pod)) || slices.Contains(gate.Refilling(s.Volumes), pod) {
+			r.memory.note(r.Reader.Snapshots, key(pod))
+		} else {
+			started = append(started, pod)
+		}
 	}
-	if r.memory.has(r.Reader.Snapshots, key) || slices.Contains(gate.Refilling(s.Volumes), name) {
-		r.memory.note(r.Reader.Snapshots, key)
-		return false
+	members := r.raftMembers(ctx, s, started)
+	if len(members) > 0 {
+		others := slices.DeleteFunc(ready, func(pod string) bool { return slices.Contains(started, pod) })
+		maps.Copy(members, r.raftMembers(ctx, s, others))
+	}
+	for _, pod := range started {
+		if _, answered := members[pod]; answered && gate.Wiped(s.Volumes, members, pod) {
+			wiped = append(wiped, pod)
+		} else if answered {
+			r.memory.note(r.Reader.Snapshots, key(pod))
+		}
+	}
+	return wiped
+}
+
+// raftMembers returns the counts of the pods whose nodes answer.
+func (r *Reconciler) raftMembers(ctx context.Context, s *state, pods []string) map[string]broker.RaftMembers {
+	version, _ := broker.ParseVersion(s.Broker.Overview.RabbitMQVersion)
+	capabilities, err := broker.CapabilitiesOf(version)
+	if err != nil || len(pods) == 0 {
+		return nil
 	}
 	authorities := string(s.Identity.Admin.Data[desired.KeyCA])
-	address := desired.PrometheusURL(s.Object.Namespace, s.Object.Name, name, authorities != "")
-	empty, err := r.Connector.EmptyMembers(ctx, address, authorities, capabilities)
-	if err == nil && empty == 0 {
-		r.memory.note(r.Reader.Snapshots, key)
+	members := map[string]broker.RaftMembers{}
+	var all sync.WaitGroup
+	var mu sync.Mutex
+	for _, pod := range pods {
+		all.Go(func() {
+			address := desired.PrometheusURL(s.Object.Namespace, s.Object.Name, pod, authorities != "")
+			if own, err := r.Connector.RaftMembers(ctx, address, authorities, capabilities); err == nil {
+				mu.Lock()
+				defer mu.Unlock()
+				members[pod] = own
+			}
+		})
 	}
-	return empty > 0
+	all.Wait()
+	return members
 }
 
 // nextRefill returns the index of the first node that needs a refill and has joined the cluster, or -1. The record names the Job, so

@@ -173,8 +173,8 @@ type Connector interface {
 	// Runtime reads the Erlang figures of one node from its Prometheus endpoint, as http://HOST:15692. An https one is checked against the
 	// PEM certificates of caBundle; "" means those that the connector was made with.
 	Runtime(ctx context.Context, url, caBundle string) (Runtime, error)
-	// EmptyMembers counts the node's members of quorum queues that have no log entry. url and caBundle are as in Runtime.
-	EmptyMembers(ctx context.Context, url, caBundle string, of Capabilities) (int, error)
+	// RaftMembers counts the node's Raft members. url and caBundle are as in Runtime.
+	RaftMembers(ctx context.Context, url, caBundle string, of Capabilities) (RaftMembers, error)
 	Scraper
 	// Forget drops the connections under key; harmless if there are none.
 	Forget(key string)

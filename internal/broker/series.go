@@ -121,13 +121,24 @@ func (m Metrics) Runtime() Runtime {
 	}
 }
 
-// EmptyMembers counts the quorum queue members without any log entry on a detailed page. The second name is that of RabbitMQ 4.2.
-// RabbitMQ 3.10 gives the series no labels. On 3.13 a series without labels can be that of the unused metadata store, which is empty.
-func (m Metrics) EmptyMembers(of Capabilities) (n int) {
+// RaftMembers counts the Raft members on a node.
+type RaftMembers struct {
+	// Empty is the number of quorum queue members without any log entry, on versions that leave them empty.
+	Empty int
+	// Internal is the number of members that belong to no queue: those of the metadata store and of the stream coordinator.
+	Internal int
+}
+
+// RaftMembers counts the members on a page that has a line for each. The second name is that of RabbitMQ 4.2. RabbitMQ 3.10 can omit
+// the labels of a queue's series. On 3.13 a series without labels can be that of the unused metadata store, which is empty.
+func (m Metrics) RaftMembers(of Capabilities) (n RaftMembers) {
 	for _, name := range []string{"rabbitmq_raft_log_last_written_index", "rabbitmq_raft_last_written_index"} {
 		for _, p := range m.points(name) {
-			if p.value == 0 && (p.labels["queue"] != "" || !of.RaftMetadataStore) {
-				n++
+			if p.labels["queue"] == "" {
+				n.Internal++
+			}
+			if p.value == 0 && !of.RefillsMembers && (p.labels["queue"] != "" || !of.RaftMetadataStore) {
+				n.Empty++
 			}
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
 )
 
 // Volume is what a reconcile observes of the data of one node.
@@ -41,6 +42,16 @@ func NextVolumes(before []v1alpha1.NodeVolume, volumes []Volume, now time.Time) 
 		out = append(out, record)
 	}
 	return out
+}
+
+// Wiped reports whether the Raft members of a pod's node show that it has started without its data: a queue's member is empty, or it lacks
+// the member of the stream coordinator that another node has. A node without a record is new, and RabbitMQ adds that member later.
+func Wiped(records []v1alpha1.NodeVolume, members map[string]broker.RaftMembers, pod string) bool {
+	own, most := members[pod], 0
+	for _, other := range members {
+		most = max(most, other.Internal)
+	}
+	return own.Empty > 0 || (own.Internal < most && slices.ContainsFunc(records, func(r v1alpha1.NodeVolume) bool { return r.Name == pod }))
 }
 
 // Refilling names the pods whose nodes need a refill.

@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
 )
 
 func TestWhichNodesNeedARefill(t *testing.T) {
@@ -62,5 +63,17 @@ func TestAScaleInWaitsForARemainingNodeThatBoots(t *testing.T) {
 	s.recorded, s.queues, s.unready = true, nil, nodeName(1)
 	if d := NextScaleIn(s.facts()); d.Verb != ScaleWait || !strings.Contains(d.Why, "n1, which remains, is not ready") {
 		t.Errorf("%+v", d)
+	}
+}
+
+func TestWiped(t *testing.T) {
+	members := map[string]broker.RaftMembers{
+		"whole": {Internal: 2}, "empty queue": {Empty: 1, Internal: 2}, "no coordinator": {Internal: 1}, "new": {Internal: 1},
+	}
+	records := []v1alpha1.NodeVolume{{Name: "whole"}, {Name: "empty queue"}, {Name: "no coordinator"}}
+	for pod, want := range map[string]bool{"whole": false, "empty queue": true, "no coordinator": true, "new": false} {
+		if got := Wiped(records, members, pod); got != want {
+			t.Errorf("%s: wiped is %t, want %t", pod, got, want)
+		}
 	}
 }

@@ -87,14 +87,15 @@ func wantNoSeparateCluster(t *testing.T, rabbit *cluster.Rabbit) {
 	}
 }
 
-// wipeDisk restarts a pod without its data on the same claim, and waits until its members of idle queues have their messages again.
+// wipeDisk restarts a pod without its data on the same claim, and waits until its members of idle queues and of the stream coordinator have
+// their logs again.
 func wipeDisk(t *testing.T, rabbit *cluster.Rabbit, pod string, queues []string) {
 	t.Helper()
 	inPod := []string{"exec", "-n", rabbit.Namespace, pod, "-c", "rabbitmq", "--"}
 	kubectlIn(t, rabbit.Namespace, append(inPod, "sh", "-ec", "rabbitmqctl stop_app; rm -r /var/lib/rabbitmq/mnesia/rabbit@*")...)
 	kubectlIn(t, rabbit.Namespace, "delete", "pod", pod, "--grace-period=1")
-	names := "'%2F_" + strings.Join(queues, "', '%2F_") + "'"
-	empty := `[Q || Q <- [` + names + `], maps:get(last_applied, ra:key_metrics({Q, node()}), 0) < 100].`
+	names := "rabbit_stream_coordinator, '%2F_" + strings.Join(queues, "', '%2F_") + "'"
+	empty := `[Q || Q <- [` + names + `], maps:get(last_applied, ra:key_metrics({Q, node()}), 0) < 2].`
 	eventually(t, patience, "the members on the wiped disk have caught up", func(ctx context.Context) (string, error) {
 		if out, err := k.Kubectl(ctx, append(inPod, "rabbitmqctl", "-q", "eval", empty)...); err != nil || strings.TrimSpace(out) != "[]" {
 			return fmt.Sprintf("behind: %s, %v", out, err), nil

@@ -20,10 +20,14 @@ func (c *connector) Runtime(ctx context.Context, address, caBundle string) (brok
 	return figures, nil
 }
 
-// EmptyMembers implements broker.Connector.
-func (c *connector) EmptyMembers(ctx context.Context, address, caBundle string, of broker.Capabilities) (int, error) {
-	metrics, _, err := c.scrapeWith(ctx, address, caBundle, "/metrics/detailed", "family=ra_metrics")
-	return metrics.EmptyMembers(of), err
+// RaftMembers implements broker.Connector. A version that refills its queues itself needs only the short page, which has no line for a queue.
+func (c *connector) RaftMembers(ctx context.Context, address, caBundle string, of broker.Capabilities) (broker.RaftMembers, error) {
+	path, query := "/metrics/detailed", "family=ra_metrics"
+	if of.RefillsMembers {
+		path, query = "/metrics", ""
+	}
+	metrics, _, err := c.scrapeWith(ctx, address, caBundle, path, query)
+	return metrics.RaftMembers(of), err
 }
 
 // scrapeWith reads a page with a CA bundle, and also returns the hash of the certificate that was served.
