@@ -13,6 +13,7 @@ import (
 
 	snapshotv1 "github.com/kubernetes-csi/external-snapshotter/client/v8/apis/volumesnapshot/v1"
 	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -45,7 +46,9 @@ func TestBackupsFollowTheObjectsOfToday(t *testing.T) {
 			b.destroy()
 			restored := b.oneNode("nightly")
 			restored.Spec.Storage.DeletionPolicy, restored.Spec.Access.PolicyNamespaces = v1alpha1.RetainOnDelete, nil
-			b.restore(restored, false)
+			createAll(t, restored)
+			b.wantNoRevivedLogin()
+			b.waitReady(restored, &restored.Status.Conditions)
 			b.revoke(tenant)
 			b.wantOwnersOfToday(restored.Status.Restore)
 			if version == "4.1" {
@@ -188,6 +191,25 @@ func (b *backupRun) addUnrelatedMigration() {
 	m.Spec.Target.ClusterRef, m.Spec.WorkloadClass = &v1alpha1.PolicyClusterReference{Name: "another"}, "another"
 	m.Spec.Strategy, m.Spec.ClientsDeclareQuorum = v1alpha1.StrategyShovel, true
 	createAll(b.T, m)
+}
+
+// wantNoRevivedLogin lists the users as soon as the Service leads clients to the restored node.
+func (b *backupRun) wantNoRevivedLogin() {
+	eventually(b.T, patience, "the Service has a ready endpoint", func(ctx context.Context) (string, error) {
+		var all discoveryv1.EndpointSliceList
+		err := k.Client.List(ctx, &all, client.InNamespace(b.rabbit.Namespace), client.MatchingLabels{discoveryv1.LabelServiceName: b.rabbit.Name})
+		ready := func(e discoveryv1.Endpoint) bool { return e.Conditions.Ready == nil || *e.Conditions.Ready }
+		for _, slice := range all.Items {
+			if slices.ContainsFunc(slice.Endpoints, ready) {
+				return "", err
+			}
+		}
+		return "it has none", err
+	})
+	var users json.RawMessage
+	if b.must(b.rabbit.Call(b.Context(), http.MethodGet, "users", nil, &users)); strings.Contains(string(users), `"name":"deleted"`) {
+		b.Errorf("clients can connect while the deleted user exists: %s", users)
+	}
 }
 
 func (b *backupRun) wantOwnersOfToday(restore *v1alpha1.RestoreStatus) {

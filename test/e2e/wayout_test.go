@@ -142,6 +142,20 @@ func TestOutsideChangesAreNamed(t *testing.T) {
 	t.Run("maintenance", func(t *testing.T) { drainAndRevive(t, r, "orders-0", "if its node was put into maintenance mode") })
 }
 
+// TestALimitThatAnEmptyNodeExceeds checks that the status explains the permanent alarm, and that its remedy ends it.
+func TestALimitThatAnEmptyNodeExceeds(t *testing.T) {
+	t.Parallel()
+	r := k.Rabbit("e2e-small", "orders")
+	ownNamespace(t, r.Namespace)
+	explainFailure(t, r.Namespace)
+	c := single(r.Namespace, r.Name, "4.3")
+	c.Spec.Resources.Limits.Memory = quantity("256Mi")
+	createAll(t, c)
+	waitSays(t, r, v1alpha1.ConditionAlarmsClear, "False "+v1alpha1.ReasonAlarm, "raise resources.limits.memory", "144 MiB")
+	patch(t, c.Namespace, c.Name, `{"resources": {"limits": {"memory": "320Mi"}}}`)
+	waitCluster(t, c.Namespace, c.Name)
+}
+
 // drainAndRevive puts a node into maintenance mode until the status has the text and the command that ends it.
 func drainAndRevive(t *testing.T, r *cluster.Rabbit, pod, text string) {
 	t.Helper()
