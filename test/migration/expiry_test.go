@@ -126,6 +126,7 @@ func (m *mesh) evadeTheTests(home, away *tenant) {
 		return meta.IsStatusConditionFalse(m.object.Status.Conditions, v1alpha1.ConditionRelaysHealthy)
 	})
 	m.awaitCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonRelaysDegraded, q.name, "although an application declares it")
+	m.warns("only declarations keep it alive")
 }
 
 // use declares the queues, and publishes to each once it is bound at home.

@@ -348,3 +348,29 @@ func TestAQueueThatExpiredUnusedIsNoProblem(t *testing.T) {
 		t.Errorf("the problems are %q, and the warnings %q", r.last.Problems, r.last.Warnings)
 	}
 }
+
+// The status warns for as long as only declarations keep a queue alive, wherever its applications are.
+func TestAQueueThatIsOnlyDeclaredIsNamed(t *testing.T) {
+	for _, publisher := range []string{Source, "a"} {
+		for _, keeper := range []string{Source, "a", "b"} {
+			r, err := newExpiryRun(1)
+			if err != nil {
+				t.Fatal(err)
+			}
+			want := func(named bool, seconds int) {
+				t.Helper()
+				if r.pass(seconds); strings.Contains(strings.Join(r.last.Warnings, " "), "only declarations keep it") != named {
+					t.Errorf("published on %s, declared on %s, consumed %t: the warnings are %q", publisher, keeper, r.consuming, r.last.Warnings)
+				}
+			}
+			r.pass(60)
+			r.consuming, r.declares, r.kept, r.publisher, r.keeper = false, false, true, publisher, keeper
+			want(true, 900)
+			want(true, 50)
+			r.consuming = true
+			want(false, 30)
+			r.consuming, r.kept = false, false
+			want(false, 400)
+		}
+	}
+}

@@ -42,6 +42,8 @@ type lease struct {
 	consumed, delays bool
 	// away: this reading is the first, or shows a consumer or a poll on another cluster than its home.
 	away bool
+	// onlyDeclared: it has outlived a test since it was last consumed or polled.
+	onlyDeclared bool
 	// delivered and asked count the deliveries and the polls at home, and polled the polls of the other copies.
 	delivered, asked, polled int64
 	// renewed is when Warren last kept each copy alive, by cluster key.
@@ -67,6 +69,10 @@ func (v *vhost) followLease(q *queue) {
 	l := q.lease
 	l.delays = split.Delays(has) && !l.consumed
 	v.observeTrials(q, was)
+	if l.onlyDeclared = !used && !v.dormant(q) && (was.onlyDeclared || v.survived(q)); l.onlyDeclared {
+		v.warn("queue %s has no consumer, and only declarations keep it alive. Let all its publishers declare it: its copies expire in "+
+			"turn, so a publisher that does not can lose messages", v.named(q.name))
+	}
 	v.out.Memory.leases[at], v.out.Expiry = l, min(cmp.Or(v.out.Expiry, q.expiry), q.expiry)
 	switch {
 	case q.reach == split.LocalCopies, l.delays && (q.is(local) || v.complete()):

@@ -56,7 +56,7 @@ func (v *vhost) observeTrials(q *queue, was *lease) {
 // but not for one that returned afterwards, and declared a new copy.
 func (v *vhost) reportExpired(q *queue, s *site, dropped int64) {
 	what := fmt.Sprintf("queue %s expired on %s with %s", v.named(q.name), s.Cluster.Name, split.Counted(int(dropped), "messages"))
-	if v.declared(q) && slices.ContainsFunc(v.sites, func(o *site) bool { return v.outlives(q, o) && !q.lease.renewed[o.Key].IsZero() }) {
+	if v.declared(q) && v.survived(q) {
 		v.out.Memory.faults[what+" or more, although an application declares it on another cluster: let its publishers declare it"] = v.in.Now
 	} else {
 		v.out.Memory.notices[what+", and is in use again: let its publishers declare it"] = v.in.Now
@@ -117,6 +117,12 @@ func (v *vhost) suspects(q *queue) (quiet, busy []*site) {
 // outlives reports whether the copy of a queue on a site shows that an application uses it there.
 func (v *vhost) outlives(q *queue, s *site) bool {
 	return s.queues[q.name] != nil && v.in.Now.Sub(q.lease.renewed[s.Key]) > q.expiry+expiresWithin
+}
+
+// survived reports whether a copy of a queue that Warren had kept alive has outlived its test.
+func (v *vhost) survived(q *queue) bool {
+	return q.is(local, testingHome) &&
+		slices.ContainsFunc(v.sites, func(s *site) bool { return v.outlives(q, s) && !q.lease.renewed[s.Key].IsZero() })
 }
 
 // declared reports whether one of the ordinary copies of a queue shows that it is in use.
