@@ -69,10 +69,7 @@ func (v *vhost) followLease(q *queue) {
 	l := q.lease
 	l.delays = split.Delays(has) && !l.consumed
 	v.observeTrials(q, was)
-	if l.onlyDeclared = !used && !v.dormant(q) && (was.onlyDeclared || v.survived(q)); l.onlyDeclared {
-		v.warn("queue %s has no consumer, and only declarations keep it alive. Let all its publishers declare it: its copies expire in "+
-			"turn, so a publisher that does not can lose messages", v.named(q.name))
-	}
+	v.reportOnlyDeclared(q, was.onlyDeclared, used)
 	v.out.Memory.leases[at], v.out.Expiry = l, min(cmp.Or(v.out.Expiry, q.expiry), q.expiry)
 	switch {
 	case q.reach == split.LocalCopies, l.delays && (q.is(local) || v.complete()):

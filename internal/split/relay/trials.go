@@ -52,6 +52,14 @@ func (v *vhost) observeTrials(q *queue, was *lease) {
 	}
 }
 
+// reportOnlyDeclared names a queue from the first test that it survives until it is used or expires.
+func (v *vhost) reportOnlyDeclared(q *queue, was, used bool) {
+	if q.lease.onlyDeclared = !used && !v.dormant(q) && (was || v.survived(q)); q.lease.onlyDeclared {
+		v.warn("queue %s has no consumer, and only declarations keep it alive. Let all its publishers declare it: its copies expire in "+
+			"turn, so a publisher that does not can lose messages", v.named(q.name))
+	}
+}
+
 // reportExpired names a copy that expired with messages. One broker would have kept them if an application went on declaring the queue,
 // but not for one that returned afterwards, and declared a new copy.
 func (v *vhost) reportExpired(q *queue, s *site, dropped int64) {
