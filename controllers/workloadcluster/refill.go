@@ -78,26 +78,38 @@ func volumeOf(s *state, name string) gate.Volume {
 }
 
 // wipedAmong names the ready pods whose nodes have started without their data under the same claim. The page can have a line for each
-// queue, so it is read only until a node has answered once after its start.
+// queue, so it is read only until a node has been compared with another after its start. A node that has no ready peer is read once, and
+// again when it has one.
 func (r *Reconciler) wipedAmong(ctx context.Context, s *state, ready []string) (wiped []string) {
-	key := func(pod string) string { return "members/" + startOf(s.pod(pod)) }
-	var started []string
+	compared := func(pod string) string { return "members/" + startOf(s.pod(pod)) }
+	var started, others []string
 	for _, pod := range ready {
-		if r.memory.has(r.Reader.Snapshots, key(pod)) || slices.Contains(gate.Refilling(s.Volumes), pod) {
-			r.memory.note(r.Reader.Snapshots, key(pod))
-		} else {
+		switch {
+		case slices.Contains(gate.Refilling(s.Volumes), pod):
+			r.memory.note(r.Reader.Snapshots, compared(pod))
+		case r.memory.has(r.Reader.Snapshots, compared(pod)):
+			r.memory.note(r.Reader.Snapshots, compared(pod))
+			others = append(others, pod)
+		default:
 			started = append(started, pod)
+		}
+	}
+	key, answers := compared, 2
+	if len(started) == 1 && len(others) == 0 {
+		key, answers = func(pod string) string { return "alone/" + compared(pod) }, 1
+		if r.memory.has(r.Reader.Snapshots, key(started[0])) {
+			r.memory.note(r.Reader.Snapshots, key(started[0]))
+			return nil
 		}
 	}
 	members := r.raftMembers(ctx, s, started)
 	if len(members) > 0 {
-		others := slices.DeleteFunc(ready, func(pod string) bool { return slices.Contains(started, pod) })
 		maps.Copy(members, r.raftMembers(ctx, s, others))
 	}
 	for _, pod := range started {
 		if _, answered := members[pod]; answered && gate.Wiped(s.Volumes, members, pod) {
 			wiped = append(wiped, pod)
-		} else if answered {
+		} else if answered && len(members) >= answers {
 			r.memory.note(r.Reader.Snapshots, key(pod))
 		}
 	}
