@@ -118,7 +118,7 @@ var changes = []Change{
 		Effect: "The broker rejects AMQP 1.0 addresses of version 1, such as /queue/NAME.",
 		Remedy: "Use addresses such as /queues/NAME, or set " + PermitKey("amqp_address_v1") + " to true."},
 	{Name: "amqp10-filters", Since: firstOf(4, 3), Kept: true, Config: permit("amqp_filter_set_bug"),
-		Effect: "The broker rejects AMQP 1.0 filters that are not described types."},
+		Effect: "The broker ignores an AMQP 1.0 stream filter or offset that is not a described type."},
 	{Name: ChangeGlobalQoS, Since: firstOf(4, 3),
 		Effect: "A prefetch limit with global=true applies to each consumer instead of the channel.",
 		Remedy: "Lower the limit, or set " + PermitKey("global_qos") + " to true."},
