@@ -39,10 +39,11 @@ func TestUpgradesKeepWhatApplicationsRelyOn(t *testing.T) {
 			r := &reliance{upgrades{T: t, rabbit: k.Rabbit("e2e-changes-"+one.name, "jobs")}}
 			shareMachine(t, r.rabbit.Namespace)
 			c := single(r.rabbit.Namespace, r.rabbit.Name, "3.13")
-			c.Spec.Replicas, c.Spec.Plugins = &one.nodes, []string{"rabbitmq_mqtt"}
+			c.Spec.Replicas, c.Spec.Plugins = &one.nodes, []string{"rabbitmq_mqtt", "rabbitmq_amqp1_0"}
 			createAll(t, c)
 			waitCluster(t, c.Namespace, c.Name)
 			r.declare("quorum", "returned")
+			r.declare("stream", "log")
 			publish(t, r.rabbit, "returned", returnedMessages)
 			r.wantBehaviour("3.13")
 			r.blockedByAnOldClient(one.steps[0])
@@ -51,6 +52,25 @@ func TestUpgradesKeepWhatApplicationsRelyOn(t *testing.T) {
 				r.wantBehaviour(version)
 			}
 		})
+	}
+	t.Run("never upgraded", rejectsOldHabits)
+}
+
+// rejectsOldHabits shows that each habit fails with the defaults of 4.3.
+func rejectsOldHabits(t *testing.T) {
+	r := &reliance{upgrades{T: t, rabbit: k.Rabbit("e2e-changes-new", "jobs")}}
+	shareMachine(t, r.rabbit.Namespace)
+	c := single(r.rabbit.Namespace, r.rabbit.Name, "4.3")
+	c.Spec.Plugins = []string{"rabbitmq_mqtt"}
+	createAll(t, c)
+	waitCluster(t, c.Namespace, c.Name)
+	r.declare("quorum", "returned")
+	r.declare("stream", "log")
+	for _, h := range habits {
+		err := r.attempt(t.Context(), h, "4.3")
+		if t.Logf("%s: %v", h.change, err); err == nil {
+			t.Errorf("%s has no effect on a new cluster", h.change)
+		}
 	}
 }
 
@@ -158,8 +178,28 @@ func (r *reliance) upgradeUnderReturns(version string) {
 	})
 }
 
+// attempt tries a habit on the first node.
+func (r *reliance) attempt(ctx context.Context, h habit, version string) error {
+	user, password, err := r.rabbit.Admin(ctx)
+	r.must(err)
+	socket, err := k.Dial(r.rabbit.Namespace, desired.PodName(r.rabbit.Name, 0), h.port)
+	r.must(err)
+	defer socket.Close()
+	r.must(socket.SetDeadline(time.Now().Add(time.Minute)))
+	old := oldClient{socket: socket, user: user, password: password, queues: "/queues/"}
+	if version == "3.13" {
+		old.queues = "/amq/queue/"
+	}
+	return h.try(old)
+}
+
 func (r *reliance) wantBehaviour(version string) {
 	ctx := r.Context()
+	for _, h := range habits {
+		eventually(r.T, time.Minute, version+" is unaffected by "+h.change, func(ctx context.Context) (string, error) {
+			return "", r.attempt(ctx, h, version)
+		})
+	}
 	different, err := r.returnAll(ctx, 25*returnedMessages)
 	// From 4.3, a returned message always keeps its place: the change quorum-returns.
 	if err != nil || (different != returnedMessages && version != "4.3") {
