@@ -239,6 +239,10 @@ func brokerReachable(in state, nodes []v1alpha1.NodeStatus) status.Verdict {
 		return status.No(v1alpha1.ReasonNotClustered, "the nodes in these pods have not confirmed that they are members of the cluster, "+
 			"which the operator asks their own management API: "+status.Names(in.Unconfirmed))
 	}
+	if len(in.Uncompared) > 0 {
+		return status.No(v1alpha1.ReasonWaitingForNode, "it is unknown whether the nodes in these pods have kept their data, because their "+
+			"Prometheus port or that of every other node does not report the Raft members: "+status.Names(in.Uncompared))
+	}
 	if b.Overview.StatisticsOff {
 		return status.Yes(v1alpha1.ReasonStatsDisabled, fmt.Sprintf("%d nodes run in one cluster, with statistics disabled: operations that need "+
 			"rates, consumers or connections are blocked, such as queue migrations and new limits on classic queues", len(b.Nodes)))

@@ -79,48 +79,61 @@ func volumeOf(s *state, name string) gate.Volume {
 
 // wipedAmong names the ready pods whose nodes have started without their data under the same claim. The page can have a line for each
 // queue, so it is read only until a node has been compared with another after its start. A node that has no ready peer is read once, and
-// again when it has one.
+// again when it has one. The pods without a result are added to s.Uncompared.
 func (r *Reconciler) wipedAmong(ctx context.Context, s *state, ready []string) (wiped []string) {
-	compared := func(pod string) string { return "members/" + startOf(s.pod(pod)) }
-	var started, others []string
-	for _, pod := range ready {
-		switch {
-		case slices.Contains(gate.Refilling(s.Volumes), pod):
-			r.memory.note(r.Reader.Snapshots, compared(pod))
-		case r.memory.has(r.Reader.Snapshots, compared(pod)):
-			r.memory.note(r.Reader.Snapshots, compared(pod))
-			others = append(others, pod)
-		default:
-			started = append(started, pod)
-		}
+	started, others := r.startedAmong(s, ready)
+	version, _ := broker.ParseVersion(s.Broker.Overview.RabbitMQVersion)
+	capabilities, err := broker.CapabilitiesOf(version)
+	if err != nil {
+		return nil
 	}
-	key, answers := compared, 2
+	key, answers := s.comparedKey, 2
 	if len(started) == 1 && len(others) == 0 {
-		key, answers = func(pod string) string { return "alone/" + compared(pod) }, 1
+		key, answers = func(pod string) string { return "alone/" + s.comparedKey(pod) }, 1
 		if r.memory.has(r.Reader.Snapshots, key(started[0])) {
 			r.memory.note(r.Reader.Snapshots, key(started[0]))
 			return nil
 		}
 	}
-	members := r.raftMembers(ctx, s, started)
+	members := r.raftMembers(ctx, s, started, capabilities)
 	if len(members) > 0 {
-		maps.Copy(members, r.raftMembers(ctx, s, others))
+		maps.Copy(members, r.raftMembers(ctx, s, others, capabilities))
 	}
 	for _, pod := range started {
-		if _, answered := members[pod]; answered && gate.Wiped(s.Volumes, members, pod) {
+		switch _, answered := members[pod]; {
+		case answered && gate.Wiped(s.Volumes, members, pod):
 			wiped = append(wiped, pod)
-		} else if answered && len(members) >= answers {
+		case answered && len(members) >= answers:
 			r.memory.note(r.Reader.Snapshots, key(pod))
+		default:
+			s.Uncompared = append(s.Uncompared, pod)
 		}
 	}
 	return wiped
 }
 
+func (s *state) comparedKey(pod string) string { return "members/" + startOf(s.pod(pod)) }
+
+// startedAmong separates the pods whose nodes have not been compared since their start from those that have. A node that is being
+// refilled is in neither.
+func (r *Reconciler) startedAmong(s *state, ready []string) (started, others []string) {
+	for _, pod := range ready {
+		switch key := s.comparedKey(pod); {
+		case slices.Contains(gate.Refilling(s.Volumes), pod):
+			r.memory.note(r.Reader.Snapshots, key)
+		case r.memory.has(r.Reader.Snapshots, key):
+			r.memory.note(r.Reader.Snapshots, key)
+			others = append(others, pod)
+		default:
+			started = append(started, pod)
+		}
+	}
+	return started, others
+}
+
 // raftMembers returns the counts of the pods whose nodes answer.
-func (r *Reconciler) raftMembers(ctx context.Context, s *state, pods []string) map[string]broker.RaftMembers {
-	version, _ := broker.ParseVersion(s.Broker.Overview.RabbitMQVersion)
-	capabilities, err := broker.CapabilitiesOf(version)
-	if err != nil || len(pods) == 0 {
+func (r *Reconciler) raftMembers(ctx context.Context, s *state, pods []string, of broker.Capabilities) map[string]broker.RaftMembers {
+	if len(pods) == 0 {
 		return nil
 	}
 	authorities := string(s.Identity.Admin.Data[desired.KeyCA])
@@ -130,7 +143,7 @@ func (r *Reconciler) raftMembers(ctx context.Context, s *state, pods []string) m
 	for _, pod := range pods {
 		all.Go(func() {
 			address := desired.PrometheusURL(s.Object.Namespace, s.Object.Name, pod, authorities != "")
-			if own, err := r.Connector.RaftMembers(ctx, address, authorities, capabilities); err == nil {
+			if own, err := r.Connector.RaftMembers(ctx, address, authorities, of); err == nil {
 				mu.Lock()
 				defer mu.Unlock()
 				members[pod] = own

@@ -51,8 +51,8 @@ func TestAStartedNodeIsReadUntilItHasBeenCompared(t *testing.T) {
 			t.Fatalf("without a ready peer: %v after %d requests", got, nodes.asked.Load())
 		}
 	}
-	if got := r.wipedAmong(t.Context(), s, []string{wiped, whole}); got != nil {
-		t.Fatalf("while the peer does not answer: %v", got)
+	if got := r.wipedAmong(t.Context(), s, []string{wiped, whole}); got != nil || !slices.Contains(s.Uncompared, wiped) {
+		t.Fatalf("while the peer does not answer: %v, and not compared: %v", got, s.Uncompared)
 	}
 	nodes.internal[whole] = 2
 	if got := r.wipedAmong(t.Context(), s, []string{wiped, whole}); !slices.Equal(got, []string{wiped}) {

@@ -83,6 +83,8 @@ type state struct {
 	HaveNodes int
 	// Unconfirmed are the ready pods whose nodes have not reported themselves as members of this cluster since they started.
 	Unconfirmed []string
+	// Uncompared are the ready pods whose nodes may have started without their data, because the Raft members could not be compared.
+	Uncompared []string
 	// Joining describes the Job for the first of Strays.
 	Joining string
 	// Volumes are the records of the nodes' volumes. Refill describes the Job for the first one that needs it.
