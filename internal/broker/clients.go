@@ -33,6 +33,8 @@ type ClientConnection struct {
 	// Name is the broker's name for it, and ClientName the one that the client gave it.
 	Name, User, Host, ClientName string
 	Wire                         Wire
+	// GlobalQoS is whether one of its channels has a global prefetch limit.
+	GlobalQoS bool
 	// Counted: the broker counts its messages. Otherwise all fields below are unknown.
 	Counted bool
 	// Published, Delivered and Dropped count messages, the last those that it published to no queue. Polls counts basic.get.

@@ -20,7 +20,7 @@ func init() {
 	newest, _ := broker.ParseVersion(broker.NewestLine)
 	for _, change := range changesOfAMove(oldest, newest) {
 		about := queues
-		if change.OfClients() {
+		if ofClients(change) {
 			about = "clients"
 		}
 		meanings[codeOf(change)] = meaning{about, Notes, "The target runs RabbitMQ " + change.Since.Line() + " or later, " +
@@ -32,9 +32,11 @@ func init() {
 // changesOfAMove leaves out the delivery limit, which a move keeps, and the changes that no queue or client can be named for.
 func changesOfAMove(from, to broker.Version) []broker.Change {
 	return slices.DeleteFunc(broker.ChangesBetween(from, to), func(c broker.Change) bool {
-		return c.Name == broker.ChangeDeliveryLimit || (!c.OfQueues() && !c.OfClients())
+		return c.Name == broker.ChangeDeliveryLimit || (!c.OfQueues() && !ofClients(c))
 	})
 }
+
+func ofClients(c broker.Change) bool { return c.OfClients() || c.Name == broker.ChangeGlobalQoS }
 
 // codeOf is "ChangedFrameMax" for the change frame-max.
 func codeOf(change broker.Change) Code {
@@ -82,7 +84,7 @@ func (p *planner) affectedBy(change broker.Change, i int) (affected []string) {
 func (v *vhost) affectedClients(change broker.Change, moving []*Queue) []string {
 	names, connections := map[string]bool{}, map[string]bool{}
 	for _, c := range v.in.Source.Clients.ByVHost[v.has.Name] {
-		if change.AffectsClient(c.Wire) {
+		if change.AffectsClient(c.Wire) || (change.Name == broker.ChangeGlobalQoS && c.GlobalQoS) {
 			names["user "+c.User+" at "+c.Host], connections[c.Name] = true, change.Breaks
 		}
 	}

@@ -50,6 +50,7 @@ type channelReply struct {
 	Confirm       bool          `json:"confirm"`
 	Transactional bool          `json:"transactional"`
 	Consumers     int64         `json:"consumer_count"`
+	GlobalLimit   broker.Number `json:"global_prefetch_count"`
 	Stats         countersReply `json:"message_stats"`
 }
 
@@ -102,7 +103,8 @@ func (c *client) connectionsByVHost(ctx context.Context, ratesMode string, detai
 }
 
 func (c *client) channelsByConnection(ctx context.Context) (map[string][]channelReply, error) {
-	all, err := unpaged[channelReply](ctx, c, survey("channels", "name,connection_details.name,confirm,transactional,consumer_count",
+	all, err := unpaged[channelReply](ctx, c, survey("channels",
+		"name,connection_details.name,confirm,transactional,consumer_count,global_prefetch_count",
 		"publish", "confirm", "deliver_get", "drop_unroutable", "return_unroutable", "get", "get_no_ack", "get_empty",
 		"publish_details.rate", "drop_unroutable_details.rate"))
 	out := map[string][]channelReply{}
@@ -116,6 +118,7 @@ func (c *client) channelsByConnection(ctx context.Context) (map[string][]channel
 func (r connectionReply) client(channels []channelReply, counted bool, now time.Time) broker.ClientConnection {
 	out := broker.ClientConnection{Name: r.Name, User: r.User, Host: r.Host, ClientName: r.Properties.Name,
 		Wire: broker.Wire{Protocol: r.Protocol, FrameMax: r.FrameMax}, Counted: counted && strings.HasPrefix(r.Protocol, "AMQP 0-")}
+	out.GlobalQoS = slices.ContainsFunc(channels, func(one channelReply) bool { return one.GlobalLimit.Value > 0 })
 	if !out.Counted {
 		return out
 	}
