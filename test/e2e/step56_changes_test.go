@@ -16,6 +16,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/test/cluster"
 )
 
 // returnedMessages are in the queue that no consumer ever acknowledges.
@@ -48,6 +49,9 @@ func TestUpgradesKeepWhatApplicationsRelyOn(t *testing.T) {
 			r.wantBehaviour("3.13")
 			r.blockedByAnOldClient(one.steps[0])
 			for _, version := range one.steps {
+				if version == "4.3" {
+					r.namesGlobalQoS()
+				}
 				r.upgradeUnderReturns(version)
 				r.wantBehaviour(version)
 			}
@@ -66,6 +70,7 @@ func rejectsOldHabits(t *testing.T) {
 	waitCluster(t, c.Namespace, c.Name)
 	r.declare("quorum", "returned")
 	r.declare("stream", "log")
+	r.wantHabits(modestHabits, "4.3")
 	for _, h := range habits {
 		err := r.attempt(t.Context(), h, "4.3")
 		if t.Logf("%s: %v", h.change, err); err == nil {
@@ -111,6 +116,36 @@ func (r *reliance) blockedByAnOldClient(version string) {
 	if !mentions(named[broker.ChangeDeliveryLimit], "returned") || !mentions(named["frame-max"], user) {
 		r.Errorf("status.upgrade is %+v", object.Status.Upgrade)
 	}
+}
+
+// namesGlobalQoS asks for 4.3 while a consumer has a global prefetch limit. The status has to name its queue before the pod restarts.
+func (r *reliance) namesGlobalQoS() {
+	r.declare("classic", "limited")
+	r.must(r.onChannel(r.Context(), func(channel *amqp.Channel) error {
+		r.must(channel.Qos(5, 0, true))
+		_, err := channel.Consume("limited", "", false, false, false, false, nil)
+		r.must(err)
+		eventually(r.T, time.Minute, "the broker lists the limit", func(ctx context.Context) (string, error) {
+			var channels []broker.Channel
+			err := r.rabbit.Call(ctx, http.MethodGet, "channels", nil, &channels)
+			if !slices.ContainsFunc(channels, func(c broker.Channel) bool { return c.GlobalPrefetch.Value > 0 }) {
+				return "it does not", err
+			}
+			return "", err
+		})
+		patch(r.T, r.rabbit.Namespace, r.rabbit.Name, `{"version":"4.3"}`)
+		return cluster.WaitEvery(r.Context(), 100*time.Millisecond, time.Minute, func(ctx context.Context) (string, error) {
+			object, err := r.rabbit.Object(ctx)
+			if upgrade := object.Status.Upgrade; upgrade != nil {
+				for _, change := range upgrade.Changes {
+					if change.Name == broker.ChangeGlobalQoS && mentions(strings.Join(change.Affected, " "), "limited") {
+						return "", err
+					}
+				}
+			}
+			return fmt.Sprintf("status.upgrade is %+v", object.Status.Upgrade), err
+		})
+	}))
 }
 
 // onChannel runs some work on a new connection.
@@ -181,11 +216,17 @@ func (r *reliance) upgradeUnderReturns(version string) {
 // attempt tries a habit on the first node.
 func (r *reliance) attempt(ctx context.Context, h habit, version string) error {
 	user, password, err := r.rabbit.Admin(ctx)
-	r.must(err)
+	if err != nil {
+		return err
+	}
 	socket, err := k.Dial(r.rabbit.Namespace, desired.PodName(r.rabbit.Name, 0), h.port)
-	r.must(err)
+	if err != nil {
+		return err
+	}
 	defer socket.Close()
-	r.must(socket.SetDeadline(time.Now().Add(time.Minute)))
+	if err := socket.SetDeadline(time.Now().Add(30 * time.Second)); err != nil {
+		return err
+	}
 	old := oldClient{socket: socket, user: user, password: password, queues: "/queues/"}
 	if version == "3.13" {
 		old.queues = "/amq/queue/"
@@ -193,13 +234,17 @@ func (r *reliance) attempt(ctx context.Context, h habit, version string) error {
 	return h.try(old)
 }
 
-func (r *reliance) wantBehaviour(version string) {
-	ctx := r.Context()
-	for _, h := range habits {
+func (r *reliance) wantHabits(all []habit, version string) {
+	for _, h := range all {
 		eventually(r.T, time.Minute, version+" is unaffected by "+h.change, func(ctx context.Context) (string, error) {
 			return "", r.attempt(ctx, h, version)
 		})
 	}
+}
+
+func (r *reliance) wantBehaviour(version string) {
+	ctx := r.Context()
+	r.wantHabits(habits, version)
 	different, err := r.returnAll(ctx, 25*returnedMessages)
 	// From 4.3, a returned message always keeps its place: the change quorum-returns.
 	if err != nil || (different != returnedMessages && version != "4.3") {

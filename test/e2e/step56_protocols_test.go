@@ -46,7 +46,13 @@ var habits = []habit{
 	{"amqp10-links", 5672, func(c oldClient) error { return c.attachSenders(300, c.queues+"returned") }},
 	{"amqp10-addresses", 5672, func(c oldClient) error { return c.attachSenders(1, "/amq/queue/returned") }},
 	{"amqp10-filters", 5672, oldClient.filterStream},
-	{"mqtt-packet-size", 1883, oldClient.publishLargePacket},
+	{"mqtt-packet-size", 1883, func(c oldClient) error { return c.publishPacket(20_000_000) }},
+}
+
+// modestHabits stay within the defaults of every version.
+var modestHabits = []habit{
+	{"amqp10-links", 5672, func(c oldClient) error { return c.attachSenders(1, c.queues+"returned") }},
+	{"mqtt-packet-size", 1883, func(c oldClient) error { return c.publishPacket(1000) }},
 }
 
 func amqpText(code byte, text string) string { return string([]byte{code, byte(len(text))}) + text }
@@ -139,15 +145,15 @@ func (c oldClient) filterStream() error {
 	return err
 }
 
-// publishLargePacket sends 20 MB with MQTT 3.1.1 and QoS 1.
-func (c oldClient) publishLargePacket() error {
+// publishPacket sends a payload of this many bytes with MQTT 3.1.1 and QoS 1.
+func (c oldClient) publishPacket(size int) error {
 	text := func(s string) string { return string(binary.BigEndian.AppendUint16(nil, uint16(len(s)))) + s }
 	for _, step := range []struct {
 		kind         byte
 		body, answer string
 	}{
 		{0x10, text("MQTT") + "\x04\xc2\x00\x00" + text("old") + text(c.user) + text(c.password), "\x20\x02\x00\x00"},
-		{0x32, text("large") + "\x00\x01" + string(make([]byte, 20_000_000)), "\x40\x02\x00\x01"},
+		{0x32, text("large") + "\x00\x01" + string(make([]byte, size)), "\x40\x02\x00\x01"},
 	} {
 		if _, err := c.socket.Write(append(binary.AppendUvarint([]byte{step.kind}, uint64(len(step.body))), step.body...)); err != nil {
 			return err

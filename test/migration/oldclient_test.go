@@ -16,15 +16,30 @@ import (
 	"github.com/warren-mq/warren/internal/split"
 )
 
-// A live plan names a client that the target's version rejects, and is blocked while that client consumes from a queue that is to move.
-func TestVersionsOfAnOldClient(t *testing.T) {
+func newClientScene(t *testing.T, namespace, from, to string) *wholeScene {
 	versionsLong(t)
-	s := &wholeScene{mesh: layout{source: "3.13.7", target: "4.1.3", plugins: split.ShovelPlugins, sourcePlugins: split.ShovelPlugins}.start(
-		t, "old-client", v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, Service: true, QueueType: v1alpha1.SplitToClassic})}
-	s.from = newTenant(t, s.brokers[source], "old-client")
+	s := &wholeScene{mesh: layout{source: from, target: to, plugins: split.ShovelPlugins, sourcePlugins: split.ShovelPlugins}.start(
+		t, namespace, v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, Service: true, QueueType: v1alpha1.SplitToClassic})}
+	s.from = newTenant(t, s.brokers[source], namespace)
 	must(t, s.from.api.PermitAll(t.Context(), s.brokers[source].Username, s.from.vhost))
 	s.from.queue("a.jobs", nil)
+	return s
+}
 
+// notesTheClient waits for an executable plan, and expects a note that names the user of the vhost.
+func (s *wholeScene) notesTheClient(reason string) {
+	s.t.Helper()
+	s.awaitTrue(v1alpha1.ConditionExecutable)
+	if findings := s.object.Status.Plan.Findings; !slices.ContainsFunc(findings, func(f v1alpha1.SplitFinding) bool {
+		return f.Reason == reason && !f.InTheWay && strings.Contains(strings.Join(f.Examples, " "), "user "+s.from.target.Username)
+	}) {
+		s.t.Errorf("no note %s names the client: %+v", reason, findings)
+	}
+}
+
+// A live plan names a client that the target's version rejects, and is blocked while that client consumes from a queue that is to move.
+func TestVersionsOfAClientWithSmallFrames(t *testing.T) {
+	s := newClientScene(t, "small-frames", "3.13.7", "4.1.3")
 	enough, err := dialWithFrames(s.brokers["a"].Target(), "/", 8192)
 	must(t, err)
 	must(t, enough.Close())
@@ -43,12 +58,19 @@ func TestVersionsOfAnOldClient(t *testing.T) {
 	s.apply()
 	s.awaitCondition(v1alpha1.ConditionExecutable, metav1.ConditionFalse, v1alpha1.ReasonInTheWay, string(split.ClientsCannotConnect), "a.jobs")
 	must(t, channel.Cancel("old", false))
-	s.awaitTrue(v1alpha1.ConditionExecutable)
-	if findings := s.object.Status.Plan.Findings; !slices.ContainsFunc(findings, func(f v1alpha1.SplitFinding) bool {
-		return f.Reason == "ChangedFrameMax" && !f.InTheWay && strings.Contains(strings.Join(f.Examples, " "), "user "+s.from.target.Username)
-	}) {
-		t.Errorf("no note names the client: %+v", findings)
-	}
+	s.notesTheClient("ChangedFrameMax")
+}
+
+func TestVersionsOfAClientWithAGlobalPrefetchLimit(t *testing.T) {
+	s := newClientScene(t, "global-limit", "4.1.3", "4.3.6")
+	channel, done := s.from.channel()
+	defer done()
+	must(t, channel.Qos(5, 0, true))
+	_, err := channel.Consume("a.jobs", "", false, false, false, false, nil)
+	must(t, err)
+	s.reports(source, func(all map[string]broker.ClientConnection) bool { return all[""].GlobalQoS })
+	s.apply()
+	s.notesTheClient("ChangedGlobalQos")
 }
 
 func dialWithFrames(at broker.Target, vhost string, size int) (*amqp.Connection, error) {
