@@ -160,7 +160,13 @@ func (v *vhost) holdsItsOwn(q *queue, s *site, h *holder) bool {
 	}
 	both := s.queues[q.name]
 	h.drained = h.drained || both == nil || (both.Ready != nil && *both.Ready == 0)
-	return !h.drained && q.home.readable() && len(q.home.Alarms) == 0 && v.fullness(q, s).since.IsZero()
+	return !h.drained && v.homeTakes(q, s)
+}
+
+// homeTakes reports whether nothing keeps the messages of a relay from its home. A new link has some time to start.
+func (v *vhost) homeTakes(q *queue, s *site) bool {
+	down := v.in.Memory.health[v.linkName(q.name, s.Key, q.home.Key)].Down(v.in.Now) >= downAfter
+	return !down && q.home.readable() && len(q.home.Alarms) == 0 && v.fullness(q, s).since.IsZero()
 }
 
 // measure adds the last reading to what is known of a holder.
@@ -211,7 +217,7 @@ func (p *pass) spend(c *Cluster, bytes, cost int64, all []*holder) {
 	}
 	growth := p.in.Memory.growth[c.Key].after(used, p.in.Now)
 	use := split.Budget{Cluster: c.Name, Bytes: &bytes, Messages: new(bytes / cost), Seconds: split.Lasts(bytes, used, growth.rate)}
-	if p.out.Memory.growth[c.Key] = growth; known {
+	if p.out.Memory.growth[c.Key] = growth; known || used*100 >= bytes*warnPercent { // a relay of unknown length must not silence the alert
 		use.Used = &used
 	}
 	p.out.Budgets, p.spent[c.Key] = append(p.out.Budgets, use), used >= bytes-bytes/split.ReserveDivisor

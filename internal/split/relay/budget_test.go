@@ -188,6 +188,37 @@ func TestTheBacklogOfACutoverCountsForNoBudget(t *testing.T) {
 	w.limitsAre(Source, "a.q", map[string]any{maxBytes: int64(512 << 10), maxLength: int64(512)})
 }
 
+func TestTheBacklogOfACutoverIsLimitedWhileItsLinkIsDown(t *testing.T) {
+	w := newWorld(t, false)
+	w.Split.Spec.SourceRelayBudget = new(resource.MustParse("1Mi"))
+	w.hold(Source, "a.q", 1_000_000, 1000)
+	w.move(0)
+	w.pass(30 * time.Second)
+	for end := w.Now.Add(time.Minute); w.Now.Before(end); w.step() {
+		for name, shovel := range w.on("a").Shovels {
+			shovel.State = broker.ShovelStarting
+			w.on("a").Shovels[name] = shovel
+		}
+	}
+	if most, _ := w.limits(Source, "a.q")[maxLength].(int64); most < 1_000_000 {
+		t.Errorf("the previous home has %v", w.limits(Source, "a.q"))
+	}
+}
+
+func TestANearlyFullBudgetIsReportedBesideARelayOfUnknownLength(t *testing.T) {
+	w := newWorld(t, false)
+	w.Record.Budgets["a"] = 16 << 20
+	w.settle()
+	w.queue("a", "a.q").Messages = nil
+	if w.step(); w.last.Budgets[0].Used != nil {
+		t.Errorf("an unknown use is reported as %d bytes", *w.last.Budgets[0].Used)
+	}
+	w.hold("a", "b.q", 800, 16<<10)
+	if w.step(); w.last.Budgets[0].Used == nil {
+		t.Error("the use is not reported")
+	}
+}
+
 func TestAFullOutboxClosesItsRelay(t *testing.T) {
 	for argument, links := range map[string]string{"x-expires": "b.q:a>a", "x-delivery-limit": ""} {
 		w := newWorld(t, false)
