@@ -46,7 +46,7 @@ func NewMetrics(registry prometheus.Registerer) (*Metrics, error) {
 	m.idle = gauge("idle_seconds", "How long the running operator has seen a relay empty and unused.")
 	labels = []string{"namespace", "name", "from"}
 	m.budget = gauge("budget_bytes", "What a cluster may hold for the queues of other clusters; absent if it cannot be read.")
-	m.used = gauge("budget_used_bytes", "The use of a cluster's relay budget; absent if the broker does not report the length of a relay.")
+	m.used = gauge("budget_used_bytes", "The use of a cluster's relay budget; absent if a relay's length is unknown and the others take under 70%.")
 	m.lasts = gauge("budget_left_seconds", "The time until the relays of a cluster overflow; absent while their backlog does not grow.")
 	return m, failures
 }
