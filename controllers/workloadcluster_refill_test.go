@@ -164,9 +164,12 @@ func TestADiskThatWasWipedUnderItsClaimIsRefilled(t *testing.T) {
 	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "3.10")
 	server := startCluster(t, c, brokertest.V3)
+	server.FailDetailedMetrics(true)
 	server.SetEmptyMemberAt("runtime-1.")
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "runtime-1"}}
 	editStatus(t, pod, func() { pod.Status.ContainerStatuses[0].RestartCount++ })
+	clusterSays(t, c, v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonWaitingForNode, "report the Raft members: "+pod.Name)
+	server.FailDetailedMetrics(false)
 	clusterSays(t, c, v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonRefillingMembers, pod.Name)
 	budgetAllows(t, c, 0)
 	endJob(t, awaitJob(t, c, "refill"), batchv1.JobComplete)

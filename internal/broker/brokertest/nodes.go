@@ -122,9 +122,20 @@ func (s *Server) SetEmptyMemberAt(prefix string) {
 	s.emptyAt = prefix
 }
 
+// FailDetailedMetrics makes /metrics/detailed answer with an error, while /metrics still works.
+func (s *Server) FailDetailedMetrics(on bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.detailsFail = on
+}
+
 func (s *Server) serveDetailedMetrics(w http.ResponseWriter, r *http.Request) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if s.detailsFail {
+		w.WriteHeader(http.StatusInternalServerError)
+		return
+	}
 	if s.emptyAt != "" && strings.HasPrefix(r.Host, s.emptyAt) {
 		fmt.Fprintln(w, `rabbitmq_detailed_raft_log_last_written_index{vhost="/",queue="idle"} 0`)
 	}

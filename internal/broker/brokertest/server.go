@@ -58,9 +58,11 @@ type Server struct {
 	runtime      broker.Runtime
 	runtimeAt    map[string]broker.Runtime
 	emptyAt      string // host with an empty quorum queue member
-	certificate  *x509.Certificate
-	hosting      Hosting
-	leaks        int
+	// detailsFail is set by FailDetailedMetrics.
+	detailsFail bool
+	certificate *x509.Certificate
+	hosting     Hosting
+	leaks       int
 }
 
 // New starts a server of version V3 or V4 with the vhost "/", one node, and any credentials accepted. It ends with
