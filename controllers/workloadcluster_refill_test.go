@@ -6,11 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -90,10 +92,33 @@ func TestAReplacedVolumeIsRefilledBeforeAnotherPodGoes(t *testing.T) {
 	setCPU(t, c, "4")
 	seen(t, c, "two")
 	stay(t, c, before)
+	wasReady := watchReady(t, c)
 	endJob(t, job, batchv1.JobComplete)
 	budgetAllows(t, c, 1)
 	allow(t, c, 1)
-	goes(t, c, "runtime-2", before)
+	if goes(t, c, "runtime-2", before); wasReady.Load() {
+		t.Error("NodesReady was True in the middle of a rolling update")
+	}
+}
+
+// watchReady notes whether any status of the cluster has NodesReady True from now on.
+func watchReady(t *testing.T, c *v1alpha1.WorkloadCluster) *atomic.Bool {
+	t.Helper()
+	watcher, err := client.NewWithWatch(superuser, client.Options{Scheme: kube.Scheme()})
+	must(t, err)
+	changes, err := watcher.Watch(t.Context(), &v1alpha1.WorkloadClusterList{}, client.InNamespace(c.Namespace))
+	must(t, err)
+	t.Cleanup(changes.Stop)
+	var was atomic.Bool
+	go func() {
+		for change := range changes.ResultChan() {
+			if is, ok := change.Object.(*v1alpha1.WorkloadCluster); ok &&
+				meta.IsStatusConditionTrue(is.Status.Conditions, v1alpha1.ConditionNodesReady) {
+				was.Store(true)
+			}
+		}
+	}()
+	return &was
 }
 
 // loseClaim deletes the claim of a node once it is recorded.

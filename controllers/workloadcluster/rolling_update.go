@@ -28,9 +28,10 @@ import (
 // rollingUpdate decides what may happen next to the pods, and does it.
 func (r *Reconciler) rollingUpdate(ctx context.Context, s *state) error {
 	view := throughUpdated(ctx, r.Reader, *ThroughUnready(ctx, r.Reader, *s))
-	facts := Rollout(view, len(s.changed) > 0, r.Now())
+	facts := Rollout(view, s.Outdated, r.Now())
+	facts.Changed = len(s.changed) > 0
 	facts.Held, facts.HeldBy, facts.RolledBack = s.holds.Pods, s.holds.Cause, s.Configuration.TakenBack
-	if len(facts.Pods) < facts.Wanted && facts.Settled { // before that nobody tried to make them
+	if len(facts.Pods) < facts.Wanted && facts.Settled && !facts.Changed { // before that nobody tried to make them
 		refused, err := r.Reader.NotCreated(ctx, s.StatefulSet)
 		if err != nil {
 			return err

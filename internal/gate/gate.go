@@ -61,6 +61,8 @@ type Facts struct {
 	Wanted int
 	// Settled: the StatefulSet's controller has seen the template that is wanted.
 	Settled bool
+	// Changed is whether this reconcile has written an object of the cluster. The pods then wait for the next one.
+	Changed bool
 	// Held: no pod may go. RolledBack: the configuration was, and only a pod that cannot run may go.
 	Held, RolledBack bool
 	// HeldBy is the cause of Held.
@@ -105,7 +107,9 @@ func (f Facts) nextPod() Decision {
 	if !f.Settled {
 		return d.wait("", "the StatefulSet controller has not observed the latest pod template yet")
 	}
-	d.Rolling = d.Latest < len(f.Pods)
+	if d.Rolling = d.Latest < len(f.Pods); f.Changed {
+		return d.wait("", "the cluster's objects were just updated")
+	}
 	if i := slices.IndexFunc(f.Pods, f.replaceable); i >= 0 {
 		d.Verb, d.Pod = Replace, f.Pods[i].Name
 		d.Why = fmt.Sprintf("it cannot run (%s) and has an outdated pod template", f.Pods[i].Broken)

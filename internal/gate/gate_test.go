@@ -51,6 +51,7 @@ func TestNext(t *testing.T) {
 		{"the highest index of those that are left", func(*Facts) {}, Evict, "runtime-1", "is not quorum-critical"},
 		{"nothing to do", func(f *Facts) { f.Pods[0].Latest, f.Pods[1].Latest = true, true }, Rest, "", ""},
 		{"nothing to do asks for no queues", func(f *Facts) { f.Pods[0].Latest, f.Pods[1].Latest, f.QueuesRead = true, true, false }, Rest, "", ""},
+		{"an object that was just written", func(f *Facts) { f.Changed = true }, Wait, "", "just updated"},
 		{"a template that was not seen", func(f *Facts) { f.Settled = false }, Wait, "", "has not observed"},
 		{"queues are read last", func(f *Facts) { f.QueuesRead = false }, AskQueues, "runtime-1", ""},
 		{"queues that cannot be read", func(f *Facts) { f.QueuesRead, f.QueuesSilent = false, "timed out" }, Wait, "runtime-1", "timed out"},
