@@ -123,7 +123,7 @@ func (r *Reconciler) readContent(ctx context.Context, s *v1alpha1.ClusterSplit, 
 			m.seen.VHosts[name], err = r.readVHost(ctx, s, m, name, shovels)
 		}
 	}
-	if err == nil && m.seen.Key == relay.Source && relay.AllMoved(s, plan) {
+	if err == nil && m.seen.Key == relay.Source && relay.NamesRemains(s, plan) {
 		err = r.readRemains(ctx, m, vhosts)
 	}
 	if err == nil {

@@ -251,11 +251,13 @@ func VHosts(plan *split.Plan) []string {
 
 // AllMoved reports whether every class has settled on its target and is to stay there, and no queue stays on the source.
 func AllMoved(s *v1alpha1.ClusterSplit, plan *split.Plan) bool {
-	return len(s.Status.Classes) > 0 &&
-		!slices.ContainsFunc(s.Status.Classes, func(c v1alpha1.SplitClassStatus) bool {
-			return c.Home != v1alpha1.HomeTarget || c.Phase != v1alpha1.CutoverSettled || Wanted(s, c.Name) != c.Home
-		}) &&
-		!slices.ContainsFunc(plan.Queues, func(q split.Queue) bool { return q.Fate == split.Stays && q.Relay != "" })
+	return classesMoved(s) && !slices.ContainsFunc(plan.Queues, func(q split.Queue) bool { return q.Fate == split.Stays && q.Relay != "" })
+}
+
+func classesMoved(s *v1alpha1.ClusterSplit) bool {
+	return len(s.Status.Classes) > 0 && !slices.ContainsFunc(s.Status.Classes, func(c v1alpha1.SplitClassStatus) bool {
+		return c.Home != v1alpha1.HomeTarget || c.Phase != v1alpha1.CutoverSettled || Wanted(s, c.Name) != c.Home
+	})
 }
 
 // Retiring reports whether sourceRetention has passed since the last class settled on its target.

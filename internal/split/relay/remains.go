@@ -4,14 +4,21 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/split"
 )
 
+// NamesRemains reports whether the status names what is left on the source. A source that keeps queues with relays is in use, and its
+// connections come and go, so it is described only if sourceRetention asks for its end.
+func NamesRemains(s *v1alpha1.ClusterSplit, plan *split.Plan) bool {
+	return AllMoved(s, plan) || (classesMoved(s) && s.Spec.SourceRetention != nil)
+}
+
 // remains names what is left on the source once all classes have moved.
 func (p *pass) remains() []string {
 	source := p.cluster(Source)
-	if p.out.SourceHidden = source.Unreadable != "" && !source.Gone; source.Unreadable != "" || !AllMoved(p.in.Split, p.in.Plan) {
+	if p.out.SourceHidden = source.Unreadable != "" && !source.Gone; source.Unreadable != "" || !NamesRemains(p.in.Split, p.in.Plan) {
 		return nil
 	}
 	var queues []broker.Queue
