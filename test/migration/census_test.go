@@ -38,12 +38,15 @@ func TestVersionsOfACensus(t *testing.T) {
 			s.from.queue("a.jobs", nil)
 			s.suggestsWholeVHosts()
 			s.suggestsDeadLettersWithTheirOrigin()
+			s.from.queue("a.waiting", nil)
 			s.blocksSTOMP(stomp)
 
-			channel, done := s.from.channel() // this consumer never reconnects
+			channel, done := s.from.channel() // these consumers never reconnect
 			defer done()
-			_, err := channel.Consume("a.jobs", "", true, false, false, false, nil)
-			must(t, err)
+			for _, queue := range []string{"a.jobs", "a.waiting"} {
+				_, err := channel.Consume(queue, "", true, false, false, false, nil)
+				must(t, err)
+			}
 			admit := s.rejectRecord()
 			s.approve()
 			s.await("the cutover waits for its census", func(is *v1alpha1.ClusterSplitStatus) bool {
@@ -54,8 +57,9 @@ func TestVersionsOfACensus(t *testing.T) {
 				t.Fatalf("the cutover began without a stored census: the Service leads to %q", at)
 			}
 			admit()
-			s.warns("because the queue was empty")
-			s.awaitTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionReady)
+			until(t, "the consumers are closed", channel.IsClosed)
+			s.missesTheConsumerOf("a.waiting")
+			s.await("the source is idle", func(is *v1alpha1.ClusterSplitStatus) bool { return is.Relays != nil && is.Relays.SourceIdle })
 
 			must(t, s.brokers[source].Kill())
 			s.edit(func(o *v1alpha1.ClusterSplit) { o.Spec.SourceRetention = &metav1.Duration{} })
@@ -64,14 +68,27 @@ func TestVersionsOfACensus(t *testing.T) {
 	}
 }
 
-// In a vhost that the class shares, the cutover closes a publisher with confirms once, and spares one without. Queues that live as long as
-// one process do not change the plan's hash.
+// missesTheConsumerOf leaves a message for a queue while the operator restarts. Only an acknowledgement then releases its consumer.
+func (s *wholeScene) missesTheConsumerOf(queue string) {
+	s.operator.Kill()
+	s.from.send(letters(1, "", queue, ""))
+	s.program.start()
+	s.warns("because the queue was empty")
+	s.awaitCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonClientsMissing, queue, "has not reconnected", "rollBack")
+	s.edit(func(o *v1alpha1.ClusterSplit) {
+		o.Annotations = map[string]string{v1alpha1.AnnotationAcceptMissing: queue}
+	})
+	s.awaitTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionReady)
+}
+
+// In a vhost that the class shares, the cutover closes a publisher with confirms once, and spares one without. With allowSeparating, it
+// spares both. Queues that live as long as one process do not change the plan's hash.
 func TestVersionsOfASharedVHost(t *testing.T) {
 	versionsLong(t)
-	for _, pair := range [][2]string{{"3.13.7", "4.1.3"}, {"4.1.3", "4.3.6"}} {
+	for i, pair := range [][2]string{{"3.13.7", "4.1.3"}, {"4.1.3", "4.3.6"}, {"3.13.7", "4.3.6"}} {
 		t.Run(pair[0]+" to "+pair[1], func(t *testing.T) {
 			t.Parallel()
-			namespace := "shared-" + strings.ReplaceAll(pair[0], ".", "-")
+			namespace, closes := fmt.Sprint("shared-", i), int64(1)
 			s := &wholeScene{mesh: layout{source: pair[0], target: pair[1], plugins: split.ShovelPlugins, sourcePlugins: split.ShovelPlugins}.start(
 				t, namespace, v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, Service: true, QueueType: v1alpha1.SplitToClassic})}
 			t.Cleanup(s.running.Wait)
@@ -86,13 +103,16 @@ func TestVersionsOfASharedVHost(t *testing.T) {
 					publishing(ctx, a, channel)
 				}
 			})
+			if i == 2 {
+				s.object.Spec.Classes[0].AllowSeparating, closes = []v1alpha1.SplitSeparation{v1alpha1.SeparatePublishers}, 0
+			}
 			s.apply()
 			s.awaitTrue(v1alpha1.ConditionExecutable)
 			s.keepsItsHash()
 			s.approve()
 			s.awaitTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionReady)
-			until(t, "the publisher with confirms has moved", func() bool { return careful.cluster.Load() == "a" })
-			if careful.closes.Load() != 1 || careless.closes.Load() != 0 {
+			until(t, "the publisher with confirms has moved", func() bool { return closes == 0 || careful.cluster.Load() == "a" })
+			if careful.closes.Load() != closes || careless.closes.Load() != 0 {
 				t.Errorf("closed: the publisher with confirms %d times, the other %d", careful.closes.Load(), careless.closes.Load())
 			}
 		})

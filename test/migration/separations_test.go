@@ -160,4 +160,8 @@ func TestApplicationsThatStayBehindAreNamed(t *testing.T) {
 
 	s.on("a", s.from).send(letters(20, "ev", "a.log", ""))
 	until(t, "the reader gets what is published on the target", func() bool { return reader.done.Load() == 20 })
+
+	s.edit(func(o *v1alpha1.ClusterSplit) { o.Spec.SourceRetention = &metav1.Duration{} })
+	s.warns("stream a.log in vhost behind")
+	s.warns("of user behind to vhost behind")
 }
