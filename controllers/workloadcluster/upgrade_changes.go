@@ -39,23 +39,7 @@ func observeChanges(ctx context.Context, r observe.Reader, s *state, target brok
 			return nil, err
 		}
 	}
-	if usage.Clients.ByVHost != nil && slices.ContainsFunc(changes, func(c broker.Change) bool { return c.Name == broker.ChangeGlobalQoS }) {
-		usage.GlobalQoS, err = withGlobalQoS(ctx, api, usage.Clients)
-	}
-	return gate.FindChanges(changes, usage), err
-}
-
-func withGlobalQoS(ctx context.Context, api broker.Client, clients broker.Clients) (queues []broker.Queue, err error) {
-	for vhost := range clients.ByVHost {
-		consumers, err := api.GlobalQoS(ctx, vhost)
-		if broker.UnlessGone(err) != nil {
-			return nil, err
-		}
-		for queue := range consumers {
-			queues = append(queues, broker.Queue{VHost: vhost, Name: queue})
-		}
-	}
-	return queues, nil
+	return gate.FindChanges(changes, usage), nil
 }
 
 // prepareChanges returns a Problem until the stored status names the changes, and the quorum queues are safe from the default limit.

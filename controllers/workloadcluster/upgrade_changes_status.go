@@ -50,7 +50,7 @@ func upgradeChanges(changes []gate.FoundChange) (out []v1alpha1.UpgradeChange) {
 		}
 		if change.Unknown != "" {
 			one.Message += " The affected clients are unknown: " + status.Cut(change.Unknown, 256)
-		} else if change.OfQueues() || change.OfClients() || len(change.Affected) > 0 {
+		} else if change.OfQueues() || change.OfClients() {
 			one.AffectedCount = new(int32(len(change.Affected)))
 		}
 		out = append(out, one)

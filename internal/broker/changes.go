@@ -119,6 +119,7 @@ var changes = []Change{
 		Remedy: "Use addresses such as /queues/NAME, or set " + PermitKey("amqp_address_v1") + " to true."},
 	{Name: "amqp10-filters", Since: firstOf(4, 3), Kept: true, Config: permit("amqp_filter_set_bug"),
 		Effect: "The broker ignores an AMQP 1.0 stream filter or offset that is not a described type."},
+	// The management API omits a channel's global limit from 4.0 on, so only a move from RabbitMQ 3 can name the clients.
 	{Name: ChangeGlobalQoS, Since: firstOf(4, 3),
 		Effect: "A prefetch limit with global=true applies to each consumer instead of the channel.",
 		Remedy: "Lower the limit, or set " + PermitKey("global_qos") + " to true."},

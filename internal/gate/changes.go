@@ -14,8 +14,6 @@ import (
 type Usage struct {
 	Queues  []broker.Queue
 	Clients broker.Clients
-	// GlobalQoS are the queues that have a consumer with a global prefetch limit.
-	GlobalQoS []broker.Queue
 }
 
 // FoundChange is a change of an upgrade with what it affects in one cluster.
@@ -46,11 +44,6 @@ func FindChanges(changes []broker.Change, u Usage) (out []FoundChange) {
 }
 
 func (f *FoundChange) addQueues(u Usage) {
-	if f.Name == broker.ChangeGlobalQoS {
-		for i := range u.GlobalQoS {
-			f.Affected = append(f.Affected, "queue "+Name(&u.GlobalQoS[i]))
-		}
-	}
 	unlimited := map[string]bool{}
 	for i := range u.Queues {
 		q := &u.Queues[i]

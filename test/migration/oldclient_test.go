@@ -62,7 +62,7 @@ func TestVersionsOfAClientWithSmallFrames(t *testing.T) {
 }
 
 func TestVersionsOfAClientWithAGlobalPrefetchLimit(t *testing.T) {
-	s := newClientScene(t, "global-limit", "4.1.3", "4.3.6")
+	s := newClientScene(t, "global-limit", "3.13.7", "4.3.6")
 	channel, done := s.from.channel()
 	defer done()
 	must(t, channel.Qos(5, 0, true))
