@@ -155,8 +155,11 @@ func (c oldClient) publishPacket(size int) error {
 		{0x10, text("MQTT") + "\x04\xc2\x00\x00" + text("old") + text(c.user) + text(c.password), "\x20\x02\x00\x00"},
 		{0x32, text("large") + "\x00\x01" + string(make([]byte, size)), "\x40\x02\x00\x01"},
 	} {
-		if _, err := c.socket.Write(append(binary.AppendUvarint([]byte{step.kind}, uint64(len(step.body))), step.body...)); err != nil {
-			return err
+		packet := append(binary.AppendUvarint([]byte{step.kind}, uint64(len(step.body))), step.body...)
+		for part := range slices.Chunk(packet, 64<<10) { // a forwarded port takes at most 16 MiB in one write
+			if _, err := c.socket.Write(part); err != nil {
+				return err
+			}
 		}
 		answer := make([]byte, len(step.answer))
 		if _, err := io.ReadFull(c.socket, answer); err != nil {
