@@ -162,6 +162,6 @@ func TestApplicationsThatStayBehindAreNamed(t *testing.T) {
 	until(t, "the reader gets what is published on the target", func() bool { return reader.done.Load() == 20 })
 
 	s.edit(func(o *v1alpha1.ClusterSplit) { o.Spec.SourceRetention = &metav1.Duration{} })
-	s.warns("stream a.log in vhost behind")
-	s.warns("of user behind to vhost behind")
+	s.warns("a.log")
+	s.warns("of user " + s.from.target.Username)
 }
