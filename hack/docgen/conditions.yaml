@@ -549,8 +549,8 @@ reasons:
     - "An update or a plan is not approved."
     - "[Approve it](../operations/gitops.md#approvals-in-git)."
   WaitingForNodes:
-    - "The step needs nodes that are not ready yet."
-    - "Check `NodesReady`."
+    - "The step needs nodes that are not ready yet, or that have not answered."
+    - "Check `NodesReady`, and that the operator can reach the nodes' Prometheus port."
   WaitingForWave:
     - "Policies of an earlier wave are not done."
     - "Check those policies."
