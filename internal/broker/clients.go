@@ -33,6 +33,8 @@ type ClientConnection struct {
 	// Name is the broker's name for it, and ClientName the one that the client gave it.
 	Name, User, Host, ClientName string
 	Wire                         Wire
+	// Opened is in Unix milliseconds by the clock of the broker; 0 if it is unknown.
+	Opened int64
 	// GlobalQoS is whether one of its channels has a global prefetch limit.
 	GlobalQoS bool
 	// Counted: the broker counts its messages. Otherwise all fields below are unknown.

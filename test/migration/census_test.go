@@ -81,8 +81,8 @@ func (s *wholeScene) missesTheConsumerOf(queue string) {
 	s.awaitTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionReady)
 }
 
-// In a vhost that the class shares, the cutover closes a publisher with confirms once, and spares one without. With allowSeparating, it
-// spares both. Queues that live as long as one process do not change the plan's hash.
+// In a vhost that the class shares, the cutover closes a publisher with confirms once, also if the operator restarts, and spares one
+// without. With allowSeparating, it spares both. Queues that live as long as one process do not change the plan's hash.
 func TestVersionsOfASharedVHost(t *testing.T) {
 	versionsLong(t)
 	for i, pair := range [][2]string{{"3.13.7", "4.1.3"}, {"4.1.3", "4.3.6"}, {"3.13.7", "4.3.6"}} {
@@ -98,11 +98,7 @@ func TestVersionsOfASharedVHost(t *testing.T) {
 			s.from.queue("a.jobs", nil)
 			s.from.queue("stays", nil, "ev", "stays")
 			careless := s.start("careless", "", publishing)
-			careful := s.start("careful", "", func(ctx context.Context, a *plainApp, channel *amqp.Channel) {
-				if channel.Confirm(false) == nil {
-					publishing(ctx, a, channel)
-				}
-			})
+			careful, returning := s.start("careful", "", confirming), s.start("returning", source, confirming)
 			if i == 2 {
 				s.object.Spec.Classes[0].AllowSeparating, closes = []v1alpha1.SplitSeparation{v1alpha1.SeparatePublishers}, 0
 			}
@@ -110,12 +106,23 @@ func TestVersionsOfASharedVHost(t *testing.T) {
 			s.awaitTrue(v1alpha1.ConditionExecutable)
 			s.keepsItsHash()
 			s.approve()
+			until(t, "the closing has begun", func() bool { return returning.closes.Load() >= closes })
+			s.operator.Kill()
+			sleep(t.Context(), 3*s.settings.Poll) // until the statistics list the new connection
+			s.program.start()
 			s.awaitTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionReady)
 			until(t, "the publisher with confirms has moved", func() bool { return closes == 0 || careful.cluster.Load() == "a" })
-			if careful.closes.Load() != closes || careless.closes.Load() != 0 {
-				t.Errorf("closed: the publisher with confirms %d times, the other %d", careful.closes.Load(), careless.closes.Load())
+			if careful.closes.Load() != closes || returning.closes.Load() != closes || careless.closes.Load() != 0 {
+				t.Errorf("closed: the publishers with confirms %d and %d times, the other %d", careful.closes.Load(), returning.closes.Load(),
+					careless.closes.Load())
 			}
 		})
+	}
+}
+
+func confirming(ctx context.Context, a *plainApp, channel *amqp.Channel) {
+	if channel.Confirm(false) == nil {
+		publishing(ctx, a, channel)
 	}
 }
 

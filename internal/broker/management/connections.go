@@ -116,7 +116,7 @@ func (c *client) channelsByConnection(ctx context.Context) (map[string][]channel
 
 // client sums up the channels of a connection. Only AMQP 0-9-1 has channels with counters.
 func (r connectionReply) client(channels []channelReply, counted bool, now time.Time) broker.ClientConnection {
-	out := broker.ClientConnection{Name: r.Name, User: r.User, Host: r.Host, ClientName: r.Properties.Name,
+	out := broker.ClientConnection{Name: r.Name, User: r.User, Host: r.Host, ClientName: r.Properties.Name, Opened: r.ConnectedAt,
 		Wire: broker.Wire{Protocol: r.Protocol, FrameMax: r.FrameMax}, Counted: counted && strings.HasPrefix(r.Protocol, "AMQP 0-")}
 	out.GlobalQoS = slices.ContainsFunc(channels, func(one channelReply) bool { return one.GlobalLimit.Value > 0 })
 	if !out.Counted {

@@ -28,6 +28,8 @@ const (
 type Census struct {
 	// Home is where the class is going.
 	Home v1alpha1.SplitHome `json:"home"`
+	// LastOpened is the Opened of the newest connection when the closing began. A later connection is that of a client that has returned.
+	LastOpened int64 `json:"lastOpened,omitempty"`
 	// Closed is when the connections to the previous home had been closed. It is zero until then.
 	Closed   time.Time `json:"closed,omitzero"`
 	Expected []Client  `json:"expected,omitempty"`
@@ -52,7 +54,7 @@ func (p *pass) takeCensus(c *class, to v1alpha1.SplitHome) {
 	next := Census{Home: to}
 	if last := cmp.Or(p.out.Record.Census[c.Name], p.in.Record.Census[c.Name]); last != nil && !c.settled() {
 		if next.Expected = slices.Clone(last.Expected); last.Home == to {
-			next.Closed, p.out.Record.Census[c.Name] = last.Closed, &next
+			next.LastOpened, next.Closed, p.out.Record.Census[c.Name] = last.LastOpened, last.Closed, &next
 			return
 		}
 	}

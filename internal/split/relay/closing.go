@@ -83,6 +83,9 @@ func (p *pass) close(c *class) {
 	}
 	pending := c.Phase == v1alpha1.CutoverDraining && census.Closed.IsZero()
 	if c.Service && len(round.left) == 0 {
+		if pending && census.LastOpened == 0 {
+			census.LastOpened = lastOpened(p.departures(c, census.Home))
+		}
 		round = p.nextRound(c, round, pending)
 	}
 	if pending && len(round.names) == 0 {
@@ -93,21 +96,32 @@ func (p *pass) close(c *class) {
 	}
 }
 
+// lastOpened returns when the newest connection to the previous home was opened.
+func lastOpened(all []departure) (last int64) {
+	for _, d := range all {
+		for _, u := range d.Uses {
+			last = max(last, u.Opened)
+		}
+	}
+	return last
+}
+
 // nextRound forgets the connections of a round that are gone, and begins another one when that is due. pending: the class has yet to
 // close all its followers.
 func (p *pass) nextRound(c *class, round closing, pending bool) closing {
 	var names, open []string
-	closed := map[string]bool{}
+	census, closed := p.out.Record.Census[c.Name], map[string]bool{}
 	for _, name := range round.names {
 		closed[name] = true
 	}
-	for _, d := range p.departures(c, p.out.Record.Census[c.Name].Home) {
+	for _, d := range p.departures(c, census.Home) {
 		holding := d.holding(c.Phase)
 		for _, u := range d.Followers() {
 			if closed[u.Name] {
 				open = append(open, u.Name)
 			}
-			if d.old.Capabilities.Disconnects(u.Wire) && ((pending && round.rounds == 0) || closed[u.Name] || holding[u]) {
+			first := pending && round.rounds == 0 && u.Opened <= census.LastOpened
+			if d.old.Capabilities.Disconnects(u.Wire) && (first || closed[u.Name] || holding[u]) {
 				names = append(names, u.Name)
 			}
 		}

@@ -97,3 +97,32 @@ func TestConnectionsAreClosedInSteps(t *testing.T) {
 		t.Errorf("%d are closed after three steps", len(w.closed))
 	}
 }
+
+func TestARestartInTheClosingSparesTheClientsThatHaveReturned(t *testing.T) {
+	w := newWorld(t, true)
+	opened := int64(0)
+	open := func() {
+		opened++
+		one := publisher(fmt.Sprint("publisher ", opened), "", false)
+		one.Opened = opened
+		w.connect(Source, one)
+	}
+	const clients = closeAtOnce + 1
+	for range clients {
+		open()
+	}
+	w.move(0)
+	for end := w.Now.Add(5 * time.Minute); w.Now.Before(end); {
+		w.step()
+		for _, name := range w.last.Close[Source] {
+			w.disconnect(Source, name)
+			open()
+		}
+		if len(w.last.Close[Source]) == closeAtOnce {
+			w.Memory = Memory{} // the operator restarts
+		}
+	}
+	if w.expect(half, linksHalf); len(w.closed) != clients {
+		t.Errorf("%d clients were closed %d times", clients, len(w.closed))
+	}
+}
