@@ -123,8 +123,8 @@ func (r *Reconciler) readContent(ctx context.Context, s *v1alpha1.ClusterSplit, 
 			m.seen.VHosts[name], err = r.readVHost(ctx, s, m, name, shovels)
 		}
 	}
-	if err == nil && m.seen.Key == relay.Source && relay.NamesRemains(s, plan) {
-		err = r.readRemains(ctx, m, vhosts)
+	if err == nil && m.seen.Key == relay.Source && relay.ClassesMoved(s) {
+		err = r.readRemains(ctx, m, vhosts, relay.NamesUse(s, plan))
 	}
 	if err == nil {
 		m.seen.Clients, err = r.clientsOf(ctx, s, m.Broker)
@@ -175,8 +175,8 @@ func (r *Reconciler) readVHost(ctx context.Context, s *v1alpha1.ClusterSplit, m 
 	return out, err
 }
 
-// readRemains reads the connections of the source, and the queues of its vhosts without relays.
-func (r *Reconciler) readRemains(ctx context.Context, m *member, vhosts []string) (err error) {
+// readRemains reads the queues of the source's vhosts without relays, and on request its connections.
+func (r *Reconciler) readRemains(ctx context.Context, m *member, vhosts []string, connections bool) (err error) {
 	m.seen.Others = map[string]*policy.Vhost{}
 	for _, name := range vhosts {
 		if m.seen.VHosts[name] != nil {
@@ -186,6 +186,9 @@ func (r *Reconciler) readRemains(ctx context.Context, m *member, vhosts []string
 		if broker.KindOf(err) != broker.Unauthorized && broker.UnlessGone(err) != nil {
 			return err
 		}
+	}
+	if !connections {
+		return nil
 	}
 	m.seen.Connections, err = m.Connections(ctx)
 	return err

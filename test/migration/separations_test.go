@@ -161,7 +161,7 @@ func TestApplicationsThatStayBehindAreNamed(t *testing.T) {
 	s.on("a", s.from).send(letters(20, "ev", "a.log", ""))
 	until(t, "the reader gets what is published on the target", func() bool { return reader.done.Load() == 20 })
 
+	s.warns("stream a.log")
 	s.edit(func(o *v1alpha1.ClusterSplit) { o.Spec.SourceRetention = &metav1.Duration{} })
-	s.warns("a.log")
 	s.warns("of user " + s.from.target.Username)
 }

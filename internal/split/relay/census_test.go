@@ -14,6 +14,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/split"
 )
 
 const draining = "Target/Draining Source/Settled"
@@ -162,10 +163,10 @@ func TestAServerWithAnAutoDeleteQueueIsExpected(t *testing.T) {
 }
 
 func TestTheFormatOfTheCensus(t *testing.T) {
-	const stored = `{"version":1,"census":{"a":{"home":"Target","closed":"2026-01-01T00:00:00Z",` +
+	const stored = `{"version":1,"census":{"a":{"home":"Target","lastOpened":7,"closed":"2026-01-01T00:00:00Z",` +
 		`"expected":[{"vhost":"/","user":"u","protocol":"STOMP"},{"vhost":"/","queue":"q","user":"u"}]}}}`
 	got, err := DecodeRecord(gzipped(t, stored))
-	want := &Census{Home: v1alpha1.HomeTarget, Closed: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC),
+	want := &Census{Home: v1alpha1.HomeTarget, LastOpened: 7, Closed: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC),
 		Expected: []Client{{VHost: "/", User: "u", Protocol: "STOMP"}, {VHost: "/", Queue: "q", User: "u"}}}
 	if err != nil || !reflect.DeepEqual(got.Census["a"], want) {
 		t.Errorf("got %+v, %v", got.Census["a"], err)
@@ -196,5 +197,24 @@ func TestAllThatIsLeftOnTheSourceIsNamed(t *testing.T) {
 	old.Connections, old.Others = old.Connections[1:], nil
 	if w.settle(); !w.last.SourceIdle || len(w.last.Remains) > 0 {
 		t.Errorf("idle is %t with %q", w.last.SourceIdle, w.last.Remains)
+	}
+}
+
+func TestASourceThatStaysInUseIsDescribedByWhatLasts(t *testing.T) {
+	w := newWorld(t, true)
+	w.move(0, 1)
+	w.settle()
+	w.Plan.Queues = append(w.Plan.Queues, split.Queue{VHost: "/", Name: "log", Type: broker.Stream, Fate: split.Stays, Relay: w.Plan.Queues[0].Relay})
+	log := durable("log")
+	log.Type = broker.Stream
+	w.on(Source).Queues = append(w.on(Source).Queues, log)
+	w.cluster(Source).Others = map[string]*policy.Vhost{"busy": {Queues: []broker.Queue{{VHost: "busy", Name: "full", Messages: new(int64(1))}}}}
+	want := []string{"1 queue of vhost busy that did not move", "stream log in vhost /"}
+	if w.settle(); w.last.SourceIdle || !reflect.DeepEqual(w.last.Remains, want) {
+		t.Errorf("idle is %t with %q", w.last.SourceIdle, w.last.Remains)
+	}
+	w.Split.Spec.SourceRetention, want[0] = &metav1.Duration{}, "messages in queue full of vhost busy"
+	if w.settle(); !reflect.DeepEqual(w.last.Remains, want) {
+		t.Errorf("with sourceRetention, the status names %q", w.last.Remains)
 	}
 }

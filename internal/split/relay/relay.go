@@ -64,8 +64,8 @@ type Cluster struct {
 	// Plugins that all its nodes have; nil if they are unknown.
 	Plugins []string
 	Clients broker.Clients
-	// Connections and Others are read only on the source, once all classes have moved. Others are the vhosts without relays, each nil if
-	// it cannot be read.
+	// Connections and Others are read only on the source, once all classes have moved; Connections only if NamesUse holds. Others are the
+	// vhosts without relays, each nil if it cannot be read.
 	Connections []broker.Connection
 	Others      map[string]*policy.Vhost
 }
@@ -146,7 +146,7 @@ type Decision struct {
 	// SourceIdle: all queues have moved, and nothing uses the source. Left counts the relays that are yet to be removed.
 	SourceIdle bool
 	Left       int
-	// Remains is what would be lost with the source, once all queues have moved. SourceHidden: it exists, and cannot be read.
+	// Remains is what would be lost with the source, once all classes have moved. SourceHidden: it exists, and cannot be read.
 	Remains      []string
 	SourceHidden bool
 	// Missing names the clients that have not returned after a cutover.
@@ -249,12 +249,13 @@ func VHosts(plan *split.Plan) []string {
 	return slices.Sorted(maps.Keys(all))
 }
 
-// AllMoved reports whether every class has settled on its target and is to stay there, and no queue stays on the source.
+// AllMoved reports whether the classes have moved, and no queue with relays stays on the source.
 func AllMoved(s *v1alpha1.ClusterSplit, plan *split.Plan) bool {
-	return classesMoved(s) && !slices.ContainsFunc(plan.Queues, func(q split.Queue) bool { return q.Fate == split.Stays && q.Relay != "" })
+	return ClassesMoved(s) && !slices.ContainsFunc(plan.Queues, func(q split.Queue) bool { return q.Fate == split.Stays && q.Relay != "" })
 }
 
-func classesMoved(s *v1alpha1.ClusterSplit) bool {
+// ClassesMoved reports whether every class has settled on its target and is to stay there.
+func ClassesMoved(s *v1alpha1.ClusterSplit) bool {
 	return len(s.Status.Classes) > 0 && !slices.ContainsFunc(s.Status.Classes, func(c v1alpha1.SplitClassStatus) bool {
 		return c.Home != v1alpha1.HomeTarget || c.Phase != v1alpha1.CutoverSettled || Wanted(s, c.Name) != c.Home
 	})
