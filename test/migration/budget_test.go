@@ -16,6 +16,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/link"
 	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/test/brokers"
 )
 
 const (
@@ -26,11 +27,16 @@ const (
 // offer publishes messages one by one until one is rejected, and returns how many were confirmed. Their IDs count from first.
 func (v *tenant) offer(queue string, first, most int) (confirmed int) {
 	v.t.Helper()
+	return v.offerTo("ev", queue, first, most)
+}
+
+func (v *tenant) offerTo(exchange, key string, first, most int) (confirmed int) {
+	v.t.Helper()
 	channel, done := v.channel()
 	defer done()
 	must(v.t, channel.Confirm(false))
 	for ; confirmed < most; confirmed++ {
-		confirm, err := channel.PublishWithDeferredConfirm("ev", queue, false, false,
+		confirm, err := channel.PublishWithDeferredConfirm(exchange, key, false, false,
 			amqp.Publishing{DeliveryMode: amqp.Persistent, MessageId: fmt.Sprint(first + confirmed), Body: make([]byte, parcel)})
 		if must(v.t, err); !confirm.Wait() {
 			break
@@ -47,7 +53,7 @@ type budgetScene struct {
 	sent map[string]int
 }
 
-// Relays of both types, outboxes and queues of federation stay within their budget, overflow as their queues do, and pass on the rejections of a full queue.
+// Relays of both types, outboxes and queues of federation and of replies stay within their budget, overflow as their queues do, and pass on the rejections of a full queue.
 func TestVersionsOfABudget(t *testing.T) {
 	versionsLong(t)
 	for _, c := range []struct {
@@ -65,6 +71,10 @@ func TestVersionsOfABudget(t *testing.T) {
 			s.belowItsUse()
 			s.mended()
 			s.alarm()
+			if c.stays {
+				s.cutOverWithoutLinks()
+			}
+			s.opensWhenDeleted()
 		})
 	}
 }
@@ -72,10 +82,11 @@ func TestVersionsOfABudget(t *testing.T) {
 func newBudgetScene(t *testing.T, l layout, stays bool) *budgetScene {
 	budget := resource.NewQuantity(smallBudget, resource.BinarySI)
 	m := l.start(t, "b"+nameOf(t), v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, RollBack: stays, RelayEverywhere: true, RelayBudget: budget})
-	m.object.Spec.SourceRelayBudget = budget
+	m.object.Spec.SourceRelayBudget, m.object.Spec.ReplyExchanges = budget, []string{"rpc"}
 	from := newTenant(t, m.brokers[source], "budget")
 	must(t, from.api.PermitAll(t.Context(), m.brokers[source].Username, from.vhost))
 	from.exchange("ev", "direct", nil)
+	from.exchange("rpc", "direct", nil)
 	for name, arguments := range map[string]table{"a.plain": nil, "a.full": nil, "a.newest": nil, "a.dead": nil, "a.second": nil, "a.third": nil,
 		"a.counted": {"x-queue-type": "quorum", "x-delivery-limit": int64(2)}} {
 		from.queue(name, arguments, "ev", name)
@@ -85,6 +96,9 @@ func newBudgetScene(t *testing.T, l layout, stays bool) *budgetScene {
 	from.policy("dead", "a.dead", table{"max-length": int64(100)})
 	m.apply()
 	m.approve()
+	if all := m.object.Status.Plan.RelayBudgets; len(all) != 2 || *all[0].Bytes != smallBudget || *all[1].Bytes != smallBudget {
+		t.Errorf("the plan has the budgets %+v", all)
+	}
 	s := &budgetScene{mesh: m, home: m.on("a", from), away: from, sent: map[string]int{}}
 	if m.awaitTrue(v1alpha1.ConditionRelaysHealthy); stays {
 		s.home, s.away = s.away, s.home
@@ -107,12 +121,17 @@ func (m *mesh) warns(text string) {
 	})
 }
 
-func (s *budgetScene) backPressure() {
+// fillHome fills a queue that rejects, and waits until its relay does so too.
+func (s *budgetScene) fillHome() {
 	s.sent["a.full"] = s.home.offer("a.full", 0, 4000)
 	began := time.Now()
 	until(s.t, "the relay rejects", func() bool { return s.offer("a.full", 1) == 0 || !sleep(s.t.Context(), time.Second) })
 	s.t.Logf("the relay rejected %.0f s after its queue was full", time.Since(began).Seconds())
 	s.degraded("a.full", "max-length")
+}
+
+func (s *budgetScene) backPressure() {
+	s.fillHome()
 	if more := s.offer("a.full", 4000); more > 10 {
 		s.t.Errorf("the relay of a full queue confirmed %d more messages", more)
 	}
@@ -141,9 +160,7 @@ func (s *budgetScene) subscribe() (done func()) {
 // withoutOperator kills the operator and cuts the links. The brokers keep each relay within its share.
 func (s *budgetScene) withoutOperator() {
 	s.operator.Kill()
-	for _, line := range s.lines {
-		line.Cut()
-	}
+	s.eachLine((*brokers.Line).Cut)
 	until(s.t, "the links have noticed", func() bool {
 		queues, err := s.away.api.Queues(s.t.Context(), s.away.vhost, broker.WithStatistics)
 		return err == nil && !slices.ContainsFunc(queues, func(q broker.Queue) bool {
@@ -158,12 +175,41 @@ func (s *budgetScene) withoutOperator() {
 			s.t.Errorf("%d of 2000 messages for %s were confirmed, although the oldest are to be dropped", n, key)
 		}
 	}
+	s.away.offerTo("rpc", "caller", 0, 2000)
 	until(s.t, "the oldest messages are dead-lettered", func() bool { return s.away.ready("a.dead") > 0 })
 	sleep(s.t.Context(), 2*s.settings.Poll) // for the statistics
 	held, each := s.held()
 	if s.t.Logf("without the operator, the cluster holds %d of %d bytes: %v", held, smallBudget, each); held > smallBudget || each["federation:"] == 0 {
 		s.t.Error("the budget is exceeded, or federation holds nothing")
 	}
+	s.purgeReplies(each)
+}
+
+// purgeReplies empties the queue of forwarded replies, which would otherwise expire while later steps count messages.
+func (s *budgetScene) purgeReplies(each map[string]int64) {
+	channel, done := s.away.channel()
+	defer done()
+	for name, messages := range each {
+		if strings.HasSuffix(name, "-reply") && messages > 0 {
+			_, err := channel.QueuePurge(name, false)
+			must(s.t, err)
+			return
+		}
+	}
+	s.t.Error("no forwarded reply waits")
+}
+
+func (m *mesh) eachLine(do func(*brokers.Line)) {
+	for _, line := range m.lines {
+		do(line)
+	}
+}
+
+// gauge returns the sum of a metric of the budgets over both clusters.
+func (s *budgetScene) gauge(name string) int64 {
+	sum, err := s.operator.Sum(s.t.Context(), "warren_clustersplit_relay_budget_"+name, nil)
+	must(s.t, err)
+	return int64(sum)
 }
 
 // withOperator fills the relays as far as the operator moves room to them.
@@ -179,6 +225,9 @@ func (s *budgetScene) withOperator() {
 	held, each := s.held()
 	if s.t.Logf("with the operator, the cluster holds %d of %d bytes: %v", held, smallBudget, each); held > smallBudget+smallBudget/8 {
 		s.t.Error("the budget is exceeded by more than reaches the outbox of a.counted between two readings")
+	}
+	if bytes, used := s.gauge("bytes"), s.gauge("used_bytes"); bytes != 2*smallBudget || used < held-held/8 || used > held+held/8 {
+		s.t.Errorf("the metrics report %d of %d bytes", used, bytes)
 	}
 }
 
@@ -217,9 +266,7 @@ func (s *budgetScene) setBudget(bytes int64, then func()) {
 }
 
 func (s *budgetScene) mended() {
-	for _, line := range s.lines {
-		line.Mend()
-	}
+	s.eachLine((*brokers.Line).Mend)
 	for _, queue := range []string{"a.plain", "a.counted"} {
 		s.home.gets(queue, s.sent[queue], queue)
 		until(s.t, "the relay accepts again", func() bool { return s.offer(queue, 1) == 1 || !sleep(s.t.Context(), time.Second) })
@@ -255,6 +302,45 @@ func (s *budgetScene) alarm() {
 		s.home.gets(queue, s.sent[queue], queue)
 	}
 	s.awaitTrue(v1alpha1.ConditionRelaysHealthy)
+}
+
+// cutOverWithoutLinks changes the home while the lines are cut. The backlog on the previous home stays within its budget, and arrives later.
+func (s *budgetScene) cutOverWithoutLinks() {
+	const queue = "a.second"
+	consume := func() (done func()) {
+		channel, done := s.home.channel()
+		_, err := channel.Consume("a.third", "", true, false, false, false, nil)
+		must(s.t, err)
+		return done
+	}
+	enters := func(phase v1alpha1.CutoverPhase) {
+		s.await(string(phase), func(is *v1alpha1.ClusterSplitStatus) bool { return is.Classes[0].Phase == phase })
+	}
+	leave := consume()
+	sleep(s.t.Context(), 2*s.settings.Poll) // for the statistics
+	s.edit(func(o *v1alpha1.ClusterSplit) { o.Spec.Classes[0].RollBack = false })
+	enters(v1alpha1.CutoverSwitching)
+	s.eachLine((*brokers.Line).Cut)
+	s.home, s.away, s.sent[queue] = s.away, s.home, 0
+	s.offer(queue, 100)
+	defer consume()()
+	leave()
+	enters(v1alpha1.CutoverDraining)
+	until(s.t, "the previous home rejects", func() bool { return s.offer(queue, 15) == 0 || !sleep(s.t.Context(), time.Second) })
+	if held := s.sent[queue] * parcel; held > smallBudget {
+		s.t.Errorf("the previous home has confirmed %d bytes", held)
+	}
+	s.eachLine((*brokers.Line).Mend)
+	s.home.gets(queue, s.sent[queue], queue)
+	s.awaitTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionRelaysHealthy)
+}
+
+// opensWhenDeleted deletes the split while a relay rejects, which nothing would end afterwards.
+func (s *budgetScene) opensWhenDeleted() {
+	s.fillHome()
+	s.remove()
+	until(s.t, "the relay accepts again", func() bool { return s.offer("a.full", 5) == 5 || !sleep(s.t.Context(), time.Second) })
+	s.home.gets("a.full", s.sent["a.full"], "a.full")
 }
 
 // held returns the bytes on the cluster that has the relays, and the messages of each queue by the first word of its name.

@@ -23,7 +23,7 @@ const (
 	budgetAdvice = "find out why the links do not deliver them, or raise the budget"
 )
 
-// holder is a queue that holds messages for another cluster: a relay, an outbox, or a queue of federation.
+// holder is a queue that holds messages for another cluster: a relay, an outbox, or a queue of federation or of forwarded replies.
 type holder struct {
 	claim
 	at place
@@ -139,11 +139,22 @@ func (v *vhost) holders(s *site) (counted []*holder) {
 		}
 	}
 	for i := range s.Queues {
-		if name := s.Queues[i].Name; v.helperOfBuffer(name) != "" {
-			add(name, "the subscribers of other clusters")
+		if of := v.buffersFor(s.Queues[i].Name); of != "" {
+			add(s.Queues[i].Name, of)
 		}
 	}
 	return counted
+}
+
+// buffersFor names whose messages a queue of federation or of forwarded replies holds; "" for any other queue.
+func (v *vhost) buffersFor(queue string) string {
+	switch {
+	case v.helperOfBuffer(queue) != "":
+		return "the subscribers of other clusters"
+	case v.holdsReplies(queue):
+		return "the callers of other clusters"
+	}
+	return ""
 }
 
 // changesHome reports whether a site is the next home of a queue in a cutover, or the previous one.
@@ -259,7 +270,7 @@ func (p *pass) reportSmallShares(c *Cluster, all []*holder) {
 	}
 	for _, h := range all {
 		if h.is != nil && h.is.Type == broker.Classic && h.share > 0 && h.share < size {
-			p.warn("classic relays on %s reject messages above their share of its budget, such as %d KiB for %s: raise the budget",
+			p.warn("classic relays on %s reject or drop messages above their share of its budget, such as %d KiB for %s: raise the budget",
 				c.Name, h.share>>10, h.of)
 			return
 		}

@@ -1,6 +1,7 @@
 package relay
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"regexp"
@@ -291,4 +292,19 @@ func TestRelaysOpenBeforeTheirSplitIsDeleted(t *testing.T) {
 	w.settle()
 	w.limitsAre("a", "b.q", map[string]any{maxLength: open})
 	w.expect(before, linksBefore)
+}
+
+func TestForwardedRepliesCountForTheBudget(t *testing.T) {
+	w := newWorld(t, false)
+	w.Split.Spec.SourceRelayBudget, w.Split.Spec.ReplyExchanges = new(resource.MustParse("1Mi")), []string{"events"}
+	w.settle()
+	replies := (&vhost{pass: &pass{owner: Owner(w.Split)}}).fixtureName(replySuffix, "queue", "a")
+	own := slices.MaxFunc(w.policiesOf(Source, replies), func(a, b broker.Policy) int { return cmp.Compare(a.Priority, b.Priority) })
+	if share, _ := own.Definition[maxBytes].(int64); share <= 0 || share > 1<<20 || rejecting(own.Definition) {
+		t.Errorf("the queue of replies has %v", own.Definition)
+	}
+	w.hold(Source, replies, 100, 8<<10)
+	if w.settle(); !strings.Contains(strings.Join(w.last.Urgent, " "), "over 70% of the relay budget of old") {
+		t.Errorf("the urgent warnings are %q", w.last.Urgent)
+	}
 }

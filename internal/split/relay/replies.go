@@ -33,6 +33,11 @@ func (v *vhost) sieveName(exchange string) string {
 	return v.fixtureName(replySuffix, "sieve", exchange)
 }
 
+// holdsReplies reports whether replies wait in a queue for the link to another cluster.
+func (v *vhost) holdsReplies(queue string) bool {
+	return v.isFixture(queue, replySuffix) && queue != v.fixtureName(replySuffix, "stamp")
+}
+
 // findReplies decides which exchanges carry replies, and with which keys. The sieves remember them while no caller is connected.
 func (v *vhost) findReplies() {
 	v.replies = map[string][]string{}
@@ -163,6 +168,7 @@ func (v *vhost) lastingRouter() *policy.Router {
 }
 
 // replyPolicies returns the policies that give exchanges their sieves, and the one that keeps users' policies off the queues for replies.
+// The policy with a queue's share of the budget outranks the latter.
 func (v *vhost) replyPolicies() (out []broker.Policy) {
 	for _, name := range slices.Sorted(maps.Keys(v.replies)) {
 		sieve := map[string]any{alternateExchange: v.sieveName(name)}
@@ -173,7 +179,7 @@ func (v *vhost) replyPolicies() (out []broker.Policy) {
 		return nil
 	}
 	return append([]broker.Policy{{VHost: v.name, Name: v.fixtureName(replySuffix, "queues"), Pattern: "^" + v.owner + ".*" + replySuffix + "$",
-		ApplyTo: broker.ApplyToQueues, Priority: highest, Definition: link.Unlimited(broker.Classic, broker.Capabilities{})}}, out...)
+		ApplyTo: broker.ApplyToQueues, Priority: highest - 1, Definition: link.Unlimited(broker.Classic, broker.Capabilities{})}}, out...)
 }
 
 // forwardReplies maintains the path of replies on a site, and its links to the other clusters.

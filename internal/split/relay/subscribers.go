@@ -172,16 +172,18 @@ func (v *vhost) helperOfBuffer(name string) string {
 	return helper
 }
 
-// limitBuffers gives the queues of federation their shares of the budget. They drop their oldest messages: a rejection would fail
+// limitBuffers gives the queues of federation and of replies their shares of the budget. They drop their oldest messages: a rejection would fail
 // publishers for subscribers that may be gone.
 func (v *vhost) limitBuffers(relays groups, s *site) {
 	for i := range s.Queues {
 		q := &s.Queues[i]
-		if v.helperOfBuffer(q.Name) == "" || v.holder(q.Name, s).cost == 0 || v.holder(q.Name, s).share == 0 { // it keeps its policy
+		if v.buffersFor(q.Name) == "" || v.holder(q.Name, s).cost == 0 || v.holder(q.Name, s).share == 0 { // it keeps its policy
 			continue
 		}
 		definition := map[string]any{}
-		maps.Copy(definition, s.base(0, q).Definition)
+		if !v.holdsReplies(q.Name) {
+			maps.Copy(definition, s.base(0, q).Definition)
+		}
 		maps.DeleteFunc(definition, func(key string, _ any) bool { return key == overflowKey || slices.Contains(deadLetterKeys, key) })
 		v.holder(q.Name, s).enforce(definition)
 		relays.add(&queue{}, q.Name, broker.ApplyToQueues, definition)
