@@ -451,6 +451,7 @@ func (o *operated) runJobs() {
 		}
 		script := job.Spec.Template.Spec.Containers[0].Command[2]
 		end := batchv1.JobComplete
+		playMembersJob(o.server, job)
 		for node := range o.members {
 			forget := strings.Contains(script, "'forget_cluster_node' '"+node+"'")
 			leave := strings.Contains(job.Name, "-leave-") && strings.Contains(script, "' '"+node+"' '")
@@ -475,7 +476,7 @@ func (o *operated) goes(node string, clean bool) {
 		q := &queues[i]
 		switch {
 		case q.Type == broker.Quorum && slices.Contains(q.Members, node) && len(q.Members) > 1:
-			o.must(o.api.ShrinkQueue(o.t.Context(), "/", q.Name, node))
+			o.server.SetMember("/", q.Name, node, false)
 		case q.Type == broker.Classic && q.Node == node && clean:
 			return
 		case q.Type == broker.Classic && q.Node == node || slices.Contains(q.Members, node):

@@ -173,6 +173,7 @@ func (c largeCluster) roll(t *testing.T) {
 func (c largeCluster) scaleIn(t *testing.T, to int) {
 	t.Helper()
 	nodes := c.nodes()
+	movesMembers(t, c.WorkloadCluster, c.server)
 	edit(t, c.WorkloadCluster, func() { c.Spec.Replicas = new(int32(to)) })
 	for last := len(nodes) - 1; last >= to; last-- {
 		replicasAre(t, c.WorkloadCluster, int32(last))

@@ -3,16 +3,20 @@
 package controllers_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
@@ -100,6 +104,28 @@ func streamMoves(t *testing.T, c *v1alpha1.WorkloadCluster, server *brokertest.S
 	})
 }
 
+// movesMembers plays the cluster's Jobs that move members of quorum queues, until the test ends.
+func movesMembers(t *testing.T, c *v1alpha1.WorkloadCluster, server *brokertest.Server) {
+	t.Helper()
+	var player sync.WaitGroup
+	t.Cleanup(player.Wait)
+	player.Go(func() {
+		err := wait.PollUntilContextCancel(t.Context(), 100*time.Millisecond, true, func(ctx context.Context) (bool, error) {
+			var jobs batchv1.JobList
+			err := kube.List(ctx, &jobs, client.InNamespace(c.Namespace), client.MatchingLabels(desired.ActionLabels(c.Name)))
+			for _, job := range jobs.Items {
+				if playMembersJob(server, &job) {
+					err = client.IgnoreNotFound(kube.Delete(ctx, &job, client.PropagationPolicy(metav1.DeletePropagationBackground)))
+				}
+			}
+			return false, err
+		})
+		if t.Context().Err() == nil {
+			t.Errorf("playing the Jobs failed: %v", err)
+		}
+	})
+}
+
 // Nodes leave one by one: members of quorum queues and streams move first, then the node stops, then the others forget it; volumes go when
 // that is asked for, and at the end only.
 func TestScaleIn(t *testing.T) {
@@ -124,6 +150,8 @@ func TestScaleIn(t *testing.T) {
 	scalingIs(t, c, v1alpha1.ScalingSafe, "would lose nothing")
 	replicasAre(t, c, 5)
 	edit(t, c, func() { c.Spec.ScaleIn.Mode = v1alpha1.ScaleInRun })
+	scalingIs(t, c, v1alpha1.ScalingSafe, "Job runtime-members-") // only a Job can tell when the new member has the messages
+	movesMembers(t, c, server)
 	log.Members = log.Members[:3]
 	streamMoves(t, c, server, log)
 	replicasAre(t, c, 4)

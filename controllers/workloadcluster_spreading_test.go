@@ -51,6 +51,7 @@ func TestQueuesSpreadOverNewNodes(t *testing.T) {
 	}
 	edit(t, c, func() { c.Spec.Replicas = new(int32(5)) })
 	replicasAre(t, c, 5)
+	movesMembers(t, c, server)
 	joins(t, c, server, 3, 5)
 	eventually(t, "the queues are on their way", func() error {
 		must(t, get(t, c.Namespace, c.Name, c))

@@ -92,7 +92,8 @@ func (r *Reconciler) bringBack(ctx context.Context, s *state, next gate.ScaleDec
 	return next, nil
 }
 
-// move members as the broker can: over its API, or by its command line.
+// move adds members through the management API if the broker supports that. A Job does everything else, because the API would remove
+// a member before the others have copied its messages.
 func (r *Reconciler) move(ctx context.Context, s *state, next gate.ScaleDecision) (waits string, err error) {
 	var replicas []desired.Replica
 	for _, m := range next.Moves {
@@ -109,7 +110,7 @@ func (r *Reconciler) move(ctx context.Context, s *state, next gate.ScaleDecision
 	if err != nil {
 		return "", err
 	}
-	if !capabilities.GrowsOnRequest {
+	if !capabilities.GrowsOnRequest || slices.ContainsFunc(next.Moves, func(m gate.Move) bool { return !m.Add }) {
 		return r.act(ctx, s, desired.MoveMembers(next.Through, replicas))
 	}
 	api, err := r.connect(s)
@@ -117,11 +118,7 @@ func (r *Reconciler) move(ctx context.Context, s *state, next gate.ScaleDecision
 		return "", err
 	}
 	for _, m := range next.Moves {
-		change := api.ShrinkQueue
-		if m.Add {
-			change = api.GrowQueue
-		}
-		if err := change(ctx, m.VHost, m.Queue, m.Node); err != nil {
+		if err := api.GrowQueue(ctx, m.VHost, m.Queue, m.Node); err != nil {
 			return err.Error(), nil // the next pass sees what came of it, and goes on from there
 		}
 	}

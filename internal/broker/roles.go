@@ -102,9 +102,6 @@ type Grower interface {
 	// GrowQueue adds a member on node; one that is there already is success. Only for brokers with
 	// Capabilities.GrowsOnRequest.
 	GrowQueue(ctx context.Context, vhost, queue, node string) error
-	// ShrinkQueue removes the member on node; one that is not there is success. The last member of a queue stays: an error. Only
-	// for brokers with Capabilities.GrowsOnRequest.
-	ShrinkQueue(ctx context.Context, vhost, queue, node string) error
 }
 
 // Parameters reads the global parameters, which every node of the cluster has.

@@ -194,8 +194,8 @@ func MoveReplicas(through string, replicas []Replica) Action {
 	return moving("replicas", through, nodeops.MoveReplicas(replicas))
 }
 
-// MoveMembers adds members of quorum queues, or removes them, where the management API cannot. It calls what add_member and delete_member of the command line call: those
-// start an Erlang for each queue, which takes seconds on a busy host.
+// MoveMembers adds members of quorum queues, or removes them. A member is removed only when the others are voters and have the leader's log;
+// otherwise the action fails and has to be retried. One expression handles all queues, because each rabbitmq-queues command starts an Erlang VM.
 func MoveMembers(through string, members []Replica) Action {
 	return moving("members", through, nodeops.MoveMembers(members))
 }

@@ -11,7 +11,7 @@ Have = fun Have(Last, Others, Tries) ->
     orelse (Tries > 0 andalso begin timer:sleep(200), Have(Last, Others, Tries - 1) end) end,
 Remove = fun(Queue, V, Q, Node) ->
   {Name, _} = amqqueue:get_pid(Queue),
-  {ok, Members, Leader} = ra:members({Name, Node}),
+  {ok, Members, Leader} = ra:members({Name, hd(rabbit_amqqueue:get_quorum_nodes(Queue) -- [Node])}),
   Last = Applied(Leader),
   case Last >= 0 andalso Have(Last, Members -- [{Name, Node}], 15) of
     true -> rabbit_quorum_queue:delete_member(V, Q, Node);

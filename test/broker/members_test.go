@@ -39,6 +39,7 @@ func TestANodeKeepsItsMemberUntilTheNextOneHasTheMessages(t *testing.T) {
 				err := run(nodes[0], move)
 				return err == nil, fmt.Sprint(err)
 			})
+			must(t, run(nodes[0], move)) // a repeated Job finds the member gone
 			must(t, nodes[1].Kill())
 			within(t, 30*time.Second, func() (bool, string) {
 				q, err := dial(t, nodes[0].AMQP, "/").QueueDeclarePassive("alone", true, false, false, false, nil)

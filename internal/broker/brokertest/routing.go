@@ -98,7 +98,6 @@ func (s *Server) actions() []action {
 		{http.MethodPost, "queues/*/*/get", s.postGet},
 		{http.MethodPost, "queues/*/*/actions", s.postAction},
 		{http.MethodPost, "queues/quorum/*/*/replicas/add", s.postReplica},
-		{http.MethodDelete, "queues/quorum/*/*/replicas/delete", s.deleteReplica},
 		{http.MethodPut, "feature-flags/*/enable", s.enableFlag},
 		{http.MethodGet, "vhosts/*/permissions", s.listPermitted},
 		{http.MethodGet, "users/*/permissions", s.permissionsOf},

@@ -127,6 +127,22 @@ func (s *Server) RemoveQueue(vhost, name string) {
 	}
 }
 
+// SetMember adds or removes the member of a quorum queue on a node, as a Job does. The last member stays.
+func (s *Server) SetMember(vhost, name, node string, member bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	v := s.vhosts[vhost]
+	if v == nil || v.queues[name] == nil {
+		return
+	}
+	members := slices.DeleteFunc(slices.Clone(v.queues[name].members), func(m string) bool { return m == node })
+	if member || len(members) == 0 {
+		members = append(members, node)
+	}
+	slices.Sort(members)
+	v.queues[name].members = members
+}
+
 // SetCounts sets the messages and consumers of a queue; it tells whether the queue exists.
 func (s *Server) SetCounts(vhost, name string, ready, unacknowledged, consumers int64) bool {
 	s.mu.Lock()

@@ -235,20 +235,8 @@ func (c *client) SynchroniseQueue(ctx context.Context, vhost, queue string) erro
 func (c *client) GrowQueue(ctx context.Context, vhost, queue, node string) error {
 	_, err := c.do(ctx, call{
 		op:     fmt.Sprintf("add a member on %s to queue %q of vhost %q", node, queue, vhost),
-		method: http.MethodPost, path: replicas(vhost, queue, "add"), body: map[string]any{"node": node}, long: true, silent: true,
+		method: http.MethodPost, path: at("queues", "quorum").named(vhost, queue).and("replicas", "add"),
+		body: map[string]any{"node": node}, long: true, silent: true,
 	})
 	return err
-}
-
-// ShrinkQueue implements broker.Grower.
-func (c *client) ShrinkQueue(ctx context.Context, vhost, queue, node string) error {
-	_, err := c.do(ctx, call{
-		op:     fmt.Sprintf("remove the member on %s from queue %q of vhost %q", node, queue, vhost),
-		method: http.MethodDelete, path: replicas(vhost, queue, "delete"), body: map[string]any{"node": node}, long: true, silent: true,
-	})
-	return err
-}
-
-func replicas(vhost, queue, verb string) path {
-	return at("queues", "quorum").named(vhost, queue).and("replicas", verb)
 }
