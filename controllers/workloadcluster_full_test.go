@@ -75,7 +75,9 @@ func TestAPodMovesToAPoolThatScalesFromZero(t *testing.T) {
 	eventually(t, "the first pod goes", func() error {
 		seen(t, c, "two")
 		if podUIDs(t, c)["runtime-2"] != "" {
-			return errors.New("it is there")
+			mendEviction(t, c, "runtime-2")
+			must(t, get(t, c.Namespace, c.Name, c))
+			return errors.New("it is there; " + nodesReadySays(c))
 		}
 		return nil
 	})
