@@ -5,8 +5,10 @@ package migration
 import (
 	"context"
 	"maps"
+	"os"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -163,9 +165,19 @@ func startNeighbours(t *testing.T, a, b *tenant) *neighbours {
 	return n
 }
 
+// stalled returns how long some task of the machine has waited for a resource; 0 if the kernel does not report it.
+func stalled(what string) time.Duration {
+	text, _ := os.ReadFile("/proc/pressure/" + what)
+	some, _, _ := strings.Cut(string(text), "\n")
+	_, total, _ := strings.Cut(some, "total=")
+	microseconds, _ := strconv.ParseInt(total, 10, 64)
+	return time.Duration(microseconds) * time.Microsecond
+}
+
 // watch measures class a for a time, or until its cluster has had an alarm for a window.
 func (n *neighbours) watch(fault string, lasts time.Duration) (rate float64, p99 time.Duration) {
 	from, api := time.Now(), admin(n.t, n.a.at)
+	cpu, disk, backlog := stalled("cpu"), stalled("io"), 0
 	for end := from.Add(lasts); time.Now().Before(end) && sleep(n.t.Context(), 2*time.Second); {
 		nodes, err := api.Nodes(n.t.Context())
 		failed := err != nil // a volume can fill before the broker has raised its alarm
@@ -173,6 +185,11 @@ func (n *neighbours) watch(fault string, lasts time.Duration) (rate float64, p99
 			n.t.Logf("%s: the cluster of class a has an alarm, or has failed (%v)", fault, err)
 			n.alarms, end = append(n.alarms, fault), time.Now().Add(window)
 		}
+		backlog = max(backlog, n.cross.behind(time.Now()))
+	}
+	if took := time.Since(from); cpu > 0 {
+		n.t.Logf("%s: tasks waited for a CPU %d%% of the time, and for the disk %d%%; up to %d messages for b were under way", fault,
+			100*(stalled("cpu")-cpu)/took, 100*(stalled("io")-disk)/took, backlog)
 	}
 	return n.own.figures(from, time.Now())
 }
