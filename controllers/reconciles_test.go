@@ -33,7 +33,8 @@ type progress struct {
 	running bool
 	// requeue is the delay that the last reconcile asked for; zero for none.
 	requeue time.Duration
-	// covered is the sum of these delays: the time that the reconciles so far take on an idle machine.
+	// covered is the sum of these delays: the time that the reconciles so far take on an idle machine. A reconcile that takes longer than
+	// its delay counts with its duration, up to one poll.
 	covered time.Duration
 }
 
@@ -53,12 +54,14 @@ func (l *reconcileLog) record(r reconcile.Reconciler) reconcile.Reconciler {
 	return reconcile.Func(func(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
 		object := fmt.Sprintf("%T %s", r, request)
 		l.change(request.Namespace, object, func(p progress) progress { p.running = true; return p })
+		began := time.Now()
 		result, err := r.Reconcile(ctx, request)
 		requeue := result.RequeueAfter
 		if err != nil {
 			requeue = pollInterval // the rate limiter chooses the delay
 		}
-		l.change(request.Namespace, object, func(p progress) progress { return progress{requeue: requeue, covered: p.covered + requeue} })
+		covers := max(requeue, min(time.Since(began), pollInterval))
+		l.change(request.Namespace, object, func(p progress) progress { return progress{requeue: requeue, covered: p.covered + covers} })
 		return result, err
 	})
 }
