@@ -75,21 +75,7 @@ func ForCluster(in state, now time.Time) v1alpha1.WorkloadClusterStatus {
 	s.Set(v1alpha1.ConditionVolumesReady, volumesReady(in))
 	s.Set(v1alpha1.ConditionUpdatePending, updatePending(in))
 	s.Set(v1alpha1.ConditionFeatureFlagsEnabled, featureFlags(in))
-	for _, one := range []struct {
-		asked     bool
-		condition string
-		of        func(state) status.Verdict
-	}{
-		{in.Object.Spec.Defaults != nil, v1alpha1.ConditionDefaultsInForce, defaultsInForce},
-		{in.Object.Spec.Admin != nil, v1alpha1.ConditionCredentialsInForce, credentialsInForce},
-		{in.Object.Spec.Limits != nil || len(out.Limits) > 0, v1alpha1.ConditionLimitsInForce, limitsInForce},
-	} {
-		if one.asked {
-			s.Set(one.condition, one.of(in))
-		} else {
-			s.Drop(one.condition)
-		}
-	}
+	setInForce(s, in, len(out.Limits) > 0)
 	setTLS(s, in, out.TLS, now)
 	setManagementUI(s, in)
 	setBackup(s, in)
@@ -104,6 +90,25 @@ func ForCluster(in state, now time.Time) v1alpha1.WorkloadClusterStatus {
 		v1alpha1.ConditionAdopted,
 	}, counts...)...)
 	return out
+}
+
+// setInForce sets the conditions of optional parts of the spec, and drops those of absent parts.
+func setInForce(s status.Setter, in state, ownsLimits bool) {
+	for _, one := range []struct {
+		asked     bool
+		condition string
+		of        func(state) status.Verdict
+	}{
+		{in.Object.Spec.Defaults != nil, v1alpha1.ConditionDefaultsInForce, defaultsInForce},
+		{in.Object.Spec.Admin != nil, v1alpha1.ConditionCredentialsInForce, credentialsInForce},
+		{in.Object.Spec.Limits != nil || ownsLimits, v1alpha1.ConditionLimitsInForce, limitsInForce},
+	} {
+		if one.asked {
+			s.Set(one.condition, one.of(in))
+		} else {
+			s.Drop(one.condition)
+		}
+	}
 }
 
 func ready(in state, out v1alpha1.WorkloadClusterStatus) status.Verdict {
