@@ -787,6 +787,40 @@ func TestNodesThatHaveJustLeftAreWantedAgain(t *testing.T) {
 	}
 }
 
+// With scaleIn.volumes Delete, a removed node's volume is also deleted if the scale-in ends before the next node is removed.
+func TestAnUnfinishedScaleInDeletesTheVolumesOfRemovedNodes(t *testing.T) {
+	t.Parallel()
+	nodes := func(n int32) func(*v1alpha1.WorkloadClusterSpec) {
+		return func(spec *v1alpha1.WorkloadClusterSpec) {
+			spec.Replicas, spec.ScaleIn.Volumes = &n, v1alpha1.DeleteOnDelete
+		}
+	}
+	for name, interrupt := range map[string]func(*operated){
+		"reverted": func(o *operated) {
+			o.must(o.until("the fourth node stops", func() string { return strings.Repeat("not yet", int(*o.set().Spec.Replicas)-3) }))
+		},
+		"refused": func(o *operated) {
+			node := desired.NodeName(o.key.Namespace, o.key.Name, desired.PodName(o.key.Name, 3))
+			o.server.AddQueue(broker.Queue{VHost: "/", Name: "mail", Type: broker.Classic, Durable: true, Node: node, Messages: new(int64(3))})
+			o.must(o.until("the refusal", o.says(v1alpha1.ConditionNodesReady, "would lose: classic queue")))
+			for range 5 {
+				o.pass()
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			o := newOperated(t, 1, nodes(5))
+			o.must(o.until("the first start", o.well))
+			o.ask("3 nodes", nodes(3))
+			o.must(o.until("the fifth node is removed", func() string { return strings.Repeat("not yet", len(o.members)-4) }))
+			interrupt(o)
+			o.ask("5 nodes again", nodes(5))
+			o.must(o.until("there are five nodes", o.well))
+		})
+	}
+}
+
 // That five nodes may become three says nothing about one, also when that is asked for while a node is on its way out.
 func TestFewerNodesStillAreJudgedAnew(t *testing.T) {
 	t.Parallel()

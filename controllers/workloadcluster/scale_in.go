@@ -2,6 +2,7 @@ package workloadcluster
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -51,9 +52,10 @@ func (r *Reconciler) takeStep(ctx context.Context, s *state, next gate.ScaleDeci
 			return next, nil
 		}
 	}
+	cleanErr := r.removeVolumes(ctx, s, next.Volumes)
 	switch next.Verb {
 	case gate.ScaleClean:
-		if err = r.removeVolumes(ctx, s, next.Volumes); err == nil {
+		if cleanErr == nil {
 			next.Verb = gate.ScaleRest // nothing more is to be done for nodes that have left
 		}
 	case gate.ScaleMove:
@@ -65,7 +67,7 @@ func (r *Reconciler) takeStep(ctx context.Context, s *state, next gate.ScaleDeci
 	case gate.ScaleDrop:
 		waits, err = r.drop(ctx, s, next.Drops)
 	case gate.ScaleReturn:
-		return r.bringBack(ctx, s, next)
+		next, err = r.bringBack(ctx, s, next)
 	case gate.ScaleStop:
 		err = r.Writer.Edits(ctx, desired.SetNodes(c, s.StatefulSet, next.Index))
 		if err == nil {
@@ -75,7 +77,7 @@ func (r *Reconciler) takeStep(ctx context.Context, s *state, next gate.ScaleDeci
 	if waits != "" {
 		next.Why += "; " + waits
 	}
-	return next, err
+	return next, errors.Join(cleanErr, err)
 }
 
 // bringBack starts a node again that has stopped. Until that is done, what was said of it stays in the status.

@@ -86,7 +86,7 @@ type ScaleDecision struct {
 	// Streams: the moves are of streams, else of quorum queues.
 	Streams bool
 	Drops   []broker.Queue
-	// Volumes to delete.
+	// Volumes to delete, with any verb.
 	Volumes []string
 	// Left is how many queues still have a member on the node.
 	Left int
@@ -100,6 +100,9 @@ const movesAtOnce = 8
 // that turns out to hold something after it has stopped comes back.
 func NextScaleIn(f ScaleIn) ScaleDecision {
 	d := f.nextStep()
+	if d.Verb == ScaleReturn || d.Verb == ScaleRefuse { // both can end the scale-in, after which the status no longer says which nodes it removed
+		d.Volumes = f.Volumes
+	}
 	if f.Held && !slices.Contains([]ScaleVerb{ScaleRest, ScaleAsk, ScaleRefuse, ScaleClean}, d.Verb) {
 		d.Verb, d.Why = ScaleWait, OnHold(f.HeldBy)
 	}
