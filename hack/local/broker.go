@@ -23,12 +23,12 @@ func brokerCommand() command {
 		args:  "start|stop|kill|restart|pause|resume|list|exec ...",
 		short: "Run single RabbitMQ nodes on loopback, without a cluster",
 		long: `start --version 3.10.8|4.3.6 [--name NAME] [--plugins a,b] [--user U] [--password P] [--join NAME]
-      [--tls FOLDER] [--disk-writes N] [--disk-mib N] [--cpus N] [--link-rate RATE] [--erl-args ARGS] [--pod FILE]
+      [--tls FOLDER] [--disk-writes N] [--disk-mib N] [--tmpfs] [--cpus N] [--link-rate RATE] [--erl-args ARGS] [--pod FILE]
         start a broker, wait until its management API answers, print one JSON line;
         --join makes it a member of the cluster of a running broker, whose users it has;
         --tls adds listeners with the ca.pem, cert.pem and key.pem of a folder;
         --disk-writes has its data on a disk that makes so many writes a second;
-        --disk-mib puts its data on a volume of that size;
+        --disk-mib puts its data on a volume of that size, which --tmpfs keeps in memory;
         --cpus lets it use so many of this machine's CPUs, as 0.5;
         --link-rate gives it a network of its own with a link of so much, as 20mbit;
         --erl-args adds to RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS, as "+S 1:1";
@@ -78,6 +78,7 @@ func brokerStart(flags *flag.FlagSet, args []string) error {
 	tls := flags.String("tls", "", "folder with ca.pem, cert.pem and key.pem, for listeners with TLS")
 	writes := flags.Int("disk-writes", 0, "writes a second that the disk of its data makes (default: as many as this machine's)")
 	volume := flags.Int64("disk-mib", 0, "size of a volume for its data, in MiB (default: no volume of its own)")
+	tmpfs := flags.Bool("tmpfs", false, "keep the volume of --disk-mib in memory")
 	cpus := flags.Float64("cpus", 0, "CPUs that it may use (default: all)")
 	rate := flags.String("link-rate", "", "bits a second that its network takes each way, as 20mbit (default: loopback)")
 	erlArgs := flags.String("erl-args", "", "additional arguments of the Erlang VM, as +S 1:1")
@@ -105,7 +106,7 @@ func brokerStart(flags *flag.FlagSet, args []string) error {
 	}
 	started, err := broker.Start(built, broker.Options{
 		Name: *name, Owner: checkout, Plugins: strings.Split(*plugins, ","), Username: *user, Password: *password, Join: *join,
-		TLS: *tls, DiskWrites: *writes, DiskBytes: *volume << 20, CPUs: *cpus, LinkRate: *rate, ErlArgs: *erlArgs,
+		TLS: *tls, DiskWrites: *writes, DiskBytes: *volume << 20, Tmpfs: *tmpfs, CPUs: *cpus, LinkRate: *rate, ErlArgs: *erlArgs,
 	})
 	if err != nil {
 		return err

@@ -4,8 +4,10 @@ package migration
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"os"
+	"os/exec"
 	"slices"
 	"strconv"
 	"strings"
@@ -275,6 +277,19 @@ func TestIsolation(t *testing.T) {
 			t.Errorf("class a had alarms: %q", n.alarms)
 		}
 	})
+	t.Run("own cores", func(t *testing.T) { // as on separate hosts, the two brokers share neither a core nor a disk
+		n := splitNeighbours(t, nil, "--tmpfs")
+		pin(t, n.a.at, 0)
+		pin(t, n.b.at, 1)
+		for range 3 {
+			n.endure("burst", window, n.b.burst)
+			n.endure("no fault", window, func() func() { return func() {} }) // shows how much two calm windows differ
+			n.endure("memory alarm", window, n.memoryAlarm)
+		}
+		if n.endure("stopped", longestStop, n.stop); len(n.alarms) > 0 {
+			t.Errorf("class a had alarms: %q", n.alarms)
+		}
+	})
 	t.Run("no budget", func(t *testing.T) { splitNeighbours(t, new(resource.MustParse("100Ti"))).overrun() })
 	t.Run("one cluster", func(t *testing.T) {
 		n := oneCluster(t)
@@ -290,9 +305,17 @@ func oneCluster(t *testing.T) *neighbours {
 	return startNeighbours(t, v, v)
 }
 
-func splitNeighbours(t *testing.T, budget *resource.Quantity) *neighbours {
+// pin binds all threads of a broker's process group to one core.
+func pin(t *testing.T, b *brokers.Broker, core int) {
+	script := fmt.Sprintf("for pid in $(pgrep -g %d); do taskset --all-tasks --pid --cpu-list %d $pid && cat /proc/$pid/comm; done", b.PID, core)
+	if out, _ := exec.CommandContext(t.Context(), "sh", "-c", script).CombinedOutput(); !strings.Contains(string(out), "beam") {
+		t.Fatalf("the Erlang VM of %s was not pinned: %s", b.Name, out)
+	}
+}
+
+func splitNeighbours(t *testing.T, budget *resource.Quantity, arguments ...string) *neighbours {
 	l := layout{source: "4.3.6", target: "4.3.6", plugins: split.ShovelPlugins, sourcePlugins: split.ShovelPlugins,
-		arguments: map[string][]string{"a": smallNode, "b": cappedNode}}
+		arguments: map[string][]string{"a": slices.Concat(smallNode, arguments), "b": slices.Concat(cappedNode, arguments)}}
 	m := l.start(t, "iso-"+nameOf(t), v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, RelayBudget: budget},
 		v1alpha1.SplitClass{Name: "b", Queues: []string{`^b\.`}})
 	m.operator.Kill()

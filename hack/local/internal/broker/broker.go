@@ -43,6 +43,8 @@ type Options struct {
 	DiskWrites int
 	// DiskBytes is the size of a volume for its data; 0 for none.
 	DiskBytes int64
+	// Tmpfs keeps that volume in memory.
+	Tmpfs bool
 	// CPUs is how many of this machine's it may use; 0 is all.
 	CPUs float64
 	// LinkRate bounds its network both ways, as "20mbit" of tc; empty is loopback.
@@ -184,7 +186,11 @@ func prepare(built rabbit.Built, opts Options, dir string, seed record) (record,
 		return rec, err
 	}
 	if rec.Writes > 0 || opts.DiskBytes > 0 {
-		if err := ownDisk(rec, cmp.Or(opts.DiskBytes, diskBytes)); err != nil {
+		mount := ownDisk
+		if opts.Tmpfs {
+			mount = ownTmpfs
+		}
+		if err := mount(rec, cmp.Or(opts.DiskBytes, diskBytes)); err != nil {
 			return rec, err
 		}
 	}

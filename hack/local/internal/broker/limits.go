@@ -66,6 +66,11 @@ func ownDisk(rec record, bytes int64) error {
 	return os.Chown(data, rabbit.User, rabbit.User)
 }
 
+// ownTmpfs puts the data in memory, so that the broker does not wait for the writes of other processes.
+func ownTmpfs(rec record, bytes int64) error {
+	return words("mount -t tmpfs -o size=%d,uid=%d,gid=%[2]d,mode=0755 tmpfs %s", bytes, rabbit.User, filepath.Join(rec.Dir, "data"))
+}
+
 func imageOf(rec record) string { return filepath.Join(rec.Dir, "disk.img") }
 
 const cgroupRoot = "/sys/fs/cgroup"
