@@ -7,6 +7,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sync/semaphore"
+
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/policy"
@@ -50,6 +52,8 @@ type brokerSnapshot struct {
 	logins loginSnapshot
 	// clients have details, and recentClients none.
 	clients, recentClients Cell[broker.Clients]
+	// unshared is held during a listing of QueuesNamed.
+	unshared *semaphore.Weighted
 
 	vhosts map[string]*vhostSnapshot
 	used   time.Time
@@ -133,7 +137,7 @@ func (s *Snapshots) of(target broker.Target) *brokerSnapshot {
 	s.sweep(now)
 	b := s.brokers[target.Key]
 	if b == nil || b.target != target {
-		b = &brokerSnapshot{target: target, vhosts: map[string]*vhostSnapshot{}}
+		b = &brokerSnapshot{target: target, vhosts: map[string]*vhostSnapshot{}, unshared: semaphore.NewWeighted(1)}
 		s.brokers[target.Key] = b
 	}
 	b.used = now
@@ -204,6 +208,22 @@ type Broker struct {
 	UID       string
 	snapshots *Snapshots
 	shared    *brokerSnapshot
+}
+
+// QueuesNamed reads the queues of a vhost whose names match, now and without counts. The calls for one broker take turns, because each
+// holds the listing of the whole vhost in memory.
+func (b Broker) QueuesNamed(ctx context.Context, vhost string, match func(name string) bool) (out []broker.Queue, err error) {
+	if err := b.shared.unshared.Acquire(ctx, 1); err != nil {
+		return nil, err
+	}
+	defer b.shared.unshared.Release(1)
+	all, err := b.Client.Queues(ctx, vhost, broker.WithoutCounts)
+	for i := range all {
+		if match(all[i].Name) {
+			out = append(out, all[i])
+		}
+	}
+	return out, err
 }
 
 // Capabilities of the cluster's version, at most a poll old.

@@ -14,6 +14,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/link"
 	"github.com/warren-mq/warren/internal/link/rehearsal"
+	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/writelog"
 )
@@ -126,11 +127,11 @@ func undelivered(t rehearsal.Trial, shovel broker.ShovelRun) error {
 }
 
 // client returns the cluster of an end.
-func (s Stage) client(of rehearsal.End) (broker.Client, error) {
-	if api := s.Ends(of.Cluster, of.Cluster).Runner.Client; api != nil {
+func (s Stage) client(of rehearsal.End) (observe.Broker, error) {
+	if api := s.Ends(of.Cluster, of.Cluster).Runner.Broker; api.Client != nil {
 		return api, nil
 	}
-	return nil, errors.New(of.Name + " does not respond")
+	return observe.Broker{}, errors.New(of.Name + " does not respond")
 }
 
 // begin creates the scratch objects and the link of a trial, and publishes its message.
@@ -139,9 +140,9 @@ func (s Stage) begin(ctx context.Context, t rehearsal.Trial) (err error) {
 		if err != nil {
 			return
 		}
-		var api broker.Client
+		var api observe.Broker
 		if api, err = s.client(on); err == nil {
-			err = do(api)
+			err = do(api.Client)
 		}
 		if err != nil {
 			err = fmt.Errorf("%s, on %s: %w", t, on.Name, err)
@@ -176,7 +177,7 @@ func (s Stage) checkPolicies(ctx context.Context, trials []rehearsal.Trial) erro
 		place := [2]string{t.From.Cluster, t.Link.VHost}
 		api, err := s.client(t.From)
 		if err == nil && listed[place] == nil && !t.Federation {
-			listed[place], err = api.Queues(ctx, t.Link.VHost, broker.WithoutCounts)
+			listed[place], err = api.QueuesNamed(ctx, t.Link.VHost, s.Prefix.Owns)
 		}
 		applies := func(q broker.Queue) bool { return q.Name == t.Link.Queue && q.Policy != nil && *q.Policy == q.Name }
 		if err == nil && !t.Federation && !slices.ContainsFunc(listed[place], applies) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/link/rehearsal"
+	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/writelog"
 )
@@ -36,9 +37,9 @@ func SweepOne(ctx context.Context, at End, prefix rehearsal.Prefix, vhosts ...st
 func (s Stage) sweep(ctx context.Context, places rehearsal.Places) (failures error) {
 	ctx = writelog.WithReason(ctx, "the rehearsal has ended")
 	failed := map[string]bool{}
-	for _, remove := range []func(context.Context, broker.Client, []string) error{s.endLinks, s.deleteUsers, s.deleteScratch} {
+	for _, remove := range []func(context.Context, observe.Broker, []string) error{s.endLinks, s.deleteUsers, s.deleteScratch} {
 		for cluster, vhosts := range places {
-			if api := s.Ends(cluster, cluster).Runner.Client; api != nil && !failed[cluster] {
+			if api := s.Ends(cluster, cluster).Runner.Broker; api.Client != nil && !failed[cluster] {
 				err := remove(ctx, api, vhosts)
 				failed[cluster], failures = err != nil, errors.Join(failures, err)
 			}
@@ -50,7 +51,7 @@ func (s Stage) sweep(ctx context.Context, places rehearsal.Places) (failures err
 	return nil
 }
 
-func (s Stage) endLinks(ctx context.Context, api broker.Client, vhosts []string) error {
+func (s Stage) endLinks(ctx context.Context, api observe.Broker, vhosts []string) error {
 	shovels, err := api.Shovels(ctx)
 	for _, shovel := range shovels {
 		if s.Prefix.Owns(shovel.Name) && slices.Contains(vhosts, shovel.VHost) {
@@ -69,7 +70,7 @@ func (s Stage) endLinks(ctx context.Context, api broker.Client, vhosts []string)
 	return err
 }
 
-func (s Stage) deleteUsers(ctx context.Context, api broker.Client, _ []string) error {
+func (s Stage) deleteUsers(ctx context.Context, api observe.Broker, _ []string) error {
 	users, err := api.Users(ctx)
 	for _, user := range users {
 		if s.Prefix.Owns(user.Name) {
@@ -79,15 +80,15 @@ func (s Stage) deleteUsers(ctx context.Context, api broker.Client, _ []string) e
 	return err
 }
 
-func (s Stage) deleteScratch(ctx context.Context, api broker.Client, vhosts []string) error {
+func (s Stage) deleteScratch(ctx context.Context, api observe.Broker, vhosts []string) error {
 	for _, name := range vhosts {
 		var v policy.Vhost
 		var errs [4]error
 		v.Exchanges, errs[0] = api.Exchanges(ctx, name)
-		v.Queues, errs[1] = api.Queues(ctx, name, broker.WithoutCounts)
+		v.Queues, errs[1] = api.QueuesNamed(ctx, name, s.Prefix.Owns)
 		v.Policies, errs[2] = api.Policies(ctx, name)
 		v.OperatorPolicies, errs[3] = api.OperatorPolicies(ctx, name)
-		if err := errors.Join(broker.UnlessGone(errors.Join(errs[:]...)), broker.SendAll(ctx, api, s.Prefix.Leftovers(&v))); err != nil {
+		if err := errors.Join(broker.UnlessGone(errors.Join(errs[:]...)), broker.SendAll(ctx, api.Client, s.Prefix.Leftovers(&v))); err != nil {
 			return err
 		}
 	}
