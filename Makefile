@@ -164,7 +164,7 @@ verify-modules: ## Run go install and go get on the last commit, outside the che
 
 .PHONY: test
 test: ## Run the gate: verify, unit and API-server tests, the broker contract, one end-to-end path; stops at the first failed stage
-	@hack/verify/suites verify test-unit test-api,test-smoke+test-contract
+	@hack/verify/suites verify test-unit test-api test-smoke+test-contract
 
 .PHONY: test-all
 test-all: ## Run the gate's checks and all other tests but the long ones; continues after a failure (about two hours)
