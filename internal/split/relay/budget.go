@@ -80,6 +80,7 @@ func (p *pass) budget() {
 			p.warn("the relays on %s have no budget, because it does not report its disk space: set one in the spec", c.Name)
 		default:
 			p.spend(c, bytes, room.Cost(bytes), all)
+			p.reportInFlight(c, bytes, room.Disk, all)
 		}
 	}
 }
@@ -274,5 +275,19 @@ func (p *pass) reportSmallShares(c *Cluster, all []*holder) {
 				c.Name, h.share>>10, h.of)
 			return
 		}
+	}
+}
+
+// reportInFlight warns if the disk has no room for the budget and the unacknowledged messages of the links, which no length limit counts.
+func (p *pass) reportInFlight(c *Cluster, budget int64, free *int64, all []*holder) {
+	var held, inFlight int64
+	for _, h := range all {
+		if h.is != nil {
+			held, inFlight = held+count(h.is.MessageBytes), inFlight+link.Prefetch*max(h.cost, h.size)
+		}
+	}
+	if free != nil && budget+inFlight > *free+held {
+		p.warn("%s has too little disk space for its relay budget and about %d MiB that its links can have in flight, so an alarm on "+
+			"another cluster can fill its disk: enlarge its volumes", c.Name, max(1, split.RoundDown(inFlight>>20, 2)))
 	}
 }

@@ -259,6 +259,22 @@ func TestLinksIntoAnAlarmAreRemovedOnceTheBudgetIsUsedUp(t *testing.T) {
 	w.expect(before, linksBefore)
 }
 
+func TestMessagesInFlightThatCouldFillTheDiskAreReported(t *testing.T) {
+	for _, c := range []struct {
+		free, size int64
+		reported   bool
+	}{{1 << 30, 64 << 10, false}, {1 << 30, 1 << 20, true}, {2 << 30, 1 << 20, false}} {
+		w := newWorld(t, false)
+		w.cluster("a").Nodes = []broker.Node{{Name: "n", Running: true, DiskFree: &c.free, DiskFreeLimit: new(int64)}}
+		w.settle()
+		w.hold("a", "b.q", 3, c.size)
+		w.step()
+		if got := strings.Join(w.last.Warnings, "\n"); strings.Contains(got, "its links can have in flight") != c.reported {
+			t.Errorf("with %d MiB free and messages of %d KiB, the warnings are %q", c.free>>20, c.size>>10, got)
+		}
+	}
+}
+
 func TestAClassicRelayRejectsBeforeItGetsALimit(t *testing.T) {
 	w := newWorld(t, false)
 	w.queue("a", "b.q").Type = broker.Classic
