@@ -19,12 +19,12 @@ import (
 // idleVHost has the queues of fewRelays and manyRelays.
 const idleVHost = "idle"
 
-func (p *pair) idleQueues(ctx context.Context, n int) error {
+func idleNames(n int) []string {
 	queues := make([]string, n)
 	for i := range queues {
 		queues[i] = fmt.Sprintf("queue-%05d", i)
 	}
-	return p.prepare(ctx, idleVHost, queues...)
+	return queues
 }
 
 // idleRelays applies a split, and waits until its n links run.
@@ -40,20 +40,20 @@ func (p *pair) idleRelays(ctx context.Context, n int) (*v1alpha1.ClusterSplit, e
 
 // fewRelays counts the requests of a small split.
 func (p *pair) fewRelays(ctx context.Context) error {
-	if err := p.idleQueues(ctx, p.few); err != nil {
+	if err := p.prepare(ctx, idleVHost, idleNames(p.few)...); err != nil {
 		return err
 	}
 	s, err := p.idleRelays(ctx, p.few)
 	if err != nil {
 		return err
 	}
-	return p.countPoll(ctx, s, p.few)
+	return p.countPolls(ctx, s, p.few)
 }
 
 // manyRelays measures what idle relays add to both brokers: on the target a quorum queue and a shovel, on the source a connection and
 // an inlet.
 func (p *pair) manyRelays(ctx context.Context) error {
-	if err := p.idleQueues(ctx, p.relays); err != nil {
+	if err := p.prepare(ctx, idleVHost, idleNames(p.relays)...); err != nil {
 		return err
 	}
 	before, err := p.brokerMemory()
@@ -67,7 +67,7 @@ func (p *pair) manyRelays(ctx context.Context) error {
 	}
 	p.report.Add(fmt.Sprintf("apply -> %d links run", p.relays), time.Since(began).Seconds(), "s", figures.AtMost(120),
 		"including the plan, and their queues on the target")
-	if err := p.countPoll(ctx, s, p.relays); err != nil {
+	if err := p.countPolls(ctx, s, p.relays); err != nil {
 		return err
 	}
 	after, err := p.brokerMemory()
@@ -82,9 +82,6 @@ func (p *pair) manyRelays(ctx context.Context) error {
 		p.report.Add(name+"allocated by Erlang", after[i].allocated-before[i].allocated, "MiB", goal, "after garbage collection; "+what)
 		total += counted
 	}
-	if err := p.shares(ctx, s); err != nil {
-		return err
-	}
 	estimate, err := estimated(s)
 	if err != nil {
 		return err
@@ -93,25 +90,10 @@ func (p *pair) manyRelays(ctx context.Context) error {
 		fmt.Sprintf("%.0f MiB against %.0f MiB towards the alarms of both brokers", estimate, total))
 	p.report.Add(fmt.Sprintf("operator memory with %d relays", p.relays), p.operator.PeakMemory(), "MiB", figures.AtMost(mostMemory),
 		"resident, the whole program, at the most")
-	return nil
-}
-
-// shares compares the limits that the target reports for its relays with their budget.
-func (p *pair) shares(ctx context.Context, s *v1alpha1.ClusterSplit) error {
-	queues, err := p.now.api.Queues(ctx, idleVHost)
-	if err != nil {
+	if err := p.shares(ctx, s); err != nil {
 		return err
 	}
-	var sum int64
-	for i := range queues {
-		limit, limited := queues[i].EffectiveDefinition["max-length-bytes"].(int64)
-		if sum += limit; !limited || len(s.Status.Relays.Budgets) != 1 {
-			return fmt.Errorf("relay %s has the settings %v, with the budgets %+v", queues[i].Name, queues[i].EffectiveDefinition, s.Status.Relays.Budgets)
-		}
-	}
-	p.report.Add(fmt.Sprintf("limits of %d relays by their budget", len(queues)), float64(sum)/float64(*s.Status.Relays.Budgets[0].Bytes), "x",
-		figures.AtMost(1), "the sum of max-length-bytes in effect on the target")
-	return nil
+	return p.fillBudget(ctx, s)
 }
 
 var estimateText = regexp.MustCompile(`about (\d+) MiB`)
@@ -126,36 +108,43 @@ func estimated(s *v1alpha1.ClusterSplit) (float64, error) {
 	return 0, errors.New("the plan does not estimate the memory of its relays")
 }
 
-// countPoll counts the requests from the reconcile that finds a split healthy to the end of its next poll.
-func (p *pair) countPoll(ctx context.Context, s *v1alpha1.ClusterSplit, n int) error {
+// countPolls counts the requests of four successive polls of a healthy split, one of which also plans.
+func (p *pair) countPolls(ctx context.Context, s *v1alpha1.ClusterSplit, n int) error {
 	if err := p.await(ctx, s, v1alpha1.ConditionRelaysHealthy); err != nil {
 		return err
 	}
+	time.Sleep(time.Second) // a reconcile is counted after its status is written
+	polls := make(figures.Series, 4)
+	for i := range polls {
+		var err error
+		if polls[i], err = p.countPoll(ctx); err != nil {
+			return err
+		}
+	}
+	p.report.AddSeries(fmt.Sprintf("requests per poll with %d relays", n), polls, "requests", figures.Goal{},
+		fmt.Sprintf("of the whole operator to both brokers, in successive polls; every fourth also plans: %.0f", polls))
+	return nil
+}
+
+// countPoll counts the requests until the end of the next reconcile.
+func (p *pair) countPoll(ctx context.Context) (float64, error) {
 	reconciles := func() (float64, error) {
 		return p.operator.Sum(ctx, "controller_runtime_reconcile_total", map[string]string{"controller": "clustersplit"})
 	}
 	requests := func() (float64, error) {
 		return p.operator.Requests(ctx, http.MethodGet, http.MethodPut, http.MethodPost, http.MethodDelete)
 	}
-	time.Sleep(time.Second) // a reconcile is counted after its status is written
-	began := time.Now()
 	first, err := reconciles()
 	before, failure := requests()
 	if err := errors.Join(err, failure); err != nil {
-		return err
+		return 0, err
 	}
 	err = wait.PollUntilContextTimeout(ctx, 500*time.Millisecond, p.patience, false, func(context.Context) (bool, error) {
 		now, err := reconciles()
 		return now > first, err
 	})
 	after, failure := requests()
-	if err := errors.Join(err, failure); err != nil {
-		return err
-	}
-	p.report.Add(fmt.Sprintf("requests per poll with %d relays", n), after-before, "requests", figures.Goal{}, fmt.Sprintf(
-		"of the whole operator to both brokers, in the %.0f s until the end of the next reconcile; every fourth also plans",
-		time.Since(began).Seconds()))
-	return nil
+	return after - before, errors.Join(err, failure)
 }
 
 // memory of a broker in MiB. counted is what it compares with its high watermark.

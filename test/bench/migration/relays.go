@@ -113,7 +113,8 @@ func (p *pair) split(ctx context.Context, vhost string, stay bool) (*v1alpha1.Cl
 		MaxMessageSize:   new(resource.MustParse("16Mi")),
 		Classes: []v1alpha1.SplitClass{{
 			Name: relayClass, Queues: []string{".*"}, VHosts: []string{vhost}, RelayEverywhere: true, RollBack: stay, ClientsDeclareQuorum: true,
-			Target: v1alpha1.SplitTarget{ClusterRef: &v1alpha1.PolicyClusterReference{Name: relayClass}},
+			Target:      v1alpha1.SplitTarget{ClusterRef: &v1alpha1.PolicyClusterReference{Name: relayClass}},
+			RelayBudget: new(resource.MustParse("256Mi")),
 		}},
 	}}
 	if err := p.Kube.Create(ctx, s); err != nil {
