@@ -300,7 +300,7 @@ faults-nodes: ## Test real nodes that are partitioned, cannot start, or leave wi
 	@go test -v -tags broker -timeout 90m -count 1 ./test/broker -long -run 'TestANode|TestStreamsStay' $(ARGS) 2>&1 | tee $(OUT)/faults-nodes.log
 
 .PHONY: faults-cluster
-faults-cluster: ## Test under traffic: scaling to five nodes and back, lost disks, a full stop, a Kubernetes node drained, partitioned or killed, inter-node TLS (3 local nodes; 44 to 90 minutes)
+faults-cluster: ## Test under traffic: scaling to five nodes and back, lost disks, a full stop, a Kubernetes node drained, partitioned or killed, inter-node TLS (3 local nodes; 44 to 97 minutes)
 	@mkdir -p $(OUT)
 	@NODES=3 PURPOSE=faults go test -v -tags e2e -timeout 150m -count 1 ./test/e2e -long -run 'TestPoolsOfHosts|TestHostsComeAndGo|TestNodesComeAndLeave|TestNodesWithLostDisks|TestReplacedVolumes|TestNodesWithoutVolumes|TestAFirstStart|TestStoppedCluster|TestAStopWaits|TestNothingRestarts|TestANodeThatCannotStart|TestNodesSpeakTLS' $(ARGS) 2>&1 | tee $(OUT)/faults-cluster.log
 
