@@ -332,5 +332,11 @@ func splitNeighbours(t *testing.T, budget *resource.Quantity, arguments ...strin
 	}
 	n := startNeighbours(t, m.on("a", from), m.on("b", from))
 	n.restarted = func(b *brokers.Broker) { m.introduce(b) }
+	const tooSmall = "has too little disk space for its relay budget"
+	if budget != nil {
+		m.warns(tooSmall)
+	} else if warnings := strings.Join(m.object.Status.Relays.Warnings, "\n"); strings.Contains(warnings, tooSmall) {
+		t.Errorf("the default budget has the warnings %q", warnings)
+	}
 	return n
 }

@@ -288,6 +288,6 @@ func (p *pass) reportInFlight(c *Cluster, budget int64, free *int64, all []*hold
 	}
 	if free != nil && budget+inFlight > *free+held {
 		p.warn("%s has too little disk space for its relay budget and about %d MiB that its links can have in flight, so an alarm on "+
-			"another cluster can fill its disk: enlarge its volumes", c.Name, max(1, split.RoundDown(inFlight>>20, 2)))
+			"another cluster can fill its disk: lower the budget, or enlarge its volumes", c.Name, max(1, split.RoundDown(inFlight>>20, 2)))
 	}
 }
