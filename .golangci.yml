@@ -120,6 +120,9 @@ linters:
             - "${base-path}/internal/schedule/**"
             - "${base-path}/internal/numbers/**"
             - "${base-path}/internal/policy/**"
+            - "${base-path}/internal/topology/**"
+            - "${base-path}/internal/target/**"
+            - "${base-path}/internal/limits/**"
             - "${base-path}/internal/users/**"
             - "${base-path}/internal/definitions/**"
             - "${base-path}/internal/split/**"
@@ -144,6 +147,7 @@ linters:
              github.com/warren-mq/warren/internal/nodeops, github.com/warren-mq/warren/internal/adoption,
              github.com/kubernetes-csi/external-snapshotter/client/v8/apis,
              github.com/warren-mq/warren/internal/gate, github.com/warren-mq/warren/internal/policy, github.com/warren-mq/warren/internal/users,
+             github.com/warren-mq/warren/internal/topology, github.com/warren-mq/warren/internal/target, github.com/warren-mq/warren/internal/limits,
              github.com/warren-mq/warren/internal/schedule, github.com/warren-mq/warren/internal/numbers, github.com/warren-mq/warren/internal/definitions,
              github.com/warren-mq/warren/internal/split, github.com/warren-mq/warren/internal/migration,
              github.com/warren-mq/warren/internal/link, github.com/warren-mq/warren/internal/routes,
@@ -171,7 +175,8 @@ linters:
           allow:
             [bytes, cmp, crypto/sha256, embed, encoding, fmt, html/template, maps, math$, regexp, slices, strconv, strings, time, unicode,
              k8s.io/apimachinery/pkg, sigs.k8s.io/yaml, github.com/warren-mq/warren/api, github.com/warren-mq/warren/internal/advise$,
-             github.com/warren-mq/warren/internal/broker$, github.com/warren-mq/warren/internal/numbers, github.com/warren-mq/warren/internal/policy$]
+             github.com/warren-mq/warren/internal/broker$, github.com/warren-mq/warren/internal/numbers, github.com/warren-mq/warren/internal/policy$,
+             github.com/warren-mq/warren/internal/topology]
         # nodeops is as pure, and fills in its embedded scripts.
         pure-nodeops:
           files: ["${base-path}/internal/nodeops/**", "!$test"]
@@ -207,6 +212,22 @@ linters:
           allow: [github.com/warren-mq/warren/internal/broker]
           deny:
             - {pkg: github.com/warren-mq/warren/internal, desc: "tuning is the lowest of the pure packages"}
+        shared-model:
+          list-mode: lax
+          files: ["${base-path}/internal/topology/**", "${base-path}/internal/target/**", "${base-path}/internal/limits/**", "!$test"]
+          allow: [github.com/warren-mq/warren/internal/broker$, github.com/warren-mq/warren/internal/status$]
+          deny:
+            - {pkg: github.com/warren-mq/warren/internal, desc: "the shared model knows no feature"}
+        reconciler:
+          list-mode: lax
+          files: ["${base-path}/internal/reconciler/**", "!$test"]
+          deny:
+            - {pkg: github.com/warren-mq/warren/internal/backup, desc: "reconciler stands below the features"}
+            - {pkg: github.com/warren-mq/warren/internal/split, desc: "reconciler stands below the features"}
+            - {pkg: github.com/warren-mq/warren/internal/migration, desc: "reconciler stands below the features"}
+            - {pkg: github.com/warren-mq/warren/internal/policy, desc: "reconciler stands below the features"}
+            - {pkg: github.com/warren-mq/warren/internal/users, desc: "reconciler stands below the features"}
+            - {pkg: github.com/warren-mq/warren/internal/importer, desc: "reconciler stands below the features"}
         definitions-stands-alone:
           list-mode: lax
           files: ["${base-path}/internal/definitions/**", "!$test"]
@@ -225,10 +246,10 @@ linters:
           allow:
             [github.com/warren-mq/warren/internal/broker, github.com/warren-mq/warren/internal/definitions,
              github.com/warren-mq/warren/internal/schedule, github.com/warren-mq/warren/internal/tuning,
-             github.com/warren-mq/warren/internal/nodeops,
+             github.com/warren-mq/warren/internal/nodeops, github.com/warren-mq/warren/internal/topology, github.com/warren-mq/warren/internal/target,
              github.com/warren-mq/warren/internal/object, github.com/warren-mq/warren/internal/status]
           deny:
-            - {pkg: github.com/warren-mq/warren/internal, desc: "desired, policy and gate import only tuning, schedule, definitions, nodeops, object and status of the pure packages"}
+            - {pkg: github.com/warren-mq/warren/internal, desc: "desired, policy and gate import only tuning, schedule, definitions, nodeops, topology, target, object and status of the pure packages"}
         only-desired-uses-nodeops:
           list-mode: lax
           files: ["$all", "!$test", "!${base-path}/internal/desired/**", "!${base-path}/test/**"]
@@ -238,9 +259,10 @@ linters:
           list-mode: lax
           files: ["${base-path}/internal/policy/rollout/**", "!$test"]
           allow:
-            [github.com/warren-mq/warren/internal/broker, github.com/warren-mq/warren/internal/policy, github.com/warren-mq/warren/internal/status]
+            [github.com/warren-mq/warren/internal/broker, github.com/warren-mq/warren/internal/policy, github.com/warren-mq/warren/internal/status,
+             github.com/warren-mq/warren/internal/topology]
           deny:
-            - {pkg: github.com/warren-mq/warren/internal, desc: "rollout knows policy, status and broker"}
+            - {pkg: github.com/warren-mq/warren/internal, desc: "rollout knows policy, topology, status and broker"}
         split-migration-bench:
           list-mode: lax
           files:
@@ -259,6 +281,9 @@ linters:
             - github.com/warren-mq/warren/internal/tuning
             - github.com/warren-mq/warren/internal/desired
             - github.com/warren-mq/warren/internal/policy
+            - github.com/warren-mq/warren/internal/topology
+            - github.com/warren-mq/warren/internal/target
+            - github.com/warren-mq/warren/internal/limits
             - github.com/warren-mq/warren/internal/gate
             - github.com/warren-mq/warren/internal/link
             - github.com/warren-mq/warren/internal/routes
@@ -307,7 +332,8 @@ linters:
             - {pkg: github.com/warren-mq/warren/controllers, desc: "arrows point downwards"}
         controllers:
           list-mode: lax
-          files: ["${base-path}/controllers/**", "${base-path}/internal/reconciler/**", "!$test"]
+          files: ["${base-path}/controllers/**", "${base-path}/internal/reconciler/**", "${base-path}/internal/importer/**",
+                  "${base-path}/internal/backupread/**", "!$test"]
           deny:
             - {pkg: github.com/warren-mq/warren/internal/broker/, desc: "controllers see the interfaces of broker; cli chooses the adapter"}
             - {pkg: net/http, desc: "brokers are spoken to through package broker"}
@@ -394,7 +420,7 @@ linters:
     rules:
       # Who may have a clock: all but the pure packages.
       - linters: [forbidigo]
-        path-except: ^(internal/(tuning|desired|adoption|backup|nodeops|gate|policy|users|definitions|split|migration|link|routes|bench|object|status|schedule|numbers|plugin/page)|client/(envelope|internal/(adapt|ring)))/|^internal/advise/(report/)?[^/]+\.go$|^controllers/[^/]+/[^/]*status\.go$
+        path-except: ^(internal/(tuning|desired|adoption|backup|nodeops|gate|policy|topology|target|limits|users|definitions|split|migration|link|routes|bench|object|status|schedule|numbers|plugin/page)|client/(envelope|internal/(adapt|ring)))/|^internal/advise/(report/)?[^/]+\.go$|^controllers/[^/]+/[^/]*status\.go$
         text: pure packages have no clock
       - linters: [forbidigo]
         path: ^(hack|test|internal/cli)/|_test\.go$

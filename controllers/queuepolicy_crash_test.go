@@ -31,6 +31,7 @@ import (
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // life of a Warren with a clock of its own, that may die before and after each write.
@@ -573,7 +574,7 @@ func (m *mortal) rollBack(chance *rand.Rand, p *v1alpha1.QueuePolicy, over bool,
 // drift is somebody who takes the policy or its limits away, while messages come that they had kept out. What was there returns, and costs
 // none of them.
 func (m *mortal) drift(chance *rand.Rand, p *v1alpha1.QueuePolicy) error {
-	find := func() *broker.Policy { return policy.Find(m.server.Policies("/"), p.BrokerPolicyName()) }
+	find := func() *broker.Policy { return topology.Find(m.server.Policies("/"), p.BrokerPolicyName()) }
 	before := find()
 	if before == nil || !meta.IsStatusConditionTrue(m.read(p).Status.Conditions, v1alpha1.ConditionInSync) || chance.IntN(2) == 0 {
 		return nil

@@ -11,6 +11,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/broker/brokertest"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // change the spec as a person does.
@@ -39,7 +40,7 @@ func (m *mortal) beside(p *v1alpha1.QueuePolicy, name string, f func(*v1alpha1.Q
 
 // has tells whether the broker has a policy called name with this key.
 func (m *mortal) has(name, key string) bool {
-	p := policy.Find(m.server.Policies("/"), name)
+	p := topology.Find(m.server.Policies("/"), name)
 	return p != nil && p.Definition[key] != nil
 }
 
@@ -80,7 +81,7 @@ func TestDriftIsRepairedWithoutNewConsent(t *testing.T) {
 			m.until(p, "the policy is in force", func() bool { return m.read(p).Status.InForce == "1/1" })
 			whole := m.server.Policies("/")[0]
 			c.drift(m)
-			m.until(p, "it is put back", func() bool { return policy.Same(whole, policy.Find(m.server.Policies("/"), "mine")) })
+			m.until(p, "it is put back", func() bool { return policy.Same(whole, topology.Find(m.server.Policies("/"), "mine")) })
 			if n := m.server.Dropped("/", "orders.1"); n > 0 {
 				t.Errorf("%d messages were dropped", n)
 			}

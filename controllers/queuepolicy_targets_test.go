@@ -21,6 +21,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/broker/brokertest"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/target"
 )
 
 func selecting(s v1alpha1.ClusterSelector) func(*v1alpha1.QueuePolicy) {
@@ -386,7 +387,7 @@ func TestMetricsOfPolicies(t *testing.T) {
 			}
 			for _, m := range family.Metric {
 				for _, label := range m.Label {
-					if label.GetName() == "cluster" && label.GetValue() == policy.ClusterKey(c.Namespace, c.Name) {
+					if label.GetName() == "cluster" && label.GetValue() == target.ClusterKey(c.Namespace, c.Name) {
 						return m.GetGauge().GetValue()
 					}
 				}

@@ -24,6 +24,8 @@ import (
 	"github.com/warren-mq/warren/internal/broker/management"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/target"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // newPolicy limits the queues of a pattern; edit makes it something else.
@@ -70,7 +72,7 @@ func find(t *testing.T, api broker.Client, vhost, name string) *broker.Policy {
 	t.Helper()
 	policies, err := api.Policies(t.Context(), vhost)
 	must(t, err)
-	return policy.Find(policies, name)
+	return topology.Find(policies, name)
 }
 
 func policyIs(t *testing.T, p *v1alpha1.QueuePolicy, condition string, status metav1.ConditionStatus, reason string) {
@@ -467,7 +469,7 @@ func TestDeletionWithoutBroker(t *testing.T) {
 		server.Unavailable(true)
 		must(t, kube.Delete(t.Context(), p))
 		policyIs(t, p, v1alpha1.ConditionDeletionBlocked, metav1.ConditionTrue, v1alpha1.ReasonPending)
-		now.advance(policy.OrphanAfter)
+		now.advance(target.OrphanAfter)
 		gonePolicy(t, p)
 	})
 	t.Run("c: reachable again", func(t *testing.T) {

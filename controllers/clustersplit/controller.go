@@ -18,14 +18,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/execution"
+	"github.com/warren-mq/warren/internal/target"
 	"github.com/warren-mq/warren/internal/writelog"
 )
 
-// Reconciler plans how clusters are split, and has QueueMigrations carry out the plans that are approved. To the source it never writes.
+// Reconciler plans how clusters are split, and executes the approved plans with QueueMigrations or relays.
 type Reconciler struct {
 	reconciler.Options
 	// Metrics may be nil.
@@ -160,7 +160,7 @@ func (r *Reconciler) splitsOf(ctx context.Context, cluster client.Object) []reco
 		ctrl.LoggerFrom(ctx).Error(err, "cannot list the ClusterSplits of a changed cluster; they are reconciled at the next poll interval")
 		return nil
 	}
-	key := policy.ClusterKey(cluster.GetNamespace(), cluster.GetName())
+	key := target.ClusterKey(cluster.GetNamespace(), cluster.GetName())
 	var out []reconcile.Request
 	for i := range list.Items {
 		if s := &list.Items[i]; split.Names(s, key) {

@@ -15,9 +15,10 @@ import (
 	"github.com/warren-mq/warren/internal/definitions"
 	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/observe"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/target"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // observeSplit reads the source and the targets of a ClusterSplit: for each vhost of the source six lists of it, and of each target that has a
@@ -28,7 +29,7 @@ func observeSplit(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSpli
 	if err != nil {
 		return in, err
 	}
-	from := policy.From(s.Namespace, s.Spec.Source, clusters)
+	from := target.From(s.Namespace, s.Spec.Source, clusters)
 	if from.Reason != "" {
 		return in, &status.Problem{Reason: from.Reason, Message: "source: " + from.Message}
 	}
@@ -42,20 +43,20 @@ func observeSplit(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSpli
 	in.Source = source
 	for _, class := range s.Spec.Classes {
 		key := split.KeyOf(split.RefOf(class), s.Namespace)
-		target := in.Targets[key]
-		if target.Capabilities.Version != (broker.Version{}) || target.Unusable != "" {
+		t := in.Targets[key]
+		if t.Capabilities.Version != (broker.Version{}) || t.Unusable != "" {
 			continue // of an earlier class
 		}
-		to := policy.Named(s.Namespace, split.RefOf(class), clusters)
+		to := target.Named(s.Namespace, split.RefOf(class), clusters)
 		if class.Target.Template != nil {
-			target.Made = true
+			t.Made = true
 			ours := to.Cluster != nil && to.Cluster.Labels[v1alpha1.LabelSplit] == object.LabelValue(s.Name)
 			if !ours || to.Cluster.Status.Version == "" { // it is about to start for the first time: nobody has to decide anything
-				in.Targets[key] = toBeMade(r, s, class, target, to.Cluster != nil && !ours)
+				in.Targets[key] = toBeMade(r, s, class, t, to.Cluster != nil && !ours)
 				continue
 			}
 		}
-		in.Targets[key] = observeTarget(ctx, r, s.Namespace, to, target, source, b, notOlderThan)
+		in.Targets[key] = observeTarget(ctx, r, s.Namespace, to, t, source, b, notOlderThan)
 	}
 	return in, observeArrivals(ctx, b.Client, &in)
 }
@@ -90,7 +91,7 @@ func FromTemplate(r observe.Reader, s *v1alpha1.ClusterSplit, class v1alpha1.Spl
 }
 
 // source is all that is in a broker.
-func source(ctx context.Context, r observe.Reader, namespace string, from policy.Target, notOlderThan time.Time) (split.Source, observe.Broker, error) {
+func source(ctx context.Context, r observe.Reader, namespace string, from target.Target, notOlderThan time.Time) (split.Source, observe.Broker, error) {
 	b, err := r.Open(ctx, namespace, from, false)
 	if err != nil {
 		return split.Source{}, b, err
@@ -114,7 +115,7 @@ func source(ctx context.Context, r observe.Reader, namespace string, from policy
 
 // content of some vhosts. What goes wrong with one is told.
 func content(ctx context.Context, b observe.Broker, vhosts []string, notOlderThan time.Time, into *definitions.Document, tell func(vhost string, err error) error) error {
-	parts := observe.Parts{Needs: policy.Needs{Counts: true, Bytes: true, Topology: true}, Operators: true}
+	parts := observe.Parts{Needs: topology.Needs{Counts: true, Bytes: true, Topology: true}, Operators: true}
 	for _, name := range vhosts {
 		v, err := b.Vhost(ctx, name, parts, notOlderThan)
 		if err != nil {
@@ -134,7 +135,7 @@ func content(ctx context.Context, b observe.Broker, vhosts []string, notOlderTha
 
 // observeTarget is what is known of a cluster that queues go to. One that does not answer is taken to be as its spec says, so that the plan stays
 // what it is while a target restarts.
-func observeTarget(ctx context.Context, r observe.Reader, namespace string, to policy.Target, t split.Target, source split.Source, from observe.Broker, notOlderThan time.Time) split.Target {
+func observeTarget(ctx context.Context, r observe.Reader, namespace string, to target.Target, t split.Target, source split.Source, from observe.Broker, notOlderThan time.Time) split.Target {
 	if to.Reason != "" {
 		t = t.Suppose()
 		t.Unusable = to.Message

@@ -12,15 +12,16 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
 	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/importer"
 	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/observe"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/routes"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/execution"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/target"
 )
 
 // MigrationsOf a split, in the order in which their queues begin. newest asks the API server: the informers may not have yet what was made last.
@@ -111,7 +112,7 @@ func Wheres(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit) (so
 	if err != nil {
 		return source, nil, err
 	}
-	from := policy.From(s.Namespace, s.Spec.Source, clusters)
+	from := target.From(s.Namespace, s.Spec.Source, clusters)
 	b, err := r.Open(ctx, s.Namespace, from, false)
 	if err != nil {
 		return source, nil, err
@@ -119,7 +120,7 @@ func Wheres(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit) (so
 	source, targets = reconciler.Where(b, from, s.Namespace), map[string]routes.Where{}
 	for _, class := range s.Spec.Classes {
 		ref := split.RefOf(class)
-		to := policy.Named(s.Namespace, ref, clusters)
+		to := target.Named(s.Namespace, ref, clusters)
 		namespace := s.Namespace
 		if ref.Namespace != "" {
 			namespace = ref.Namespace
@@ -139,7 +140,7 @@ func Wanted(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, c *
 	if err != nil {
 		return needs, err
 	}
-	source, err := r.Open(ctx, s.Namespace, policy.From(s.Namespace, s.Spec.Source, clusters), false)
+	source, err := r.Open(ctx, s.Namespace, target.From(s.Namespace, s.Spec.Source, clusters), false)
 	if err != nil {
 		return needs, err
 	}
@@ -169,6 +170,6 @@ func Wanted(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, c *
 	if err != nil {
 		return needs, err
 	}
-	needs, _, err = reconciler.Importable(ctx, r, c, overview, needs)
+	needs, _, err = importer.Importable(ctx, r, c, overview, needs)
 	return needs, err
 }

@@ -10,11 +10,12 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/importer"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/relay"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/target"
 	"github.com/warren-mq/warren/internal/writelog"
 )
 
@@ -58,7 +59,7 @@ func (r *Reconciler) prepareTarget(ctx context.Context, s *v1alpha1.ClusterSplit
 		if split.KeyOf(split.RefOf(class), s.Namespace) != key {
 			continue
 		}
-		if c = policy.Named(s.Namespace, split.RefOf(class), clusters).Cluster; c == nil && class.Target.Template != nil {
+		if c = target.Named(s.Namespace, split.RefOf(class), clusters).Cluster; c == nil && class.Target.Template != nil {
 			return r.make(ctx, s, class, plan)
 		}
 		break
@@ -66,7 +67,7 @@ func (r *Reconciler) prepareTarget(ctx context.Context, s *v1alpha1.ClusterSplit
 	if c == nil || !status.IsTrue(c.Status.Conditions, v1alpha1.ConditionReady, c.Generation) {
 		return fmt.Sprintf("WorkloadCluster %s to be ready", key), nil
 	}
-	i := reconciler.Importer{Reader: r.Reader, Cluster: c, Together: true}
+	i := importer.Importer{Reader: r.Reader, Cluster: c, Together: true}
 	if i.API, err = r.Reader.Connect(ctx, c); err != nil {
 		return "", err
 	}
@@ -89,7 +90,7 @@ func (r *Reconciler) prepareTarget(ctx context.Context, s *v1alpha1.ClusterSplit
 }
 
 // configureVHosts sets what an import leaves out.
-func configureVHosts(ctx context.Context, i *reconciler.Importer, limits []broker.Limit) error {
+func configureVHosts(ctx context.Context, i *importer.Importer, limits []broker.Limit) error {
 	wanted := split.DefaultQueueType(i.Cluster)
 	if err := carryLimits(ctx, i.API, limits); err != nil || wanted == "" {
 		return err
@@ -107,7 +108,7 @@ func configureVHosts(ctx context.Context, i *reconciler.Importer, limits []broke
 }
 
 // give a target what it lacks.
-func (r *Reconciler) give(ctx context.Context, s *v1alpha1.ClusterSplit, i *reconciler.Importer) (waits string, err error) {
+func (r *Reconciler) give(ctx context.Context, s *v1alpha1.ClusterSplit, i *importer.Importer) (waits string, err error) {
 	now, err := i.Look(ctx, true)
 	missing := now.Missing()
 	if err != nil || missing.Len() == 0 {

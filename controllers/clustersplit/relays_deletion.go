@@ -11,10 +11,10 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/object"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/execution"
+	"github.com/warren-mq/warren/internal/target"
 )
 
 // Finalize delays the deletion of a split until no cutover is half done. The relays stay, unless an annotation asks to remove them.
@@ -25,7 +25,7 @@ func (r relayEngine) Finalize(ctx context.Context, s *v1alpha1.ClusterSplit) (do
 	switch relayed := plan != nil && plan.Relays != nil; {
 	case err != nil || (!relayed && len(s.Status.Classes) == 0):
 		return err == nil, result, err
-	case !relayed, s.Annotations[v1alpha1.AnnotationOrphan] == "true", !removing && r.Now().Sub(s.DeletionTimestamp.Time) >= policy.OrphanAfter:
+	case !relayed, s.Annotations[v1alpha1.AnnotationOrphan] == "true", !removing && r.Now().Sub(s.DeletionTimestamp.Time) >= target.OrphanAfter:
 		err = r.leaveRunning(ctx, s, incomplete)
 		return err == nil, result, err
 	}

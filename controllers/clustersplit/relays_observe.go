@@ -11,12 +11,13 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/link"
 	"github.com/warren-mq/warren/internal/observe"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/schedule"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/execution"
 	"github.com/warren-mq/warren/internal/split/relay"
+	"github.com/warren-mq/warren/internal/target"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // member is a cluster of a split with relays.
@@ -43,14 +44,14 @@ func (r *Reconciler) observeMembers(ctx context.Context, s *v1alpha1.ClusterSpli
 	if err != nil {
 		return nil, err
 	}
-	source := &relay.Cluster{Name: strings.TrimPrefix(plan.Source, policy.SecretKey(""))}
-	all := members{{End: reconciler.End{At: policy.From(s.Namespace, s.Spec.Source, clusters)}, seen: source}}
+	source := &relay.Cluster{Name: strings.TrimPrefix(plan.Source, target.SecretKey(""))}
+	all := members{{End: reconciler.End{At: target.From(s.Namespace, s.Spec.Source, clusters)}, seen: source}}
 	for _, t := range plan.Targets {
-		at := policy.Named(s.Namespace, execution.RefOf(t.Key), clusters)
+		at := target.Named(s.Namespace, execution.RefOf(t.Key), clusters)
 		all = append(all, &member{End: reconciler.End{At: at}, seen: &relay.Cluster{Key: t.Key, Name: t.Name}})
 	}
 	for _, key := range plan.Relays.Former {
-		at := policy.Named(s.Namespace, execution.RefOf(key), clusters)
+		at := target.Named(s.Namespace, execution.RefOf(key), clusters)
 		all = append(all, &member{End: reconciler.End{At: at}, seen: &relay.Cluster{Key: key, Name: execution.RefOf(key).Name, Former: true}})
 	}
 	var reads sync.WaitGroup
@@ -58,7 +59,7 @@ func (r *Reconciler) observeMembers(ctx context.Context, s *v1alpha1.ClusterSpli
 		reads.Go(func() {
 			if err := r.read(ctx, s, plan, m); err != nil {
 				m.seen.Unreadable, m.seen.VHosts = err.Error(), nil
-				m.seen.Gone = m.At.Reason == v1alpha1.ReasonClusterNotFound || errors.Is(err, policy.ErrNoSecret)
+				m.seen.Gone = m.At.Reason == v1alpha1.ReasonClusterNotFound || errors.Is(err, target.ErrNoSecret)
 			}
 		})
 	}
@@ -139,7 +140,7 @@ func (r *Reconciler) readContent(ctx context.Context, s *v1alpha1.ClusterSplit, 
 func (r *Reconciler) readVHost(ctx context.Context, s *v1alpha1.ClusterSplit, m *member, name string, shovels []broker.Shovel,
 ) (out *relay.VHost, err error) {
 	out = &relay.VHost{Shovels: map[string]relay.Shovel{}}
-	parts := observe.Parts{Needs: policy.Needs{Counts: true, Bytes: true, Topology: true}, Operators: true}
+	parts := observe.Parts{Needs: topology.Needs{Counts: true, Bytes: true, Topology: true}, Operators: true}
 	if out.Vhost, err = m.Vhost(ctx, name, parts, r.Now()); err != nil {
 		return nil, err
 	}
@@ -177,12 +178,12 @@ func (r *Reconciler) readVHost(ctx context.Context, s *v1alpha1.ClusterSplit, m 
 
 // readRemains reads the queues of the source's vhosts without relays, and on request its connections.
 func (r *Reconciler) readRemains(ctx context.Context, m *member, vhosts []string, connections bool) (err error) {
-	m.seen.Others = map[string]*policy.Vhost{}
+	m.seen.Others = map[string]*topology.Vhost{}
 	for _, name := range vhosts {
 		if m.seen.VHosts[name] != nil {
 			continue
 		}
-		m.seen.Others[name], err = m.Vhost(ctx, name, observe.Parts{Needs: policy.Needs{Counts: true}}, r.Now().Add(-r.PollInterval))
+		m.seen.Others[name], err = m.Vhost(ctx, name, observe.Parts{Needs: topology.Needs{Counts: true}}, r.Now().Add(-r.PollInterval))
 		if broker.KindOf(err) != broker.Unauthorized && broker.UnlessGone(err) != nil {
 			return err
 		}

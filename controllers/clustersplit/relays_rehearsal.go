@@ -8,14 +8,14 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/definitions"
 	"github.com/warren-mq/warren/internal/link/rehearsal"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/split/relay"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // rehearse begins or continues the rehearsal of a split. A split that is being deleted only removes its scratch objects.
 func (r *Reconciler) rehearse(ctx context.Context, s *v1alpha1.ClusterSplit, all members, out *Relayed) error {
-	stage := reconciler.Stage{Prefix: relay.Scratch(s), Ends: all.between, Seen: map[string][]*policy.Vhost{}, Now: r.Now}
+	stage := reconciler.Stage{Prefix: relay.Scratch(s), Ends: all.between, Seen: map[string][]*topology.Vhost{}, Now: r.Now}
 	for _, m := range all {
 		for _, v := range m.seen.VHosts {
 			stage.Seen[m.seen.Key] = append(stage.Seen[m.seen.Key], v.Vhost)
@@ -54,6 +54,6 @@ func (r *Reconciler) rehearsing(st *state) bool {
 	}
 	last := r.relays.Get(st.Object.UID).rehearsal
 	return last.Active() || slices.ContainsFunc(has, func(d *definitions.Document) bool {
-		return len(relay.Scratch(st.Object).Leftovers(&policy.Vhost{Queues: d.Queues, Exchanges: d.Exchanges, Policies: d.Policies})) > 0
+		return len(relay.Scratch(st.Object).Leftovers(&topology.Vhost{Queues: d.Queues, Exchanges: d.Exchanges, Policies: d.Policies})) > 0
 	})
 }

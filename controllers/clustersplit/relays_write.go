@@ -13,11 +13,11 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/execution"
 	"github.com/warren-mq/warren/internal/split/relay"
+	"github.com/warren-mq/warren/internal/target"
 	"github.com/warren-mq/warren/internal/writelog"
 )
 
@@ -165,12 +165,12 @@ func (r *Reconciler) revoke(ctx context.Context, s *v1alpha1.ClusterSplit, plan 
 	for _, key := range plan.Relays.Former {
 		ends = append(ends, v1alpha1.SplitSource{ClusterRef: new(execution.RefOf(key))})
 	}
-	all, denied := make([]policy.Target, len(ends)), make([]bool, len(ends))
+	all, denied := make([]target.Target, len(ends)), make([]bool, len(ends))
 	for i, end := range ends {
-		if all[i] = policy.From(s.Namespace, end, clusters); all[i].Reason != v1alpha1.ReasonClusterNotFound {
+		if all[i] = target.From(s.Namespace, end, clusters); all[i].Reason != v1alpha1.ReasonClusterNotFound {
 			continue
 		}
-		own := policy.From(execution.RefOf(all[i].Key).Namespace, end, clusters)
+		own := target.From(execution.RefOf(all[i].Key).Namespace, end, clusters)
 		retired := i > len(plan.Targets) || (i == 0 && relay.Retiring(s, plan, r.Now())) // the others do without it
 		if own.Cluster != nil && !retired {
 			revoked = all[i].Message
@@ -191,7 +191,7 @@ func (r *Reconciler) hasLinks(s *v1alpha1.ClusterSplit) bool {
 	return len(s.Status.Classes) > 0 || last.Active()
 }
 
-func (r *Reconciler) removeAccess(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, at policy.Target) error {
+func (r *Reconciler) removeAccess(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, at target.Target) error {
 	b, err := r.Reader.Open(ctx, s.Namespace, at, false)
 	if err != nil {
 		return err

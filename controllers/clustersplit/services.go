@@ -10,11 +10,11 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/observe"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/routes"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/execution"
 	"github.com/warren-mq/warren/internal/split/relay"
+	"github.com/warren-mq/warren/internal/target"
 	"github.com/warren-mq/warren/internal/writelog"
 )
 
@@ -77,7 +77,7 @@ func certificateOf(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSpl
 	if err != nil {
 		return nil, nil, err
 	}
-	c := policy.Named(s.Namespace, split.RefOf(class), clusters).Cluster
+	c := target.Named(s.Namespace, split.RefOf(class), clusters).Cluster
 	if c == nil && class.Target.Template != nil {
 		c, _ = FromTemplate(r, s, class) // the plan reports an invalid one
 	}

@@ -17,6 +17,8 @@ import (
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/target"
+	"github.com/warren-mq/warren/internal/topology"
 	"github.com/warren-mq/warren/internal/writelog"
 )
 
@@ -30,7 +32,7 @@ func (r *Reconciler) finalize(ctx context.Context, m *v1alpha1.QueueMigration) (
 	case err == nil || errors.As(err, &gone) && gone.Reason != v1alpha1.ReasonStopped && gone.Reason != v1alpha1.ReasonRestoring: // these come back
 	case errors.Is(err, errReturning) && m.Annotations[v1alpha1.AnnotationOrphan] != "true": // however long it takes: they are in no other queue
 		return ctrl.Result{RequeueAfter: reconciler.Jitter(min(migrationLook, r.PollInterval))}, nil
-	case m.Annotations[v1alpha1.AnnotationOrphan] == "true" || (waited > policy.Patience(err) && !migration.Keeps(m)):
+	case m.Annotations[v1alpha1.AnnotationOrphan] == "true" || (waited > target.Patience(err) && !migration.Keeps(m)):
 		r.Events.Eventf(m, nil, corev1.EventTypeWarning, policy.EventOrphaned, "LeaveBroker", "%s", reconciler.Note(
 			"shovels, users, exchanges and non-empty queues with the prefix warren- may remain on the brokers; reapply this QueueMigration to resume it: "+err.Error()))
 	default:
@@ -146,7 +148,7 @@ func leaveTarget(ctx context.Context, m *v1alpha1.QueueMigration, target reconci
 	if err != nil {
 		return broker.UnlessGone(err)
 	}
-	for name := range migration.Declared(shovels, &policy.Vhost{Name: m.Spec.VHost, Exchanges: exchanges}) {
+	for name := range migration.Declared(shovels, &topology.Vhost{Name: m.Spec.VHost, Exchanges: exchanges}) {
 		queue, owned := owner(name)
 		if !owned {
 			continue

@@ -19,11 +19,12 @@ import (
 	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/observe"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/execution"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/target"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // Ends are the clusters of a QueueMigration. The error names one that cannot be worked on; the other one is there all the same, if it can be.
@@ -59,12 +60,12 @@ func Ends(ctx context.Context, r observe.Reader, m *v1alpha1.QueueMigration) (so
 }
 
 func end(ctx context.Context, r observe.Reader, m *v1alpha1.QueueMigration, ref v1alpha1.SplitSource, which string, clusters []*v1alpha1.WorkloadCluster) (reconciler.End, error) {
-	at, leaving := policy.From(m.Namespace, ref, clusters), !m.DeletionTimestamp.IsZero()
+	at, leaving := target.From(m.Namespace, ref, clusters), !m.DeletionTimestamp.IsZero()
 	if at.Reason != "" && (!leaving || at.Reason != v1alpha1.ReasonLinksHeld) { // a cleanup starts no link
 		return reconciler.End{}, &status.Problem{Reason: at.Reason, Message: which + ": " + at.Message}
 	}
 	b, err := r.Open(ctx, m.Namespace, at, false)
-	if errors.Is(err, policy.ErrNoSecret) && leaving { // as when the namespace is deleted
+	if errors.Is(err, target.ErrNoSecret) && leaving { // as when the namespace is deleted
 		b, err = r.OpenToLeave(ctx, m.Namespace, at)
 	}
 	var facts observe.ClusterFacts
@@ -86,7 +87,7 @@ func end(ctx context.Context, r observe.Reader, m *v1alpha1.QueueMigration, ref 
 
 // OtherMigrations are all QueueMigrations, and the rivals of m among them, which name a queue of it on one of its clusters. One whose cluster does not
 // answer can do nothing, and is known by the cluster's address alone.
-func OtherMigrations(ctx context.Context, r observe.Reader, m *v1alpha1.QueueMigration, source, target reconciler.End) (all, rivals []*v1alpha1.QueueMigration, err error) {
+func OtherMigrations(ctx context.Context, r observe.Reader, m *v1alpha1.QueueMigration, source, destination reconciler.End) (all, rivals []*v1alpha1.QueueMigration, err error) {
 	var list v1alpha1.QueueMigrationList
 	if err := r.Cached.List(ctx, &list, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, nil, fmt.Errorf("list QueueMigrations: %w", err)
@@ -106,7 +107,7 @@ func OtherMigrations(ctx context.Context, r observe.Reader, m *v1alpha1.QueueMig
 			if ref == (v1alpha1.SplitSource{}) {
 				continue
 			}
-			if meets(ctx, r, policy.From(other.Namespace, ref, clusters), other.Namespace, source, target) {
+			if meets(ctx, r, target.From(other.Namespace, ref, clusters), other.Namespace, source, destination) {
 				rivals = append(rivals, other)
 				break
 			}
@@ -116,7 +117,7 @@ func OtherMigrations(ctx context.Context, r observe.Reader, m *v1alpha1.QueueMig
 }
 
 // meets tells whether what is named from a namespace is one of two clusters.
-func meets(ctx context.Context, r observe.Reader, at policy.Target, namespace string, source, target reconciler.End) bool {
+func meets(ctx context.Context, r observe.Reader, at target.Target, namespace string, source, target reconciler.End) bool {
 	if at.Cluster == nil && at.Secret == "" {
 		return false // there is no such cluster
 	}
@@ -135,7 +136,7 @@ func meets(ctx context.Context, r observe.Reader, at policy.Target, namespace st
 // observeMigration is what both clusters say of the vhost of a QueueMigration.
 func observeMigration(ctx context.Context, r observe.Reader, m *v1alpha1.QueueMigration, source, target reconciler.End, notOlderThan time.Time) (in migration.Input, err error) {
 	in = migration.Input{Object: m, SourceName: source.Where.Name, Shovels: map[string]migration.Shovel{}}
-	parts := observe.Parts{Needs: policy.Needs{Counts: true, Bytes: true, Topology: true}, Operators: true}
+	parts := observe.Parts{Needs: topology.Needs{Counts: true, Bytes: true, Topology: true}, Operators: true}
 	if in.Source, err = source.Vhost(ctx, m.Spec.VHost, parts, notOlderThan); err != nil {
 		return in, err
 	}

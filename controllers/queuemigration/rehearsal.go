@@ -6,8 +6,8 @@ import (
 
 	"github.com/warren-mq/warren/internal/link/rehearsal"
 	"github.com/warren-mq/warren/internal/migration"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // stage returns where a migration rehearses.
@@ -15,7 +15,7 @@ func (r *Reconciler) stage(source, target reconciler.End, in migration.Input) re
 	ends := map[string]reconciler.End{migration.SourceKey: source, migration.TargetKey: target}
 	return reconciler.Stage{
 		Prefix: migration.Scratch(in.Object), Now: r.Now,
-		Seen: map[string][]*policy.Vhost{migration.SourceKey: {in.Source}, migration.TargetKey: {in.Target}},
+		Seen: map[string][]*topology.Vhost{migration.SourceKey: {in.Source}, migration.TargetKey: {in.Target}},
 		Ends: func(runner, peer string) reconciler.LinkEnds {
 			return reconciler.LinkEnds{Runner: ends[runner], Peer: ends[peer], Can: in.Target.Capabilities, Trust: in.Trust}
 		},

@@ -13,13 +13,14 @@ import (
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/topology"
 	"github.com/warren-mq/warren/internal/writelog"
 )
 
 const eventDeadLettersKept = "DeadLettersKept"
 
 // topologyAndCounts are what decides whether something that was made for dead messages may go.
-var topologyAndCounts = observe.Parts{Needs: policy.Needs{Counts: true, Topology: true}}
+var topologyAndCounts = observe.Parts{Needs: topology.Needs{Counts: true, Topology: true}}
 
 // tidy takes away what was made for dead messages of a spec of before, once the queues have the policy of now. What cannot go
 // stays in the record, with the reason.

@@ -15,6 +15,7 @@ import (
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/policy/rollout"
 	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/target"
 	"github.com/warren-mq/warren/internal/writelog"
 )
 
@@ -125,7 +126,7 @@ func (r *Reconciler) blocked(ctx context.Context, p *v1alpha1.QueuePolicy, left 
 		why = fmt.Sprintf("%s: %s (%d more clusters block the deletion)", outcome.Clusters[0].Cluster, why, len(left)-1)
 	}
 	outcome.DeletionBlocked = fmt.Sprintf("%s. To leave the policy in the broker, set the annotation %s=true; Warren does so automatically %s after the deletion",
-		why, v1alpha1.AnnotationOrphan, policy.OrphanAfter)
+		why, v1alpha1.AnnotationOrphan, target.OrphanAfter)
 	if _, err := r.Writer.PolicyStatus(ctx, p, ForPolicy(outcome, r.Now())); err != nil {
 		return reconciler.AfterWrite(err)
 	}

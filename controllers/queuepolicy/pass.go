@@ -14,6 +14,8 @@ import (
 	"github.com/warren-mq/warren/internal/policy/rollout"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/target"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // decisionAge is how old what a write is decided on may be.
@@ -23,10 +25,10 @@ const decisionAge = 5 * time.Second
 type visit struct {
 	r      *Reconciler
 	object *v1alpha1.QueuePolicy
-	target policy.Target
+	target target.Target
 	api    observe.Broker
 	want   policy.Rendered
-	seen   *policy.Vhost
+	seen   *topology.Vhost
 	mine   policy.Claim
 	rivals []policy.Claim
 	owned  v1alpha1.OwnedPolicy
@@ -34,7 +36,7 @@ type visit struct {
 }
 
 // visit does the pass over one cluster. What goes wrong there is said there: the others go on.
-func (r *Reconciler) visit(ctx context.Context, p *v1alpha1.QueuePolicy, target policy.Target) PolicyOn {
+func (r *Reconciler) visit(ctx context.Context, p *v1alpha1.QueuePolicy, target target.Target) PolicyOn {
 	out := PolicyOn{Cluster: target.Key, Owned: policy.Owned(p, target.Key), Rollout: policy.RolloutOf(p, target.Key), LeftBehind: policy.LeftBehindAt(p, target.Key)}
 	if target.Reason != "" {
 		out.Unasked = &status.Problem{Reason: target.Reason, Message: target.Message}
@@ -50,7 +52,7 @@ func (r *Reconciler) visit(ctx context.Context, p *v1alpha1.QueuePolicy, target 
 	return out
 }
 
-func (r *Reconciler) attempt(ctx context.Context, p *v1alpha1.QueuePolicy, target policy.Target, out *PolicyOn, fresh bool) error {
+func (r *Reconciler) attempt(ctx context.Context, p *v1alpha1.QueuePolicy, target target.Target, out *PolicyOn, fresh bool) error {
 	api, err := r.Reader.Open(ctx, p.Namespace, target, fresh)
 	if err != nil {
 		return err
@@ -202,12 +204,12 @@ func (v *visit) stands() bool {
 	v.out.Standing = policy.Judge(v.mine, v.rivals)
 	owned := policy.Owned(v.object, v.target.Key)
 	if v.out.Standing.Owner && !v.mine.Owns && len(v.want.Policy.Definition) > 0 {
-		if s := policy.Foreign("policy", v.rivals, &v.want.Policy, policy.Find(v.seen.Policies, name), v.object.Spec.Adopt); s != nil {
+		if s := policy.Foreign("policy", v.rivals, &v.want.Policy, topology.Find(v.seen.Policies, name), v.object.Spec.Adopt); s != nil {
 			v.out.Standing = *s
 		}
 	}
 	if v.out.Standing.Owner && (!v.mine.Owns || owned == nil || !owned.Operator) {
-		if s := policy.Foreign("operator policy", v.rivals, v.want.Operator, policy.Find(v.seen.OperatorPolicies, name), v.object.Spec.Adopt); s != nil {
+		if s := policy.Foreign("operator policy", v.rivals, v.want.Operator, topology.Find(v.seen.OperatorPolicies, name), v.object.Spec.Adopt); s != nil {
 			v.out.Standing = *s
 		}
 	}
@@ -227,7 +229,7 @@ func (v *visit) stands() bool {
 // recordable is the record that the next write needs.
 func (v *visit) recordable(owned *v1alpha1.OwnedPolicy) v1alpha1.OwnedPolicy {
 	name := v.object.BrokerPolicyName()
-	there := policy.Find(v.seen.OperatorPolicies, name) != nil
+	there := topology.Find(v.seen.OperatorPolicies, name) != nil
 	mineToo := v.mine.Owns && owned != nil && owned.Operator && there
 	comesBack := !there && policy.BringsHardLimitsBack(v.object, v.out.Rollout)
 	out := v1alpha1.OwnedPolicy{

@@ -17,10 +17,10 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/backup"
+	"github.com/warren-mq/warren/internal/backupread"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
 	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/reconciler"
 )
 
 // observe reads what the recorded phase of a single backup needs.
@@ -30,7 +30,7 @@ func (r *Reconciler) observe(ctx context.Context, b *v1alpha1.WorkloadBackup) (f
 	if phase == v1alpha1.BackupFailed {
 		return f, nil
 	}
-	if f.Stored, err = reconciler.StoredBackup(ctx, r.Reader, b.Namespace, b.Name); err != nil || phase == v1alpha1.BackupCompleted {
+	if f.Stored, err = backupread.StoredBackup(ctx, r.Reader, b.Namespace, b.Name); err != nil || phase == v1alpha1.BackupCompleted {
 		return f, err
 	}
 	if err = r.observeCluster(ctx, &f); err == nil {
@@ -51,9 +51,9 @@ func (r *Reconciler) observePhase(ctx context.Context, f *backup.Facts) (err err
 	case phase == v1alpha1.BackupSnapshotting && f.Cluster != nil && f.Stored.Snapshots[0] != nil:
 		f.Linked = r.linked(ctx, f.Cluster)
 	case phase == v1alpha1.BackupSnapshotting:
-		f.Tenants, err = reconciler.Tenants(ctx, r.Reader)
+		f.Tenants, err = backupread.Tenants(ctx, r.Reader)
 	case phase == v1alpha1.BackupUploading && f.Stored.Secret == nil:
-		if f.Tenants, err = reconciler.Tenants(ctx, r.Reader); err != nil {
+		if f.Tenants, err = backupread.Tenants(ctx, r.Reader); err != nil {
 			return err
 		}
 		var failure error
@@ -79,7 +79,7 @@ func (r *Reconciler) observeCluster(ctx context.Context, f *backup.Facts) (err e
 		return err
 	}
 	f.Pods = pods.Items
-	f.Moves, err = reconciler.MovesOf(ctx, r.Reader, c, false)
+	f.Moves, err = backupread.MovesOf(ctx, r.Reader, c, false)
 	return err
 }
 

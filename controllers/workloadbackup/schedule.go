@@ -10,6 +10,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/backup"
+	"github.com/warren-mq/warren/internal/backupread"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/writelog"
 )
@@ -59,7 +60,7 @@ func (r *Reconciler) observeSchedule(ctx context.Context, s *v1alpha1.WorkloadBa
 // prune deletes old backups, unless a backup that is to stay has lost an object or a cluster is being restored from them.
 func (r *Reconciler) prune(ctx context.Context, s *v1alpha1.WorkloadBackup, d backup.ScheduleDecision) error {
 	for _, kept := range d.Keep {
-		stored, err := reconciler.StoredBackup(ctx, r.Reader, s.Namespace, kept.Name)
+		stored, err := backupread.StoredBackup(ctx, r.Reader, s.Namespace, kept.Name)
 		if err != nil || stored.Check() != nil { // its own reconcile reports that, and then it no longer counts
 			return err
 		}

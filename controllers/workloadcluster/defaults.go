@@ -14,6 +14,8 @@ import (
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/target"
+	"github.com/warren-mq/warren/internal/topology"
 	"github.com/warren-mq/warren/internal/writelog"
 )
 
@@ -71,7 +73,7 @@ func AllRun(c *v1alpha1.WorkloadCluster, answered Broker) bool {
 func observeDefaults(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, api broker.Client, answered Broker, vhost string) (policy.DefaultsSeen, error) {
 	out := policy.DefaultsSeen{
 		Complete: AllRun(c, answered),
-		Vhost:    policy.Vhost{Name: vhost},
+		Vhost:    topology.Vhost{Name: vhost},
 	}
 	version, err := broker.ParseVersion(answered.Overview.RabbitMQVersion)
 	if err == nil {
@@ -110,7 +112,7 @@ func observeDefaults(ctx context.Context, r observe.Reader, c *v1alpha1.Workload
 
 // defaultQueues are the queues of the vhost, from a listing that QueuePolicies share.
 func defaultQueues(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, vhost string) ([]broker.Queue, error) {
-	b, err := r.Open(ctx, c.Namespace, policy.Target{Cluster: c}, false)
+	b, err := r.Open(ctx, c.Namespace, target.Target{Cluster: c}, false)
 	if err != nil {
 		return nil, err
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/warren-mq/warren/internal/definitions"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/gate"
+	"github.com/warren-mq/warren/internal/importer"
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
@@ -44,7 +45,7 @@ func (r *Reconciler) keepDefinitions(ctx context.Context, s *state) *Definitions
 	if !s.Broker.Asked || s.Broker.Err != nil {
 		return nil
 	}
-	i := reconciler.Importer{Reader: r.Reader, Cluster: c, Together: AllRun(c, s.Broker)}
+	i := importer.Importer{Reader: r.Reader, Cluster: c, Together: AllRun(c, s.Broker)}
 	out, err := r.importInto(ctx, &i, s, document)
 	if err != nil {
 		out.Problem = &status.Problem{Reason: v1alpha1.ReasonUnreachable, Message: err.Error()}
@@ -54,13 +55,13 @@ func (r *Reconciler) keepDefinitions(ctx context.Context, s *state) *Definitions
 }
 
 // importInto sends what is missing or was changed, and then looks at what became of it.
-func (r *Reconciler) importInto(ctx context.Context, i *reconciler.Importer, s *state, document definitions.Document) (*Definitions, error) {
+func (r *Reconciler) importInto(ctx context.Context, i *importer.Importer, s *state, document definitions.Document) (*Definitions, error) {
 	out := &Definitions{}
 	var err error
 	if i.API, err = r.Reader.Connect(ctx, i.Cluster); err != nil {
 		return out, err
 	}
-	if i.Want, out.Adapted, err = reconciler.Importable(ctx, r.Reader, i.Cluster, s.Broker.Overview, document); err != nil {
+	if i.Want, out.Adapted, err = importer.Importable(ctx, r.Reader, i.Cluster, s.Broker.Overview, document); err != nil {
 		return out, err
 	}
 	out.Objects = i.Want.Len()

@@ -7,9 +7,9 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/limits"
 	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/internal/observe"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
 )
 
@@ -26,9 +26,9 @@ func (r *Reconciler) limits(ctx context.Context, s *state) error {
 	return nil
 }
 
-func (r *Reconciler) tryLimits(ctx context.Context, s *state) (policy.LimitsPlan, error) {
+func (r *Reconciler) tryLimits(ctx context.Context, s *state) (limits.LimitsPlan, error) {
 	c := s.Object
-	unchanged := policy.LimitsPlan{Owned: c.Status.Limits}
+	unchanged := limits.LimitsPlan{Owned: c.Status.Limits}
 	api, err := r.connect(s)
 	if err != nil {
 		return unchanged, err
@@ -37,7 +37,7 @@ func (r *Reconciler) tryLimits(ctx context.Context, s *state) (policy.LimitsPlan
 	if err != nil || have.Closed {
 		return unchanged, err
 	}
-	plan := policy.PlanLimits(c, have)
+	plan := limits.PlanLimits(c, have)
 	if s.holds.Spec || len(plan.Put)+len(plan.Delete) == 0 {
 		return plan, nil
 	}
@@ -56,7 +56,7 @@ func (r *Reconciler) tryLimits(ctx context.Context, s *state) (policy.LimitsPlan
 }
 
 // observeLimits asks the broker for the limits of vhosts and users, and for who there is only when something differs.
-func observeLimits(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, api broker.Client) (out policy.LimitsSeen, err error) {
+func observeLimits(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, api broker.Client) (out limits.LimitsSeen, err error) {
 	if out.Limits, err = api.Limits(ctx); err != nil {
 		return out, err
 	}

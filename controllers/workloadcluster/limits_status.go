@@ -4,13 +4,13 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/limits"
 	"github.com/warren-mq/warren/internal/status"
 )
 
 // Limits is what a pass did about spec.limits.
 type Limits struct {
-	Plan policy.LimitsPlan
+	Plan limits.LimitsPlan
 	// Problem in the way; nil if none.
 	Problem *status.Problem
 }

@@ -12,8 +12,8 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/observe"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/target"
 )
 
 // peer is a cluster that the nodes connect to, as an object in a namespace names it.
@@ -23,7 +23,7 @@ type peer struct {
 }
 
 func isCluster(c *v1alpha1.WorkloadCluster, namespace string, ref v1alpha1.SplitSource) bool {
-	return policy.From(namespace, ref, []*v1alpha1.WorkloadCluster{c}).Cluster != nil
+	return target.From(namespace, ref, []*v1alpha1.WorkloadCluster{c}).Cluster != nil
 }
 
 // relayPeers are the other clusters of the splits that have relays on c, or are about to rehearse them.
@@ -59,7 +59,7 @@ func authoritiesOf(ctx context.Context, r observe.Reader, peers []peer, has *cor
 		if err != nil {
 			return nil, err
 		}
-		from := policy.From(p.namespace, p.ref, clusters)
+		from := target.From(p.namespace, p.ref, clusters)
 		key := desired.AuthorityKey(p.namespace, from.Key)
 		text, err := sourceCA(ctx, r, p.namespace, from)
 		if err != nil && has != nil {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/backup"
+	"github.com/warren-mq/warren/internal/backupread"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/reconciler"
 )
@@ -80,17 +81,17 @@ func (r *Reconciler) observeRestore(ctx context.Context, s *state) (f backup.Res
 	if f.Claims, err = r.allClaims(ctx, c); err != nil || f.Source() == "" {
 		return f, err
 	}
-	if f.Stored, err = reconciler.StoredBackup(ctx, r.Reader, c.Namespace, f.Source()); err != nil {
+	if f.Stored, err = backupread.StoredBackup(ctx, r.Reader, c.Namespace, f.Source()); err != nil {
 		return f, err
 	}
-	if f.Created, err = reconciler.BackupCreated(ctx, r.Reader, c.Namespace, f.Source()); err != nil || !f.Finishing() {
+	if f.Created, err = backupread.BackupCreated(ctx, r.Reader, c.Namespace, f.Source()); err != nil || !f.Finishing() {
 		return f, err
 	}
 	return f, r.observeLastSteps(ctx, &f)
 }
 
 func (r *Reconciler) observeLastSteps(ctx context.Context, f *backup.RestoreFacts) (err error) {
-	if f.Tenants, err = reconciler.Tenants(ctx, r.Reader); err != nil {
+	if f.Tenants, err = backupread.Tenants(ctx, r.Reader); err != nil {
 		return err
 	}
 	f.JobResults = map[string]string{}
@@ -101,7 +102,7 @@ func (r *Reconciler) observeLastSteps(ctx context.Context, f *backup.RestoreFact
 			}
 		}
 	}
-	f.Moves, err = reconciler.MovesOf(ctx, r.Reader, f.Cluster, true)
+	f.Moves, err = backupread.MovesOf(ctx, r.Reader, f.Cluster, true)
 	return err
 }
 

@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/target"
 )
 
 // setRestore writes the progress of a restore and the condition Restored.
@@ -20,7 +20,7 @@ func setRestore(s status.Setter, in state, out *v1alpha1.WorkloadClusterStatus) 
 	case r.Status == nil:
 		s.Drop(v1alpha1.ConditionRestored)
 	case r.Status.LinksHeld:
-		s.Set(v1alpha1.ConditionRestored, status.Yes(v1alpha1.ReasonLinksHeld, policy.LinksHeld(in.Object, r.Status.Backup)))
+		s.Set(v1alpha1.ConditionRestored, status.Yes(v1alpha1.ReasonLinksHeld, target.LinksHeld(in.Object, r.Status.Backup)))
 	default:
 		s.Set(v1alpha1.ConditionRestored, status.Yes(v1alpha1.ReasonAsExpected, "the volumes were restored from backup "+r.Status.Backup+
 			", which began at "+r.Status.TakenAt.UTC().Format(time.RFC3339)+revived(r.Status)))

@@ -13,9 +13,9 @@ import (
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/observe"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/target"
 	"github.com/warren-mq/warren/internal/writelog"
 )
 
@@ -85,7 +85,7 @@ func Authorities(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadClus
 }
 
 // sourceCA of a cluster that takes TLS only; "" for any other.
-func sourceCA(ctx context.Context, r observe.Reader, namespace string, at policy.Target) (string, error) {
+func sourceCA(ctx context.Context, r observe.Reader, namespace string, at target.Target) (string, error) {
 	if at.Cluster == nil && at.Secret == "" {
 		return "", fmt.Errorf("no cluster: %s", at.Message)
 	}

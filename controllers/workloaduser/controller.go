@@ -11,9 +11,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/target"
+	"github.com/warren-mq/warren/internal/users"
 	"github.com/warren-mq/warren/internal/writelog"
 )
 
@@ -82,11 +83,11 @@ type pass struct {
 }
 
 func (p *pass) visitAll(ctx context.Context, clusters []*v1alpha1.WorkloadCluster) error {
-	var targets []policy.Target
-	if targets, p.problem = policy.UserTargets(p.object, clusters); p.problem != nil {
+	var targets []target.Target
+	if targets, p.problem = users.UserTargets(p.object, clusters); p.problem != nil {
 		for _, c := range clusters { // the selector matches too many: the ownership that is recorded stays
-			if p.object.Status.Owns(c) && policy.UserIsFor(p.object, c) {
-				p.clusters = append(p.clusters, entryOf(policy.ClusterKey(c.Namespace, c.Name), string(c.UID), *p.problem))
+			if p.object.Status.Owns(c) && users.UserIsFor(p.object, c) {
+				p.clusters = append(p.clusters, entryOf(target.ClusterKey(c.Namespace, c.Name), string(c.UID), *p.problem))
 			}
 		}
 		return nil

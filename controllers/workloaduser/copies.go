@@ -10,9 +10,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/target"
 	"github.com/warren-mq/warren/internal/users"
 )
 
@@ -64,7 +64,7 @@ func (p *pass) findRestored(ctx context.Context, clusters []*v1alpha1.WorkloadCl
 }
 
 // hasCopy is false for a cluster that does not respond. The next reconcile asks again.
-func (p *pass) hasCopy(ctx context.Context, target policy.Target, maxAge time.Duration) bool {
+func (p *pass) hasCopy(ctx context.Context, target target.Target, maxAge time.Duration) bool {
 	api, err := p.Reader.Open(ctx, p.object.Namespace, target, false)
 	if err != nil {
 		return false

@@ -14,6 +14,7 @@ import (
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/target"
 	"github.com/warren-mq/warren/internal/users"
 	"github.com/warren-mq/warren/internal/writelog"
 )
@@ -38,7 +39,7 @@ func (p *pass) finalize(ctx context.Context, clusters []*v1alpha1.WorkloadCluste
 func (p *pass) leaveAll(ctx context.Context, clusters []*v1alpha1.WorkloadCluster) {
 	u := p.object
 	for _, c := range users.Leaving(u, clusters) {
-		target := policy.Target{Key: policy.ClusterKey(c.Namespace, c.Name), Cluster: c}
+		target := target.Target{Key: target.ClusterKey(c.Namespace, c.Name), Cluster: c}
 		departure, spared := users.Spared(u, c)
 		if !spared {
 			var err error
@@ -64,7 +65,7 @@ func (p *pass) leaveAll(ctx context.Context, clusters []*v1alpha1.WorkloadCluste
 }
 
 // remove deletes the user from one broker, if this object owns it.
-func (p *pass) remove(ctx context.Context, target policy.Target) (departure users.Departure, err error) {
+func (p *pass) remove(ctx context.Context, target target.Target) (departure users.Departure, err error) {
 	if target.Cluster.Spec.Stopped() {
 		return departure, fmt.Errorf("WorkloadCluster %s is stopped (replicas is 0)", target.Cluster.Name)
 	}

@@ -12,9 +12,9 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/observe"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/target"
 	"github.com/warren-mq/warren/internal/users"
 	"github.com/warren-mq/warren/internal/writelog"
 )
@@ -25,7 +25,7 @@ const decisionAge = time.Second
 // visit is the part of a reconcile that concerns one cluster.
 type visit struct {
 	*pass
-	target policy.Target
+	target target.Target
 	admin  *corev1.Secret
 	in     users.Input
 	// blocker is why the broker is not contacted.
@@ -35,7 +35,7 @@ type visit struct {
 }
 
 // begin reads what Kubernetes has of a cluster.
-func (p *pass) begin(ctx context.Context, target policy.Target) (v *visit, err error) {
+func (p *pass) begin(ctx context.Context, target target.Target) (v *visit, err error) {
 	v = &visit{pass: p, target: target}
 	if target.Reason != "" {
 		v.blocker = &status.Problem{Reason: target.Reason, Message: target.Message}

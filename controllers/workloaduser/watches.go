@@ -17,8 +17,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/target"
+	"github.com/warren-mq/warren/internal/users"
 )
 
 // The informer indexes: WorkloadUsers by username and by cluster, and Secrets by WorkloadUser.
@@ -45,7 +46,7 @@ func (r *Reconciler) SetupWithManager(manager ctrl.Manager) error {
 		For(&v1alpha1.WorkloadUser{}, builder.WithPredicates(predicate.Or(predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{}))).
 		Watches(&v1alpha1.WorkloadUser{}, r.enqueue(indexUsername, usernameOf), builder.WithPredicates(ownershipMoved)).
 		Watches(&v1alpha1.WorkloadCluster{}, r.enqueue(indexCluster, func(c client.Object) []string {
-			return []string{policy.ClusterKey(c.GetNamespace(), c.GetName()), anyCluster}
+			return []string{target.ClusterKey(c.GetNamespace(), c.GetName()), anyCluster}
 		}), builder.WithPredicates(predicate.Or(reconciler.ReadinessMoved, reconciler.GrantsMoved))).
 		Watches(&corev1.Secret{}, reconciler.Together{EventHandler: handler.EnqueueRequestsFromMapFunc(requestOwner)}).
 		WithOptions(r.ControllerOptions()).
@@ -56,7 +57,7 @@ func usernameOf(o client.Object) []string { return []string{o.(*v1alpha1.Workloa
 
 func clusterOf(o client.Object) []string {
 	u := o.(*v1alpha1.WorkloadUser)
-	out := []string{cmp.Or(policy.UserRefKey(u), anyCluster)}
+	out := []string{cmp.Or(users.UserRefKey(u), anyCluster)}
 	for _, c := range u.Status.Clusters {
 		if c.Copied {
 			out = append(out, c.Cluster)

@@ -10,7 +10,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 const (
@@ -57,8 +57,8 @@ type deadLetters struct {
 }
 
 // routers returns a Router for each vhost, and the number of bindings of each exchange.
-func (c *cluster) routers() (map[string]*policy.Router, map[key]int) {
-	vhosts, bindings := map[string]policy.Vhost{}, map[key]int{}
+func (c *cluster) routers() (map[string]*topology.Router, map[key]int) {
+	vhosts, bindings := map[string]topology.Vhost{}, map[key]int{}
 	for _, e := range c.After.Exchanges {
 		v := vhosts[e.VHost]
 		v.Exchanges = append(v.Exchanges, broker.Exchange{Name: e.Name, Type: e.Type, Arguments: e.Arguments, Policy: &e.Policy})
@@ -73,9 +73,9 @@ func (c *cluster) routers() (map[string]*policy.Router, map[key]int) {
 		vhosts[b.VHost] = v
 		bindings[key{b.VHost, b.Source}]++
 	}
-	routers := map[string]*policy.Router{}
+	routers := map[string]*topology.Router{}
 	for name, v := range vhosts {
-		routers[name] = policy.NewRouter(v)
+		routers[name] = topology.NewRouter(v)
 	}
 	return routers, bindings
 }
@@ -111,7 +111,7 @@ func (c *cluster) followDeadLetters() *deadLetters {
 	return c.deadLetters
 }
 
-func (c *cluster) follow(r route, router *policy.Router) {
+func (c *cluster) follow(r route, router *topology.Router) {
 	var routingKey *string
 	if r.hasKey {
 		routingKey = &r.key

@@ -13,6 +13,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 const (
@@ -137,7 +138,7 @@ var (
 // skip is a policy that a queue type ignores because of one key, although the type supports the keys of lost.
 type skip struct {
 	policy  *broker.Policy
-	matcher policy.Matcher
+	matcher topology.Matcher
 	culprit string
 	lost    []string
 }
@@ -157,7 +158,7 @@ func (c *check) skips() map[key][]skip {
 			if len(out[where]) == maxSkippedPolicies {
 				c.skip(fmt.Sprintf("only %d policies per vhost and queue type are matched against queue names", maxSkippedPolicies))
 			} else if len(lost) > 0 {
-				out[where] = append(out[where], skip{p, policy.NewMatcher(p.Pattern), culprit, lost})
+				out[where] = append(out[where], skip{p, topology.NewMatcher(p.Pattern), culprit, lost})
 			}
 		}
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 const (
@@ -164,8 +165,8 @@ func (c *check) overrideByName(m *manifest, queues []*queue, edit edit) {
 			names = append(names, q.Name)
 		}
 	}
-	for _, pattern := range policy.ExactPatterns(names) {
-		if covered, _ := policy.ExactNames(pattern); !m.full() {
+	for _, pattern := range topology.ExactPatterns(names) {
+		if covered, _ := topology.ExactNames(pattern); !m.full() {
 			m.add(c.queuePolicy(queues[0], pattern, edit), len(covered))
 		}
 	}
@@ -192,7 +193,7 @@ func (c *check) queuePolicy(q *queue, pattern string, edit edit) string {
 		spec.Definition = &runtime.RawExtension{Raw: raw}
 	}
 	_, err := policy.Render(&v1alpha1.QueuePolicy{Spec: spec}, c.Capabilities)
-	if err != nil || pattern == "" || len(pattern) > policy.MaxPattern || len(valueOf(spec.DeadLetter).Queue) > maxName {
+	if err != nil || pattern == "" || len(pattern) > topology.MaxPattern || len(valueOf(spec.DeadLetter).Queue) > maxName {
 		return ""
 	}
 	return document(c, "QueuePolicy", spec)
@@ -200,7 +201,7 @@ func (c *check) queuePolicy(q *queue, pattern string, edit edit) string {
 
 // nextPriorityTaken reports whether a policy one priority above base applies to a queue that base matches.
 func (c *check) nextPriorityTaken(base *broker.Policy) bool {
-	matcher := policy.NewMatcher(base.Pattern)
+	matcher := topology.NewMatcher(base.Pattern)
 	return slices.ContainsFunc(c.queues, func(q *queue) bool {
 		applied := c.policies[key{q.VHost, q.Policy}]
 		if q.VHost != base.VHost || applied == nil || applied.Priority != base.Priority+1 {

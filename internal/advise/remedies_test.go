@@ -10,11 +10,12 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/golden"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // vhostOf is the default vhost of an observation, as the operator would see it.
-func vhostOf(o *advise.Observation) policy.Vhost {
-	v := policy.Vhost{Name: "/", Capabilities: o.Capabilities, RunningNodes: 3, Policies: o.Policies, Bindings: o.Bindings, Counted: true}
+func vhostOf(o *advise.Observation) topology.Vhost {
+	v := topology.Vhost{Name: "/", Capabilities: o.Capabilities, RunningNodes: 3, Policies: o.Policies, Bindings: o.Bindings, Counted: true}
 	for _, q := range o.After.Queues {
 		v.Queues = append(v.Queues, broker.Queue{
 			VHost: q.VHost, Name: q.Name, Type: q.Type, Durable: q.Durable, Arguments: q.Arguments, State: q.State, Policy: &q.Policy,
@@ -82,8 +83,8 @@ func TestClassNamesBecomeLabels(t *testing.T) {
 	manifest := finding(advise.Evaluate(o, external), "mixed-classes").Remedy.Manifest
 	golden.Stored(t, []byte(manifest), "../../config/crd/rabbitmq.warren.dev_clustersplits.yaml", &split)
 	class := split.Spec.Classes[0]
-	moves, _ := policy.NewMatcher(class.Queues[0]).Match("Class 1 (x).q")
-	stays, _ := policy.NewMatcher(class.Queues[0]).Match("Class 1 (x)y.q")
+	moves, _ := topology.NewMatcher(class.Queues[0]).Match("Class 1 (x).q")
+	stays, _ := topology.NewMatcher(class.Queues[0]).Match("Class 1 (x)y.q")
 	if !strings.HasPrefix(class.Name, "class-") || !moves || stays || split.Spec.ApprovedPlan != "" {
 		t.Errorf("got\n%s", manifest)
 	}

@@ -8,8 +8,8 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/target"
 )
 
 // Moves is the part that a cluster has in splits and migrations.
@@ -95,5 +95,5 @@ func MovesOf(c *v1alpha1.WorkloadCluster, splits []v1alpha1.ClusterSplit, migrat
 
 func (m move) names(end v1alpha1.SplitSource, c *v1alpha1.WorkloadCluster) bool {
 	ref := end.ClusterRef
-	return ref != nil && policy.ClusterKey(cmp.Or(ref.Namespace, m.namespace), ref.Name) == policy.ClusterKey(c.Namespace, c.Name)
+	return ref != nil && target.ClusterKey(cmp.Or(ref.Namespace, m.namespace), ref.Name) == target.ClusterKey(c.Namespace, c.Name)
 }

@@ -77,7 +77,7 @@ func (t Tenants) ownersOn(c *v1alpha1.WorkloadCluster) (out owners) {
 	for i := range t.Users {
 		if u := &t.Users[i]; u.Status.Owns(c) {
 			by := ownerOf(u, u.Spec.DeletionPolicy == v1alpha1.RetainOnDelete)
-			out.Users = append(out.Users, ownedUser{by, u.Username(), users.Marker(u), policy.UserIsCopy(u, c)})
+			out.Users = append(out.Users, ownedUser{by, u.Username(), users.Marker(u), users.UserIsCopy(u, c)})
 		}
 	}
 	for i := range t.Policies {

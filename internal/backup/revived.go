@@ -11,6 +11,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/users"
 )
 
 // mostNamed is how many users and policies each list of the status names.
@@ -59,7 +60,7 @@ func (r *revived) addUsers(owned []ownedUser, live []v1alpha1.WorkloadUser, c *v
 	for _, o := range owned {
 		granted := c.GrantsUsers(o.namespace()) // a revoked grant overrides Retain
 		if u := byKey[o.Object]; u != nil && u.Username() == o.Name {
-			if u.DeletionTimestamp.IsZero() && (policy.UserIsFor(u, c) || (o.Copied && granted && inSplit)) {
+			if u.DeletionTimestamp.IsZero() && (users.UserIsFor(u, c) || (o.Copied && granted && inSplit)) {
 				continue
 			}
 			o.owner = ownerOf(u, u.Spec.DeletionPolicy == v1alpha1.RetainOnDelete || (o.Copied && u.DeletionTimestamp.IsZero()))

@@ -10,6 +10,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 var policyTargets = map[string]v1alpha1.PolicyTarget{
@@ -84,7 +85,7 @@ func (c *conversion) acceptPolicy(p *v1alpha1.QueuePolicy, definition *node) {
 		c.note(Blocker, definition, "%v", err)
 		return
 	}
-	for _, refusal := range policy.DangersOf(p, rendered, policy.Vhost{Name: p.Spec.VHost, Capabilities: c.can, Counted: true}).Refusals {
+	for _, refusal := range policy.DangersOf(p, rendered, topology.Vhost{Name: p.Spec.VHost, Capabilities: c.can, Counted: true}).Refusals {
 		switch {
 		case refusal.Reason == v1alpha1.ReasonNeedsAcceptDataLoss && !p.Spec.AcceptDataLoss:
 			p.Spec.AcceptDataLoss = true

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 const (
@@ -19,7 +19,7 @@ const (
 )
 
 // Patience extends a wait that relies on the statistics of a vhost to their real interval. It has no end while that is unknown.
-func Patience(v *policy.Vhost, wait time.Duration) time.Duration {
+func Patience(v *topology.Vhost, wait time.Duration) time.Duration {
 	if v.StatisticsUnmeasured {
 		return math.MaxInt64
 	}

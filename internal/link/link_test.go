@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 var began = time.Date(2027, 3, 1, 9, 0, 0, 0, time.UTC)
@@ -118,7 +118,7 @@ func TestIdle(t *testing.T) {
 			c.change(q, n)
 			idle = idle.Observe(q, began.Add(time.Duration(n)*c.apart))
 		}
-		if idle.Lasted(time.Minute) != c.idle || idle.Lasted(Patience(&policy.Vhost{StatisticsUnmeasured: true}, time.Minute)) {
+		if idle.Lasted(time.Minute) != c.idle || idle.Lasted(Patience(&topology.Vhost{StatisticsUnmeasured: true}, time.Minute)) {
 			t.Errorf("%s: %+v", name, idle)
 		}
 	}

@@ -5,11 +5,11 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // Obstacle returns why a queue of a vhost accepts no messages from a link; "" if no cause is known. cluster names where it is.
-func Obstacle(cluster string, v *policy.Vhost, q *broker.Queue) string {
+func Obstacle(cluster string, v *topology.Vhost, q *broker.Queue) string {
 	if len(v.Alarms) > 0 {
 		return fmt.Sprintf("%s has a %s, and blocks publishers until it ends", cluster, v.Alarms[0])
 	}

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 const (
@@ -133,7 +133,7 @@ func (p *pass) deadLettered(q *broker.Queue) (most int64) {
 	if key, fixed := settings["x-dead-letter-routing-key"].(string); fixed {
 		to.key = &key
 	}
-	for _, name := range reaches(policy.NewRouter(*p.in.Source), to) {
+	for _, name := range reaches(topology.NewRouter(*p.in.Source), to) {
 		if dead := p.source[name]; dead != nil && name != q.Name {
 			most += count(dead.Messages) + count(dead.Delivered)
 		}

@@ -7,7 +7,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // hindrances in words, about one queue.
@@ -22,7 +22,7 @@ var hindrances = map[definitions.Hindrance]string{
 }
 
 // onTarget is the queue as the target is to have it; why says what keeps it from there.
-func onTarget(has *broker.Queue, wanted v1alpha1.SplitQueueType, target *policy.Vhost) (queue broker.Queue, why string) {
+func onTarget(has *broker.Queue, wanted v1alpha1.SplitQueueType, target *topology.Vhost) (queue broker.Queue, why string) {
 	kind := has.Type
 	if wanted == v1alpha1.SplitToQuorum {
 		kind = broker.Quorum
@@ -97,7 +97,7 @@ func (p *pass) unguarded(want *broker.Queue) string {
 	if !p.shovels() || want.Type != broker.Classic || !target.Capabilities.HidesBindings || target.RunningNodes < 2 {
 		return ""
 	}
-	if on, _ := policy.Rank(target.Policies, target.Capabilities).OnQueue(want); on != nil && on.Definition["ha-mode"] != nil {
+	if on, _ := topology.Rank(target.Policies, target.Capabilities).OnQueue(want); on != nil && on.Definition["ha-mode"] != nil {
 		return ""
 	}
 	return "it would be an unmirrored classic queue on RabbitMQ " + target.Capabilities.Version.Line() + ", which confirms and drops the " +

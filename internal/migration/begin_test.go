@@ -13,7 +13,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/link"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 func capabilities(t *testing.T, version string) broker.Capabilities {
@@ -31,7 +31,7 @@ func capabilities(t *testing.T, version string) broker.Capabilities {
 
 // What keeps a queue of 3.10 from 4.3, and with which arguments it is declared there.
 func TestWhatKeepsAQueueFromItsTarget(t *testing.T) {
-	target := &policy.Vhost{Name: "/", Capabilities: capabilities(t, "4.3.6")}
+	target := &topology.Vhost{Name: "/", Capabilities: capabilities(t, "4.3.6")}
 	quorum, classic := v1alpha1.SplitToQuorum, v1alpha1.SplitToClassic
 	for _, c := range []struct {
 		name  string
@@ -87,8 +87,8 @@ func aboutToBegin(t *testing.T, names ...string) Input {
 	t.Helper()
 	in := Input{
 		Object: &v1alpha1.QueueMigration{Spec: v1alpha1.QueueMigrationSpec{Target: elsewhere, VHost: "/", Strategy: v1alpha1.StrategyShovel}},
-		Source: &policy.Vhost{Name: "/", Capabilities: capabilities(t, "3.10.8"), AlarmsKnown: true},
-		Target: &policy.Vhost{Name: "/", Capabilities: capabilities(t, "4.3.6"), AlarmsKnown: true},
+		Source: &topology.Vhost{Name: "/", Capabilities: capabilities(t, "3.10.8"), AlarmsKnown: true},
+		Target: &topology.Vhost{Name: "/", Capabilities: capabilities(t, "4.3.6"), AlarmsKnown: true},
 		Now:    time.Unix(1e9, 0),
 	}
 	for _, name := range names {
@@ -128,8 +128,8 @@ func TestQueuesGoBackIntoWhatTheyWere(t *testing.T) {
 			m := &v1alpha1.QueueMigration{Spec: v1alpha1.QueueMigrationSpec{Target: elsewhere, VHost: "/", UndoneSplit: c.undone, Queues: []v1alpha1.MigratedQueue{{Name: "q", Type: c.wanted}}}}
 			d, err := Next(Input{
 				Object: m, SourceName: "new", Now: time.Unix(1e9, 0),
-				Source: &policy.Vhost{Name: "/", Capabilities: capabilities(t, "4.3.6"), AlarmsKnown: true, Queues: []broker.Queue{now}},
-				Target: &policy.Vhost{Name: "/", Capabilities: capabilities(t, "3.10.8"), AlarmsKnown: true, Queues: []broker.Queue{was}},
+				Source: &topology.Vhost{Name: "/", Capabilities: capabilities(t, "4.3.6"), AlarmsKnown: true, Queues: []broker.Queue{now}},
+				Target: &topology.Vhost{Name: "/", Capabilities: capabilities(t, "3.10.8"), AlarmsKnown: true, Queues: []broker.Queue{was}},
 			})
 			if says := fmt.Sprint(d.Blocked); err != nil || d.Ledger != c.next || !strings.Contains(says, c.says) {
 				t.Errorf("the ledger is %s, and it says %s (%v)", d.Ledger, says, err)
@@ -239,13 +239,13 @@ func TestQueuesBehindOneExchange(t *testing.T) {
 		q.Consumers = &none
 		return q
 	}
-	strict := func(m *v1alpha1.QueueMigration, _ *policy.Vhost) { m.Spec.Ordering = v1alpha1.OrderingStrict }
+	strict := func(m *v1alpha1.QueueMigration, _ *topology.Vhost) { m.Spec.Ordering = v1alpha1.OrderingStrict }
 	for _, c := range []struct {
 		name   string
 		ledger string
 		source []broker.Queue
 		binds  []broker.Binding
-		change func(m *v1alpha1.QueueMigration, target *policy.Vhost)
+		change func(m *v1alpha1.QueueMigration, target *topology.Vhost)
 		along  string
 		trust  link.Trust
 		next   string // ledger
@@ -256,11 +256,11 @@ func TestQueuesBehindOneExchange(t *testing.T) {
 		{name: "with one that another migration has brought there", source: []broker.Queue{plain("a"), plain("b")}, binds: bound("events", "a", "b"), along: "b", next: "P"},
 		{name: "with one that was bound later", ledger: "W", source: []broker.Queue{plain("a"), plain("b")}, binds: bound("events", "a", "b"), next: "W", says: "queue b to be moved too, or unbound from events"},
 		{name: "none may begin", source: []broker.Queue{plain("a")}, next: ".", says: "spec.maxInFlight is 0",
-			change: func(m *v1alpha1.QueueMigration, _ *policy.Vhost) { m.Spec.MaxInFlight = new(int32(0)) }},
+			change: func(m *v1alpha1.QueueMigration, _ *topology.Vhost) { m.Spec.MaxInFlight = new(int32(0)) }},
 		{name: "the target does not trust the source", source: []broker.Queue{plain("a")}, next: ".", says: "no authority", trust: link.Trust{Missing: "no authority"}},
 		{name: "the target does not trust the source any more", ledger: "W", source: []broker.Queue{plain("a")}, next: "F", trust: link.Trust{Missing: "no authority"}},
 		{name: "behind an exchange of dead letters", source: []broker.Queue{plain("a"), plain("b")}, binds: bound("dlx", "a", "b"), next: "P",
-			change: func(m *v1alpha1.QueueMigration, _ *policy.Vhost) { m.Spec.DeadLetterExchanges = []string{"dlx"} }},
+			change: func(m *v1alpha1.QueueMigration, _ *topology.Vhost) { m.Spec.DeadLetterExchanges = []string{"dlx"} }},
 		{name: "with an application's own", source: []broker.Queue{plain("a"), own("amq.gen-1", &one)}, binds: bound("events", "a", "amq.gen-1"), next: "P"},
 		{name: "whose application is not on the target", ledger: "W", source: []broker.Queue{plain("a"), own("amq.gen-1", &one)}, binds: bound("events", "a", "amq.gen-1"), next: "W",
 			says: "bound to exchange events, such as amq.gen-1, to connect to the target: 0 of 1"},
@@ -269,15 +269,15 @@ func TestQueuesBehindOneExchange(t *testing.T) {
 		{name: "in order, whose application is gone", ledger: "W", source: []broker.Queue{idle("a"), own("left", &none)}, binds: bound("events", "a", "left"), next: "H", change: strict},
 		{name: "whose application is gone", ledger: "W", source: []broker.Queue{plain("a"), own("left", &none)}, binds: bound("events", "a", "left"), next: "F"},
 		{name: "whose application is there", ledger: "W", source: []broker.Queue{plain("a"), own("amq.gen-1", &one)}, binds: bound("events", "a", "amq.gen-1"), next: "F",
-			change: func(_ *v1alpha1.QueueMigration, target *policy.Vhost) {
+			change: func(_ *v1alpha1.QueueMigration, target *topology.Vhost) {
 				target.Queues, target.Bindings = append(target.Queues, own("amq.gen-7", &one)), append(target.Bindings, bound("events", "amq.gen-7")...)
 			}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			m := &v1alpha1.QueueMigration{Spec: v1alpha1.QueueMigrationSpec{Target: elsewhere}}
 			m.Spec.VHost, m.Spec.Queues, m.Status.Ledger = "/", []v1alpha1.MigratedQueue{{Name: "a"}}, c.ledger
-			source := &policy.Vhost{Name: "/", Capabilities: capabilities(t, "3.10.8"), AlarmsKnown: true, Queues: c.source, Bindings: c.binds}
-			target := &policy.Vhost{Name: "/", Capabilities: capabilities(t, "4.3.6"), AlarmsKnown: true, Queues: []broker.Queue{plain("a")}, Bindings: bound("events", "a")}
+			source := &topology.Vhost{Name: "/", Capabilities: capabilities(t, "3.10.8"), AlarmsKnown: true, Queues: c.source, Bindings: c.binds}
+			target := &topology.Vhost{Name: "/", Capabilities: capabilities(t, "4.3.6"), AlarmsKnown: true, Queues: []broker.Queue{plain("a")}, Bindings: bound("events", "a")}
 			if c.change != nil {
 				c.change(m, target)
 			}
@@ -292,13 +292,13 @@ func TestQueuesBehindOneExchange(t *testing.T) {
 func TestAShovelNeedsAQueueThatKeepsItsBindings(t *testing.T) {
 	mirrors := []broker.Policy{{Name: "ha", Pattern: ".*", ApplyTo: broker.ApplyToQueues, Definition: map[string]any{"ha-mode": "all"}}}
 	for name, c := range map[string]struct {
-		target  policy.Vhost
+		target  topology.Vhost
 		blocked bool
 	}{
-		"two nodes of 3.10": {policy.Vhost{Capabilities: capabilities(t, "3.10.8"), RunningNodes: 2}, true},
-		"mirrored":          {policy.Vhost{Capabilities: capabilities(t, "3.10.8"), RunningNodes: 2, Policies: mirrors}, false},
-		"one node":          {policy.Vhost{Capabilities: capabilities(t, "3.10.8"), RunningNodes: 1}, false},
-		"two nodes of 3.12": {policy.Vhost{Capabilities: capabilities(t, "3.12.13"), RunningNodes: 2}, false},
+		"two nodes of 3.10": {topology.Vhost{Capabilities: capabilities(t, "3.10.8"), RunningNodes: 2}, true},
+		"mirrored":          {topology.Vhost{Capabilities: capabilities(t, "3.10.8"), RunningNodes: 2, Policies: mirrors}, false},
+		"one node":          {topology.Vhost{Capabilities: capabilities(t, "3.10.8"), RunningNodes: 1}, false},
+		"two nodes of 3.12": {topology.Vhost{Capabilities: capabilities(t, "3.12.13"), RunningNodes: 2}, false},
 	} {
 		p := &pass{in: Input{Object: &v1alpha1.QueueMigration{Spec: v1alpha1.QueueMigrationSpec{Strategy: v1alpha1.StrategyShovel}}, Target: &c.target}}
 		if why := p.unguarded(&broker.Queue{Name: "q", Type: broker.Classic}); (why != "") != c.blocked {

@@ -12,6 +12,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // Before a queue changes type or cluster, its effective settings are compared with those that it will have. A difference is carried
@@ -21,12 +22,12 @@ const deliveryLimit = "delivery-limit"
 
 // rankings are the policies and operator policies of a vhost.
 type rankings struct {
-	vhost           *policy.Vhost
-	user, operators *policy.Ranking
+	vhost           *topology.Vhost
+	user, operators *topology.Ranking
 }
 
-func rank(v *policy.Vhost) rankings {
-	return rankings{v, policy.Rank(v.Policies, v.Capabilities), policy.Rank(v.OperatorPolicies, v.Capabilities)}
+func rank(v *topology.Vhost) rankings {
+	return rankings{v, topology.Rank(v.Policies, v.Capabilities), topology.Rank(v.OperatorPolicies, v.Capabilities)}
 }
 
 // applied are the policies that apply to a queue; each is the zero value if there is none.
@@ -38,10 +39,10 @@ func (a applied) definition() map[string]any {
 
 // on returns the policies that apply to q. Where only the broker can tell, it relies on what the broker reports for q.
 func (r rankings) on(q *broker.Queue) (out applied, known bool) {
-	pick := func(ranking *policy.Ranking, all []broker.Policy, reported *string, into *broker.Policy) bool {
+	pick := func(ranking *topology.Ranking, all []broker.Policy, reported *string, into *broker.Policy) bool {
 		found, known := ranking.OnQueue(q)
 		if !known && reported != nil {
-			found, known = policy.Find(all, *reported), true
+			found, known = topology.Find(all, *reported), true
 		}
 		if found != nil {
 			*into = *found
@@ -59,11 +60,11 @@ func narrowed(all []broker.Policy, reported *string, q *broker.Queue, can broker
 	if reported == nil {
 		return all
 	}
-	winner := policy.Find(all, *reported)
+	winner := topology.Find(all, *reported)
 	for _, p := range all {
 		matching := p
 		matching.Pattern = ".*"
-		eligible, _ := policy.Rank([]broker.Policy{matching}, can).OnQueue(q)
+		eligible, _ := topology.Rank([]broker.Policy{matching}, can).OnQueue(q)
 		switch {
 		case p.Name == *reported:
 			out = append(out, matching)
@@ -260,10 +261,10 @@ func (p *pass) carryOver(queues []int) (out []broker.Action) {
 		}
 	}
 	for at, a := range wanted {
-		for _, pattern := range policy.ExactPatterns(names[at]) {
+		for _, pattern := range topology.ExactPatterns(names[at]) {
 			a.Policy.VHost, a.Policy.Pattern, a.Policy.ApplyTo = p.in.Object.Spec.VHost, pattern, broker.ApplyToQueues
 			a.Policy.Name = policy.CarriedPrefix + short(pattern)
-			if a.Verb != broker.PutPolicy || !policy.Same(a.Policy, policy.Find(p.in.Target.Policies, a.Policy.Name)) {
+			if a.Verb != broker.PutPolicy || !policy.Same(a.Policy, topology.Find(p.in.Target.Policies, a.Policy.Name)) {
 				out = append(out, a)
 			}
 		}

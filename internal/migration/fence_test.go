@@ -8,7 +8,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // A user is kept out exactly while publishers have gone, and only who has no limit of connections otherwise.
@@ -42,9 +42,9 @@ func TestWhoIsKeptOut(t *testing.T) {
 			queue := broker.Queue{VHost: "/", Name: "a", Type: broker.Classic, Durable: true, State: "running", Consumers: &none, Ready: &one, Unacknowledged: &none, Messages: &one}
 			there := queue
 			there.Consumers = &one
-			source := &policy.Vhost{Name: "/", Capabilities: capabilities(t, "3.10.8"), AlarmsKnown: true,
+			source := &topology.Vhost{Name: "/", Capabilities: capabilities(t, "3.10.8"), AlarmsKnown: true,
 				Queues: []broker.Queue{queue}, Exchanges: []broker.Exchange{{Name: (Helpers{}).markerOf(m, group{queues: []int{0}})}}}
-			target := &policy.Vhost{Name: "/", Capabilities: capabilities(t, "4.3.6"), AlarmsKnown: true, Queues: []broker.Queue{there}}
+			target := &topology.Vhost{Name: "/", Capabilities: capabilities(t, "4.3.6"), AlarmsKnown: true, Queues: []broker.Queue{there}}
 			d, err := Next(Input{Object: m, Source: source, Target: target, SourceName: "old", Limits: c.limits, Now: time.Unix(1e9, 0)})
 			if err != nil {
 				t.Fatal(err)

@@ -6,7 +6,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/link"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // Link returns the link that an order is about.
@@ -24,7 +24,7 @@ func IsInlet(exchange string) bool {
 }
 
 // Declared returns the shovels of a vhost by name. An inlet without a shovel counts as a shovel that still has to be cleaned up.
-func Declared(shovels []broker.Shovel, v *policy.Vhost) map[string]Shovel {
+func Declared(shovels []broker.Shovel, v *topology.Vhost) map[string]Shovel {
 	out, bound := map[string]Shovel{}, map[string]bool{}
 	for _, e := range v.Exchanges {
 		if IsInlet(e.Name) {

@@ -10,8 +10,8 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/schedule"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // Without a target, classic queues become quorum queues of the same names on their cluster. What a queue holds goes to a transit queue, the queue is
@@ -439,7 +439,7 @@ func (p *pass) round(ripe []int) *Replacement {
 }
 
 // unapproved says what there is to approve.
-func unapproved(v *policy.Vhost) string {
+func unapproved(v *topology.Vhost) string {
 	out := fmt.Sprintf("spec.approved to be true. All connections to vhost %s will be closed briefly, once for each batch of queues. Afterwards, "+
 		"applications must declare these queues with x-queue-type: quorum, or are rejected with 406", v.Name)
 	if v.Capabilities.RelaxedDeclarations {

@@ -15,7 +15,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/golden"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // vhost is one vhost of a cluster, with applications, and a Warren that may die at any moment. What applications publish where there is no queue is confirmed
@@ -209,8 +209,8 @@ func (v *vhost) part() {
 }
 
 // seen is the vhost as Warren sees it: what quorum queues hold is late.
-func (v *vhost) seen() *policy.Vhost {
-	out := &policy.Vhost{Name: "/", Capabilities: v.can, AlarmsKnown: true, Settled: true, Counted: true, ReadAt: v.now,
+func (v *vhost) seen() *topology.Vhost {
+	out := &topology.Vhost{Name: "/", Capabilities: v.can, AlarmsKnown: true, Settled: true, Counted: true, ReadAt: v.now,
 		Bindings:         v.bindings,
 		OperatorPolicies: v.operators}
 	for _, name := range slices.Sorted(maps.Keys(v.exchanges)) {

@@ -9,12 +9,12 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // emptying is what a source says of queues with these numbers of messages, each of ten bytes; below 0 for what it does not say.
-func emptying(at time.Time, messages ...int64) *policy.Vhost {
-	out := &policy.Vhost{Name: "/", ReadAt: at, Counted: true, AlarmsKnown: true}
+func emptying(at time.Time, messages ...int64) *topology.Vhost {
+	out := &topology.Vhost{Name: "/", ReadAt: at, Counted: true, AlarmsKnown: true}
 	for i, n := range messages {
 		q := broker.Queue{VHost: "/", Name: fmt.Sprint("q", i), Type: broker.Classic, Durable: true, State: "running"}
 		if bytes := 10 * n; n >= 0 {
@@ -30,16 +30,16 @@ func TestWhatIsLeft(t *testing.T) {
 	for _, c := range []struct {
 		name, ledger string
 		has          []int64
-		change       func(source *policy.Vhost)
+		change       func(source *topology.Vhost)
 		want         string
 	}{
 		{"none has begun to run empty", ".PW", []int64{5, 5, 5}, nil, "nothing"},
 		{"all have moved", "MMM", []int64{0, 0, 0}, nil, "nothing"},
 		{"those that run empty count", "MFCHW", []int64{1, 20, 0, 300, 4000}, nil, "320 messages, 3200 bytes"},
 		{"the source does not say it of one", "FF", []int64{7, -1}, nil, "nothing"},
-		{"one has no leader", "FF", []int64{7, 0}, func(source *policy.Vhost) { source.Queues[1].State = "down" }, "nothing"},
-		{"one is held up, and says so", "FF", []int64{7, 8}, func(source *policy.Vhost) { source.Queues[1].State = "flow" }, "15 messages, 150 bytes"},
-		{"statistics are off", "FF", []int64{7, 8}, func(source *policy.Vhost) { source.Queues[1].MessageBytes = nil }, "15 messages"},
+		{"one has no leader", "FF", []int64{7, 0}, func(source *topology.Vhost) { source.Queues[1].State = "down" }, "nothing"},
+		{"one is held up, and says so", "FF", []int64{7, 8}, func(source *topology.Vhost) { source.Queues[1].State = "flow" }, "15 messages, 150 bytes"},
+		{"statistics are off", "FF", []int64{7, 8}, func(source *topology.Vhost) { source.Queues[1].MessageBytes = nil }, "15 messages"},
 		{"one is deleted", "FF", []int64{7}, nil, "7 messages, 70 bytes"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

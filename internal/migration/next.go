@@ -13,8 +13,8 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/link"
 	"github.com/warren-mq/warren/internal/link/rehearsal"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/schedule"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 const (
@@ -32,7 +32,7 @@ const (
 type Input struct {
 	Object *v1alpha1.QueueMigration
 	// Source and Target as they are after the writes of all earlier passes, with counts, statistics, exchanges and bindings.
-	Source, Target *policy.Vhost
+	Source, Target *topology.Vhost
 	// SourceName for people.
 	SourceName string
 	// Shovels of the vhost on the target, whoever made them, by name.
@@ -162,7 +162,7 @@ type pass struct {
 	index map[string]int
 	// rankings and routing of the source and the target, and fedBy, are computed on first use.
 	rankings *[2]rankings
-	routing  *[2]*policy.Router
+	routing  *[2]*topology.Router
 	reached  map[[3]string]reach
 	fedBy    map[string]string
 	// linked are the queues that relays deliver to or take from, computed on first use.
@@ -236,7 +236,7 @@ func (p *pass) weight() time.Duration { return time.Duration(1 + (len(p.ledger)-
 // UsualQueues is how many a migration has at most, but for those that have to go together.
 const UsualQueues = 500
 
-func byName(v *policy.Vhost) map[string]*broker.Queue {
+func byName(v *topology.Vhost) map[string]*broker.Queue {
 	out := make(map[string]*broker.Queue, len(v.Queues))
 	for i := range v.Queues {
 		out[v.Queues[i].Name] = &v.Queues[i]

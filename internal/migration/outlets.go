@@ -7,7 +7,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/link"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // The broker itself routes some messages onward: dead letters of a queue, and what an exchange hands to its alternate exchange.
@@ -21,9 +21,9 @@ type outlet struct {
 }
 
 // routers returns the routers of the source and the target.
-func (p *pass) routers() (source, target *policy.Router) {
+func (p *pass) routers() (source, target *topology.Router) {
 	if p.routing == nil {
-		p.routing = &[2]*policy.Router{policy.NewRouter(*p.in.Source), policy.NewRouter(*p.in.Target)}
+		p.routing = &[2]*topology.Router{topology.NewRouter(*p.in.Source), topology.NewRouter(*p.in.Target)}
 	}
 	return p.routing[0], p.routing[1]
 }
@@ -67,7 +67,7 @@ func keyOf(e *broker.Exchange, b broker.Binding) *string {
 	return nil
 }
 
-func reaches(r *policy.Router, o outlet) []string {
+func reaches(r *topology.Router, o outlet) []string {
 	sure, maybe := r.Routes(o.exchange, o.key)
 	return append(sure, maybe...)
 }
@@ -213,7 +213,7 @@ func (p *pass) lostAlternate(i int) string {
 		next := *e
 		if there := target.Exchange(e.Name); there != nil {
 			next = *there
-		} else if in, _ := policy.Rank(p.in.Target.Policies, p.in.Target.Capabilities).OnExchange(e.Name); in != nil {
+		} else if in, _ := topology.Rank(p.in.Target.Policies, p.in.Target.Capabilities).OnExchange(e.Name); in != nil {
 			next.Policy = &in.Name
 		} else {
 			next.Policy = nil

@@ -2,14 +2,14 @@ package migration
 
 import (
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // relayed blocks a queue that is a relay or the home of relays: their links would keep moving its messages.
 func (p *pass) relayed(name string) string {
 	if p.linked == nil {
 		p.linked = map[string]bool{}
-		for _, v := range []*policy.Vhost{p.in.Source, p.in.Target} {
+		for _, v := range []*topology.Vhost{p.in.Source, p.in.Target} {
 			for i := range v.Queues {
 				p.linked[v.Queues[i].Name] = p.linked[v.Queues[i].Name] || v.Queues[i].IsRelay()
 			}

@@ -11,7 +11,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/link"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // Old queues go when their time is over and nobody uses them, and each that stays says why.
@@ -65,8 +65,8 @@ func TestOldQueuesAreRemoved(t *testing.T) {
 			}
 			s.old, s.target = queue(), queue()
 			c.change(s)
-			d, err := Next(Input{Object: m, Now: now, Heard: s.heard, Target: &policy.Vhost{Queues: []broker.Queue{*s.target}},
-				Source: &policy.Vhost{Queues: []broker.Queue{*s.old}, ReadAt: now, SlowStatistics: s.statistics}})
+			d, err := Next(Input{Object: m, Now: now, Heard: s.heard, Target: &topology.Vhost{Queues: []broker.Queue{*s.target}},
+				Source: &topology.Vhost{Queues: []broker.Queue{*s.old}, ReadAt: now, SlowStatistics: s.statistics}})
 			if err != nil || len(d.Remove) > 0 != c.goes || !strings.Contains(fmt.Sprint(d.Old), c.says) {
 				t.Errorf("%v is removed, and of old queues it says %v (%v)", d.Remove, d.Old, err)
 			}

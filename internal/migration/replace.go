@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // A name is one queue, so between the end of the old one and the begin of the new one there is none, and RabbitMQ confirms what somebody publishes to
@@ -189,7 +189,7 @@ func Restoration(queues []broker.Queue, bindings []broker.Binding, can broker.Ca
 
 // becomes is a classic queue as a quorum queue.
 func becomes(q *broker.Queue, can broker.Capabilities) broker.Queue {
-	out, _ := onTarget(q, "Quorum", &policy.Vhost{Capabilities: can})
+	out, _ := onTarget(q, "Quorum", &topology.Vhost{Capabilities: can})
 	return out
 }
 

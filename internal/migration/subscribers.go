@@ -6,7 +6,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // most is how many queues may be on their way.
@@ -47,7 +47,7 @@ func (p *pass) subscribers(queue string) string {
 }
 
 // own counts the queues behind an exchange that applications made for themselves and consume from.
-func own(exchange string, in *policy.Vhost, queues map[string]*broker.Queue) (n int, example string) {
+func own(exchange string, in *topology.Vhost, queues map[string]*broker.Queue) (n int, example string) {
 	var names []string
 	for _, b := range in.Bindings {
 		q := queues[b.Destination]

@@ -16,8 +16,8 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/routes"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // world is two clusters, the applications between them, and a Warren that may die at any moment. It goes on second by second.
@@ -279,13 +279,13 @@ func (w *world) account() {
 func (w *world) routes() {
 	lost := w.object.Status.Ledger == "" && w.published != "" // the ConfigMap stays as it is until the next reconcile
 	if about := fmt.Sprint(w.object.Status.Ledger, len(w.source.queues)); w.about != about && !lost {
-		old := &policy.Vhost{Bindings: w.source.bindings}
+		old := &topology.Vhost{Bindings: w.source.bindings}
 		for name := range w.source.queues {
 			old.Queues = append(old.Queues, broker.Queue{Name: name})
 		}
 		text, err := w.helpers.Routes(w.object, routes.Where{Name: "old", Hosts: []string{"old:5672"}, VHost: "/"},
 			routes.Where{Name: "new", Hosts: []string{"new:5672"}, VHost: "/"},
-			Ways(Input{Object: w.object, Source: old, Target: &policy.Vhost{Bindings: w.target.bindings}}))
+			Ways(Input{Object: w.object, Source: old, Target: &topology.Vhost{Bindings: w.target.bindings}}))
 		w.about, w.told, w.published = about, routes.File{}, text
 		if err != nil || json.Unmarshal([]byte(text), &w.told) != nil {
 			w.t.Fatal(err, text)
@@ -459,7 +459,7 @@ func (w *world) snapshot() snapshot {
 }
 
 // vhost as a side's management API tells it: counts are true, statistics five seconds old.
-func (w *world) vhost(s *side, which, version string) *policy.Vhost {
+func (w *world) vhost(s *side, which, version string) *topology.Vhost {
 	parsed, err := broker.ParseVersion(version)
 	if err != nil {
 		w.t.Fatal(err)
@@ -474,7 +474,7 @@ func (w *world) vhost(s *side, which, version string) *policy.Vhost {
 			bindings = append(bindings, broker.Binding{VHost: "/", Source: a.announced, Destination: a.announced + ".x"})
 		}
 	}
-	v := &policy.Vhost{Name: "/", Capabilities: capabilities, Alarms: s.alarms, AlarmsKnown: true, Bindings: bindings,
+	v := &topology.Vhost{Name: "/", Capabilities: capabilities, Alarms: s.alarms, AlarmsKnown: true, Bindings: bindings,
 		ReadAt: w.now, Counted: true,
 		OperatorPolicies: s.operators}
 	for _, name := range slices.Sorted(maps.Keys(s.exchanges)) {

@@ -7,7 +7,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/target"
 )
 
 // Is reports whether the nodes are those of a WorkloadCluster. Their names tell that, whichever address a connection Secret has.
@@ -18,7 +18,7 @@ func (f ClusterFacts) Is(c *v1alpha1.WorkloadCluster) bool {
 
 // Behind returns the WorkloadCluster that one end of a split or a migration leads to, also through a connection Secret; nil if Warren does
 // not run that broker. The error is a Problem if a Secret leads to a cluster whose links are held after a restore.
-func (r Reader) Behind(ctx context.Context, t policy.Target, facts ClusterFacts) (*v1alpha1.WorkloadCluster, error) {
+func (r Reader) Behind(ctx context.Context, t target.Target, facts ClusterFacts) (*v1alpha1.WorkloadCluster, error) {
 	if t.Secret == "" {
 		return t.Cluster, nil
 	}
@@ -27,5 +27,5 @@ func (r Reader) Behind(ctx context.Context, t policy.Target, facts ClusterFacts)
 	if i < 0 {
 		return nil, err
 	}
-	return clusters[i], policy.HeldBehind(t.Secret, clusters[i])
+	return clusters[i], target.HeldBehind(t.Secret, clusters[i])
 }

@@ -19,7 +19,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/target"
 )
 
 // Keys of a connection Secret.
@@ -61,7 +61,7 @@ func (r Reader) AdminSecret(ctx context.Context, c *v1alpha1.WorkloadCluster) (*
 }
 
 // Open hands out the broker of a target, whose answers all passes share. fresh reads the credentials anew, after they were refused.
-func (r Reader) Open(ctx context.Context, namespace string, t policy.Target, fresh bool) (Broker, error) {
+func (r Reader) Open(ctx context.Context, namespace string, t target.Target, fresh bool) (Broker, error) {
 	if t.Cluster == nil {
 		read, err := r.connection(ctx, namespace, t.Secret, fresh)
 		if err == nil {
@@ -79,17 +79,17 @@ func (r Reader) Open(ctx context.Context, namespace string, t policy.Target, fre
 
 // OpenToLeave is Open for taking back what was made in a broker. A connection Secret that is gone, as with its namespace, is still good for
 // that while this process remembers it.
-func (r Reader) OpenToLeave(ctx context.Context, namespace string, t policy.Target) (Broker, error) {
+func (r Reader) OpenToLeave(ctx context.Context, namespace string, t target.Target) (Broker, error) {
 	if t.Cluster == nil {
 		read, err := r.connection(ctx, namespace, t.Secret, true)
-		if err == nil && errors.Is(read.fault, policy.ErrNoSecret) && read.target.URL != "" {
+		if err == nil && errors.Is(read.fault, target.ErrNoSecret) && read.target.URL != "" {
 			return r.open(t, read.target, nil)
 		}
 	}
 	return r.Open(ctx, namespace, t, t.Cluster == nil)
 }
 
-func (r Reader) open(t policy.Target, target broker.Target, err error) (Broker, error) {
+func (r Reader) open(t target.Target, target broker.Target, err error) (Broker, error) {
 	if err != nil {
 		return Broker{}, err
 	}
@@ -142,7 +142,7 @@ func (b Broker) Plain() bool { return strings.HasPrefix(b.shared.target.URL, "ht
 // External is the UID of a broker that Warren does not run: it is known by its address.
 func External(url string) string {
 	sum := sha256.Sum256([]byte(strings.TrimSuffix(strings.ToLower(url), "/")))
-	return policy.ExternalPrefix + hex.EncodeToString(sum[:16])
+	return target.ExternalPrefix + hex.EncodeToString(sum[:16])
 }
 
 // secret is what a connection Secret says.
@@ -163,7 +163,7 @@ func (r Reader) connection(ctx context.Context, namespace, name string, fresh bo
 	before := shared.last()
 	read, _, err := shared.Get(ctx, s, notOlderThan, anything[secret], func(ctx context.Context) (secret, error) {
 		read, err := r.readConnection(ctx, namespace, name)
-		if errors.Is(read.fault, policy.ErrNoSecret) {
+		if errors.Is(read.fault, target.ErrNoSecret) {
 			read.target = before.target
 		}
 		return read, err
@@ -178,7 +178,7 @@ func (r Reader) readConnection(ctx context.Context, namespace, name string) (sec
 	case err != nil:
 		return secret{}, err
 	case !found:
-		return secret{fault: fmt.Errorf("Secret %s of connectionSecretRef: %w", name, policy.ErrNoSecret)}, nil
+		return secret{fault: fmt.Errorf("Secret %s of connectionSecretRef: %w", name, target.ErrNoSecret)}, nil
 	}
 	for _, key := range []string{keyManagementURI, keyUsername, keyPassword} {
 		if len(object.Data[key]) == 0 {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/target"
 )
 
 // The informer indexes of QueuePolicies: what they are for, with the vhost, and with the policy's name too; and vhost and name alone. With
@@ -46,9 +47,9 @@ var policyValues = map[string]func(*v1alpha1.QueuePolicy) []string{
 func aim(p *v1alpha1.QueuePolicy) string {
 	switch {
 	case p.Spec.ClusterRef != nil && p.Spec.ClusterRef.Namespace != "":
-		return policy.ClusterKey(p.Spec.ClusterRef.Namespace, p.Spec.ClusterRef.Name)
+		return target.ClusterKey(p.Spec.ClusterRef.Namespace, p.Spec.ClusterRef.Name)
 	case p.Spec.ClusterRef != nil:
-		return policy.ClusterKey(p.Namespace, p.Spec.ClusterRef.Name)
+		return target.ClusterKey(p.Namespace, p.Spec.ClusterRef.Name)
 	case p.Spec.ConnectionSecretRef != nil:
 		return bySecret
 	}
@@ -101,11 +102,11 @@ func (r Reader) Clusters(ctx context.Context, p *v1alpha1.QueuePolicy) ([]*v1alp
 
 // PoliciesOf are the QueuePolicies that are for the cluster c, or may be. They must not be changed.
 func (r Reader) PoliciesOf(ctx context.Context, c *v1alpha1.WorkloadCluster) ([]*v1alpha1.QueuePolicy, error) {
-	return r.indexed(ctx, IndexPolicyCluster, policy.ClusterKey(c.Namespace, c.Name), bySelector)
+	return r.indexed(ctx, IndexPolicyCluster, target.ClusterKey(c.Namespace, c.Name), bySelector)
 }
 
 // PoliciesAt are the QueuePolicies that are for the broker of a target, or may be. They must not be changed.
-func (r Reader) PoliciesAt(ctx context.Context, t policy.Target) ([]*v1alpha1.QueuePolicy, error) {
+func (r Reader) PoliciesAt(ctx context.Context, t target.Target) ([]*v1alpha1.QueuePolicy, error) {
 	if t.Cluster != nil {
 		return r.PoliciesOf(ctx, t.Cluster)
 	}
@@ -114,7 +115,7 @@ func (r Reader) PoliciesAt(ctx context.Context, t policy.Target) ([]*v1alpha1.Qu
 
 // Neighbours are the other QueuePolicies of the vhost of p in the broker with this UID that a target names: those that want
 // a policy there.
-func (r Reader) Neighbours(ctx context.Context, p *v1alpha1.QueuePolicy, t policy.Target) ([]*v1alpha1.QueuePolicy, error) {
+func (r Reader) Neighbours(ctx context.Context, p *v1alpha1.QueuePolicy, t target.Target) ([]*v1alpha1.QueuePolicy, error) {
 	values := []string{joined(bySecret, p.Spec.VHost)}
 	if t.Cluster != nil {
 		values = []string{joined(t.Key, p.Spec.VHost), joined(bySelector, p.Spec.VHost)}
@@ -131,7 +132,7 @@ func (r Reader) Neighbours(ctx context.Context, p *v1alpha1.QueuePolicy, t polic
 
 // Rivals are the claims of other QueuePolicies on the same policy of the broker with this UID. One that is not for it any more
 // claims nothing, but may still own.
-func (r Reader) Rivals(ctx context.Context, p *v1alpha1.QueuePolicy, t policy.Target, uid string) ([]policy.Claim, error) {
+func (r Reader) Rivals(ctx context.Context, p *v1alpha1.QueuePolicy, t target.Target, uid string) ([]policy.Claim, error) {
 	name := p.BrokerPolicyName()
 	index, values := IndexPolicyName, []string{joined(p.Spec.VHost, name)}
 	if t.Cluster != nil { // a cluster that Warren runs has another address only in a Secret
@@ -157,7 +158,7 @@ func (r Reader) Rivals(ctx context.Context, p *v1alpha1.QueuePolicy, t policy.Ta
 
 // claimElsewhere is the claim of a QueuePolicy that reaches the broker of a target by another address, as far as both brokers have said
 // which cluster they are.
-func (r Reader) claimElsewhere(other *v1alpha1.QueuePolicy, namespace string, t policy.Target) (policy.Claim, bool) {
+func (r Reader) claimElsewhere(other *v1alpha1.QueuePolicy, namespace string, t target.Target) (policy.Claim, bool) {
 	key := namespace + "/" + t.Secret
 	if t.Cluster != nil {
 		key = string(t.Cluster.UID)
@@ -168,7 +169,7 @@ func (r Reader) claimElsewhere(other *v1alpha1.QueuePolicy, namespace string, t 
 			uid = c.Owned.ClusterUID
 		}
 		theirs := uid
-		if secret, external := strings.CutPrefix(c.Cluster, policy.SecretKey("")); external {
+		if secret, external := strings.CutPrefix(c.Cluster, target.SecretKey("")); external {
 			theirs = other.Namespace + "/" + secret
 		}
 		if r.Snapshots.one(key, theirs) {

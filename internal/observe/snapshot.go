@@ -11,7 +11,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // Snapshots are what brokers said, shared by all passes: ten thousand policies of a hundred vhosts cost a hundred bulk reads.
@@ -97,18 +97,18 @@ type listing struct {
 	queues         []broker.Queue
 	counted, sized bool
 	mu             sync.Mutex
-	matches        map[string]*policy.Matches
+	matches        map[string]*topology.Matches
 }
 
 // match answers from what an earlier pass found: many policies ask for the same pattern again and again.
-func (l *listing) match(pattern string) *policy.Matches {
+func (l *listing) match(pattern string) *topology.Matches {
 	l.mu.Lock()
 	known := l.matches[pattern]
 	l.mu.Unlock()
 	if known != nil {
 		return known
 	}
-	known = policy.MatchAll(pattern, l.queues)
+	known = topology.MatchAll(pattern, l.queues)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if len(l.matches) < mostPatterns {
@@ -122,7 +122,7 @@ const mostPatterns = 20_000
 
 // Parts says what of a vhost has to be read beside its policies and queues.
 type Parts struct {
-	policy.Needs
+	topology.Needs
 	Operators bool
 }
 
@@ -301,13 +301,13 @@ func anything[T any](T) bool { return true }
 
 // Vhost is what the broker has in one vhost, asked for at notOlderThan or later. What it answers is complete or an error. It
 // is shared and must not be changed.
-func (b Broker) Vhost(ctx context.Context, name string, parts Parts, notOlderThan time.Time) (*policy.Vhost, error) {
+func (b Broker) Vhost(ctx context.Context, name string, parts Parts, notOlderThan time.Time) (*topology.Vhost, error) {
 	facts, _, err := b.Facts(ctx)
 	if err != nil {
 		return nil, err
 	}
 	s, v := b.snapshots, b.snapshots.vhost(b.shared, name)
-	out := &policy.Vhost{Name: name, Capabilities: facts.Capabilities}
+	out := &topology.Vhost{Name: name, Capabilities: facts.Capabilities}
 	nodesInto(out, facts.Nodes)
 	var begun time.Time
 	older := func(t time.Time) {
@@ -349,7 +349,7 @@ func (b Broker) Vhost(ctx context.Context, name string, parts Parts, notOlderTha
 	return out, nil
 }
 
-func (b Broker) topology(ctx context.Context, v *vhostSnapshot, notOlderThan time.Time, out *policy.Vhost, older func(time.Time)) error {
+func (b Broker) topology(ctx context.Context, v *vhostSnapshot, notOlderThan time.Time, out *topology.Vhost, older func(time.Time)) error {
 	exchanges, begun, err := v.exchanges.Get(ctx, b.snapshots, notOlderThan, anything[[]broker.Exchange], func(ctx context.Context) ([]broker.Exchange, error) {
 		return b.Exchanges(ctx, out.Name)
 	})
@@ -384,14 +384,14 @@ func (b Broker) list(ctx context.Context, name string, parts Parts) (*listing, e
 		return nil, err
 	}
 	compact(queues)
-	return &listing{queues: queues, counted: parts.Counts || parts.Bytes, sized: parts.Bytes, matches: map[string]*policy.Matches{}}, nil
+	return &listing{queues: queues, counted: parts.Counts || parts.Bytes, sized: parts.Bytes, matches: map[string]*topology.Matches{}}, nil
 }
 
 // settledAfter is how long every node has to run before a cluster counts as settled, in milliseconds.
 const settledAfter = 60_000
 
 // nodesInto says what the nodes are: one that runs and does not say whether it has an alarm makes all of them unknown.
-func nodesInto(v *policy.Vhost, nodes []broker.Node) {
+func nodesInto(v *topology.Vhost, nodes []broker.Node) {
 	v.AlarmsKnown, v.Settled = true, true
 	for _, node := range nodes {
 		if !node.Running || node.Uptime == nil || *node.Uptime < settledAfter {

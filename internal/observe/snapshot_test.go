@@ -11,7 +11,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/broker/brokertest"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // standing is a clock that moves when a test says so.
@@ -46,7 +46,7 @@ func snapshotOf(t *testing.T, server *brokertest.Server) (Broker, *standing) {
 	return Broker{Client: api, UID: "uid", snapshots: s, shared: s.of(target)}, clock
 }
 
-func (c *standing) vhost(t *testing.T, b Broker, parts Parts, age time.Duration) (*policy.Vhost, error) {
+func (c *standing) vhost(t *testing.T, b Broker, parts Parts, age time.Duration) (*topology.Vhost, error) {
 	t.Helper()
 	return b.Vhost(t.Context(), "/", parts, c.now().Add(-age))
 }
@@ -88,7 +88,7 @@ func TestReadsAreShared(t *testing.T) {
 	expect("young enough", 1, 1, 1)
 	_, _ = clock.vhost(t, b, Parts{}, 5*time.Second)
 	expect("too old for a write", 2, 2, 1)
-	v, err := clock.vhost(t, b, Parts{Needs: policy.Needs{Counts: true}}, poll)
+	v, err := clock.vhost(t, b, Parts{Needs: topology.Needs{Counts: true}}, poll)
 	if err != nil || !v.Counted || v.Queues[0].Messages == nil {
 		t.Errorf("%+v, %v", v, err)
 	}

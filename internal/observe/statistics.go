@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // clockReadInterval is the least time between two reads of a broker's nodes for its statistics interval.
@@ -15,7 +15,7 @@ const clockReadInterval = 2 * time.Second
 const clockLifetime = time.Minute
 
 // statisticsInto measures how stale the statistics in a vhost may be.
-func (b Broker) statisticsInto(ctx context.Context, v *policy.Vhost, notOlderThan time.Time) error {
+func (b Broker) statisticsInto(ctx context.Context, v *topology.Vhost, notOlderThan time.Time) error {
 	if recent := b.snapshots.now().Add(-clockReadInterval); recent.Before(notOlderThan) {
 		notOlderThan = recent
 	}

@@ -6,10 +6,11 @@ import (
 	"slices"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // byPart warns of queues of whose names a pattern without ^ or $ matches only a part: whoever takes patterns for names does not expect them.
-func byPart(p *v1alpha1.QueuePolicy, want Rendered, v Vhost) []string {
+func byPart(p *v1alpha1.QueuePolicy, want Rendered, v topology.Vhost) []string {
 	if anchored(p.Spec.Pattern) || CatchAll(p.Spec.Pattern) {
 		return nil
 	}
@@ -17,12 +18,12 @@ func byPart(p *v1alpha1.QueuePolicy, want Rendered, v Vhost) []string {
 	if len(content.Definition) == 0 && want.Operator != nil {
 		content = *want.Operator
 	}
-	matched, whole := v.matches(content.Pattern), v.matches("^(?:"+p.Spec.Pattern+")$")
+	matched, whole := v.Matches(content.Pattern), v.Matches("^(?:"+p.Spec.Pattern+")$")
 	n, examples := 0, []string(nil)
 	for i := range v.Queues {
 		q := &v.Queues[i]
 		is, _ := matched.At(i)
-		if all, known := whole.At(i); is && known && !all && takesPart(content, v.Capabilities, q) {
+		if all, known := whole.At(i); is && known && !all && topology.TakesPart(content, v.Capabilities, q) {
 			n++
 			examples = addExample(examples, q.Name)
 		}
@@ -36,7 +37,7 @@ func byPart(p *v1alpha1.QueuePolicy, want Rendered, v Vhost) []string {
 
 // anchored tells whether whoever wrote a pattern thought of where names begin or end. One that cannot be read passes for that.
 func anchored(pattern string) bool {
-	expression, err := syntax.Parse(latin1(pattern), syntax.Perl)
+	expression, err := syntax.Parse(topology.Latin1(pattern), syntax.Perl)
 	if err != nil {
 		return true
 	}

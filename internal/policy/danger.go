@@ -10,6 +10,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // Dangers are what a policy would do to the queues that are there.
@@ -31,18 +32,9 @@ type Masked struct {
 	Keys          []string
 }
 
-// Needs is what a Vhost must hold for DangersOf and the plan of dead letters to decide.
-type Needs struct {
-	// Counts of messages, and Bytes: what comes with the broker's statistics, as the size of their bodies and what the queues'
-	// processes have taken of policies.
-	Counts, Bytes bool
-	// Topology: exchanges and bindings.
-	Topology bool
-}
-
 // NeedsOf says what has to be read before want may be sent.
-func NeedsOf(want Rendered) Needs {
-	var out Needs
+func NeedsOf(want Rendered) topology.Needs {
+	var out topology.Needs
 	for _, definition := range []map[string]any{want.Policy.Definition, want.operator()} {
 		_, length := definition["max-length"]
 		_, size := definition["max-length-bytes"]
@@ -66,7 +58,7 @@ func (r Rendered) operator() map[string]any {
 }
 
 // DangersOf judges what sending want would do. What the broker did not say counts as danger.
-func DangersOf(p *v1alpha1.QueuePolicy, want Rendered, v Vhost) Dangers {
+func DangersOf(p *v1alpha1.QueuePolicy, want Rendered, v topology.Vhost) Dangers {
 	return assess(p, want, v).dangers()
 }
 
@@ -102,7 +94,7 @@ func (a *assessment) dangers() Dangers {
 type assessment struct {
 	p    *v1alpha1.QueuePolicy
 	want Rendered
-	v    Vhost
+	v    topology.Vhost
 	// policy and operator reach of want.
 	policy, operator Reach
 	queues           []outlook
@@ -117,7 +109,7 @@ type outlook struct {
 	now, then map[string]any
 }
 
-func assess(p *v1alpha1.QueuePolicy, want Rendered, v Vhost) *assessment {
+func assess(p *v1alpha1.QueuePolicy, want Rendered, v topology.Vhost) *assessment {
 	a := &assessment{p: p, want: want, v: v}
 	if len(want.Policy.Definition) > 0 {
 		a.policy = ReachOf(want.Policy, v, v.Policies, policyInForce)
@@ -179,7 +171,7 @@ func inForceNow(name string, want map[string]any, policies []broker.Policy) map[
 	if name == toBeSent {
 		return want
 	}
-	if found := Find(policies, name); found != nil {
+	if found := topology.Find(policies, name); found != nil {
 		return found.Definition
 	}
 	return nil
@@ -359,7 +351,7 @@ func drops(o outlook) bool {
 // uncovers refuses to leave queues to another policy that drops what they hold.
 func (a *assessment) uncovers() *status.Problem {
 	removal := Removal{Leaves: func(string) bool { return false }, Operator: a.want.Policy.Name, NextOperator: a.want.Operator}
-	if !Same(a.want.Policy, Find(a.v.Policies, a.want.Policy.Name)) { // else it leaves no queue
+	if !Same(a.want.Policy, topology.Find(a.v.Policies, a.want.Policy.Name)) { // else it leaves no queue
 		removal.Leaves = func(name string) bool { return OfPolicy(a.want.Policy.Name, name) }
 		if len(a.want.Policy.Definition) > 0 {
 			removal.Next = &a.want.Policy
@@ -406,7 +398,7 @@ func (a *assessment) masked() ([]Masked, *status.Problem) {
 				unknown++
 			case name == nil, *name == "", *name == want.Name:
 			default:
-				if lost := lostKeys(Find(policies, *name), want, q, a.v.Capabilities); len(lost) > 0 {
+				if lost := lostKeys(topology.Find(policies, *name), want, q, a.v.Capabilities); len(lost) > 0 {
 					out = append(out, Masked{Queue: q.Name, Policy: *name, Keys: lost})
 				}
 			}
@@ -550,7 +542,7 @@ func (a *assessment) inert() []string {
 }
 
 // fewNodes: copies that there are no nodes for.
-func fewNodes(p *v1alpha1.QueuePolicy, v Vhost) []string {
+func fewNodes(p *v1alpha1.QueuePolicy, v topology.Vhost) []string {
 	wanted := copies(p.Spec.Replication)
 	if v.RunningNodes == 0 || v.RunningNodes >= wanted {
 		return nil

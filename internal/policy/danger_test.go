@@ -9,6 +9,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // held is a queue with so many messages and no policy; edits change it.
@@ -36,11 +37,11 @@ func argument(key string, value any) func(*broker.Queue) {
 
 func uncounted(q *broker.Queue) { q.Messages, q.MessageBytes = nil, nil }
 
-func vhostOf(t testing.TB, version string, queues ...broker.Queue) Vhost {
-	return Vhost{Name: "/", Capabilities: capabilities(t, version), Queues: queues, Counted: true, RunningNodes: 3}
+func vhostOf(t testing.TB, version string, queues ...broker.Queue) topology.Vhost {
+	return topology.Vhost{Name: "/", Capabilities: capabilities(t, version), Queues: queues, Counted: true, RunningNodes: 3}
 }
 
-func dangersOf(t testing.TB, p *v1alpha1.QueuePolicy, v Vhost) Dangers {
+func dangersOf(t testing.TB, p *v1alpha1.QueuePolicy, v topology.Vhost) Dangers {
 	t.Helper()
 	want, err := Render(p, v.Capabilities)
 	if err != nil {
@@ -72,14 +73,14 @@ func TestWhatIsNotSentWithoutConsent(t *testing.T) {
 	dlx := deadLetter(v1alpha1.DeadLetterSpec{Exchange: "dlx"})
 	low := broker.Policy{Name: "low", Pattern: ".", ApplyTo: broker.ApplyToQueues, Priority: 1, Definition: map[string]any{"dead-letter-exchange": "x", "max-length": int64(99)}}
 	high := broker.Policy{Name: "high", Pattern: ".", ApplyTo: broker.ApplyToQueues, Priority: 9, Definition: low.Definition}
-	withPolicies := func(v Vhost, policies ...broker.Policy) Vhost {
+	withPolicies := func(v topology.Vhost, policies ...broker.Policy) topology.Vhost {
 		v.Policies = policies
 		return v
 	}
 	for _, c := range []struct {
 		name   string
 		policy *v1alpha1.QueuePolicy
-		vhost  Vhost
+		vhost  topology.Vhost
 		want   []string
 		says   []string
 	}{
@@ -124,8 +125,8 @@ func TestWhatIsNotSentWithoutConsent(t *testing.T) {
 		{"on everything, in force already", queuePolicy(none, dropping, pattern(".*"), accept("loss")), vhostOf(t, "4.3.6", held("a", broker.Classic, 0, under("orders", map[string]any{"max-length": int64(10), "overflow": "drop-head"}))), nil, nil},
 		{"on everything, with one part in force already", queuePolicy(none, definition(`{"expires":90000,"message-ttl":5}`), pattern(".*"), accept("loss")), vhostOf(t, "4.3.6", held("a", broker.Classic, 0, under("orders", map[string]any{"message-ttl": int64(5)}))), []string{staged}, nil},
 		{"harmless on everything", queuePolicy(none, length, pattern(".*")), vhostOf(t, "4.3.6", held("a", broker.Classic, 0)), nil, nil},
-		{"retention of streams", queuePolicy(none, size, target(v1alpha1.TargetStreams)), vhostOf(t, "4.3.6", held("orders.s", broker.Stream, 99)), []string{loss, loss}, []string{"of a stream that is larger"}},
-		{"retention of streams by age", queuePolicy(none, definition(`{"max-age":"7D"}`), target(v1alpha1.TargetStreams)), vhostOf(t, "4.3.6"), []string{loss}, []string{"max-age 7D"}},
+		{"retention of streams", queuePolicy(none, size, brokerOf(v1alpha1.TargetStreams)), vhostOf(t, "4.3.6", held("orders.s", broker.Stream, 99)), []string{loss, loss}, []string{"of a stream that is larger"}},
+		{"retention of streams by age", queuePolicy(none, definition(`{"max-age":"7D"}`), brokerOf(v1alpha1.TargetStreams)), vhostOf(t, "4.3.6"), []string{loss}, []string{"max-age 7D"}},
 		{"an argument drops the oldest", queuePolicy(none, length), vhostOf(t, "3.10.8", held("orders.1", broker.Classic, 3, argument("x-overflow", "drop-head"))), []string{loss}, []string{"1 queue (orders.1) would drop the oldest", "x-overflow"}},
 		{"which does not count on quorum queues", queuePolicy(none, length), vhostOf(t, "3.10.8", held("orders.1", broker.Quorum, 3, argument("x-overflow", "drop-head"))), nil, nil},
 		{"reject-publish-dlx is for classic queues", queuePolicy(none, limits(v1alpha1.QueueLimits{MaxLength: ptr(int64(10)), Overflow: v1alpha1.RejectPublishDeadLetter})),
@@ -146,7 +147,7 @@ func TestWhatIsNotSentWithoutConsent(t *testing.T) {
 		{"C7: mirrors that are gone are not lost", queuePolicy(none, definition(`{"queue-mode":"lazy"}`)), withPolicies(vhostOf(t, "4.3.6", held("orders.1", broker.Classic, 0, under("ha", map[string]any{"ha-mode": "all"}))), broker.Policy{Name: "ha", Definition: map[string]any{"ha-mode": "all"}}), nil, nil},
 		{"C5: an unknown policy may have keys", queuePolicy(none, length), withPolicies(vhostOf(t, "3.10.8", held("orders.1", broker.Classic, 0, func(q *broker.Queue) { q.Policy = nil })), low), []string{masked}, []string{"does not report the current policy of 1 of the queues"}},
 		{"C5: unless there is no other", queuePolicy(none, length), vhostOf(t, "3.10.8", held("orders.1", broker.Classic, 0, func(q *broker.Queue) { q.Policy = nil })), nil, nil},
-		{"C5: another operator policy is hidden", queuePolicy(none, hardLimits(v1alpha1.HardLimits{MaxLength: ptr(int64(10))})), func() Vhost {
+		{"C5: another operator policy is hidden", queuePolicy(none, hardLimits(v1alpha1.HardLimits{MaxLength: ptr(int64(10))})), func() topology.Vhost {
 			v := vhostOf(t, "4.3.6", held("orders.1", broker.Classic, 0, func(q *broker.Queue) { q.OperatorPolicy = ptr("site") }))
 			v.OperatorPolicies = []broker.Policy{{Name: "site", Definition: map[string]any{"message-ttl": int64(5)}}}
 			return v
@@ -170,11 +171,11 @@ func TestWhatIsNotSentWithoutConsent(t *testing.T) {
 func TestWhatIsWarnedOf(t *testing.T) {
 	length := limits(v1alpha1.QueueLimits{MaxLength: ptr(int64(10))})
 	dlx := deadLetter(v1alpha1.DeadLetterSpec{Exchange: "dlx"})
-	two := func(v Vhost) Vhost { v.RunningNodes = 2; return v }
+	two := func(v topology.Vhost) topology.Vhost { v.RunningNodes = 2; return v }
 	for _, c := range []struct {
 		name   string
 		policy *v1alpha1.QueuePolicy
-		vhost  Vhost
+		vhost  topology.Vhost
 		says   []string // one per warning
 	}{
 		{"F0.2: a restart drops the messages above the limit", queuePolicy(v1alpha1.ReplicationNone, length), vhostOf(t, "4.3.6", held("orders.1", broker.Classic, 0)), []string{"RabbitMQ drops the messages above the limit"}},
@@ -186,7 +187,7 @@ func TestWhatIsWarnedOf(t *testing.T) {
 			[]string{"the argument x-dead-letter-exchange of 1 queue (orders.1) overrides the policy"}},
 		{"a queue's own lower limit", queuePolicy(v1alpha1.ReplicationQuorum, length), vhostOf(t, "4.3.6", held("orders.1", broker.Quorum, 0, argument("x-max-length", int64(5)))), []string{"x-max-length of 1 queue"}},
 		{"a queue's own higher limit does not count", queuePolicy(v1alpha1.ReplicationQuorum, length), vhostOf(t, "4.3.6", held("orders.1", broker.Quorum, 0, argument("x-max-length", int64(50)))), nil},
-		{"C7: keys of mirrors that are gone", queuePolicy(v1alpha1.ReplicationNone, definition(`{"queue-mode":"lazy"}`)), func() Vhost {
+		{"C7: keys of mirrors that are gone", queuePolicy(v1alpha1.ReplicationNone, definition(`{"queue-mode":"lazy"}`)), func() topology.Vhost {
 			old := map[string]any{"ha-mode": "all", "max-length": int64(5)}
 			v := vhostOf(t, "4.3.6", held("orders.1", broker.Classic, 0, under("orders", old)))
 			v.Policies = []broker.Policy{{Name: "orders", Definition: old}}
@@ -246,15 +247,15 @@ func TestNeeds(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		policy *v1alpha1.QueuePolicy
-		want   Needs
+		want   topology.Needs
 	}{
-		{"nothing", queuePolicy(v1alpha1.ReplicationQuorum), Needs{}},
-		{"a length that comes after its overflow", queuePolicy(v1alpha1.ReplicationNone, limits(v1alpha1.QueueLimits{MaxLength: ptr(int64(1))})), Needs{Counts: true, Bytes: true}},
-		{"a length that drops", queuePolicy(v1alpha1.ReplicationNone, limits(v1alpha1.QueueLimits{MaxLength: ptr(int64(1)), Overflow: v1alpha1.DropHead})), Needs{Counts: true}},
-		{"a size", queuePolicy(v1alpha1.ReplicationNone, limits(v1alpha1.QueueLimits{MaxLengthBytes: bytes("1")})), Needs{Counts: true, Bytes: true}},
-		{"a hard length", queuePolicy(v1alpha1.ReplicationQuorum, hardLimits(v1alpha1.HardLimits{MaxLength: ptr(int64(1))})), Needs{Counts: true, Bytes: true}},
-		{"dead letters", queuePolicy(v1alpha1.ReplicationNone, deadLetter(v1alpha1.DeadLetterSpec{Exchange: "x"})), Needs{Topology: true}},
-		{"dead letters by hand", queuePolicy(v1alpha1.ReplicationNone, definition(`{"dead-letter-exchange":"x"}`)), Needs{Topology: true}},
+		{"nothing", queuePolicy(v1alpha1.ReplicationQuorum), topology.Needs{}},
+		{"a length that comes after its overflow", queuePolicy(v1alpha1.ReplicationNone, limits(v1alpha1.QueueLimits{MaxLength: ptr(int64(1))})), topology.Needs{Counts: true, Bytes: true}},
+		{"a length that drops", queuePolicy(v1alpha1.ReplicationNone, limits(v1alpha1.QueueLimits{MaxLength: ptr(int64(1)), Overflow: v1alpha1.DropHead})), topology.Needs{Counts: true}},
+		{"a size", queuePolicy(v1alpha1.ReplicationNone, limits(v1alpha1.QueueLimits{MaxLengthBytes: bytes("1")})), topology.Needs{Counts: true, Bytes: true}},
+		{"a hard length", queuePolicy(v1alpha1.ReplicationQuorum, hardLimits(v1alpha1.HardLimits{MaxLength: ptr(int64(1))})), topology.Needs{Counts: true, Bytes: true}},
+		{"dead letters", queuePolicy(v1alpha1.ReplicationNone, deadLetter(v1alpha1.DeadLetterSpec{Exchange: "x"})), topology.Needs{Topology: true}},
+		{"dead letters by hand", queuePolicy(v1alpha1.ReplicationNone, definition(`{"dead-letter-exchange":"x"}`)), topology.Needs{Topology: true}},
 	} {
 		want, err := Render(c.policy, capabilities(t, "4.3.6"))
 		if err != nil {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // deadLetterGrace is how long nothing may have named what was made for dead messages before it goes: a queue's process comes to
@@ -75,9 +76,9 @@ func (d DeadDeparture) Gone() bool { return len(d.Actions)+len(d.Kept) == 0 }
 // DepartDeadLetters decides what of a record may go once the policy does not send messages there any more: what Warren made,
 // nobody else uses, and holds nothing. v is read after the policy has changed. living: the policy is still there, and its queues
 // must have taken that it changed. shared: another record is about the exchange.
-func DepartDeadLetters(o v1alpha1.OwnedDeadLetter, v Vhost, living, shared bool) DeadDeparture {
-	d := leaver{o: o, v: v}
-	d.exchange = findExchange(v.Exchanges, o.Exchange)
+func DepartDeadLetters(o v1alpha1.OwnedDeadLetter, v topology.Vhost, living, shared bool) DeadDeparture {
+	d := leaver{o: o, v: v, router: topology.NewRouter(v)}
+	d.exchange = topology.FindExchange(v.Exchanges, o.Exchange)
 	if o.Queue != "" {
 		if i := slices.IndexFunc(v.Queues, func(q broker.Queue) bool { return q.Name == o.Queue }); i >= 0 {
 			d.queue = &v.Queues[i]
@@ -93,8 +94,9 @@ func DepartDeadLetters(o v1alpha1.OwnedDeadLetter, v Vhost, living, shared bool)
 }
 
 type leaver struct {
+	router   *topology.Router
 	o        v1alpha1.OwnedDeadLetter
-	v        Vhost
+	v        topology.Vhost
 	exchange *broker.Exchange // nil: gone
 	queue    *broker.Queue    // nil: gone, or there never was one
 	senders  []sender
@@ -145,7 +147,7 @@ func (d *leaver) unbind() bool {
 		return false
 	}
 	for _, s := range d.senders {
-		if s.exchange == d.o.Exchange && !never(d.exchange.Type, b, s.key) {
+		if s.exchange == d.o.Exchange && !topology.Never(d.exchange.Type, b, s.key) {
 			d.keep("the binding of %q to exchange %q is kept, because %s uses it", b.Destination, b.Source, s.who)
 			return false
 		}
@@ -198,7 +200,7 @@ type sender struct {
 }
 
 // sendersOf are the policies, queues and exchanges of a vhost that name an exchange.
-func sendersOf(v Vhost, living bool) []sender {
+func sendersOf(v topology.Vhost, living bool) []sender {
 	var out []sender
 	from := func(settings map[string]any, prefix, who string) {
 		exchange, dead := settings[prefix+"dead-letter-exchange"].(string)
@@ -209,7 +211,7 @@ func sendersOf(v Vhost, living bool) []sender {
 			}
 			out = append(out, s)
 		}
-		if rest, given := settings[alternateExchange].(string); given {
+		if rest, given := settings[topology.AlternateExchange].(string); given {
 			out = append(out, sender{exchange: rest, who: who})
 		}
 	}
@@ -232,7 +234,7 @@ func sendersOf(v Vhost, living bool) []sender {
 // sendsTo names what sends messages to a queue, or may.
 func (d *leaver) sendsTo(queue string) string {
 	for _, s := range d.senders {
-		sure, maybe := routes(d.v, s.exchange, s.key)
+		sure, maybe := d.router.Routes(s.exchange, s.key)
 		if slices.Contains(sure, queue) || slices.Contains(maybe, queue) {
 			return s.who
 		}
@@ -252,7 +254,7 @@ func SharesExchange(records []v1alpha1.OwnedDeadLetter, i int, dead *DeadLetter)
 
 // TidyDeadLetters is what a pass does about one record of before, once the policy is in force: the record to keep, or nil when
 // nothing is left of it, and the actions. rollBack: a definition that rollout.rollBack may bring back; nil for none.
-func TidyDeadLetters(o v1alpha1.OwnedDeadLetter, v Vhost, shared bool, rollBack map[string]any, now time.Time) (*v1alpha1.OwnedDeadLetter, []broker.Action) {
+func TidyDeadLetters(o v1alpha1.OwnedDeadLetter, v topology.Vhost, shared bool, rollBack map[string]any, now time.Time) (*v1alpha1.OwnedDeadLetter, []broker.Action) {
 	if o.UnusedSince == nil {
 		since := metav1.NewTime(now.Truncate(time.Second))
 		o.UnusedSince = &since

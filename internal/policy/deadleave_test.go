@@ -8,6 +8,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 func TestDeadLettersDepart(t *testing.T) {
@@ -17,27 +18,27 @@ func TestDeadLettersDepart(t *testing.T) {
 	way := bound("dlx", "dead", "dead")
 	for _, c := range []struct {
 		name    string
-		vhost   Vhost
+		vhost   topology.Vhost
 		actions []string
 		kept    []string
 	}{
-		{"C13: all of it, in reverse", topology(vhostOf(t, "4.3.6", held("dead", broker.Quorum, 0, ours)), exchange, way), []string{"DeleteQueue dead", "DeleteExchange dlx"}, nil},
-		{"C13: not while it holds messages", topology(vhostOf(t, "4.3.6", held("dead", broker.Quorum, 1, ours)), exchange, way), nil, []string{"it holds messages", `"dead" is bound to it`}},
-		{"C13: nor when that is not known", topology(vhostOf(t, "4.3.6", held("dead", broker.Quorum, 0, ours, uncounted)), exchange, way), nil, []string{"does not report its message count", "is bound to it"}},
-		{"C13: not what somebody else made", topology(vhostOf(t, "4.3.6", held("dead", broker.Quorum, 0)), exchangeOf("dlx", "direct"), way), []string{`Unbind dlx -> dead by "dead"`}, nil},
-		{"the queue is ours, the exchange is not", topology(vhostOf(t, "4.3.6", held("dead", broker.Quorum, 0, ours)), exchangeOf("dlx", "direct"), way), []string{"DeleteQueue dead"}, nil},
-		{"another queue is bound", topology(vhostOf(t, "4.3.6", held("dead", broker.Quorum, 0, ours)), exchange, way, bound("dlx", "more", "k")), []string{"DeleteQueue dead"}, []string{`"more" is bound to it`}},
-		{"another exchange leads there", topology(vhostOf(t, "4.3.6", held("dead", broker.Quorum, 0, ours)), exchange, way, bound("x", "dead", "k")), nil, []string{`exchange "x" also routes to it`, `"dead" is bound`}},
-		{"another policy uses it", topology(vhostOf(t, "4.3.6", held("dead", broker.Quorum, 0, ours)), exchange, way, broker.Policy{Name: "other", Definition: map[string]any{"dead-letter-exchange": "dlx"}}), nil, []string{`policy "other" sends to it`, `policy "other" uses it`}},
-		{"another policy uses the exchange, not the queue", topology(vhostOf(t, "4.3.6", held("dead", broker.Quorum, 0, ours)), exchange, way, broker.Policy{Name: "other", Definition: map[string]any{"dead-letter-exchange": "dlx", "dead-letter-routing-key": "more"}}), []string{"DeleteQueue dead"}, []string{`policy "other" uses it`}},
-		{"the queue is somebody else's, and the way was ours", topology(vhostOf(t, "4.3.6", held("dead", broker.Quorum, 9)), exchange, way), []string{`Unbind dlx -> dead by "dead"`, "DeleteExchange dlx"}, nil},
-		{"the way was somebody else's", topology(vhostOf(t, "4.3.6", held("dead", broker.Quorum, 9)), exchange, bound("dlx", "dead", "k")), nil, []string{`"dead" is bound to it`}},
-		{"a policy uses the way", topology(vhostOf(t, "4.3.6", held("dead", broker.Quorum, 9)), exchange, way, broker.Policy{Name: "other", Definition: map[string]any{"dead-letter-exchange": "dlx"}}), nil, []string{`policy "other" uses it`, `policy "other" uses it`}},
-		{"an exchange leads there", topology(vhostOf(t, "4.3.6", held("dead", broker.Quorum, 0, ours)), exchange, way, exchangeOf("x", "fanout"), toExchange(bound("x", "dlx", ""))), []string{"DeleteQueue dead"}, []string{`exchange "x" routes to it`}},
-		{"it is the rest of another exchange", topology(vhostOf(t, "4.3.6", held("dead", broker.Quorum, 0, ours)), exchange, way, broker.Policy{Name: "rest", Definition: map[string]any{"alternate-exchange": "dlx"}}), nil, []string{`policy "rest" sends to it`, `policy "rest" uses it`}},
-		{"a queue still does as the policy said", topology(vhostOf(t, "4.3.6", held("dead", broker.Quorum, 0, ours), held("q", broker.Quorum, 0, func(q *broker.Queue) { q.EffectiveDefinition = map[string]any{"dead-letter-exchange": "dlx"} })), exchange, way), nil, []string{`queue "q" still sends to it`, `queue "q" still uses it`}},
-		{"a queue's argument uses it", topology(vhostOf(t, "4.3.6", held("dead", broker.Quorum, 0, ours), held("q", broker.Classic, 0, argument("x-dead-letter-exchange", "dlx"))), exchange, way), nil, []string{`queue "q" sends to it`, `queue "q" uses it`}},
-		{"it is gone", topology(vhostOf(t, "4.3.6")), nil, nil},
+		{"C13: all of it, in reverse", withRouting(vhostOf(t, "4.3.6", held("dead", broker.Quorum, 0, ours)), exchange, way), []string{"DeleteQueue dead", "DeleteExchange dlx"}, nil},
+		{"C13: not while it holds messages", withRouting(vhostOf(t, "4.3.6", held("dead", broker.Quorum, 1, ours)), exchange, way), nil, []string{"it holds messages", `"dead" is bound to it`}},
+		{"C13: nor when that is not known", withRouting(vhostOf(t, "4.3.6", held("dead", broker.Quorum, 0, ours, uncounted)), exchange, way), nil, []string{"does not report its message count", "is bound to it"}},
+		{"C13: not what somebody else made", withRouting(vhostOf(t, "4.3.6", held("dead", broker.Quorum, 0)), exchangeOf("dlx", "direct"), way), []string{`Unbind dlx -> dead by "dead"`}, nil},
+		{"the queue is ours, the exchange is not", withRouting(vhostOf(t, "4.3.6", held("dead", broker.Quorum, 0, ours)), exchangeOf("dlx", "direct"), way), []string{"DeleteQueue dead"}, nil},
+		{"another queue is bound", withRouting(vhostOf(t, "4.3.6", held("dead", broker.Quorum, 0, ours)), exchange, way, bound("dlx", "more", "k")), []string{"DeleteQueue dead"}, []string{`"more" is bound to it`}},
+		{"another exchange leads there", withRouting(vhostOf(t, "4.3.6", held("dead", broker.Quorum, 0, ours)), exchange, way, bound("x", "dead", "k")), nil, []string{`exchange "x" also routes to it`, `"dead" is bound`}},
+		{"another policy uses it", withRouting(vhostOf(t, "4.3.6", held("dead", broker.Quorum, 0, ours)), exchange, way, broker.Policy{Name: "other", Definition: map[string]any{"dead-letter-exchange": "dlx"}}), nil, []string{`policy "other" sends to it`, `policy "other" uses it`}},
+		{"another policy uses the exchange, not the queue", withRouting(vhostOf(t, "4.3.6", held("dead", broker.Quorum, 0, ours)), exchange, way, broker.Policy{Name: "other", Definition: map[string]any{"dead-letter-exchange": "dlx", "dead-letter-routing-key": "more"}}), []string{"DeleteQueue dead"}, []string{`policy "other" uses it`}},
+		{"the queue is somebody else's, and the way was ours", withRouting(vhostOf(t, "4.3.6", held("dead", broker.Quorum, 9)), exchange, way), []string{`Unbind dlx -> dead by "dead"`, "DeleteExchange dlx"}, nil},
+		{"the way was somebody else's", withRouting(vhostOf(t, "4.3.6", held("dead", broker.Quorum, 9)), exchange, bound("dlx", "dead", "k")), nil, []string{`"dead" is bound to it`}},
+		{"a policy uses the way", withRouting(vhostOf(t, "4.3.6", held("dead", broker.Quorum, 9)), exchange, way, broker.Policy{Name: "other", Definition: map[string]any{"dead-letter-exchange": "dlx"}}), nil, []string{`policy "other" uses it`, `policy "other" uses it`}},
+		{"an exchange leads there", withRouting(vhostOf(t, "4.3.6", held("dead", broker.Quorum, 0, ours)), exchange, way, exchangeOf("x", "fanout"), toExchange(bound("x", "dlx", ""))), []string{"DeleteQueue dead"}, []string{`exchange "x" routes to it`}},
+		{"it is the rest of another exchange", withRouting(vhostOf(t, "4.3.6", held("dead", broker.Quorum, 0, ours)), exchange, way, broker.Policy{Name: "rest", Definition: map[string]any{"alternate-exchange": "dlx"}}), nil, []string{`policy "rest" sends to it`, `policy "rest" uses it`}},
+		{"a queue still does as the policy said", withRouting(vhostOf(t, "4.3.6", held("dead", broker.Quorum, 0, ours), held("q", broker.Quorum, 0, func(q *broker.Queue) { q.EffectiveDefinition = map[string]any{"dead-letter-exchange": "dlx"} })), exchange, way), nil, []string{`queue "q" still sends to it`, `queue "q" still uses it`}},
+		{"a queue's argument uses it", withRouting(vhostOf(t, "4.3.6", held("dead", broker.Quorum, 0, ours), held("q", broker.Classic, 0, argument("x-dead-letter-exchange", "dlx"))), exchange, way), nil, []string{`queue "q" sends to it`, `queue "q" uses it`}},
+		{"it is gone", withRouting(vhostOf(t, "4.3.6")), nil, nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			key := "dead"
@@ -102,7 +103,7 @@ func TestDeadLettersAreRecorded(t *testing.T) {
 func TestDeadLettersOfBeforeHaveTime(t *testing.T) {
 	exchange := exchangeOf("dlx", "direct")
 	exchange.Arguments = map[string]any{MadeFor: "messaging/orders"}
-	v, now := topology(vhostOf(t, "4.3.6"), exchange), time.Unix(1000, 0)
+	v, now := withRouting(vhostOf(t, "4.3.6"), exchange), time.Unix(1000, 0)
 	left, actions := TidyDeadLetters(v1alpha1.OwnedDeadLetter{Exchange: "dlx"}, v, false, nil, now)
 	if left == nil || left.UnusedSince == nil || left.Stays != "" || len(actions) > 0 {
 		t.Fatalf("at once: %+v, %+v", left, actions)
@@ -114,7 +115,7 @@ func TestDeadLettersOfBeforeHaveTime(t *testing.T) {
 	if left, actions = TidyDeadLetters(*left, v, false, nil, later); left == nil || !slices.Equal(actionsOf(actions), []string{"DeleteExchange dlx"}) {
 		t.Errorf("later: %+v, %+v", left, actions)
 	}
-	if left, _ = TidyDeadLetters(*left, topology(vhostOf(t, "4.3.6")), false, nil, later); left != nil {
+	if left, _ = TidyDeadLetters(*left, withRouting(vhostOf(t, "4.3.6")), false, nil, later); left != nil {
 		t.Errorf("gone: %+v", left)
 	}
 }

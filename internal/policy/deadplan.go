@@ -8,6 +8,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // DeadPlan is what has to happen so that dead messages arrive.
@@ -28,7 +29,7 @@ func (d *DeadPlan) warn(format string, args ...any) {
 }
 
 // PlanDeadLetters decides what is made before a policy that dead-letters is sent, and whether it may be.
-func PlanDeadLetters(p *v1alpha1.QueuePolicy, want Rendered, v Vhost) DeadPlan {
+func PlanDeadLetters(p *v1alpha1.QueuePolicy, want Rendered, v topology.Vhost) DeadPlan {
 	var out DeadPlan
 	exchange, points := want.Policy.Definition["dead-letter-exchange"].(string)
 	if !points {
@@ -38,11 +39,11 @@ func PlanDeadLetters(p *v1alpha1.QueuePolicy, want Rendered, v Vhost) DeadPlan {
 		out.refuse(v1alpha1.ReasonUnknown, "the broker has not reported its exchanges, so Warren cannot check where dead-lettered messages would go")
 		return out
 	}
-	d := deadPlanner{p: p, want: want, v: v, plan: &out}
+	d := deadPlanner{p: p, want: want, v: v, router: topology.NewRouter(v), plan: &out}
 	if key, given := want.Policy.Definition["dead-letter-routing-key"].(string); given {
 		d.key = &key
 	}
-	present := findExchange(v.Exchanges, exchange)
+	present := topology.FindExchange(v.Exchanges, exchange)
 	switch {
 	case want.DeadLetter != nil:
 		d.typed(present)
@@ -62,11 +63,12 @@ func PlanDeadLetters(p *v1alpha1.QueuePolicy, want Rendered, v Vhost) DeadPlan {
 }
 
 type deadPlanner struct {
-	p    *v1alpha1.QueuePolicy
-	want Rendered
-	v    Vhost
-	plan *DeadPlan
-	key  *string // routing key of dead messages; nil: each keeps its own
+	router *topology.Router
+	p      *v1alpha1.QueuePolicy
+	want   Rendered
+	v      topology.Vhost
+	plan   *DeadPlan
+	key    *string // routing key of dead messages; nil: each keeps its own
 }
 
 // typed plans spec.deadLetter.
@@ -155,7 +157,7 @@ func (d deadPlanner) bind(present *broker.Exchange) {
 		}
 	}
 	for _, b := range d.v.Bindings {
-		if b.Source == binding.Source && b.Destination == binding.Destination && !b.ToExchange && present != nil && surely(present.Type, b, &binding.RoutingKey) {
+		if b.Source == binding.Source && b.Destination == binding.Destination && !b.ToExchange && present != nil && topology.Surely(present.Type, b, &binding.RoutingKey) {
 			return
 		}
 	}
@@ -174,7 +176,7 @@ func (d deadPlanner) self() {
 
 // reaches tells whether the policy or the operator policy would be in force on a queue, one that does not exist yet included.
 func (d deadPlanner) reaches(name string) (sure, maybe bool) {
-	v := Vhost{Name: d.v.Name, Capabilities: d.v.Capabilities}
+	v := topology.Vhost{Name: d.v.Name, Capabilities: d.v.Capabilities}
 	if i := slices.IndexFunc(d.v.Queues, func(q broker.Queue) bool { return q.Name == name }); i >= 0 {
 		v.Queues = d.v.Queues[i : i+1]
 	} else if d.want.DeadLetter != nil && d.want.DeadLetter.Queue != nil && d.want.DeadLetter.Queue.Name == name {
@@ -195,7 +197,7 @@ func (d deadPlanner) reaches(name string) (sure, maybe bool) {
 // brokerSaysNo: the broker has a policy of this name, pattern and priority, and it is not in force on the queue, nor is one
 // that stands above it: so the pattern does not match.
 func brokerSaysNo(want broker.Policy, have []broker.Policy, queues []broker.Queue, inForce func(*broker.Queue) *string) bool {
-	there := Find(have, want.Name)
+	there := topology.Find(have, want.Name)
 	if there == nil || there.Pattern != want.Pattern || there.ApplyTo != want.ApplyTo || len(queues) == 0 {
 		return false
 	}
@@ -203,7 +205,7 @@ func brokerSaysNo(want broker.Policy, have []broker.Policy, queues []broker.Queu
 	if name == nil || *name == want.Name {
 		return false
 	}
-	other := Find(have, *name)
+	other := topology.Find(have, *name)
 	return other == nil || other.Priority <= want.Priority
 }
 
@@ -214,10 +216,10 @@ func (d deadPlanner) highest(policies []broker.Policy, q *broker.Queue) *string 
 	priority := 0
 	for i := range policies {
 		p := &policies[i]
-		if p.Name == d.want.Policy.Name || !takesPart(*p, d.v.Capabilities, q) {
+		if p.Name == d.want.Policy.Name || !topology.TakesPart(*p, d.v.Capabilities, q) {
 			continue
 		}
-		if matches, known := NewMatcher(p.Pattern).Match(q.Name); matches && known && (*best == "" || p.Priority > priority) {
+		if matches, known := topology.NewMatcher(p.Pattern).Match(q.Name); matches && known && (*best == "" || p.Priority > priority) {
 			best, priority = &p.Name, p.Priority
 		}
 	}
@@ -241,14 +243,14 @@ func (d deadPlanner) defaultExchange() {
 
 // unbound warns of an exchange that leads nowhere.
 func (d deadPlanner) unbound(exchange string) {
-	if sure, maybe := routes(d.v, exchange, d.key); len(sure)+len(maybe) == 0 {
+	if sure, maybe := d.router.Routes(exchange, d.key); len(sure)+len(maybe) == 0 {
 		d.plan.warn("nothing is bound to the dead-letter exchange %q for these messages, so RabbitMQ silently drops them: bind a queue, or set deadLetter.queue", exchange)
 	}
 }
 
 // loops refuses dead letters that surely come back to a queue of the policy, and warns of those that may.
 func (d deadPlanner) loops(exchange string) {
-	sure, maybe := routes(d.v, exchange, d.key)
+	sure, maybe := d.router.Routes(exchange, d.key)
 	for _, name := range sure {
 		if d.want.DeadLetter != nil && d.want.DeadLetter.Queue != nil && d.want.DeadLetter.Queue.Name == name {
 			continue // self
@@ -288,7 +290,7 @@ func (d deadPlanner) circles(from []string) {
 		if other, given := settings["dead-letter-routing-key"].(string); given {
 			key = &other
 		}
-		sure, maybe := routes(d.v, exchange, key)
+		sure, maybe := d.router.Routes(exchange, key)
 		for _, name := range append(sure, maybe...) {
 			if reached, _ := d.reaches(name); reached {
 				d.plan.warn("dead-lettered messages return to queue %q through queue %q: a message that is rejected each time loops forever, and "+
@@ -298,78 +300,4 @@ func (d deadPlanner) circles(from []string) {
 			from = append(from, name)
 		}
 	}
-}
-
-func findExchange(exchanges []broker.Exchange, name string) *broker.Exchange {
-	for i := range exchanges {
-		if exchanges[i].Name == name && name != "" {
-			return &exchanges[i]
-		}
-	}
-	return nil
-}
-
-// routes are the queues that a message gets to from an exchange, for sure or perhaps; key nil is any.
-func routes(v Vhost, exchange string, key *string) (sure, maybe []string) {
-	return (&Router{vhost: v}).Routes(exchange, key)
-}
-
-// alternateOf is the exchange that gets what no binding of an exchange takes.
-func alternateOf(e broker.Exchange, v Vhost) (string, bool) {
-	if rest, given := e.Arguments[alternateExchange].(string); given {
-		return rest, true
-	}
-	if e.Policy == nil {
-		return "", false
-	}
-	if p := Find(v.Policies, *e.Policy); p != nil {
-		rest, given := p.Definition[alternateExchange].(string)
-		return rest, given
-	}
-	return "", false
-}
-
-// surely tells whether a binding takes a message with this routing key, whatever its headers are.
-func surely(kind string, b broker.Binding, key *string) bool {
-	switch kind {
-	case "fanout":
-		return true
-	case "direct":
-		return key != nil && *key == b.RoutingKey
-	case "topic":
-		return b.RoutingKey == "#" || key != nil && topicMatches(b.RoutingKey, *key)
-	case "headers":
-		for argument := range b.Arguments {
-			if argument != "x-match" {
-				return false
-			}
-		}
-		return b.Arguments["x-match"] == nil || b.Arguments["x-match"] == "all"
-	}
-	return false
-}
-
-// never tells whether a binding takes no message with this routing key.
-func never(kind string, b broker.Binding, key *string) bool {
-	return key != nil && (kind == "direct" || kind == "topic") && !surely(kind, b, key)
-}
-
-// topicMatches works on words between dots: * is one of them, # any number.
-func topicMatches(pattern, key string) bool {
-	words := strings.Split(key, ".")
-	// reached[i]: the pattern so far takes the first i words.
-	reached := make([]bool, len(words)+1)
-	reached[0] = true
-	for _, part := range strings.Split(pattern, ".") {
-		next := make([]bool, len(words)+1)
-		for i := range reached {
-			if part == "#" {
-				next[i] = reached[i] || i > 0 && next[i-1]
-			} else {
-				next[i] = i > 0 && reached[i-1] && (part == "*" || part == words[i-1])
-			}
-		}
-		reached = next
-	}
-	return reached[len(words)]
 }

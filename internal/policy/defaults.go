@@ -7,12 +7,11 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // firstVHost is there from the first start.
 const firstVHost = "/"
-
-const alternateExchange = "alternate-exchange"
 
 // DefaultsSeen is what the broker said of what spec.defaults is about.
 type DefaultsSeen struct {
@@ -23,7 +22,7 @@ type DefaultsSeen struct {
 	// Queues of the vhost; nil unless new ones are to be quorum queues and are.
 	Queues []broker.Queue
 	// Vhost with the dead-letter queue, if it exists, and with all exchanges and bindings.
-	Vhost Vhost
+	Vhost topology.Vhost
 	// Complete: all nodes run in one cluster.
 	Complete bool
 }
@@ -71,7 +70,7 @@ func DefaultDeadLettersOf(c *v1alpha1.WorkloadCluster, vhost string) *DefaultDea
 	name := cmp.Or(dead.Exchange, "dlx") // the schema's default
 	rest := name + ".unrouted"
 	return &DefaultDeadLetters{
-		Exchange: broker.Exchange{VHost: vhost, Name: name, Type: "direct", Durable: true, Arguments: map[string]any{alternateExchange: rest}},
+		Exchange: broker.Exchange{VHost: vhost, Name: name, Type: "direct", Durable: true, Arguments: map[string]any{topology.AlternateExchange: rest}},
 		Rest:     broker.Exchange{VHost: vhost, Name: rest, Type: "fanout", Durable: true},
 		Queue: broker.Queue{
 			VHost: vhost, Name: cmp.Or(dead.Queue, c.Spec.WorkloadClass+".dead-letters"), Type: broker.Quorum, Durable: true,
@@ -92,7 +91,7 @@ func PlanDefaults(c *v1alpha1.WorkloadCluster, seen DefaultsSeen) DefaultsPlan {
 		out.refuse(v1alpha1.ReasonNotFound, "vhost %q does not exist: spec.defaults does not create vhosts, and is applied once it exists", vhost)
 		return out
 	}
-	if kind := defaultTypeOf(c); kind != "" && kind != seen.QueueType {
+	if kind := DefaultTypeOf(c); kind != "" && kind != seen.QueueType {
 		switch {
 		case seen.QueueType != "" || seen.Vhost.Capabilities.DefaultQueueType:
 			out.Actions = append(out.Actions, broker.Action{
@@ -123,7 +122,7 @@ func PlanDefaults(c *v1alpha1.WorkloadCluster, seen DefaultsSeen) DefaultsPlan {
 }
 
 // WantsQuorum tells whether queues that are declared without a type are to be quorum queues.
-func WantsQuorum(c *v1alpha1.WorkloadCluster) bool { return defaultTypeOf(c) == broker.Quorum }
+func WantsQuorum(c *v1alpha1.WorkloadCluster) bool { return DefaultTypeOf(c) == broker.Quorum }
 
 // othersThan names the classic queues that the default type of the vhost does not reach. Exclusive ones go with their connection.
 func othersThan(wanted broker.QueueType, queues []broker.Queue) []string {
@@ -150,7 +149,8 @@ func othersThan(wanted broker.QueueType, queues []broker.Queue) []string {
 	return out
 }
 
-func defaultTypeOf(c *v1alpha1.WorkloadCluster) broker.QueueType {
+// DefaultTypeOf is the queue type of spec.defaults; "" for none.
+func DefaultTypeOf(c *v1alpha1.WorkloadCluster) broker.QueueType {
 	if c.Spec.Defaults == nil {
 		return ""
 	}
@@ -160,10 +160,10 @@ func defaultTypeOf(c *v1alpha1.WorkloadCluster) broker.QueueType {
 }
 
 // planDefaultDeadLetters has the exchange made last: as soon as a message can get there, it gets to the queue.
-func planDefaultDeadLetters(want DefaultDeadLetters, v Vhost, plan *DeadPlan) {
-	present, rest := findExchange(v.Exchanges, want.Exchange.Name), findExchange(v.Exchanges, want.Rest.Name)
+func planDefaultDeadLetters(want DefaultDeadLetters, v topology.Vhost, plan *DeadPlan) {
+	present, rest := topology.FindExchange(v.Exchanges, want.Exchange.Name), topology.FindExchange(v.Exchanges, want.Rest.Name)
 	via := &DeadLetter{Exchange: want.Rest, Queue: &want.Queue, Binding: &broker.Binding{VHost: want.Rest.VHost, Source: want.Rest.Name, Destination: want.Queue.Name}}
-	if present != nil && present.Arguments[alternateExchange] != want.Rest.Name {
+	if present != nil && present.Arguments[topology.AlternateExchange] != want.Rest.Name {
 		via.Exchange, rest = *present, present
 		via.Binding.Source, via.Binding.RoutingKey = present.Name, catchAllKey(present.Type, want.Queue.Name)
 		if present.Type == "direct" {

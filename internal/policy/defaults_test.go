@@ -7,6 +7,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 func TestDefaultsAreMadeAndKept(t *testing.T) {
@@ -14,32 +15,32 @@ func TestDefaultsAreMadeAndKept(t *testing.T) {
 	dlx.Arguments["alternate-exchange"] = "dlx.unrouted"
 	dead := broker.Queue{VHost: "/", Name: "runtime.dead-letters", Type: broker.Quorum, Durable: true}
 	private := broker.Queue{VHost: "/", Name: "runtime.dead-letters", Type: broker.Quorum, Exclusive: true}
-	there := Vhost{Queues: []broker.Queue{dead}}
+	there := topology.Vhost{Queues: []broker.Queue{dead}}
 	for _, c := range []struct {
 		name     string
 		kind     v1alpha1.DefaultQueueType
 		has      broker.QueueType
-		vhost    Vhost
+		vhost    topology.Vhost
 		starting bool
 		want     []string
 		says     string // of a refusal, a warning or what it waits for
 	}{
-		{"a new cluster: the exchange comes last", "Quorum", "classic", topology(Vhost{}), false,
+		{"a new cluster: the exchange comes last", "Quorum", "classic", withRouting(topology.Vhost{}), false,
 			[]string{"SetDefaultQueueType", "DeclareExchange dlx.unrouted", "DeclareQueue runtime.dead-letters", `Bind dlx.unrouted -> runtime.dead-letters by ""`, "DeclareExchange dlx"}, ""},
-		{"all is there", "Quorum", "quorum", topology(there, rest, dlx, bound("dlx.unrouted", "runtime.dead-letters", "")), false, nil, ""},
-		{"nodes are still starting: the type is set, a quorum queue would have too few members", "Quorum", "classic", topology(Vhost{}), true,
+		{"all is there", "Quorum", "quorum", withRouting(there, rest, dlx, bound("dlx.unrouted", "runtime.dead-letters", "")), false, nil, ""},
+		{"nodes are still starting: the type is set, a quorum queue would have too few members", "Quorum", "classic", withRouting(topology.Vhost{}), true,
 			[]string{"SetDefaultQueueType"}, "once all nodes are running"},
-		{"somebody took the binding off", "", "classic", topology(there, rest, dlx), false, []string{`Bind dlx.unrouted -> runtime.dead-letters by ""`}, ""},
-		{"somebody set it back", "Quorum", "classic", topology(there, rest, dlx, bound("dlx.unrouted", "runtime.dead-letters", "")), false, []string{"SetDefaultQueueType"}, ""},
-		{"nothing to set, and classic anyway", "Classic", "", topology(there, rest, dlx, bound("dlx.unrouted", "runtime.dead-letters", "")), false, nil, ""},
-		{"a vhost of 3.13 has none", "Quorum", "", topology(Vhost{Capabilities: capabilities(t, "3.13.7")}), true,
+		{"somebody took the binding off", "", "classic", withRouting(there, rest, dlx), false, []string{`Bind dlx.unrouted -> runtime.dead-letters by ""`}, ""},
+		{"somebody set it back", "Quorum", "classic", withRouting(there, rest, dlx, bound("dlx.unrouted", "runtime.dead-letters", "")), false, []string{"SetDefaultQueueType"}, ""},
+		{"nothing to set, and classic anyway", "Classic", "", withRouting(there, rest, dlx, bound("dlx.unrouted", "runtime.dead-letters", "")), false, nil, ""},
+		{"a vhost of 3.13 has none", "Quorum", "", withRouting(topology.Vhost{Capabilities: capabilities(t, "3.13.7")}), true,
 			[]string{"SetDefaultQueueType"}, "once all nodes are running"},
-		{"nothing to set", "Quorum", "", topology(Vhost{}), true, nil, "needs RabbitMQ 3.11.12"},
-		{"somebody's direct exchange", "", "", topology(there, exchangeOf("dlx", "direct")), false,
+		{"nothing to set", "Quorum", "", withRouting(topology.Vhost{}), true, nil, "needs RabbitMQ 3.11.12"},
+		{"somebody's direct exchange", "", "", withRouting(there, exchangeOf("dlx", "direct")), false,
 			[]string{`Bind dlx -> runtime.dead-letters by "runtime.dead-letters"`}, "only dead-lettered messages with the routing key"},
-		{"somebody's topic exchange", "", "", topology(there, exchangeOf("dlx", "topic")), false, []string{`Bind dlx -> runtime.dead-letters by "#"`}, ""},
-		{"somebody's fanout exchange, bound", "", "", topology(there, exchangeOf("dlx", "fanout"), bound("dlx", "runtime.dead-letters", "")), false, nil, ""},
-		{"somebody's exclusive queue", "", "", topology(Vhost{Queues: []broker.Queue{private}}, rest, dlx), false,
+		{"somebody's topic exchange", "", "", withRouting(there, exchangeOf("dlx", "topic")), false, []string{`Bind dlx -> runtime.dead-letters by "#"`}, ""},
+		{"somebody's fanout exchange, bound", "", "", withRouting(there, exchangeOf("dlx", "fanout"), bound("dlx", "runtime.dead-letters", "")), false, nil, ""},
+		{"somebody's exclusive queue", "", "", withRouting(topology.Vhost{Queues: []broker.Queue{private}}, rest, dlx), false,
 			[]string{`Bind dlx.unrouted -> runtime.dead-letters by ""`}, "exclusive to one connection"},
 	} {
 		cluster := &v1alpha1.WorkloadCluster{Spec: v1alpha1.WorkloadClusterSpec{WorkloadClass: "runtime", Defaults: &v1alpha1.ClusterDefaults{
@@ -73,7 +74,7 @@ func TestClassicQueuesUnderAQuorumDefaultAreNamed(t *testing.T) {
 		{[]broker.Queue{old, {Name: "passing", Type: broker.Classic, Durable: true, AutoDelete: true}}, []string{"1 queue (c)", "auto-delete and transient"}},
 		{[]broker.Queue{{Name: "passing", Type: broker.Classic}}, []string{"auto-delete and transient"}},
 	} {
-		got := PlanDefaults(cluster, DefaultsSeen{QueueType: broker.Quorum, Queues: c.queues, Vhost: Vhost{Name: "/"}})
+		got := PlanDefaults(cluster, DefaultsSeen{QueueType: broker.Quorum, Queues: c.queues, Vhost: topology.Vhost{Name: "/"}})
 		if !slices.EqualFunc(got.Warnings, c.says, strings.Contains) || len(got.Actions)+len(got.Refusals) > 0 {
 			t.Errorf("%+v: got %+v, want %q", c.queues, got, c.says)
 		}
@@ -86,8 +87,8 @@ func TestDefaultsOfSeveralVHosts(t *testing.T) {
 		QueueType: v1alpha1.DefaultQuorum, VHosts: []string{"orders", "later"},
 	}}}
 	var got DefaultsPlan
-	got.Add(PlanDefaults(cluster, DefaultsSeen{Absent: true, Vhost: Vhost{Name: "later"}}))
-	got.Add(PlanDefaults(cluster, DefaultsSeen{QueueType: broker.Classic, Vhost: Vhost{Name: "orders"}}))
+	got.Add(PlanDefaults(cluster, DefaultsSeen{Absent: true, Vhost: topology.Vhost{Name: "later"}}))
+	got.Add(PlanDefaults(cluster, DefaultsSeen{QueueType: broker.Classic, Vhost: topology.Vhost{Name: "orders"}}))
 	if len(got.Actions) != 1 || got.Actions[0].Queue.VHost != "orders" || len(got.Refusals) != 1 || !strings.Contains(got.Refusals[0].Message, `vhost "later" does not exist`) {
 		t.Errorf("%+v", got)
 	}

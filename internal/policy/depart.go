@@ -6,24 +6,8 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/target"
 )
-
-// OrphanAfter is how long a QueuePolicy that is being deleted waits for a broker that does not let its policy be removed.
-const OrphanAfter = 10 * time.Minute
-
-// noSecretAfter is how long one waits for a connection Secret that does not exist: without it nobody can remove anything.
-const noSecretAfter = time.Minute
-
-// ErrNoSecret is the failure to reach a broker whose connection Secret is gone.
-var ErrNoSecret = errors.New("it does not exist in this namespace")
-
-// Patience is how long a deletion waits for a broker after this failure.
-func Patience(failure error) time.Duration {
-	if errors.Is(failure, ErrNoSecret) {
-		return noSecretAfter
-	}
-	return OrphanAfter
-}
 
 // HandOverTime is how long a departing owner waits for the next owner to record that it has taken over.
 const HandOverTime = time.Minute
@@ -81,7 +65,7 @@ func Depart(p *v1alpha1.QueuePolicy, clusterUID string, rivals []Claim, since, n
 	case waiting && waited < HandOverTime:
 		return Departure{Verb: Wait, Why: "another QueuePolicy specifies the same policy and is adopting it"}
 	}
-	d := Departure{Verb: RemovePolicy, Event: EventRemoved, Why: "removed", patienceOver: deleting && waited >= OrphanAfter, waited: waited}
+	d := Departure{Verb: RemovePolicy, Event: EventRemoved, Why: "removed", patienceOver: deleting && waited >= target.OrphanAfter, waited: waited}
 	if p.Spec.DeletionPolicy == v1alpha1.RetainOnDelete { // what is temporary goes nevertheless
 		d.Keep, d.Event, d.Why = true, EventKept, "left in effect, because deletionPolicy is Retain"
 	}
@@ -93,10 +77,10 @@ func AfterRemoval(d Departure, failure error) Departure {
 	switch {
 	case failure == nil || broker.IsNotFound(failure):
 		return Departure{Verb: LetGo, Event: d.Event, Why: d.Why}
-	case errors.Is(failure, ErrNoSecret) && d.waited >= noSecretAfter:
-		return Departure{Verb: LetGo, Event: EventOrphaned, Why: "left behind after " + noSecretAfter.String() + ": " + failure.Error()}
+	case errors.Is(failure, target.ErrNoSecret) && d.waited >= target.NoSecretAfter:
+		return Departure{Verb: LetGo, Event: EventOrphaned, Why: "left behind after " + target.NoSecretAfter.String() + ": " + failure.Error()}
 	case d.patienceOver:
-		return Departure{Verb: LetGo, Event: EventOrphaned, Why: "left behind after " + OrphanAfter.String() + ": " + failure.Error()}
+		return Departure{Verb: LetGo, Event: EventOrphaned, Why: "left behind after " + target.OrphanAfter.String() + ": " + failure.Error()}
 	}
 	return Departure{Verb: Wait, Why: "the broker's policy cannot be removed: " + failure.Error()}
 }

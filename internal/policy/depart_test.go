@@ -11,6 +11,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/target"
 )
 
 // leaving is a QueuePolicy that owns its policy and was deleted at the epoch.
@@ -82,11 +83,11 @@ func TestAfterRemoval(t *testing.T) {
 		{"E2: removed", 0, nil, LetGo, EventRemoved, "removed"},
 		{"E2: (d) 404: gone already", 0, &broker.Error{Kind: broker.NotFound}, LetGo, EventRemoved, "removed"},
 		{"E2: (c) connection refused", 0, refused, Wait, "", "connection refused"},
-		{"E2: (c) still, a moment before the patience ends", OrphanAfter - time.Second, refused, Wait, "", "connection refused"},
-		{"E2: (c) still, and the patience is over", OrphanAfter, refused, LetGo, EventOrphaned, "connection refused"},
+		{"E2: (c) still, a moment before the patience ends", target.OrphanAfter - time.Second, refused, Wait, "", "connection refused"},
+		{"E2: (c) still, and the patience is over", target.OrphanAfter, refused, LetGo, EventOrphaned, "connection refused"},
 		{"E2: (e) the Secret is gone", time.Second, errors.New("no Secret"), Wait, "", "no Secret"},
-		{"E2: (e) the connection Secret is gone", noSecretAfter - time.Second, fmt.Errorf("Secret x: %w", ErrNoSecret), Wait, "", "does not exist"},
-		{"E2: (e) and it does not come back", noSecretAfter, fmt.Errorf("Secret x: %w", ErrNoSecret), LetGo, EventOrphaned, "does not exist"},
+		{"E2: (e) the connection Secret is gone", target.NoSecretAfter - time.Second, fmt.Errorf("Secret x: %w", target.ErrNoSecret), Wait, "", "does not exist"},
+		{"E2: (e) and it does not come back", target.NoSecretAfter, fmt.Errorf("Secret x: %w", target.ErrNoSecret), LetGo, EventOrphaned, "does not exist"},
 		{"E2: (f) 401", time.Second, &broker.Error{Kind: broker.Unauthorized, Reason: "401"}, Wait, "", "401"},
 		{"E2: (f) 401, and the patience is over", time.Hour, &broker.Error{Kind: broker.Unauthorized, Reason: "401"}, LetGo, EventOrphaned, "401"},
 	} {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // Effect is what became of a policy on the queues of its vhost.
@@ -38,14 +39,14 @@ func (e Effect) Pending() bool {
 // EffectOf judges every queue. want is the policy as it was sent; policies are all of the vhost's, by which a masking
 // policy is named; nodes is the number of running nodes, or 0 if that is not known.
 func EffectOf(p *v1alpha1.QueuePolicy, want broker.Policy, policies []broker.Policy, queues []broker.Queue, c broker.Capabilities, nodes int) Effect {
-	return EffectIn(p, Rendered{Policy: want}, &Vhost{Policies: policies, Queues: queues, Capabilities: c, RunningNodes: nodes})
+	return EffectIn(p, Rendered{Policy: want}, &topology.Vhost{Policies: policies, Queues: queues, Capabilities: c, RunningNodes: nodes})
 }
 
 // EffectIn judges every queue of a vhost: by the policy and, where there are hard limits, by the operator policy, which another may hide just
 // as well.
-func EffectIn(p *v1alpha1.QueuePolicy, want Rendered, v *Vhost) Effect {
+func EffectIn(p *v1alpha1.QueuePolicy, want Rendered, v *topology.Vhost) Effect {
 	j, beside := judges(p, want, v)
-	matches := v.matches(j.want.Pattern)
+	matches := v.Matches(j.want.Pattern)
 	effect, matched, allKnown := Effect{}, 0, true
 	groups := map[string]*Group{}
 	for i := range v.Queues {
@@ -84,7 +85,7 @@ func EffectIn(p *v1alpha1.QueuePolicy, want Rendered, v *Vhost) Effect {
 }
 
 // judges of each queue: by the policy, and beside it by the operator policy if there are both.
-func judges(p *v1alpha1.QueuePolicy, want Rendered, v *Vhost) (j judge, beside *judge) {
+func judges(p *v1alpha1.QueuePolicy, want Rendered, v *topology.Vhost) (j judge, beside *judge) {
 	j = judge{
 		want: want.Policy, operator: want.Operator, policies: v.Policies, capabilities: v.Capabilities, nodes: v.RunningNodes,
 		copies: copies(p.Spec.Replication), manualSync: p.Spec.Replication.Sync == v1alpha1.SyncManual,
@@ -234,7 +235,7 @@ func (j judge) absent(q *broker.Queue) (reason, message string) {
 		return v1alpha1.ReasonUnsupportedForType, fmt.Sprintf("queues of type %s do not support %q, and RabbitMQ then skips the whole policy", q.Type, key)
 	}
 	if name := *j.inForce(q); name != "" {
-		other := Find(j.policies, name)
+		other := topology.Find(j.policies, name)
 		if other == nil || other.Priority >= j.want.Priority {
 			if j.hard {
 				return v1alpha1.ReasonMaskedByPriority, fmt.Sprintf("operator policy %q is in effect instead of hardLimits: only the one with the "+

@@ -6,6 +6,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // What counts on a queue is not always what its policy says.
@@ -43,7 +44,7 @@ func TestWhatCountsInsteadOfThePolicy(t *testing.T) {
 		{"G2: a stopped queue", want, queue(func(q *broker.Queue) { q.State = "stopped" }), v1alpha1.ReasonUnknown},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			v := &Vhost{Capabilities: capabilities(t, "4.3"), Queues: []broker.Queue{c.queue}}
+			v := &topology.Vhost{Capabilities: capabilities(t, "4.3"), Queues: []broker.Queue{c.queue}}
 			got := EffectIn(queuePolicy(v1alpha1.ReplicationNone), c.want, v)
 			reason := ""
 			if len(got.NotInForce) > 0 {
@@ -63,7 +64,7 @@ func TestSharedMatchesAreTheSame(t *testing.T) {
 		queues = append(queues, broker.Queue{Name: fmt.Sprintf("q%d\xff", i)})
 	}
 	for _, pattern := range []string{"^q1", `^q\d+\w`, "(unclosed", "7$", "x"} {
-		matches, matcher := MatchAll(pattern, queues), NewMatcher(pattern)
+		matches, matcher := topology.MatchAll(pattern, queues), topology.NewMatcher(pattern)
 		for i, q := range queues {
 			is, known := matcher.Match(q.Name)
 			if gotIs, gotKnown := matches.At(i); gotIs != is || gotKnown != known {
@@ -72,7 +73,7 @@ func TestSharedMatchesAreTheSame(t *testing.T) {
 		}
 	}
 	shared := 0
-	MatchAll("^q1", queues).both(MatchAll("5", queues), func(int) bool { shared++; return true })
+	topology.MatchAll("^q1", queues).Both(topology.MatchAll("5", queues), func(int) bool { shared++; return true })
 	if shared != 20 { // 15, 105, 115, 125, 135, 145, 15x, 165, 175, 185, 195
 		t.Errorf("%d queues match both", shared)
 	}

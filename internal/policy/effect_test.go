@@ -128,10 +128,10 @@ func TestEffectOnOneQueue(t *testing.T) {
 		{"F9: an exclusive queue is never mirrored", two, "3.10.8", broker.Classic, []func(*broker.Queue){exclusive, mirrors([]string{}, []string{})}, "-"},
 		{"F9: an exclusive queue never becomes quorum", quorum, "4.3.6", broker.Classic, []func(*broker.Queue){exclusive, has("")}, "-"},
 		{"F9: an exclusive queue has limits", limits, "4.3.6", broker.Classic, []func(*broker.Queue){exclusive}, ""},
-		{"a policy of exchanges is about no queue", queuePolicy(v1alpha1.ReplicationNone, definition(`{"alternate-exchange":"x"}`), target(v1alpha1.TargetExchanges)),
+		{"a policy of exchanges is about no queue", queuePolicy(v1alpha1.ReplicationNone, definition(`{"alternate-exchange":"x"}`), brokerOf(v1alpha1.TargetExchanges)),
 			"4.3.6", broker.Classic, []func(*broker.Queue){has("")}, "-"},
-		{"classic queues only", queuePolicy(v1alpha1.ReplicationNone, definition(`{"max-length":5}`), target(v1alpha1.TargetClassicQueues)), "4.3.6", broker.Quorum, []func(*broker.Queue){has("")}, "-"},
-		{"streams only", queuePolicy(v1alpha1.ReplicationNone, definition(`{"max-age":"7D"}`), target(v1alpha1.TargetStreams)), "4.3.6", broker.Stream, nil, ""},
+		{"classic queues only", queuePolicy(v1alpha1.ReplicationNone, definition(`{"max-length":5}`), brokerOf(v1alpha1.TargetClassicQueues)), "4.3.6", broker.Quorum, []func(*broker.Queue){has("")}, "-"},
+		{"streams only", queuePolicy(v1alpha1.ReplicationNone, definition(`{"max-age":"7D"}`), brokerOf(v1alpha1.TargetStreams)), "4.3.6", broker.Stream, nil, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			q := queue("orders.1", c.kind, mustRender(t, c.policy, c.version), c.edits...)

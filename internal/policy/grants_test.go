@@ -6,6 +6,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/target"
 )
 
 func TestEachGrantCoversOnlyItsPart(t *testing.T) {
@@ -21,7 +22,7 @@ func TestEachGrantCoversOnlyItsPart(t *testing.T) {
 		if got := targets[0].Cluster != nil; got != want.policies || IsFor(p, c) != want.policies {
 			t.Errorf("policies of %s: %+v", namespace, targets[0])
 		}
-		if got := From(namespace, v1alpha1.SplitSource{ClusterRef: ref}, all); (got.Cluster != nil) != want.migrations {
+		if got := target.From(namespace, v1alpha1.SplitSource{ClusterRef: ref}, all); (got.Cluster != nil) != want.migrations {
 			t.Errorf("migrations of %s: %+v", namespace, got)
 		}
 	}

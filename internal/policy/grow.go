@@ -6,11 +6,12 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // GrowQueues adds members to quorum queues that have the policy want and fewer members than it asks for, one member a queue
 // and at most so many: each new member copies what the queue holds.
-func GrowQueues(p *v1alpha1.QueuePolicy, want Rendered, v Vhost, most int) []broker.Action {
+func GrowQueues(p *v1alpha1.QueuePolicy, want Rendered, v topology.Vhost, most int) []broker.Action {
 	wanted := copies(p.Spec.Replication)
 	if p.Spec.Replication.Mode != v1alpha1.ReplicationQuorum || !v.Capabilities.GrowsOnRequest {
 		return nil

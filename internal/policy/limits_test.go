@@ -90,7 +90,7 @@ func renderings() []rendering {
 		{"C8: Quorum with a delivery limit", queuePolicy(quorum, limits(with(func(l *v1alpha1.QueueLimits) { l.DeliveryLimit = ptr(int64(5)) })))},
 		{"a length limit", queuePolicy(none, limits(length))},
 		{"a length limit of mirrored queues", queuePolicy(two, decided, limits(length))},
-		{"a length limit of classic queues", queuePolicy(none, limits(length), target(v1alpha1.TargetClassicQueues))},
+		{"a length limit of classic queues", queuePolicy(none, limits(length), brokerOf(v1alpha1.TargetClassicQueues))},
 		{"all limits", queuePolicy(none, limits(v1alpha1.QueueLimits{
 			MaxLength: ptr(int64(1000)), MaxLengthBytes: bytes("10Gi"), Overflow: v1alpha1.DropHead, MessageTTL: span(time.Hour),
 			Expires: span(24 * time.Hour), ConsumerTimeout: span(30 * time.Minute), DeliveryLimit: ptr(int64(7)),
@@ -103,7 +103,7 @@ func renderings() []rendering {
 		{"reject-publish-dlx", queuePolicy(none, limits(with(func(l *v1alpha1.QueueLimits) {
 			l.MaxLength, l.Overflow = ptr(int64(5)), v1alpha1.RejectPublishDeadLetter
 		})))},
-		{"retention of streams", queuePolicy(none, limits(with(func(l *v1alpha1.QueueLimits) { l.MaxLengthBytes = bytes("1Gi") })), target(v1alpha1.TargetStreams))},
+		{"retention of streams", queuePolicy(none, limits(with(func(l *v1alpha1.QueueLimits) { l.MaxLengthBytes = bytes("1Gi") })), brokerOf(v1alpha1.TargetStreams))},
 		{"a consumer timeout", queuePolicy(none, limits(with(func(l *v1alpha1.QueueLimits) { l.ConsumerTimeout = span(time.Hour) })))},
 		{"hard limits alone", queuePolicy(none, hardLimits(hard))},
 		{"a hard time to live alone", queuePolicy(none, hardLimits(v1alpha1.HardLimits{MessageTTL: span(time.Hour)}))},
@@ -197,12 +197,12 @@ func TestWhatLimitsAreRefused(t *testing.T) {
 			v1alpha1.ReasonInvalidSpec, []string{"only with overflow reject-publish"}},
 		{"at least once of classic queues", queuePolicy(two, deadLetter(v1alpha1.DeadLetterSpec{Exchange: "x", Strategy: v1alpha1.AtLeastOnce})), "3.13", v1alpha1.ReasonInvalidSpec, []string{"quorum queues"}},
 		{"at least once of all queues", queuePolicy(none, deadLetter(v1alpha1.DeadLetterSpec{Exchange: "x", Strategy: v1alpha1.AtLeastOnce})), "4.3.6", v1alpha1.ReasonInvalidSpec, []string{"use replication mode Quorum"}},
-		{"limits of exchanges", queuePolicy(none, limits(v1alpha1.QueueLimits{MaxLength: ptr(int64(1))}), target(v1alpha1.TargetExchanges)), "4.3.6", v1alpha1.ReasonInvalidSpec, []string{"limits.maxLength", "to queues"}},
-		{"hard limits of exchanges", queuePolicy(none, hardLimits(v1alpha1.HardLimits{MaxLength: ptr(int64(1))}), definition(`{"alternate-exchange":"x"}`), target(v1alpha1.TargetExchanges)), "4.3.6",
+		{"limits of exchanges", queuePolicy(none, limits(v1alpha1.QueueLimits{MaxLength: ptr(int64(1))}), brokerOf(v1alpha1.TargetExchanges)), "4.3.6", v1alpha1.ReasonInvalidSpec, []string{"limits.maxLength", "to queues"}},
+		{"hard limits of exchanges", queuePolicy(none, hardLimits(v1alpha1.HardLimits{MaxLength: ptr(int64(1))}), definition(`{"alternate-exchange":"x"}`), brokerOf(v1alpha1.TargetExchanges)), "4.3.6",
 			v1alpha1.ReasonInvalidSpec, []string{"hardLimits"}},
 		{"hard limits that say nothing", queuePolicy(none, hardLimits(v1alpha1.HardLimits{})), "4.3.6", v1alpha1.ReasonInvalidSpec, []string{"is empty"}},
 		{"delayed retry before 4.3", queuePolicy(quorum, delayedRetry(v1alpha1.DelayedRetry{Min: *span(time.Second)})), "4.2.9", v1alpha1.ReasonUnsupportedByServer, []string{"needs RabbitMQ 4.3.1"}},
-		{"delayed retry of classic queues", queuePolicy(none, delayedRetry(v1alpha1.DelayedRetry{Min: *span(time.Second)}), target(v1alpha1.TargetClassicQueues)), "4.3.6", v1alpha1.ReasonInvalidSpec, []string{"quorum queues"}},
+		{"delayed retry of classic queues", queuePolicy(none, delayedRetry(v1alpha1.DelayedRetry{Min: *span(time.Second)}), brokerOf(v1alpha1.TargetClassicQueues)), "4.3.6", v1alpha1.ReasonInvalidSpec, []string{"quorum queues"}},
 		{"delayed retry that shrinks", queuePolicy(quorum, delayedRetry(v1alpha1.DelayedRetry{Min: *span(time.Minute), Max: span(time.Second)})), "4.3.6", v1alpha1.ReasonInvalidSpec, []string{"must not be smaller"}},
 		{"version 1 on 4.x", queuePolicy(none, queueVersion(1)), "4.0", v1alpha1.ReasonUnsupportedByServer, []string{"removed in RabbitMQ 4.0"}},
 		{"a version of quorum queues", queuePolicy(quorum, queueVersion(2)), "3.13", v1alpha1.ReasonInvalidSpec, []string{"classic queues"}},

@@ -7,6 +7,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // Contender is another QueuePolicy of the same vhost of the same cluster.
@@ -66,7 +67,7 @@ type Contest struct {
 
 // Overlap looks for a live queue that want and another policy of the same priority both surely match: a policy of the broker, or one that
 // another QueuePolicy is about to write. So it does among operator policies, of which the broker has one in force on a queue, too.
-func (c Contest) Overlap(want Rendered, v *Vhost) *Overlap {
+func (c Contest) Overlap(want Rendered, v *topology.Vhost) *Overlap {
 	var policies, operators *Overlap
 	if len(want.Policy.Definition) > 0 {
 		policies = c.among("policy", want.Policy, v.Policies, v, func(other Contender) *broker.Policy { return other.Policy })
@@ -81,10 +82,10 @@ func (c Contest) Overlap(want Rendered, v *Vhost) *Overlap {
 }
 
 // among the policies of one sort. One that was there first speaks before one that was not.
-func (c Contest) among(kind string, want broker.Policy, have []broker.Policy, v *Vhost, of func(Contender) *broker.Policy) *Overlap {
+func (c Contest) among(kind string, want broker.Policy, have []broker.Policy, v *topology.Vhost, of func(Contender) *broker.Policy) *Overlap {
 	byName := c.others(want.Name, of)
 	search := overlapSearch{want: want, v: v, rolledOut: c.RolledOut}
-	if stored := Find(have, want.Name); c.Again {
+	if stored := topology.Find(have, want.Name); c.Again {
 		search.stood = &want
 	} else if c.Mine.Owns && stored != nil && stored.Priority == want.Priority {
 		search.stood = stored
@@ -97,7 +98,7 @@ func (c Contest) among(kind string, want broker.Policy, have []broker.Policy, v 
 		search.consider(title, other, func() bool { return true })
 	}
 	for _, other := range sortedContenders(byName) {
-		if p := of(other); !other.Owns || Find(have, p.Name) == nil {
+		if p := of(other); !other.Owns || topology.Find(have, p.Name) == nil {
 			search.consider("QueuePolicy "+other.title(), *p, func() bool { return other.before(c.Mine) || other.Owns && other.wrote() })
 		}
 	}
@@ -124,7 +125,7 @@ type overlapSearch struct {
 	want broker.Policy
 	// stood is what the broker has of ours at this priority, or had before somebody removed it; nil for nothing.
 	stood     *broker.Policy
-	v         *Vhost
+	v         *topology.Vhost
 	rolledOut func(name string) bool
 	found     *Overlap
 }
@@ -157,7 +158,7 @@ func (s *overlapSearch) temporary(p broker.Policy) bool {
 	if !ok || name != s.want.Name && !s.rolledOut(name) {
 		return false
 	}
-	_, exact := ExactNames(p.Pattern)
+	_, exact := topology.ExactNames(p.Pattern)
 	return exact
 }
 
@@ -165,15 +166,15 @@ func (s *overlapSearch) temporary(p broker.Policy) bool {
 func (s *overlapSearch) common(other broker.Policy) (queue string, isNew bool) {
 	c := s.v.Capabilities
 	everywhere := s.stood != nil && s.stood.Pattern == s.want.Pattern && s.stood.ApplyTo == s.want.ApplyTo
-	s.v.matches(s.want.Pattern).both(s.v.matches(other.Pattern), func(i int) bool {
+	s.v.Matches(s.want.Pattern).Both(s.v.Matches(other.Pattern), func(i int) bool {
 		q := &s.v.Queues[i]
-		if !takesPart(s.want, c, q) || !takesPart(other, c, q) {
+		if !topology.TakesPart(s.want, c, q) || !topology.TakesPart(other, c, q) {
 			return true
 		}
 		isNew = s.stood == nil
 		if s.stood != nil && !everywhere {
-			matches, known := s.v.matches(s.stood.Pattern).At(i)
-			isNew = !known || !matches || !takesPart(*s.stood, c, q)
+			matches, known := s.v.Matches(s.stood.Pattern).At(i)
+			isNew = !known || !matches || !topology.TakesPart(*s.stood, c, q)
 		}
 		if isNew || queue == "" {
 			queue = q.Name

@@ -78,13 +78,3 @@ func diff(want, have broker.Policy) []string {
 func Same(want broker.Policy, have *broker.Policy) bool {
 	return have != nil && len(diff(want, *have)) == 0
 }
-
-// Find is the policy called name in a listing, or nil.
-func Find(policies []broker.Policy, name string) *broker.Policy {
-	for i := range policies {
-		if policies[i].Name == name {
-			return &policies[i]
-		}
-	}
-	return nil
-}

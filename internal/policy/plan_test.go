@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 func TestPlan(t *testing.T) {
@@ -53,10 +54,10 @@ func TestPlan(t *testing.T) {
 
 func TestFind(t *testing.T) {
 	list := []broker.Policy{{Name: "a"}, {Name: "b", Priority: 2}}
-	if got := Find(list, "b"); got != &list[1] {
+	if got := topology.Find(list, "b"); got != &list[1] {
 		t.Errorf("found %v", got)
 	}
-	if got := Find(list, "B"); got != nil {
+	if got := topology.Find(list, "B"); got != nil {
 		t.Errorf("names are not folded: %v", got)
 	}
 }

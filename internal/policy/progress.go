@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/target"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // RolloutOf is how far a rollout is recorded to be in the cluster with this key; nil for none.
@@ -34,12 +36,12 @@ func GoesBack(p *v1alpha1.QueuePolicy, state *v1alpha1.RolloutStatus) bool {
 }
 
 // In tells whether the broker has all of it just as it should be, and no operator policy of this name that is ours to remove.
-func (r Rendered) In(v *Vhost, ownsOperator bool) bool {
-	have := Find(v.Policies, r.Policy.Name)
+func (r Rendered) In(v *topology.Vhost, ownsOperator bool) bool {
+	have := topology.Find(v.Policies, r.Policy.Name)
 	if len(r.Policy.Definition) > 0 && !Same(r.Policy, have) || len(r.Policy.Definition) == 0 && have != nil {
 		return false
 	}
-	operator := Find(v.OperatorPolicies, r.Policy.Name)
+	operator := topology.Find(v.OperatorPolicies, r.Policy.Name)
 	if r.Operator == nil {
 		return operator == nil || !ownsOperator
 	}
@@ -48,7 +50,7 @@ func (r Rendered) In(v *Vhost, ownsOperator bool) bool {
 
 // EarlierWaves are those of others, by namespace and name in order, that are to be rolled out before p in the broker with this
 // UID, which is that of the target t of p, and are not done there.
-func EarlierWaves(p *v1alpha1.QueuePolicy, others []*v1alpha1.QueuePolicy, t Target, uid string) []string {
+func EarlierWaves(p *v1alpha1.QueuePolicy, others []*v1alpha1.QueuePolicy, t target.Target, uid string) []string {
 	if p.Spec.Rollout == nil {
 		return nil
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // defaultGroupSize is the number of members of a quorum queue when the spec does not say.
@@ -49,9 +50,9 @@ func Render(p *v1alpha1.QueuePolicy, c broker.Capabilities) (Rendered, error) {
 	if err != nil {
 		return Rendered{}, err
 	}
-	if n := len(patternOf(p)); n > MaxPattern && n > len(p.Spec.Pattern) {
+	if n := len(patternOf(p)); n > topology.MaxPattern && n > len(p.Spec.Pattern) {
 		return Rendered{}, invalid("the pattern matches the dead-letter queue %q and would be too long with an exclusion for it (%d bytes of %d): "+
-			"shorten it, or give the queue a name that it does not match", dead.Queue.Name, n, MaxPattern)
+			"shorten it, or give the queue a name that it does not match", dead.Queue.Name, n, topology.MaxPattern)
 	}
 	policy := broker.Policy{
 		VHost: p.Spec.VHost, Name: p.BrokerPolicyName(), Pattern: patternOf(p),
@@ -281,4 +282,17 @@ func Describe(definition map[string]any) string {
 		words = append(words, fmt.Sprintf("%s: %v", key, definition[key]))
 	}
 	return strings.Join(words, ", ")
+}
+
+// patternOf is the pattern that the broker gets: where it surely matches the dead-letter queue of the same QueuePolicy, that
+// is left out, since limits and dead-lettering would hit dead messages too.
+func patternOf(p *v1alpha1.QueuePolicy) string {
+	dead := p.Spec.DeadLetter
+	if dead == nil || dead.Queue == "" {
+		return p.Spec.Pattern
+	}
+	if matches, known := topology.NewMatcher(p.Spec.Pattern).Match(dead.Queue); !matches || !known {
+		return p.Spec.Pattern
+	}
+	return topology.Sparing(p.Spec.Pattern, dead.Queue)
 }

@@ -43,7 +43,7 @@ func definition(text string) func(*v1alpha1.QueuePolicy) {
 	return func(p *v1alpha1.QueuePolicy) { p.Spec.Definition = &runtime.RawExtension{Raw: []byte(text)} }
 }
 
-func target(a v1alpha1.PolicyTarget) func(*v1alpha1.QueuePolicy) {
+func brokerOf(a v1alpha1.PolicyTarget) func(*v1alpha1.QueuePolicy) {
 	return func(p *v1alpha1.QueuePolicy) { p.Spec.ApplyTo = a }
 }
 
@@ -86,9 +86,9 @@ func TestRenderEachModeOnEachLine(t *testing.T) {
 		{queuePolicy(v1alpha1.ReplicationQuorum, size(5)), "4.3.6", broker.ApplyToQuorumQueues, grown(5)},
 		{queuePolicy(v1alpha1.ReplicationNone, definition(`{"max-length":5}`)), "3.10.8", broker.ApplyToQueues, limits},
 		{queuePolicy(v1alpha1.ReplicationNone, definition(`{"max-length":5}`)), "4.3.6", broker.ApplyToQueues, limits},
-		{queuePolicy(v1alpha1.ReplicationNone, definition(`{"max-age":"7D"}`), target(v1alpha1.TargetStreams)), "4.3.6", broker.ApplyToStreams, keys{"max-age": "7D"}},
-		{queuePolicy(v1alpha1.ReplicationNone, definition(`{"alternate-exchange":"rest"}`), target(v1alpha1.TargetExchanges)), "3.10.8", broker.ApplyToExchanges, keys{"alternate-exchange": "rest"}},
-		{queuePolicy(v1alpha1.HATwo, target(v1alpha1.TargetAll)), "3.13", broker.ApplyToAll, two},
+		{queuePolicy(v1alpha1.ReplicationNone, definition(`{"max-age":"7D"}`), brokerOf(v1alpha1.TargetStreams)), "4.3.6", broker.ApplyToStreams, keys{"max-age": "7D"}},
+		{queuePolicy(v1alpha1.ReplicationNone, definition(`{"alternate-exchange":"rest"}`), brokerOf(v1alpha1.TargetExchanges)), "3.10.8", broker.ApplyToExchanges, keys{"alternate-exchange": "rest"}},
+		{queuePolicy(v1alpha1.HATwo, brokerOf(v1alpha1.TargetAll)), "3.13", broker.ApplyToAll, two},
 		{queuePolicy(v1alpha1.HATwo, definition(`{"max-length":5}`)), "3.12", broker.ApplyToClassicQueues,
 			keys{"ha-mode": "exactly", "ha-params": int64(2), "ha-sync-mode": "automatic", "max-length": int64(5)}},
 	} {
@@ -133,16 +133,16 @@ func TestWhatRenderRefuses(t *testing.T) {
 		{"C1: two objects", queuePolicy(none, definition(`{"max-length":1}{}`)), "4.3.6", v1alpha1.ReasonInvalidSpec, []string{"no trailing data"}},
 		{"C1: a part of a message", queuePolicy(none, definition(`{"max-length":1.5}`)), "4.3.6", v1alpha1.ReasonInvalidSpec, []string{"whole number"}},
 		{"C1: a number beyond all queues", queuePolicy(none, definition(`{"max-length":1e300}`)), "4.3.6", v1alpha1.ReasonInvalidSpec, []string{"whole number"}},
-		{"C1: no target of that name", queuePolicy(none, definition(`{"max-length":5}`), target("Queue")), "4.3.6", v1alpha1.ReasonUnsupportedByServer, []string{"not Queue"}},
+		{"C1: no target of that name", queuePolicy(none, definition(`{"max-length":5}`), brokerOf("Queue")), "4.3.6", v1alpha1.ReasonUnsupportedByServer, []string{"not Queue"}},
 		{"C8: no delivery limit on 3.10", queuePolicy(none, definition(`{"delivery-limit":-1}`)), "3.10.8", v1alpha1.ReasonInvalidSpec, []string{`"delivery-limit"`}},
 		{"a key that the mode sets", queuePolicy(v1alpha1.HATwo, definition(`{"ha-sync-mode":"manual"}`)), "3.13", v1alpha1.ReasonInvalidSpec,
 			[]string{`must not set "ha-sync-mode"`, "HATwo"}},
-		{"a target that 3.10 does not have, with the way out", queuePolicy(v1alpha1.HATwo, target(v1alpha1.TargetClassicQueues)), "3.10.8", v1alpha1.ReasonUnsupportedByServer,
+		{"a target that 3.10 does not have, with the way out", queuePolicy(v1alpha1.HATwo, brokerOf(v1alpha1.TargetClassicQueues)), "3.10.8", v1alpha1.ReasonUnsupportedByServer,
 			[]string{"not ClassicQueues", "remove applyTo"}},
-		{"mirrors of exchanges", queuePolicy(v1alpha1.HATwo, target(v1alpha1.TargetExchanges)), "3.13", v1alpha1.ReasonInvalidSpec, []string{"conflicts with replication mode HATwo"}},
-		{"mirrors of quorum queues", queuePolicy(v1alpha1.HAThree, target(v1alpha1.TargetQuorumQueues)), "3.13", v1alpha1.ReasonInvalidSpec, []string{"conflicts with"}},
-		{"quorum membership of classic queues", queuePolicy(v1alpha1.ReplicationQuorum, target(v1alpha1.TargetClassicQueues)), "4.3.6", v1alpha1.ReasonInvalidSpec, []string{"conflicts with"}},
-		{"quorum membership of streams", queuePolicy(v1alpha1.ReplicationQuorum, target(v1alpha1.TargetStreams)), "4.3.6", v1alpha1.ReasonInvalidSpec, []string{"conflicts with"}},
+		{"mirrors of exchanges", queuePolicy(v1alpha1.HATwo, brokerOf(v1alpha1.TargetExchanges)), "3.13", v1alpha1.ReasonInvalidSpec, []string{"conflicts with replication mode HATwo"}},
+		{"mirrors of quorum queues", queuePolicy(v1alpha1.HAThree, brokerOf(v1alpha1.TargetQuorumQueues)), "3.13", v1alpha1.ReasonInvalidSpec, []string{"conflicts with"}},
+		{"quorum membership of classic queues", queuePolicy(v1alpha1.ReplicationQuorum, brokerOf(v1alpha1.TargetClassicQueues)), "4.3.6", v1alpha1.ReasonInvalidSpec, []string{"conflicts with"}},
+		{"quorum membership of streams", queuePolicy(v1alpha1.ReplicationQuorum, brokerOf(v1alpha1.TargetStreams)), "4.3.6", v1alpha1.ReasonInvalidSpec, []string{"conflicts with"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			got, err := Render(c.policy, capabilities(t, c.version))

@@ -9,6 +9,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // Digest of what a QueuePolicy asks of a broker. It stays when only the brokers, the consent or the way there are others.
@@ -28,7 +29,7 @@ func Digest(p *v1alpha1.QueuePolicy) string {
 // DangersOfRepair judges putting back what the broker once had whole. Whoever asked for it has answered for it then, and nobody
 // may be there to answer again: so what a first write is refused for is only told. Messages that are there now are not dropped for it
 // all the same: limits that would do so wait, and a queue is not left to another policy that would.
-func DangersOfRepair(p *v1alpha1.QueuePolicy, want Rendered, v Vhost) Dangers {
+func DangersOfRepair(p *v1alpha1.QueuePolicy, want Rendered, v topology.Vhost) Dangers {
 	a := assess(p, want, v)
 	out := a.dangers()
 	refusals := out.Refusals

@@ -6,6 +6,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 func TestDigestIsOfWhatIsAskedOfABroker(t *testing.T) {
@@ -43,7 +44,7 @@ func TestWhatARepairWaitsFor(t *testing.T) {
 	for _, c := range []struct {
 		name    string
 		policy  *v1alpha1.QueuePolicy
-		vhost   Vhost
+		vhost   topology.Vhost
 		waits   bool
 		refused string
 		warns   string
@@ -55,7 +56,7 @@ func TestWhatARepairWaitsFor(t *testing.T) {
 		{"nobody knows", queuePolicy(none, dropping), vhostOf(t, "4.3.6", held("orders.1", broker.Classic, 0, uncounted)), true, "", "does not report the size"},
 		{"accepted", queuePolicy(none, dropping, accept("loss")), vhostOf(t, "4.3.6", held("orders.1", broker.Classic, 99)), false, "", ""},
 		{"an argument of the queue drops the oldest", queuePolicy(none, length), vhostOf(t, "4.3.6", held("orders.1", broker.Classic, 99, argument("x-overflow", "drop-head"))), true, "", "x-overflow"},
-		{"old segments of a stream", queuePolicy(none, definition(`{"max-age":"7D"}`), target(v1alpha1.TargetStreams)), vhostOf(t, "4.3.6", held("orders.s", broker.Stream, 99)), true, "", "max-age"},
+		{"old segments of a stream", queuePolicy(none, definition(`{"max-age":"7D"}`), brokerOf(v1alpha1.TargetStreams)), vhostOf(t, "4.3.6", held("orders.s", broker.Stream, 99)), true, "", "max-age"},
 		{"a queue goes to a policy that drops", queuePolicy(none, length), edited, false, `policy "below"`, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -3,6 +3,7 @@ package policy
 import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // CanReach tells whether a policy with the content of want can be in force on queues of q's kind; true also when the broker
@@ -12,13 +13,13 @@ func CanReach(p *v1alpha1.QueuePolicy, want broker.Policy, q broker.Queue, c bro
 	if !j.meant(&q) || j.migrates && q.Type == broker.Classic {
 		return false
 	}
-	return takesPart(want, c, &q)
+	return topology.TakesPart(want, c, &q)
 }
 
 // AppliesTo tells whether a policy of anybody is in force on queues of q's kind where it matches; true also when the kind is
 // not known.
 func AppliesTo(o broker.Policy, q broker.Queue, c broker.Capabilities) bool {
-	return takesPart(o, c, &q)
+	return topology.TakesPart(o, c, &q)
 }
 
 // BringsHardLimitsBack tells whether a rollout is taken back that took an operator policy away, or changed one.

@@ -11,6 +11,8 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/target"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 func cluster(key string, edits ...func(*v1alpha1.WorkloadCluster)) *v1alpha1.WorkloadCluster {
@@ -92,7 +94,7 @@ func TestLeaving(t *testing.T) {
 		}
 	}
 	deleting := func(p *v1alpha1.QueuePolicy) { p.DeletionTimestamp = &metav1.Time{Time: epoch} }
-	here, external := cluster("messaging/runtime"), ExternalPrefix+"1"
+	here, external := cluster("messaging/runtime"), target.ExternalPrefix+"1"
 	for _, c := range []struct {
 		name  string
 		edits []func(*v1alpha1.QueuePolicy)
@@ -158,10 +160,10 @@ func TestOverlap(t *testing.T) {
 		{"C4: both are not written, and this is the newer", nil, nil, contends(older, other("other", "eu", 5)), "QueuePolicy ns2/other", true},
 		{"C4: kinds that never meet", nil, []broker.Policy{{Name: "hand", Pattern: ".*", Priority: 5, ApplyTo: broker.ApplyToClassicQueues}}, nil, "", false},
 		{"C4: a pattern that nobody here can evaluate is not guessed at", nil, []broker.Policy{other("hand", `(?<!err)s`, 5)}, nil, "", false},
-		{"C11: a temporary policy of a rollout", nil, []broker.Policy{other("x~0123456789ab-1", ExactPatterns([]string{"orders.eu.1"})[0], 5)}, nil, "", false},
-		{"C11: one of its own", nil, []broker.Policy{other("mine~0123456789ab-1.2", ExactPatterns([]string{"orders.eu.1"})[0], 5)}, nil, "", false},
-		{"C4: one that only has such a name", nil, []broker.Policy{other("x~mine", ExactPatterns([]string{"orders.eu.1"})[0], 5)}, nil, `policy "x~mine", which no QueuePolicy manages`, true},
-		{"C4: one that nobody rolls out", nil, []broker.Policy{other("y~0123456789ab-1", ExactPatterns([]string{"orders.eu.1"})[0], 5)}, nil, `policy "y~0123456789ab-1"`, true},
+		{"C11: a temporary policy of a rollout", nil, []broker.Policy{other("x~0123456789ab-1", topology.ExactPatterns([]string{"orders.eu.1"})[0], 5)}, nil, "", false},
+		{"C11: one of its own", nil, []broker.Policy{other("mine~0123456789ab-1.2", topology.ExactPatterns([]string{"orders.eu.1"})[0], 5)}, nil, "", false},
+		{"C4: one that only has such a name", nil, []broker.Policy{other("x~mine", topology.ExactPatterns([]string{"orders.eu.1"})[0], 5)}, nil, `policy "x~mine", which no QueuePolicy manages`, true},
+		{"C4: one that nobody rolls out", nil, []broker.Policy{other("y~0123456789ab-1", topology.ExactPatterns([]string{"orders.eu.1"})[0], 5)}, nil, `policy "y~0123456789ab-1"`, true},
 		{"C4: one of another pattern", nil, []broker.Policy{other("x~0123456789ab-1", "^orders", 5)}, nil, `policy "x~0123456789ab-1"`, true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -174,8 +176,8 @@ func TestOverlap(t *testing.T) {
 			operator := want
 			operator.Definition = map[string]any{"max-length": int64(1)}
 			for says, got := range map[string]*Overlap{
-				c.says: contest.Overlap(Rendered{Policy: operator}, &Vhost{Capabilities: capabilities(t, "4.3"), Queues: queues, Policies: have}),
-				strings.Replace(c.says, "policy", "operator policy", 1): contest.Overlap(Rendered{Operator: &operator}, &Vhost{Capabilities: capabilities(t, "4.3"), Queues: queues, OperatorPolicies: have}),
+				c.says: contest.Overlap(Rendered{Policy: operator}, &topology.Vhost{Capabilities: capabilities(t, "4.3"), Queues: queues, Policies: have}),
+				strings.Replace(c.says, "policy", "operator policy", 1): contest.Overlap(Rendered{Operator: &operator}, &topology.Vhost{Capabilities: capabilities(t, "4.3"), Queues: queues, OperatorPolicies: have}),
 			} {
 				switch {
 				case got == nil && says == "":
@@ -190,14 +192,14 @@ func TestOverlap(t *testing.T) {
 }
 
 func TestEarlierWaves(t *testing.T) {
-	const uid, another = "uid", ExternalPrefix + "another"
+	const uid, another = "uid", target.ExternalPrefix + "another"
 	staged := func(wave int32, phase v1alpha1.RolloutPhase, seen int64, edits ...func(*v1alpha1.QueuePolicy)) *v1alpha1.QueuePolicy {
 		return queuePolicy(v1alpha1.ReplicationNone, append([]func(*v1alpha1.QueuePolicy){func(p *v1alpha1.QueuePolicy) {
 			p.UID, p.Spec.ClusterRef, p.Spec.ConnectionSecretRef = types.UID(fmt.Sprint("p", wave)), nil, &v1alpha1.LocalSecretReference{Name: "legacy"}
 			p.Spec.Rollout, p.Generation, p.Status.ObservedGeneration = &v1alpha1.RolloutSpec{Wave: wave}, 2, 2
 			if phase != "" {
 				p.Status.Clusters = []v1alpha1.ClusterPolicyStatus{{
-					Cluster: SecretKey("legacy"), Owned: &v1alpha1.OwnedPolicy{ClusterUID: uid},
+					Cluster: target.SecretKey("legacy"), Owned: &v1alpha1.OwnedPolicy{ClusterUID: uid},
 					Rollout: &v1alpha1.RolloutStatus{Phase: phase, ObservedGeneration: seen},
 				}}
 			}
@@ -231,7 +233,7 @@ func TestEarlierWaves(t *testing.T) {
 		{"of the same wave", staged(2, v1alpha1.RolloutBatches, 2), false},
 		{"not staged", queuePolicy(v1alpha1.ReplicationNone), false},
 	} {
-		if got := EarlierWaves(p, []*v1alpha1.QueuePolicy{c.other}, Target{Key: SecretKey("legacy"), Secret: "legacy"}, uid); (len(got) > 0) != c.waits {
+		if got := EarlierWaves(p, []*v1alpha1.QueuePolicy{c.other}, target.Target{Key: target.SecretKey("legacy"), Secret: "legacy"}, uid); (len(got) > 0) != c.waits {
 			t.Errorf("C11: %s: waits for %q", c.name, got)
 		}
 	}
@@ -240,7 +242,7 @@ func TestEarlierWaves(t *testing.T) {
 		p.Spec.ConnectionSecretRef, p.Spec.ClusterRef = nil, &v1alpha1.PolicyClusterReference{Name: runtime.Name}
 		p.Status.Clusters[0].Cluster = "messaging/runtime"
 	})
-	target := Target{Key: "messaging/runtime", Cluster: runtime}
+	target := target.Target{Key: "messaging/runtime", Cluster: runtime}
 	if got := EarlierWaves(p, []*v1alpha1.QueuePolicy{recreated}, target, uid); len(got) == 0 {
 		t.Error("C11: a wave that was done in a cluster that is gone counts in the one that has its name now")
 	}

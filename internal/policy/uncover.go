@@ -9,6 +9,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // Removal is what becomes of the policies that one QueuePolicy has in a vhost.
@@ -33,7 +34,7 @@ type Uncovered struct {
 }
 
 // Uncovers finds what a removal would do to the queues that it takes policies from.
-func Uncovers(v *Vhost, r Removal) []Uncovered {
+func Uncovers(v *topology.Vhost, r Removal) []Uncovered {
 	policies, operators := r.side(v.Policies, r.Leaves, r.Next), r.side(v.OperatorPolicies, func(name string) bool { return name == r.Operator }, r.NextOperator)
 	mayCost := func(p broker.Policy) bool { return costs(p.Definition) }
 	if len(policies.leaving)+len(operators.leaving) == 0 && !r.Back || !slices.ContainsFunc(policies.then, mayCost) && !slices.ContainsFunc(operators.then, mayCost) {
@@ -86,18 +87,18 @@ type candidate struct {
 }
 
 // mayReach tells whether p may be in force on the queue at place i, and whether that is known.
-func (v *Vhost) mayReach(p broker.Policy, i int) (may, known bool) {
-	matches, known := v.matches(p.Pattern).At(i)
-	return (matches || !known) && takesPart(p, v.Capabilities, &v.Queues[i]), known
+func mayReach(v *topology.Vhost, p broker.Policy, i int) (may, known bool) {
+	matches, known := v.Matches(p.Pattern).At(i)
+	return (matches || !known) && topology.TakesPart(p, v.Capabilities, &v.Queues[i]), known
 }
 
 // candidates for the queue at place i of the vhost, that has the policy called now; nil when the broker did not say.
-func (c changing) candidates(v *Vhost, i int, now *string) []candidate {
+func (c changing) candidates(v *topology.Vhost, i int, now *string) []candidate {
 	left := slices.ContainsFunc(c.leaving, func(p broker.Policy) bool {
 		if now != nil {
 			return *now == p.Name
 		}
-		may, _ := v.mayReach(p, i)
+		may, _ := mayReach(v, p, i)
 		return may
 	})
 	if !left {
@@ -109,7 +110,7 @@ func (c changing) candidates(v *Vhost, i int, now *string) []candidate {
 		if sure && p.Priority < out[len(out)-1].Priority {
 			return out
 		}
-		if may, known := v.mayReach(p, i); may {
+		if may, known := mayReach(v, p, i); may {
 			out = append(out, candidate{p, c.next != nil && c.next.Name == p.Name && !c.back})
 			sure = sure || known
 		}
@@ -121,15 +122,15 @@ func (c changing) candidates(v *Vhost, i int, now *string) []candidate {
 }
 
 // staying is what a queue has that no policy leaves, and the next one if that stands above.
-func (c changing) staying(v *Vhost, i int, now *string) []candidate {
+func (c changing) staying(v *topology.Vhost, i int, now *string) []candidate {
 	stays := candidate{looked: true}
 	if now != nil {
-		if p := Find(c.then, *now); p != nil {
+		if p := topology.Find(c.then, *now); p != nil {
 			stays.Policy = *p
 		}
 	}
 	if c.next != nil && (stays.Name == "" || c.next.Priority >= stays.Priority) {
-		if may, _ := v.mayReach(*c.next, i); may {
+		if may, _ := mayReach(v, *c.next, i); may {
 			return []candidate{stays, {*c.next, !c.back}}
 		}
 	}
@@ -240,7 +241,7 @@ func LossByLeaving(p *v1alpha1.QueuePolicy, uncovered []Uncovered) *status.Probl
 }
 
 // OthersLimit tells whether policies that are not ours cost messages, so that leaving a queue has to be looked at with its counts.
-func OthersLimit(p *v1alpha1.QueuePolicy, v *Vhost) bool {
+func OthersLimit(p *v1alpha1.QueuePolicy, v *topology.Vhost) bool {
 	ours := func(o broker.Policy) bool { return OfPolicy(p.BrokerPolicyName(), o.Name) }
 	limits := func(o broker.Policy) bool { return !ours(o) && costs(o.Definition) }
 	return (slices.ContainsFunc(v.Policies, ours) || slices.ContainsFunc(v.OperatorPolicies, ours)) &&
@@ -248,7 +249,7 @@ func OthersLimit(p *v1alpha1.QueuePolicy, v *Vhost) bool {
 }
 
 // NeedsToWrite is NeedsOf, and what has to be read since the policy may leave queues.
-func NeedsToWrite(p *v1alpha1.QueuePolicy, want Rendered, v *Vhost) Needs {
+func NeedsToWrite(p *v1alpha1.QueuePolicy, want Rendered, v *topology.Vhost) topology.Needs {
 	out := NeedsOf(want)
 	if OthersLimit(p, v) {
 		out.Counts, out.Bytes = true, true

@@ -8,6 +8,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 func TestWhatALeavingPolicyUncovers(t *testing.T) {
@@ -62,7 +63,7 @@ func TestWhatALeavingPolicyUncovers(t *testing.T) {
 		{"what a queue has is not known", silent, nil, []broker.Policy{other("below", ".*", 0, refusing)}, "max-length of below"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			v := &Vhost{Capabilities: capabilities(t, "4.3.6"), Queues: []broker.Queue{c.queue}, Policies: append(slices.Clone(c.policies), other(mine, "^orders", 10, map[string]any{"queue-version": int64(2)}))}
+			v := &topology.Vhost{Capabilities: capabilities(t, "4.3.6"), Queues: []broker.Queue{c.queue}, Policies: append(slices.Clone(c.policies), other(mine, "^orders", 10, map[string]any{"queue-version": int64(2)}))}
 			got := ""
 			found := Uncovers(v, Removal{Leaves: func(name string) bool { return name == mine }, Next: c.next})
 			for _, u := range found {

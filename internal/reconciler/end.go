@@ -7,22 +7,22 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/observe"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/routes"
+	"github.com/warren-mq/warren/internal/target"
 )
 
 // End is one of the two clusters of a QueueMigration.
 type End struct {
 	observe.Broker
 	Where routes.Where
-	At    policy.Target
+	At    target.Target
 	// Behind is the WorkloadCluster, also if a connection Secret leads to it; nil if Warren does not run the broker.
 	Behind *v1alpha1.WorkloadCluster
 }
 
 // WhereOf a cluster applications find it, which an object in a namespace names. One of another namespace has that in its name.
-func WhereOf(at policy.Target, hosts string, tls bool, namespace string) routes.Where {
-	name := strings.TrimPrefix(strings.TrimPrefix(at.Key, policy.SecretKey("")), namespace+"/")
+func WhereOf(at target.Target, hosts string, tls bool, namespace string) routes.Where {
+	name := strings.TrimPrefix(strings.TrimPrefix(at.Key, target.SecretKey("")), namespace+"/")
 	out := routes.Where{Name: strings.ReplaceAll(name, "/", "-"), Hosts: strings.Split(hosts, ",")}
 	switch c := at.Cluster; {
 	case c == nil:
@@ -34,6 +34,6 @@ func WhereOf(at policy.Target, hosts string, tls bool, namespace string) routes.
 }
 
 // Where applications find a broker.
-func Where(b observe.Broker, at policy.Target, namespace string) routes.Where {
+func Where(b observe.Broker, at target.Target, namespace string) routes.Where {
 	return WhereOf(at, b.Target().Hosts, b.Target().TLS, namespace)
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/warren-mq/warren/internal/link"
 	"github.com/warren-mq/warren/internal/link/rehearsal"
 	"github.com/warren-mq/warren/internal/observe"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 	"github.com/warren-mq/warren/internal/writelog"
 )
 
@@ -34,7 +34,7 @@ type Stage struct {
 	// Ends returns the clusters with these keys. A cluster that does not respond has no Client.
 	Ends func(runner, peer string) LinkEnds
 	// Seen is what this reconcile has read of each cluster, by key.
-	Seen map[string][]*policy.Vhost
+	Seen map[string][]*topology.Vhost
 	Now  func() time.Time
 }
 

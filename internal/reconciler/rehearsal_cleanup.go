@@ -9,7 +9,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/link/rehearsal"
 	"github.com/warren-mq/warren/internal/observe"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 	"github.com/warren-mq/warren/internal/writelog"
 )
 
@@ -82,7 +82,7 @@ func (s Stage) deleteUsers(ctx context.Context, api observe.Broker, _ []string) 
 
 func (s Stage) deleteScratch(ctx context.Context, api observe.Broker, vhosts []string) error {
 	for _, name := range vhosts {
-		var v policy.Vhost
+		var v topology.Vhost
 		var errs [4]error
 		v.Exchanges, errs[0] = api.Exchanges(ctx, name)
 		v.Queues, errs[1] = api.QueuesNamed(ctx, name, s.Prefix.Owns)

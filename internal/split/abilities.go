@@ -5,7 +5,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/link"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // Findings on what the version and the settings of a broker allow.
@@ -109,7 +109,7 @@ func (v *vhost) judgeMirrors(q *Queue, has *broker.Queue) {
 
 // judgeLocks blocks a queue that needs an operator policy on a cluster that accepts none.
 func (v *vhost) judgeLocks(q *Queue, has *broker.Queue) {
-	limited := func(cluster string, operators *policy.Ranking, there broker.Queue) {
+	limited := func(cluster string, operators *topology.Ranking, there broker.Queue) {
 		reported := slices.ContainsFunc(q.Reasons, func(r Reason) bool { return r.Code == OperatorPoliciesLocked })
 		if found, _ := operators.OnQueue(&there); found != nil && Limit(found.Definition) != "" && !reported {
 			v.block(q, OperatorPoliciesLocked, Limit(found.Definition)+" of operator policy "+found.Name+" on "+cluster)

@@ -6,11 +6,11 @@ import (
 
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // patterns on the names of queues.
-type patterns []policy.Matcher
+type patterns []topology.Matcher
 
 func (v *vhost) patterns(all []string) patterns {
 	var out patterns
@@ -21,10 +21,10 @@ func (v *vhost) patterns(all []string) patterns {
 }
 
 // matcher compiles a pattern once for all vhosts.
-func (p *planner) matcher(pattern string) policy.Matcher {
+func (p *planner) matcher(pattern string) topology.Matcher {
 	m, known := p.matchers[pattern]
 	if !known {
-		m = policy.NewMatcher(pattern)
+		m = topology.NewMatcher(pattern)
 		p.matchers[pattern] = m
 	}
 	return m

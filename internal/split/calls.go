@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // Served is a queue with a consumer that may reply to its messages.
@@ -33,11 +33,11 @@ func (c Call) Likeliest() Served {
 }
 
 // CallsOf returns the callers of a vhost that have a possible server.
-func CallsOf(v *policy.Vhost, uses []*Use) (out []Call) {
+func CallsOf(v *topology.Vhost, uses []*Use) (out []Call) {
 	if !slices.ContainsFunc(uses, (*Use).Calls) {
 		return nil
 	}
-	served, consumed, router := servedOf(uses), map[Identity][]*broker.Queue{}, policy.NewRouter(*v)
+	served, consumed, router := servedOf(uses), map[Identity][]*broker.Queue{}, topology.NewRouter(*v)
 	for _, u := range uses {
 		consumed[u.Identity()] = append(consumed[u.Identity()], u.Consumes...)
 	}
@@ -79,7 +79,7 @@ func servedOf(uses []*Use) (out []Served) {
 }
 
 // among leaves out the caller's own queues, and those that its exchanges are known not to reach.
-func (c Call) among(served []Served, router *policy.Router) []Served {
+func (c Call) among(served []Served, router *topology.Router) []Served {
 	u, reached := c.Caller, map[string]bool{}
 	anywhere := !u.Detailed || u.helped || slices.Contains(u.Exchanges, "")
 	for _, exchange := range u.Exchanges {

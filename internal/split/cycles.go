@@ -4,7 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // A shovel publishes a message again, which restarts its x-death counts: a retry loop that crossed clusters would never give up.
@@ -61,7 +61,7 @@ func (v *vhost) localize(cycle []*Queue) (found bool) {
 type hop struct {
 	queue *Queue
 	route *reach
-	fan   *policy.Fan
+	fan   *topology.Fan
 }
 
 func (v *vhost) next(from hop) (out []hop) {

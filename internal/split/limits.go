@@ -8,7 +8,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/limits"
 )
 
 // Limits are the limits of a cluster, and what counts towards them.
@@ -29,7 +29,7 @@ func LimitsOf(c *v1alpha1.WorkloadCluster) Limits {
 		return Limits{}
 	}
 	out := Limits{
-		VHosts:          slices.DeleteFunc(policy.WantedLimits(c), func(l broker.Limit) bool { return l.OfUser }),
+		VHosts:          slices.DeleteFunc(limits.WantedLimits(c), func(l broker.Limit) bool { return l.OfUser }),
 		NodeConnections: configured(c, "connection_max", "max_connections", "ranch_connection_max"),
 		NodeChannels:    configured(c, "channel_max_per_node"),
 		ClusterQueues:   configured(c, "cluster_queue_limit"),

@@ -9,7 +9,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // Make plans a split. The same input gives the same plan, in whatever order a broker lists what it has.
@@ -33,7 +33,7 @@ func Make(in Input) *Plan {
 // placed assigns the queues, and finds what each target needs.
 func placed(in Input, relayed bool) *planner {
 	p := &planner{in: in, plan: &Plan{Source: in.Source.Name, Live: in.Source.Live, Begun: in.Begun}, found: map[Code]*Finding{}, bits: map[string]int{}, byName: map[string]*vhost{}}
-	p.matchers, p.parts = map[string]policy.Matcher{}, partsOf(in.Source)
+	p.matchers, p.parts = map[string]topology.Matcher{}, partsOf(in.Source)
 	if relayed {
 		p.beginRelays()
 	}
@@ -73,7 +73,7 @@ type planner struct {
 	bits map[string]int
 	// parts of the source by vhost, and matchers by pattern.
 	parts    map[string]*part
-	matchers map[string]policy.Matcher
+	matchers map[string]topology.Matcher
 	// links counts the relays in each direction.
 	links map[Direction]int
 }
@@ -153,8 +153,8 @@ func (p *planner) names() []string {
 // vhost is one vhost of the source.
 type vhost struct {
 	*planner
-	has    policy.Vhost
-	router *policy.Router
+	has    topology.Vhost
+	router *topology.Router
 	// queues of the plan, in the order of has.Queues; at is their place by name.
 	queues []*Queue
 	at     map[string]int
@@ -165,9 +165,9 @@ type vhost struct {
 	// reached are the targets that patterns of policies reach, and classic those where classic queues have a policy today, by its name.
 	reached, classic map[string]uint64
 	// rankings of the policies and operator policies of each target.
-	rankings [][2]*policy.Ranking
+	rankings [][2]*topology.Ranking
 	// operators ranks the operator policies of the source.
-	operators *policy.Ranking
+	operators *topology.Ranking
 	shovels   map[string]string // by queue
 	// keys of bindings by which messages come to queues, and the queues to which they come by any.
 	keys   map[string][]string
@@ -191,7 +191,7 @@ func (p *planner) vhost(name string) *vhost {
 		reached: map[string]uint64{}, classic: map[string]uint64{}, routing: newRouting(),
 		keys: map[string][]string{}, anyKey: map[string]bool{}, pattern: map[string]string{},
 		held: map[*Queue][]Reason{}, heldBehind: map[heldKey]bool{}}
-	v.has = policy.Vhost{Name: name, Capabilities: p.in.Source.Capabilities}
+	v.has = topology.Vhost{Name: name, Capabilities: p.in.Source.Capabilities}
 	// What migrations have there for a while is nobody's plan.
 	plans := func(object string) bool { return !definitions.OfWarren(object) }
 	v.has.Queues = of(d.queues, func(q *broker.Queue) bool { return plans(q.Name) },
@@ -204,7 +204,7 @@ func (p *planner) vhost(name string) *vhost {
 	v.ownExchanges()
 	v.withoutRelays()
 	v.complete()
-	v.router = policy.NewRouter(v.has)
+	v.router = topology.NewRouter(v.has)
 	v.shovels = v.shovelled(d.shovels)
 	return v
 }
@@ -308,13 +308,13 @@ func (v *vhost) ownExchanges() {
 
 // complete says of each queue and exchange which policies are in force, where the broker did not.
 func (v *vhost) complete() {
-	users, operators := policy.Rank(v.has.Policies, v.has.Capabilities), policy.Rank(v.has.OperatorPolicies, v.has.Capabilities)
+	users, operators := topology.Rank(v.has.Policies, v.has.Capabilities), topology.Rank(v.has.OperatorPolicies, v.has.Capabilities)
 	v.operators = operators
 	byName := func(all []broker.Policy, name *string) *broker.Policy {
 		if name == nil {
 			return nil
 		}
-		return policy.Find(all, *name)
+		return topology.Find(all, *name)
 	}
 	merged := map[[2]*broker.Policy]map[string]any{}
 	for i := range v.has.Queues {

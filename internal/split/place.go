@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // bit of a queue: of its target or, if it stays and still wants messages, of the source. Queues that applications make
@@ -146,7 +146,7 @@ func (v *vhost) serve(e *broker.Exchange) {
 		}
 	}
 	v.subscribers(e)
-	if in := policy.Find(v.has.Policies, *cmp.Or(e.Policy, new(string))); in != nil && federated(in.Definition) != "" {
+	if in := topology.Find(v.has.Policies, *cmp.Or(e.Policy, new(string))); in != nil && federated(in.Definition) != "" {
 		v.find(FederatedExchange, name+" (policy "+in.Name+")")
 	}
 	if !v.severalClusters(e.Name) {

@@ -8,7 +8,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // RelayMode specifies when a plan uses relays.
@@ -103,7 +103,7 @@ type Direction struct {
 func (r RelayRules) Classifier() func(Object) (class *RelayClass, shared bool) {
 	compile := func(all []string) (out patterns) {
 		for _, pattern := range all {
-			out = append(out, policy.NewMatcher(pattern))
+			out = append(out, topology.NewMatcher(pattern))
 		}
 		return out
 	}

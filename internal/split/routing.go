@@ -4,22 +4,22 @@ import (
 	"slices"
 
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // routing caches where the broker itself sends messages: dead letters, and what an exchange passes to its alternate exchange. Thousands
 // of queues may share a route that leads to thousands of others, so no queue scans the destinations of its route.
 type routing struct {
 	reaches map[route]*reach
-	ends    map[*policy.Fan]*ends
+	ends    map[*topology.Fan]*ends
 	// explained are the bindings that such messages take, and delayed the exchanges that queues with a TTL dead-letter to.
-	explained map[*policy.Fan]bool
+	explained map[*topology.Fan]bool
 	delayed   map[string]bool
 	onlyDead  map[string]bool
 }
 
 func newRouting() routing {
-	return routing{reaches: map[route]*reach{}, ends: map[*policy.Fan]*ends{}, explained: map[*policy.Fan]bool{},
+	return routing{reaches: map[route]*reach{}, ends: map[*topology.Fan]*ends{}, explained: map[*topology.Fan]bool{},
 		delayed: map[string]bool{}, onlyDead: map[string]bool{}}
 }
 
@@ -33,7 +33,7 @@ type route struct {
 type reach struct {
 	route
 	// fans that it takes, and whether it takes each for sure.
-	fans map[*policy.Fan]bool
+	fans map[*topology.Fan]bool
 	// sure and maybe hold the first queue of each cluster that it reaches.
 	sure, maybe []*Queue
 	// exists: it reaches a queue. further: one of these dead-letters in turn.
@@ -49,7 +49,7 @@ type ends struct {
 	exists, further, marked bool
 }
 
-func (v *vhost) queuesOf(fan *policy.Fan) (out []*Queue) {
+func (v *vhost) queuesOf(fan *topology.Fan) (out []*Queue) {
 	for _, name := range fan.Queues {
 		if at, there := v.at[name]; there {
 			out = append(out, v.queues[at])
@@ -58,7 +58,7 @@ func (v *vhost) queuesOf(fan *policy.Fan) (out []*Queue) {
 	return out
 }
 
-func (v *vhost) endsOf(fan *policy.Fan) *ends {
+func (v *vhost) endsOf(fan *topology.Fan) *ends {
 	if v.ends[fan] == nil {
 		out := &ends{}
 		for _, q := range v.queuesOf(fan) {
@@ -100,13 +100,13 @@ func (v *vhost) reachOf(exchange string, key *string) *reach {
 	case exchange != "":
 		out.fans = v.router.Matching(exchange, key)
 	case key != nil:
-		out.fans = map[*policy.Fan]bool{{Queues: []string{*key}}: true}
+		out.fans = map[*topology.Fan]bool{{Queues: []string{*key}}: true}
 	default: // the routing key may name any queue
-		every := &policy.Fan{}
+		every := &topology.Fan{}
 		for _, q := range v.queues {
 			every.Queues = append(every.Queues, q.Name)
 		}
-		out.fans = map[*policy.Fan]bool{every: false}
+		out.fans = map[*topology.Fan]bool{every: false}
 		out.marked = true // that would put all queues last, and so none
 	}
 	for fan, sure := range out.fans {

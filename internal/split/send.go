@@ -8,7 +8,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // send says what the target number i gets, as its version takes it, and how that differs from what it has.
@@ -252,10 +252,10 @@ func (p *planner) rank(i int, mapped definitions.Document, target Target) {
 	}
 	users, operators := both(mapped.Policies, has.Policies), both(mapped.OperatorPolicies, has.OperatorPolicies)
 	for _, v := range p.vhosts {
-		v.rankings = append(v.rankings, [2]*policy.Ranking{})
+		v.rankings = append(v.rankings, [2]*topology.Ranking{})
 		if v.all&(1<<i) != 0 {
-			v.rankings[i] = [2]*policy.Ranking{
-				policy.Rank(users[v.has.Name], target.Capabilities), policy.Rank(operators[v.has.Name], target.Capabilities)}
+			v.rankings[i] = [2]*topology.Ranking{
+				topology.Rank(users[v.has.Name], target.Capabilities), topology.Rank(operators[v.has.Name], target.Capabilities)}
 		}
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/object"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/target"
 	"github.com/warren-mq/warren/internal/tuning"
 )
 
@@ -96,7 +96,7 @@ func KeyOf(ref v1alpha1.PolicyClusterReference, namespace string) string {
 	if ref.Namespace != "" {
 		namespace = ref.Namespace
 	}
-	return policy.ClusterKey(namespace, ref.Name)
+	return target.ClusterKey(namespace, ref.Name)
 }
 
 // Describe adds to a target what the spec of its WorkloadCluster says. Its disks are taken to be empty, and its nodes to use little

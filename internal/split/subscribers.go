@@ -9,7 +9,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // FederationPlugins are needed on a cluster whose subscribers get the messages of other clusters.
@@ -80,7 +80,7 @@ func (v *vhost) serveRelayed() {
 	}
 	for i := range v.has.Exchanges {
 		e := &v.has.Exchanges[i]
-		own := policy.Find(v.has.Policies, *cmp.Or(e.Policy, new(string)))
+		own := topology.Find(v.has.Policies, *cmp.Or(e.Policy, new(string)))
 		if federated(definitionOf(own)) != "" {
 			v.find(FederatedExchange, v.named(e.Name)+" (policy "+own.Name+")")
 		}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // Identity is what the connections of one application have in common. Applications behind one address can have the same.
@@ -79,7 +79,7 @@ func (u *Use) Serves() bool {
 func (u *Use) MayServe() bool { return u.Serves() || (len(u.Consumes) > 0 && u.Delivered == 0) }
 
 // PolledQueues returns the names of the queues of a vhost that have been polled. A poller without details may poll any of them.
-func PolledQueues(v *policy.Vhost) (names []string) {
+func PolledQueues(v *topology.Vhost) (names []string) {
 	for i := range v.Queues {
 		if q := &v.Queues[i]; q.Polled != nil && *q.Polled > 0 {
 			names = append(names, q.Name)
@@ -89,7 +89,7 @@ func PolledQueues(v *policy.Vhost) (names []string) {
 }
 
 // Uses joins the connections of a vhost with its consumers, sorted by name. A connection that only the consumers name has no counters.
-func Uses(v *policy.Vhost, connections []broker.ClientConnection, consumers func(queue string) []broker.Consumer) []*Use {
+func Uses(v *topology.Vhost, connections []broker.ClientConnection, consumers func(queue string) []broker.Consumer) []*Use {
 	all, bound := map[string]*Use{}, map[string]bool{}
 	for _, c := range connections {
 		all[c.Name] = &Use{ClientConnection: c}

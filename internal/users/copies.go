@@ -5,13 +5,13 @@ import (
 	"slices"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/target"
 )
 
 // Candidates returns the running targets to which a split may have copied the user of u, and on which u does not manage it yet.
 //
 // A target gets the password, so only a split that may use a cluster of u counts: it has the password's hash and all messages anyway.
-func Candidates(u *v1alpha1.WorkloadUser, splits []v1alpha1.ClusterSplit, clusters []*v1alpha1.WorkloadCluster) (out []policy.Target) {
+func Candidates(u *v1alpha1.WorkloadUser, splits []v1alpha1.ClusterSplit, clusters []*v1alpha1.WorkloadCluster) (out []target.Target) {
 	for i := range splits {
 		s := &splits[i]
 		if !copiesFrom(u, s, clusters) {
@@ -19,10 +19,10 @@ func Candidates(u *v1alpha1.WorkloadUser, splits []v1alpha1.ClusterSplit, cluste
 		}
 		for _, class := range s.Spec.Classes {
 			ref := cmp.Or(class.Target.ClusterRef, &v1alpha1.PolicyClusterReference{Name: class.Name})
-			to := policy.Named(s.Namespace, *ref, clusters)
-			listed := slices.ContainsFunc(out, func(t policy.Target) bool { return t.Key == to.Key })
+			to := target.Named(s.Namespace, *ref, clusters)
+			listed := slices.ContainsFunc(out, func(t target.Target) bool { return t.Key == to.Key })
 			runs := to.Reason == "" && to.Cluster.Status.Version != ""
-			if runs && !listed && to.Key != policy.UserRefKey(u) && !u.Status.Owns(to.Cluster) {
+			if runs && !listed && to.Key != UserRefKey(u) && !u.Status.Owns(to.Cluster) {
 				out = append(out, to)
 			}
 		}
@@ -35,13 +35,13 @@ func copiesFrom(u *v1alpha1.WorkloadUser, s *v1alpha1.ClusterSplit, clusters []*
 	if u.Spec.ClusterRef == nil || ref == nil || (s.Spec.ApprovedPlan == "" && s.Status.Moved == "") {
 		return false
 	}
-	from := policy.Named(s.Namespace, *ref, clusters)
+	from := target.Named(s.Namespace, *ref, clusters)
 	granted := from.Cluster != nil || cmp.Or(ref.Namespace, s.Namespace) == s.Namespace // also if the source is gone
-	return granted && (from.Key == policy.UserRefKey(u) || u.Status.On(from.Key).Copied)
+	return granted && (from.Key == UserRefKey(u) || u.Status.On(from.Key).Copied)
 }
 
 // copied reports whether the user is a copy. A split copies neither the administrator tag nor the vhosts that do not move.
-func (in Input) copied() bool { return policy.UserIsCopy(in.Object, in.Cluster) }
+func (in Input) copied() bool { return UserIsCopy(in.Object, in.Cluster) }
 
 // specified are the vhosts of the spec that apply to the cluster.
 func (in Input) specified() []v1alpha1.UserVHost {

@@ -8,7 +8,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/policy"
 )
 
 func runningCluster(namespace, name string) *v1alpha1.WorkloadCluster {
@@ -48,7 +47,7 @@ func TestACopyIsManagedWhileItsClusterGrantsTheNamespace(t *testing.T) {
 		t.Error("the user stays on a cluster that has revoked its grant")
 	}
 	target.Spec.Access.UserNamespaces = []string{"a"}
-	if targets, _ := policy.UserTargets(u, clusters); len(targets) != 1 || targets[0].Cluster != target || len(Leaving(u, clusters)) > 0 {
+	if targets, _ := UserTargets(u, clusters); len(targets) != 1 || targets[0].Cluster != target || len(Leaving(u, clusters)) > 0 {
 		t.Errorf("after the source is deleted, the clusters are %+v", targets)
 	}
 	plan := PlanOf(Input{Object: u, Cluster: target, Password: "x", VHosts: []string{"moved"}})

@@ -6,6 +6,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/target"
 )
 
 // Events that report how a WorkloadUser left a cluster, besides policy.EventOrphaned.
@@ -25,7 +26,7 @@ type Departure struct {
 func Leaving(u *v1alpha1.WorkloadUser, clusters []*v1alpha1.WorkloadCluster) (out []*v1alpha1.WorkloadCluster) {
 	deleted := !u.DeletionTimestamp.IsZero()
 	for _, c := range clusters {
-		owns, selected := u.Status.Owns(c), policy.UserIsFor(u, c)
+		owns, selected := u.Status.Owns(c), UserIsFor(u, c)
 		if c.DeletionTimestamp.IsZero() && (owns && !selected || deleted && (owns || selected)) {
 			out = append(out, c)
 		}
@@ -70,8 +71,8 @@ func AfterFailure(u *v1alpha1.WorkloadUser, c *v1alpha1.WorkloadCluster, failure
 	switch deleted := u.DeletionTimestamp; {
 	case !u.Status.Owns(c):
 		return Departure{EventKept, "no ownership is recorded"}
-	case !deleted.IsZero() && now.Sub(deleted.Time) >= policy.OrphanAfter:
-		return Departure{policy.EventOrphaned, "left behind after " + policy.OrphanAfter.String() + ": " + failure.Error()}
+	case !deleted.IsZero() && now.Sub(deleted.Time) >= target.OrphanAfter:
+		return Departure{policy.EventOrphaned, "left behind after " + target.OrphanAfter.String() + ": " + failure.Error()}
 	}
 	return Departure{Why: "the user cannot be deleted: " + failure.Error()}
 }

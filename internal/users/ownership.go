@@ -10,9 +10,10 @@ import (
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/target"
 )
 
-const markerPrefix = policy.UserMarkerPrefix
+const markerPrefix = UserMarkerPrefix
 
 // Marker is the tag that names a user's owner in the broker. It has no UID, so ownership survives a restore of the object.
 func Marker(u *v1alpha1.WorkloadUser) string { return markerPrefix + u.Namespace + "/" + u.Name }
@@ -66,12 +67,12 @@ func (in Input) tags() (allowed []string, rejected *status.Problem) {
 func (in Input) claims() (mine policy.Claim, others []policy.Claim) {
 	marked := func(u *v1alpha1.WorkloadUser) bool { return in.Have != nil && slices.Contains(in.Have.Tags, Marker(u)) }
 	active := func(u *v1alpha1.WorkloadUser) bool {
-		return u.DeletionTimestamp.IsZero() && policy.UserIsFor(u, in.Cluster)
+		return u.DeletionTimestamp.IsZero() && UserIsFor(u, in.Cluster)
 	}
 	all := []*v1alpha1.WorkloadUser{in.Object}
 	for _, u := range in.Rivals {
 		// The marker of any other rival came with a copy of its user, or stayed on a retained one.
-		if policy.UserIsFor(u, in.Cluster) || u.Status.Owns(in.Cluster) {
+		if UserIsFor(u, in.Cluster) || u.Status.Owns(in.Cluster) {
 			all = append(all, u)
 		}
 	}
@@ -145,10 +146,10 @@ func foreign(in Input) *status.Problem {
 
 // Restored returns the restored clusters to which u applies, and on which it records no ownership. They may have its user, as it was at
 // the time of their backup.
-func Restored(u *v1alpha1.WorkloadUser, clusters []*v1alpha1.WorkloadCluster) (out []policy.Target) {
+func Restored(u *v1alpha1.WorkloadUser, clusters []*v1alpha1.WorkloadCluster) (out []target.Target) {
 	for _, c := range clusters {
-		if c.Status.Restore != nil && !c.Restoring() && policy.UserIsFor(u, c) && !u.Status.Owns(c) {
-			out = append(out, policy.Target{Key: policy.ClusterKey(c.Namespace, c.Name), Cluster: c})
+		if c.Status.Restore != nil && !c.Restoring() && UserIsFor(u, c) && !u.Status.Owns(c) {
+			out = append(out, target.Target{Key: target.ClusterKey(c.Namespace, c.Name), Cluster: c})
 		}
 	}
 	return out

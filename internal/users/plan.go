@@ -9,7 +9,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/limits"
 	"github.com/warren-mq/warren/internal/status"
 )
 
@@ -78,7 +78,7 @@ func PlanOf(in Input) Plan {
 		restrict[i].CreateExchange = createsExchange(u, a.Topic)
 		restrict[i].Revokes = topicRevokes(a.Topic, have)
 	}
-	plan.Actions = slices.Concat(revoke, in.account(plan.User), limits(in, have.Limits, plan.LockedOut), create, restrict, grant, release)
+	plan.Actions = slices.Concat(revoke, in.account(plan.User), limitActions(in, have.Limits, plan.LockedOut), create, restrict, grant, release)
 	return plan
 }
 
@@ -213,14 +213,14 @@ func topicPermissions(want, have []broker.TopicPermission) (put, remove []broker
 	return put, remove
 }
 
-// limits skips those that the WorkloadCluster sets, and a lockout: a QueueMigration fences publishers with it.
-func limits(in Input, have map[string]int, lockedOut bool) (out []broker.LoginAction) {
+// limitActions skips those that the WorkloadCluster sets, and a lockout: a QueueMigration fences publishers with it.
+func limitActions(in Input, have map[string]int, lockedOut bool) (out []broker.LoginAction) {
 	spec := in.Object.Spec.Limits
 	for _, name := range []string{broker.MaxConnections, broker.MaxChannels} {
 		want := map[string]*int32{broker.MaxConnections: spec.MaxConnections, broker.MaxChannels: spec.MaxChannels}[name]
 		limit := broker.Limit{OfUser: true, Of: in.Object.Username(), Name: name}
 		switch value, set := have[name]; {
-		case policy.ManagesLimit(in.Cluster, limit) || lockedOut && name == broker.MaxConnections:
+		case limits.ManagesLimit(in.Cluster, limit) || lockedOut && name == broker.MaxConnections:
 		case want == nil && set:
 			out = append(out, broker.LoginAction{Verb: broker.DeleteUserLimit, Limit: limit, Why: "the limit " + name + " is not in the spec"})
 		case want != nil && (!set || value != int(*want)):

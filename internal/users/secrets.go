@@ -19,7 +19,6 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/object"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/status"
 )
 
@@ -38,7 +37,7 @@ func BindingName(u *v1alpha1.WorkloadUser) string { return u.Name + bindingSuffi
 // stem begins the names of the Secrets that have a cluster's address.
 func stem(u *v1alpha1.WorkloadUser, c *v1alpha1.WorkloadCluster) string {
 	switch {
-	case u.Spec.ClusterRef != nil && !policy.UserIsCopy(u, c):
+	case u.Spec.ClusterRef != nil && !UserIsCopy(u, c):
 		return u.Name
 	case c.Namespace == u.Namespace:
 		return u.Name + "." + c.Name

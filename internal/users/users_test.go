@@ -17,6 +17,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/target"
 )
 
 var noon = time.Date(2027, 1, 1, 12, 0, 0, 0, time.UTC)
@@ -256,7 +257,7 @@ func TestDeparture(t *testing.T) {
 		"successor has recorded":      {edits: []edit{recorded, deleted, rival("team", record)}, want: EventKept},
 		"rival in another namespace":  {edits: []edit{recorded, deleted, rival("other")}, want: EventRemoved},
 		"unreachable":                 {edits: []edit{recorded, deleted}, failure: true, want: waits},
-		"unreachable for long":        {edits: []edit{recorded, deleted}, failure: true, after: policy.OrphanAfter, want: policy.EventOrphaned},
+		"unreachable for long":        {edits: []edit{recorded, deleted}, failure: true, after: target.OrphanAfter, want: policy.EventOrphaned},
 		"unreachable, never owned":    {edits: []edit{deleted}, failure: true, want: EventKept},
 		"unreachable after revoking":  {edits: []edit{recorded, revoked}, failure: true, after: time.Hour, want: waits},
 	} {

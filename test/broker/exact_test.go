@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // testExactNames: the pattern of a temporary policy is in force on the queue that it names, and on no other.
@@ -21,7 +21,7 @@ func testExactNames(t *testing.T, s *subject) {
 	for i, name := range names {
 		must(t, client.PutQueue(ctx, broker.Queue{VHost: vhost, Name: name, Durable: true}))
 		must(t, client.PutPolicy(ctx, broker.Policy{
-			VHost: vhost, Name: fmt.Sprintf("exact~%d", i), Pattern: policy.ExactPatterns([]string{name})[0], Priority: 1,
+			VHost: vhost, Name: fmt.Sprintf("exact~%d", i), Pattern: topology.ExactPatterns([]string{name})[0], Priority: 1,
 			ApplyTo: broker.ApplyToQueues, Definition: map[string]any{"max-length": int64(i + 1)},
 		}))
 	}
@@ -51,7 +51,7 @@ func testSparing(t *testing.T, s *subject) {
 	vhost := s.vhost(t, client, "-sparing")
 	const spared = `runtime.dead|ünï\E`
 	must(t, client.PutPolicy(ctx, broker.Policy{
-		VHost: vhost, Name: "sparing", Pattern: policy.Sparing(`^(runtime\.|worker\.).*`, spared), Priority: 1,
+		VHost: vhost, Name: "sparing", Pattern: topology.Sparing(`^(runtime\.|worker\.).*`, spared), Priority: 1,
 		ApplyTo: broker.ApplyToQueues, Definition: map[string]any{"max-length": int64(5)},
 	}))
 	want := map[string]string{spared: "", spared + "x": "sparing", "runtime.a": "sparing", "worker.b": "sparing", "x.runtime.a": "", "dead": ""}

@@ -20,6 +20,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 	"github.com/warren-mq/warren/test/brokers"
 )
 
@@ -92,10 +93,10 @@ func (w world) fill(t *testing.T, queue string, n int) {
 }
 
 // snapshot is the vhost as a pass sees it.
-func (w world) snapshot(t *testing.T) policy.Vhost {
+func (w world) snapshot(t *testing.T) topology.Vhost {
 	t.Helper()
 	ctx := context.Background()
-	v := policy.Vhost{Name: w.vhost, Capabilities: w.s.caps, RunningNodes: 1, Counted: true}
+	v := topology.Vhost{Name: w.vhost, Capabilities: w.s.caps, RunningNodes: 1, Counted: true}
 	var err error
 	v.Queues, err = w.client.Queues(ctx, w.vhost)
 	must(t, err)
@@ -316,7 +317,7 @@ func (w world) noDrift(t *testing.T, want policy.Rendered) {
 	t.Helper()
 	policies, err := w.client.Policies(context.Background(), w.vhost)
 	must(t, err)
-	if change := policy.Plan(&want.Policy, policy.Find(policies, want.Policy.Name), true, true); change.Verb != policy.Keep {
+	if change := policy.Plan(&want.Policy, topology.Find(policies, want.Policy.Name), true, true); change.Verb != policy.Keep {
 		t.Errorf("a pass would %s: %s", change.Verb, change.Why)
 	}
 }

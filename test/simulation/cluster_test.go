@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/split/relay"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // cluster is the model of a RabbitMQ cluster with two nodes. No queue is replicated.
@@ -84,11 +84,11 @@ func (c *cluster) read(now time.Time) *relay.Cluster {
 	has.Bindings = slices.DeleteFunc(has.Bindings, func(b broker.Binding) bool {
 		return c.mnesia() && !b.ToExchange && c.down[nodeOf(b.Destination)]
 	})
-	rankings := [2]*policy.Ranking{policy.Rank(c.policies[0], c.can), policy.Rank(c.policies[1], c.can)}
+	rankings := [2]*topology.Ranking{topology.Rank(c.policies[0], c.can), topology.Rank(c.policies[1], c.can)}
 	for i := range has.Queues {
 		c.describe(&has.Queues[i], rankings)
 	}
-	v := &relay.VHost{Shovels: map[string]relay.Shovel{}, Vhost: &policy.Vhost{Capabilities: c.can, AlarmsKnown: true,
+	v := &relay.VHost{Shovels: map[string]relay.Shovel{}, Vhost: &topology.Vhost{Capabilities: c.can, AlarmsKnown: true,
 		Queues: has.Queues, Exchanges: has.Exchanges, Bindings: has.Bindings,
 		Policies: slices.Clone(c.policies[0]), OperatorPolicies: slices.Clone(c.policies[1])}}
 	for name, in := range c.contents {
@@ -103,7 +103,7 @@ func (c *cluster) read(now time.Time) *relay.Cluster {
 	return out
 }
 
-func (c *cluster) describe(q *broker.Queue, rankings [2]*policy.Ranking) {
+func (c *cluster) describe(q *broker.Queue, rankings [2]*topology.Ranking) {
 	applied := func(kind int) *string {
 		found, _ := rankings[kind].OnQueue(q)
 		return &cmp.Or(found, &broker.Policy{}).Name

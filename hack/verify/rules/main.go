@@ -34,7 +34,7 @@ const (
 )
 
 var pure = []string{"tuning", "desired", "nodeops", "gate", "policy", "definitions", "split", "migration", "link", "routes", "bench",
-	"object", "status"}
+	"object", "status", "topology", "target"}
 
 // kindStatus stands for the status file of a controller.
 const kindStatus = "controllers/KIND/status.go"
@@ -51,6 +51,8 @@ func plants() []plant {
 		{"internal/broker", imports("k8s.io/apimachinery/pkg/types"), "list 'broker'"},
 		{"internal/broker/management", imports(module + "/internal/policy"), "knows broker and nothing else"},
 		{"internal/broker/management", imports("k8s.io/api/core/v1"), "knows nothing of Kubernetes"},
+		{"internal/topology", imports(module + "/internal/policy"), "knows no feature"},
+		{"internal/reconciler", imports(module + "/internal/backup"), "stands below the features"},
 		{"internal/tuning", imports(module + "/internal/desired"), "tuning is the lowest"},
 		{"internal/definitions", imports(module + "/internal/policy"), "knows broker and nothing else"},
 		{"internal/desired", imports(module + "/internal/policy"), "import only tuning"},

@@ -8,7 +8,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
 	"github.com/warren-mq/warren/internal/link"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 var prefix = PrefixOf("ClusterSplit", "n", "s")
@@ -22,7 +22,7 @@ func TestEveryScratchObjectIsFoundAgainAndPassesNoMessageOn(t *testing.T) {
 	for _, federation := range []bool{false, true} {
 		trial := prefix.Trial(from, plain("b"), link.Link{VHost: "/"}, federation)
 		here, there := trial.Scratch()
-		var v policy.Vhost
+		var v topology.Vhost
 		for _, a := range append(here, there...) {
 			switch a.Verb {
 			case broker.DeclareQueue:

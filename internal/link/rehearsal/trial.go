@@ -11,7 +11,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/link"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // Prefix begins the names of the scratch objects of one resource. They have the form of a relay's names, so that plans and policies skip
@@ -36,7 +36,7 @@ func (p Prefix) Owns(name string) bool {
 
 // Leftovers returns the writes that delete the scratch objects of a vhost. The shovels, upstreams and users of a rehearsal exist only
 // on clusters that also have one of these.
-func (p Prefix) Leftovers(v *policy.Vhost) (out []broker.Action) {
+func (p Prefix) Leftovers(v *topology.Vhost) (out []broker.Action) {
 	for _, e := range v.Exchanges {
 		if p.Owns(e.Name) {
 			out = append(out, broker.Action{Verb: broker.DropExchange, Exchange: e})

@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/target"
 )
 
 // Page is a cluster with what is said of it elsewhere.
@@ -54,7 +54,7 @@ func Of(c v1alpha1.WorkloadCluster, policies []v1alpha1.QueuePolicy, migrations 
 // shareOf a policy is what became of it in the cluster; nil when it has nothing to do with it.
 func shareOf(p v1alpha1.QueuePolicy, c v1alpha1.WorkloadCluster) *v1alpha1.ClusterPolicyStatus {
 	for i := range p.Status.Clusters {
-		if share := &p.Status.Clusters[i]; share.Cluster == policy.ClusterKey(c.Namespace, c.Name) {
+		if share := &p.Status.Clusters[i]; share.Cluster == target.ClusterKey(c.Namespace, c.Name) {
 			return share
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/target"
 )
 
 // WithUsers adds the WorkloadUsers that have an entry for the cluster. Those that are not Ready there come first.
@@ -33,7 +33,7 @@ func (p Page) WithUsers(users []v1alpha1.WorkloadUser) Page {
 }
 
 func (p Page) entryOf(u v1alpha1.WorkloadUser) v1alpha1.ClusterUserStatus {
-	return u.Status.On(policy.ClusterKey(p.Cluster.Namespace, p.Cluster.Name))
+	return u.Status.On(target.ClusterKey(p.Cluster.Namespace, p.Cluster.Name))
 }
 
 func users(out io.Writer, p Page) {

@@ -8,6 +8,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // rollsBack tells whether the recorded rollout is to be taken back. What was rolled back stays so until the spec changes or
@@ -170,7 +171,7 @@ func (f *facts) hardBack(before *broker.Policy) Decision {
 // pending are those that a temporary policy names and that do not show it yet.
 func (f *facts) bare() (names, pending []string) {
 	size, _ := f.limits()
-	matcher := policy.NewMatcher(f.stored.Pattern)
+	matcher := topology.NewMatcher(f.stored.Pattern)
 	for i := range f.Vhost.Queues {
 		q := &f.Vhost.Queues[i]
 		_, named := f.named[q.Name]
@@ -179,7 +180,7 @@ func (f *facts) bare() (names, pending []string) {
 		case known && !matches:
 		case q.Policy == nil:
 			pending = append(pending, q.Name)
-		case *q.Policy != f.want.Name, q.Exclusive, !policy.Nameable(q.Name):
+		case *q.Policy != f.want.Name, q.Exclusive, !topology.Nameable(q.Name):
 		case named:
 			pending = append(pending, q.Name)
 		case len(names) < size:
@@ -283,7 +284,7 @@ func (f *facts) takeAway(group []temporary) Decision {
 		rest = append(rest, q.Name)
 	}
 	p := t.policy
-	p.Pattern = policy.ExactPatterns(rest)[0]
+	p.Pattern = topology.ExactPatterns(rest)[0]
 	return f.act([]broker.Action{{Verb: broker.PutPolicy, Policy: p, Why: fmt.Sprintf("rolling back %s of batch %d", many(free, "queue"), t.batch)}}, "rolling back")
 }
 

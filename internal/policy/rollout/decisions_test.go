@@ -10,6 +10,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // until plays until the condition holds.
@@ -169,7 +170,7 @@ func TestWhatTheBrokerDoesNotSayStops(t *testing.T) {
 			w.queues[name].joinedAt = w.now.Add(time.Hour)
 		}
 		w.playUntil("a batch", func() bool { return w.writes > 0 })
-		if names, _ := policy.ExactNames(w.policies[w.temporaries()[0]].Pattern); len(names) != 1 {
+		if names, _ := topology.ExactNames(w.policies[w.temporaries()[0]].Pattern); len(names) != 1 {
 			t.Errorf("the batch has %q, want one queue", names)
 		}
 		w.queues["bills.3"].online = 2
@@ -185,12 +186,12 @@ func TestQueuesThatAnotherRolloutIsAboutToMirrorCount(t *testing.T) {
 	w.add(broker.Classic, 0, numbered("orders.", 12)...)
 	w.add(broker.Classic, 0, numbered("bills.", 4)...)
 	names := numbered("bills.", 4)
-	other := broker.Policy{VHost: "/", Name: "bills~0123456789ab-1", Pattern: policy.ExactPatterns(names)[0], ApplyTo: "queues", Priority: 1, Definition: haTwo}
+	other := broker.Policy{VHost: "/", Name: "bills~0123456789ab-1", Pattern: topology.ExactPatterns(names)[0], ApplyTo: "queues", Priority: 1, Definition: haTwo}
 	w.playUntil("the first batch is about to be written", func() bool { return w.at(v1alpha1.RolloutBatches, 1) })
 	w.policies[other.Name] = other // no queue shows it yet
 	w.step()
 	for _, name := range w.temporaries() {
-		if written, _ := policy.ExactNames(w.policies[name].Pattern); len(written) != 1 {
+		if written, _ := topology.ExactNames(w.policies[name].Pattern); len(written) != 1 {
 			t.Errorf("the batch has %q beside four queues that another one has", written)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // facts is what one pass sees of one policy.
@@ -29,7 +30,7 @@ type facts struct {
 	// guessed: what the pattern matches was read off what the broker did with it.
 	guessed bool
 	// ofStored evaluates the pattern of stored; nil until it is needed.
-	ofStored *policy.Matcher
+	ofStored *topology.Matcher
 	// reach are the queues on which the policy will be in force; masked those on which another one is; unknown those of
 	// which only the broker knows whether the pattern matches, and elsewhere those of them that another policy keeps whatever it does.
 	reach                      []*broker.Queue
@@ -41,8 +42,8 @@ type facts struct {
 func look(in Input) *facts {
 	f := &facts{Input: in, spec: in.Object.Spec.Rollout, state: in.State.DeepCopy(), want: in.Rendered.Policy}
 	f.id = idOf(in.Rendered)
-	f.stored = policy.Find(in.Vhost.Policies, f.want.Name)
-	f.operator = policy.Find(in.Vhost.OperatorPolicies, f.want.Name)
+	f.stored = topology.Find(in.Vhost.Policies, f.want.Name)
+	f.operator = topology.Find(in.Vhost.OperatorPolicies, f.want.Name)
 	f.temps = ownTemporaries(f.want.Name, f.current(), f.known(), in.Vhost.Policies)
 	f.named = map[string]int{}
 	for i, t := range f.temps {
@@ -110,7 +111,7 @@ func (f *facts) classify() {
 		}
 		s = side{want: *f.Rendered.Operator, stored: f.operator, policies: byName(f.Vhost.OperatorPolicies), inForce: func(q *broker.Queue) *string { return q.OperatorPolicy }}
 	}
-	matcher, rivals := policy.NewMatcher(s.want.Pattern), f.rivals(s)
+	matcher, rivals := topology.NewMatcher(s.want.Pattern), f.rivals(s)
 	for i := range f.Vhost.Queues {
 		q := &f.Vhost.Queues[i]
 		if !policy.CanReach(f.Object, s.want, *q, f.Vhost.Capabilities) {
@@ -152,7 +153,7 @@ func byName(policies []broker.Policy) map[string]*broker.Policy {
 }
 
 // matches asks the pattern, and where that cannot be evaluated what the broker did with it.
-func (f *facts) matches(s side, m policy.Matcher, q *broker.Queue) (matches, known bool) {
+func (f *facts) matches(s side, m topology.Matcher, q *broker.Queue) (matches, known bool) {
 	if matches, known = m.Match(q.Name); known {
 		return matches, true
 	}
@@ -195,14 +196,14 @@ func (s side) asked() bool {
 // rival is a policy of somebody else that hides ours where it matches.
 type rival struct {
 	policy  broker.Policy
-	matcher policy.Matcher
+	matcher topology.Matcher
 }
 
 func (f *facts) rivals(s side) []rival {
 	var out []rival
 	for _, p := range s.policies {
 		if f.hides(*p) {
-			out = append(out, rival{*p, policy.NewMatcher(p.Pattern)})
+			out = append(out, rival{*p, topology.NewMatcher(p.Pattern)})
 		}
 	}
 	return out
@@ -279,7 +280,7 @@ func (f *facts) uncovered() []string {
 		return nil
 	}
 	for _, q := range f.reach {
-		if !q.Exclusive && policy.Nameable(q.Name) && !f.covered(q) {
+		if !q.Exclusive && topology.Nameable(q.Name) && !f.covered(q) {
 			out = append(out, q.Name)
 		}
 	}

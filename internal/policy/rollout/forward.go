@@ -8,6 +8,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // begins tells whether what is wanted is not what the recorded steps are about.
@@ -216,11 +217,11 @@ func (f *facts) replicates() bool {
 // temporaries are the writes of a batch.
 func (f *facts) temporaries(number int, names []string, content broker.Policy, priority int) []broker.Action {
 	var out []broker.Action
-	for i, pattern := range policy.ExactPatterns(names) {
+	for i, pattern := range topology.ExactPatterns(names) {
 		p := content
 		p.Name, p.Pattern, p.Priority = policy.TemporaryName(f.want.Name, f.current(), number, i+1), pattern, priority
 		out = append(out, broker.Action{
-			Verb: broker.PutPolicy, Policy: p, Absent: policy.Find(f.Vhost.Policies, p.Name) == nil,
+			Verb: broker.PutPolicy, Policy: p, Absent: topology.Find(f.Vhost.Policies, p.Name) == nil,
 			Why: fmt.Sprintf("batch %d/%d", number, f.state.Batches),
 		})
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // fault is why a gate is closed; the zero value is an open one.
@@ -138,7 +139,7 @@ func (f *facts) promised() map[string]bool {
 		if p.Definition["ha-mode"] == nil || !ofSomeRollout(*p) {
 			continue
 		}
-		names, _ := policy.ExactNames(p.Pattern)
+		names, _ := topology.ExactNames(p.Pattern)
 		for _, q := range f.live(names) {
 			if q.Type == broker.Classic && !q.Exclusive && (q.Policy == nil || *q.Policy != p.Name && !f.above(*q.Policy, p.Priority)) {
 				out[q.Name] = true

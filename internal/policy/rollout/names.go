@@ -12,6 +12,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // idPart is how many hexadecimal digits each half of an ID has.
@@ -60,7 +61,7 @@ func readTemporary(policyName string, p broker.Policy) (temporary, bool) {
 		return temporary{}, false
 	}
 	t := temporary{policy: p, id: id, batch: batch, part: part}
-	t.names, _ = policy.ExactNames(p.Pattern)
+	t.names, _ = topology.ExactNames(p.Pattern)
 	return t, true
 }
 
@@ -106,7 +107,7 @@ func ofSomeRollout(p broker.Policy) bool {
 	if _, _, _, _, ok := policy.ReadTemporaryName(p.Name); !ok {
 		return false
 	}
-	_, exact := policy.ExactNames(p.Pattern)
+	_, exact := topology.ExactNames(p.Pattern)
 	return exact
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 const (
@@ -40,7 +41,7 @@ type Input struct {
 	Object   *v1alpha1.QueuePolicy
 	Rendered policy.Rendered
 	// Vhost as it is after the writes of all earlier passes.
-	Vhost *policy.Vhost
+	Vhost *topology.Vhost
 	// State that is recorded for this cluster; nil for none.
 	State *v1alpha1.RolloutStatus
 	// Settled: an earlier pass saw the broker have what this spec wants, so that a difference now is drift.

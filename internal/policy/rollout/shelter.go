@@ -7,6 +7,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // A policy that leaves a classic queue may uncover another one with a length limit. That is one change for the queue, in which the limit
@@ -109,11 +110,11 @@ func Leave(in Input, keep bool) Departure {
 	remove := func(verb broker.ActionVerb, p broker.Policy) {
 		out.Actions = append(out.Actions, broker.Action{Verb: verb, Policy: p, Why: "the QueuePolicy is being deleted"})
 	}
-	operator := policy.Find(in.Vhost.OperatorPolicies, f.want.Name)
+	operator := topology.Find(in.Vhost.OperatorPolicies, f.want.Name)
 	if keep || !in.OwnsOperator {
 		operator = nil
 	}
-	if stored := policy.Find(in.Vhost.Policies, f.want.Name); stored != nil && !keep {
+	if stored := topology.Find(in.Vhost.Policies, f.want.Name); stored != nil && !keep {
 		leaving = append(leaving, *stored)
 	}
 	for _, t := range ownTemporaries(f.want.Name, f.id, f.known(), in.Vhost.Policies) {

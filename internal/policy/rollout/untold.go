@@ -9,6 +9,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // A broker stores or removes a policy first, and then matches the queues of the vhost anew. When whoever asked goes away meanwhile, as a
@@ -47,7 +48,7 @@ func (f *facts) late() bool {
 // matchAnew has the broker match all queues of the vhost anew.
 func (f *facts) matchAnew(why string) []broker.Action {
 	p := broker.Policy{
-		VHost: f.want.VHost, Name: policy.TemporaryName(f.want.Name, f.id, f.lastBatch()+1, 1), Pattern: policy.ExactPatterns([]string{nobody})[0],
+		VHost: f.want.VHost, Name: policy.TemporaryName(f.want.Name, f.id, f.lastBatch()+1, 1), Pattern: topology.ExactPatterns([]string{nobody})[0],
 		ApplyTo: broker.ApplyToQueues, Priority: f.want.Priority, Definition: map[string]any{"max-length": int64(1)},
 	}
 	return []broker.Action{{Verb: broker.PutPolicy, Policy: p, Why: why, Absent: true}, {Verb: broker.DeletePolicy, Policy: p, Why: "it applies to no queue"}}
@@ -71,7 +72,7 @@ func (f *facts) outdated(q *broker.Queue) bool {
 	}
 	if f.stored != nil && *q.Policy == f.stored.Name {
 		if f.ofStored == nil {
-			matcher := policy.NewMatcher(f.stored.Pattern)
+			matcher := topology.NewMatcher(f.stored.Pattern)
 			f.ofStored = &matcher
 		}
 		matches, known := f.ofStored.Match(q.Name)

@@ -15,6 +15,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // world is a broker in time, as far as a rollout sees it: policies are stored at once and shown as in force at once, the
@@ -55,7 +56,7 @@ type world struct {
 	twice bool
 	// watchInput: what Next is given must stay as it is.
 	watchInput bool
-	matchers   map[string]policy.Matcher
+	matchers   map[string]topology.Matcher
 	// brokerKnows: what patterns mean that only the broker can evaluate.
 	brokerKnows map[string]func(name string) bool
 	// equals: policies of the same priority may match one queue; the broker takes the first by name.
@@ -107,7 +108,7 @@ func newWorld(t *testing.T, version string, object *v1alpha1.QueuePolicy) *world
 		t: t, caps: caps, nodes: []string{"a", "b", "c"}, now: begun, begun: begun, object: object,
 		policies: map[string]broker.Policy{}, queues: map[string]*process{}, foreign: map[string]broker.Policy{}, fired: map[string]bool{},
 		operators: map[string]broker.Policy{}, foreignOperators: map[string]broker.Policy{},
-		crash: func() bool { return false }, most: 1 << 30, matchers: map[string]policy.Matcher{},
+		crash: func() bool { return false }, most: 1 << 30, matchers: map[string]topology.Matcher{},
 	}
 	return w
 }
@@ -179,7 +180,7 @@ func (w *world) chosen(policies map[string]broker.Policy, name string, q *proces
 		p := policies[key]
 		matcher, ok := w.matchers[p.Pattern]
 		if !ok {
-			matcher = policy.NewMatcher(p.Pattern)
+			matcher = topology.NewMatcher(p.Pattern)
 			w.matchers[p.Pattern] = matcher
 		}
 		matches, known := matcher.Match(name)
@@ -253,7 +254,7 @@ func (w *world) behind() bool {
 // leaves tells whether the policy is not for a queue any more.
 func (w *world) leaves(name string) bool {
 	wanted := w.wanted()
-	matches, known := policy.NewMatcher(wanted.Pattern).Match(name)
+	matches, known := topology.NewMatcher(wanted.Pattern).Match(name)
 	return known && !matches || len(wanted.Definition) == 0
 }
 
@@ -364,8 +365,8 @@ func (w *world) clock() string {
 	return fmt.Sprintf("%02d:%02d", int(d.Minutes()), int(d.Seconds())%60)
 }
 
-func (w *world) vhost() *policy.Vhost {
-	v := &policy.Vhost{
+func (w *world) vhost() *topology.Vhost {
+	v := &topology.Vhost{
 		Name: "/", Capabilities: w.caps, RunningNodes: len(w.nodes), Nodes: w.nodes, Alarms: w.alarms, AlarmsKnown: !w.deaf, Counted: true, ReadAt: w.now, Settled: !w.restless,
 	}
 	for _, name := range slices.Sorted(maps.Keys(w.policies)) {
@@ -471,7 +472,7 @@ func (w *world) carryOut(a broker.Action) {
 	if _, foreign := theirs[a.Policy.Name]; foreign {
 		w.fault("%s of the foreign policy %q", a.Verb, a.Policy.Name)
 	}
-	if len(a.Policy.Pattern) > policy.MaxPattern {
+	if len(a.Policy.Pattern) > topology.MaxPattern {
 		w.fault("a pattern of %d bytes", len(a.Policy.Pattern))
 	}
 	switch a.Verb {
@@ -548,7 +549,7 @@ func describeActions(actions []broker.Action) string {
 			continue
 		}
 		what := a.Policy.Pattern
-		if names, ok := policy.ExactNames(what); ok {
+		if names, ok := topology.ExactNames(what); ok {
 			what = fmt.Sprintf("%d queues %q", len(names), names[:min(3, len(names))])
 		}
 		fmt.Fprintf(&out, "         put %s%s on %s, priority %d: %s%s\n", sort, a.Policy.Name, what, a.Policy.Priority, policy.Describe(a.Policy.Definition), drift)

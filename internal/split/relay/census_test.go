@@ -13,8 +13,8 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 const draining = "Target/Draining Source/Settled"
@@ -187,7 +187,7 @@ func TestAllThatIsLeftOnTheSourceIsNamed(t *testing.T) {
 	w.move(0, 1)
 	old := w.cluster(Source)
 	old.Connections = []broker.Connection{{VHost: "logs", User: "reader", Protocol: "stream"}, {VHost: "/", User: "admin", Protocol: "Direct 0-9-1"}}
-	old.Others = map[string]*policy.Vhost{"secret": nil, "unused": {}, "logs": {Queues: []broker.Queue{
+	old.Others = map[string]*topology.Vhost{"secret": nil, "unused": {}, "logs": {Queues: []broker.Queue{
 		{VHost: "logs", Name: "log", Type: broker.Stream}, {VHost: "logs", Name: "full", Messages: new(int64(1))}, {VHost: "logs", Name: "empty"}}}}
 	want := []string{"1 connection of user reader to vhost logs (stream)", "1 queue of vhost logs that did not move",
 		"messages in queue full of vhost logs", "stream log in vhost logs", "vhost secret, which Warren cannot read"}
@@ -208,7 +208,7 @@ func TestASourceThatStaysInUseIsDescribedByWhatLasts(t *testing.T) {
 	log := durable("log")
 	log.Type = broker.Stream
 	w.on(Source).Queues = append(w.on(Source).Queues, log)
-	w.cluster(Source).Others = map[string]*policy.Vhost{"busy": {Queues: []broker.Queue{{VHost: "busy", Name: "full", Messages: new(int64(1))}}}}
+	w.cluster(Source).Others = map[string]*topology.Vhost{"busy": {Queues: []broker.Queue{{VHost: "busy", Name: "full", Messages: new(int64(1))}}}}
 	want := []string{"1 queue of vhost busy that did not move", "stream log in vhost /"}
 	if w.settle(); w.last.SourceIdle || !reflect.DeepEqual(w.last.Remains, want) {
 		t.Errorf("idle is %t with %q", w.last.SourceIdle, w.last.Remains)

@@ -9,7 +9,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/link"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 const (
@@ -66,13 +66,13 @@ func (v *vhost) rejects(h *holder, s *site) bool {
 	if h.is == nil {
 		return true
 	}
-	matches := func(r *policy.Ranking) bool {
+	matches := func(r *topology.Ranking) bool {
 		found, known := r.OnQueue(h.is)
 		return found != nil || !known
 	}
 	if s.dropping == nil {
-		of := func(holds func(map[string]any) bool) *policy.Ranking {
-			return policy.Rank(slices.DeleteFunc(slices.Clone(s.Policies), func(p broker.Policy) bool {
+		of := func(holds func(map[string]any) bool) *topology.Ranking {
+			return topology.Rank(slices.DeleteFunc(slices.Clone(s.Policies), func(p broker.Policy) bool {
 				return !v.owns(&p.Name) || !holds(p.Definition)
 			}), s.Capabilities)
 		}

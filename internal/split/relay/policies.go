@@ -12,6 +12,7 @@ import (
 	"github.com/warren-mq/warren/internal/link"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 const (
@@ -51,7 +52,7 @@ func (g groups) add(q *queue, name string, applyTo broker.ApplyTo, definition ma
 // policies are named after their content, so that a changed one exists before the previous one is deleted.
 func (g groups) policies(like broker.Policy, name func(hash string) string) (out []broker.Policy) {
 	for _, id := range slices.Sorted(maps.Keys(g)) {
-		for _, pattern := range policy.ExactPatterns(g[id].names) {
+		for _, pattern := range topology.ExactPatterns(g[id].names) {
 			like.Name, like.Pattern, like.Definition = name(digest(8, pattern, id)), pattern, g[id].definition
 			like.ApplyTo = g[id].applyTo
 			out = append(out, like)
@@ -149,13 +150,13 @@ func (v *vhost) needsPolicy(q *queue, s *site) bool {
 func (v *vhost) replace(s *site, kind int, has, wanted []broker.Policy) {
 	complete := true
 	for _, want := range wanted {
-		if !policy.Same(want, policy.Find(has, want.Name)) {
+		if !policy.Same(want, topology.Find(has, want.Name)) {
 			complete = false
 			v.act(s, broker.Action{Verb: put[kind], Policy: want, Why: "relays have their share of the budget instead of their queues' limits"})
 		}
 	}
 	for _, one := range has {
-		if complete && strings.HasPrefix(one.Name, v.owner) && policy.Find(wanted, one.Name) == nil {
+		if complete && strings.HasPrefix(one.Name, v.owner) && topology.Find(wanted, one.Name) == nil {
 			v.act(s, broker.Action{Verb: remove[kind], Policy: one, Why: "its queues are no longer relays, or have another policy"})
 		}
 	}
@@ -165,7 +166,7 @@ func (v *vhost) replace(s *site, kind int, has, wanted []broker.Policy) {
 func (s *site) base(kind int, q *broker.Queue) broker.Policy {
 	found, known := s.rankings[kind].OnQueue(q)
 	if reported := [2]*string{q.Policy, q.OperatorPolicy}[kind]; !known && reported != nil {
-		found = policy.Find(s.policies()[kind], *reported)
+		found = topology.Find(s.policies()[kind], *reported)
 	}
 	if found == nil {
 		return broker.Policy{}
@@ -207,7 +208,7 @@ func (v *vhost) liftDeliveryLimit(s *site) {
 	}
 	like := broker.Policy{VHost: v.name, Priority: policy.LowestPriority}
 	for _, want := range lifted.policies(like, func(hash string) string { return policy.CarriedPrefix + hash }) {
-		if policy.Find(s.OperatorPolicies, want.Name) == nil {
+		if topology.Find(s.OperatorPolicies, want.Name) == nil {
 			v.act(s, broker.Action{Verb: broker.PutOperatorPolicy, Policy: want, Why: "the queues had no delivery limit"})
 		}
 	}

@@ -16,8 +16,8 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/link"
 	"github.com/warren-mq/warren/internal/link/rehearsal"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // Source is the key of the source among the clusters.
@@ -67,12 +67,12 @@ type Cluster struct {
 	// Connections and Others are read only on the source, once all classes have moved; Connections only if NamesUse holds. Others are the
 	// vhosts without relays, each nil if it cannot be read.
 	Connections []broker.Connection
-	Others      map[string]*policy.Vhost
+	Others      map[string]*topology.Vhost
 }
 
 // VHost is what was read of one vhost.
 type VHost struct {
-	*policy.Vhost
+	*topology.Vhost
 	Consumers map[string][]broker.Consumer
 	// Shovels that are declared, by name.
 	Shovels map[string]Shovel

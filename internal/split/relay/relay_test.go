@@ -10,7 +10,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 const (
@@ -39,11 +39,11 @@ func TestAClassMovesAndReturns(t *testing.T) {
 	w.queue(Source, "a.q").Ready = new(int64)
 	w.settle()
 	w.expect(half, linksHalf)
-	relay := policy.Find(w.on(Source).Policies, *w.queue(Source, "a.q").Policy).Definition
+	relay := topology.Find(w.on(Source).Policies, *w.queue(Source, "a.q").Policy).Definition
 	if relay["message-ttl"] != nil || relay["ha-mode"] != "all" || relay["dead-letter-exchange"] != "dlx" {
 		t.Errorf("the relay on the source has %v", relay)
 	}
-	if home := w.queue("a", "a.q"); home.IsRelay() || policy.Find(w.on("a").OperatorPolicies, *home.OperatorPolicy).Definition[deliveryLimit] != int64(-1) {
+	if home := w.queue("a", "a.q"); home.IsRelay() || topology.Find(w.on("a").OperatorPolicies, *home.OperatorPolicy).Definition[deliveryLimit] != int64(-1) {
 		t.Errorf("the home has policies %s and %s", *home.Policy, *home.OperatorPolicy)
 	}
 	delete(w.on("a").Consumers, "a.q")

@@ -7,8 +7,8 @@ import (
 
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/link"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // A reply can be faster than the copy of its caller's binding. So an exchange that carries replies has an alternate exchange, its sieve,
@@ -156,13 +156,13 @@ func (v *vhost) forwards(sub subscription) bool {
 }
 
 // lastingRouter routes by the bindings that every cluster has.
-func (v *vhost) lastingRouter() *policy.Router {
+func (v *vhost) lastingRouter() *topology.Router {
 	if v.lasting == nil {
-		all := policy.Vhost{Exchanges: v.merged().Exchanges}
+		all := topology.Vhost{Exchanges: v.merged().Exchanges}
 		for _, b := range v.bindings {
 			all.Bindings = append(all.Bindings, b.Binding)
 		}
-		v.lasting = policy.NewRouter(all)
+		v.lasting = topology.NewRouter(all)
 	}
 	return v.lasting
 }

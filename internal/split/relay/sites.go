@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // vhost is one vhost on all clusters.
@@ -32,7 +32,7 @@ type vhost struct {
 	outboxed map[string]string
 	// boundQueues and lasting cache bound and lastingRouter.
 	boundQueues map[string]bool
-	lasting     *policy.Router
+	lasting     *topology.Router
 	// unanswered are the remembered callers that get no replies.
 	unanswered map[client]bool
 }
@@ -48,9 +48,9 @@ type site struct {
 	// inlets that are bound, with their queues.
 	inlets map[string]string
 	// rankings of the policies and operator policies that are not those of relays.
-	rankings [2]*policy.Ranking
+	rankings [2]*topology.Ranking
 	// dropping and limiting cache the policies of relays that do not reject, and those that reject at a limit.
-	dropping, limiting *policy.Ranking
+	dropping, limiting *topology.Ranking
 	// retired: it no longer takes part in routing, so its relays are to be removed.
 	retired bool
 	losses
@@ -127,7 +127,7 @@ func (p *pass) site(c *Cluster, has *VHost) *site {
 	}
 	for i, all := range s.policies() {
 		users := slices.DeleteFunc(slices.Clone(all), func(one broker.Policy) bool { return broker.OfRelay(one.Name) })
-		s.rankings[i] = policy.Rank(users, has.Capabilities)
+		s.rankings[i] = topology.Rank(users, has.Capabilities)
 	}
 	return s
 }
@@ -168,7 +168,7 @@ func (v *vhost) named(name string) string {
 }
 
 // merged is what all clusters have together. Of objects with the same name it has each.
-func (v *vhost) merged() (out policy.Vhost) {
+func (v *vhost) merged() (out topology.Vhost) {
 	for _, s := range slices.DeleteFunc(v.readable(), func(s *site) bool { return s.Former }) {
 		out.Queues, out.Exchanges = append(out.Queues, s.Queues...), append(out.Exchanges, s.Exchanges...)
 		out.Policies = append(out.Policies, s.Policies...)

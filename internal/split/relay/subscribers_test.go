@@ -11,7 +11,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/link"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // test/migration sends messages through helpers, sieves and outboxes on real brokers. These tests cover when they come and go.
@@ -110,13 +110,13 @@ func TestTheFederationOfAnEarlierReleaseStaysUntilTheHelpersRun(t *testing.T) {
 	w := newWorld(t, false)
 	v := &vhost{pass: &pass{owner: Owner(w.Split)}, name: "/"}
 	earlier, upstream := v.policyName(digest(8, "earlier")), v.linkName("", "b", "a")
-	w.on("a").Policies = append(w.on("a").Policies, broker.Policy{VHost: "/", Name: earlier, Pattern: policy.ExactPatterns([]string{"events"})[0],
+	w.on("a").Policies = append(w.on("a").Policies, broker.Policy{VHost: "/", Name: earlier, Pattern: topology.ExactPatterns([]string{"events"})[0],
 		ApplyTo: broker.ApplyToExchanges, Priority: highest, Definition: map[string]any{"federation-upstream-set": "set"}})
 	w.cluster("a").Federation, w.on("a").Upstreams[upstream] = true, true
 	w.subscribe("a", "amq.gen-1", "order.*")
 	for _, stays := range []bool{true, false} {
 		w.step()
-		if _, linked := w.on("a").Upstreams[upstream]; linked != stays || (policy.Find(w.on("a").Policies, earlier) != nil) != stays {
+		if _, linked := w.on("a").Upstreams[upstream]; linked != stays || (topology.Find(w.on("a").Policies, earlier) != nil) != stays {
 			t.Fatalf("want them to stay (%t): %v, %+v", stays, w.on("a").Upstreams, w.on("a").Policies)
 		}
 	}

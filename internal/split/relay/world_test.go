@@ -13,8 +13,8 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // world executes decisions on three clusters in memory. test/migration checks the same on real brokers.
@@ -41,7 +41,7 @@ func cluster(t *testing.T, key, version string) *Cluster {
 		t.Fatal(err)
 	}
 	return &Cluster{Key: key, Name: cmp.Or(key, "old"), Shovelling: key != Source, VHosts: map[string]*VHost{"/": {Upstreams: map[string]bool{},
-		Vhost: &policy.Vhost{Name: "/", Capabilities: can, AlarmsKnown: true}, Shovels: map[string]Shovel{}, Consumers: map[string][]broker.Consumer{}}}}
+		Vhost: &topology.Vhost{Name: "/", Capabilities: can, AlarmsKnown: true}, Shovels: map[string]Shovel{}, Consumers: map[string][]broker.Consumer{}}}}
 }
 
 // newWorld has classes a and b, each with a queue behind one exchange, under a policy with a TTL. Neither class is allowed to move.
@@ -213,7 +213,7 @@ func (w *world) match(v *VHost) {
 	for i := range v.Queues {
 		q := &v.Queues[i]
 		name := func(all []broker.Policy) *string {
-			found, _ := policy.Rank(all, v.Capabilities).OnQueue(q)
+			found, _ := topology.Rank(all, v.Capabilities).OnQueue(q)
 			return &cmp.Or(found, &broker.Policy{}).Name
 		}
 		q.Policy, q.OperatorPolicy = new(*name(v.Policies)), new(*name(v.OperatorPolicies))

@@ -4,12 +4,12 @@ import (
 	"slices"
 
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // addCalls ties the queues of each RPC caller, including those for its replies, to that of its likeliest server.
-func (t *topology) addCalls(in Input, v *policy.Vhost, byName map[string]*queue) {
+func (t *graph) addCalls(in Input, v *topology.Vhost, byName map[string]*queue) {
 	if in.Source.Clients == nil {
 		return
 	}

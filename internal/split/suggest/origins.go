@@ -3,7 +3,7 @@ package suggest
 import "slices"
 
 // origins returns the only group that dead-letters to each queue, for the queues that have just one.
-func origins(t *topology, groups []*group) map[*queue]int {
+func origins(t *graph, groups []*group) map[*queue]int {
 	number(groups)
 	senders, out := map[*queue][]int{}, map[*queue]int{}
 	for _, f := range t.deadLetters {
@@ -30,7 +30,7 @@ func number(groups []*group) {
 }
 
 // apartFromTheirOrigins divides a group that has only the dead-letter queues of several others, so that each can join its own.
-func apartFromTheirOrigins(t *topology, groups []*group) (out []*group) {
+func apartFromTheirOrigins(t *graph, groups []*group) (out []*group) {
 	origin := origins(t, groups)
 	for _, g := range groups {
 		if len(g.origins(origin)) > 1 && !slices.ContainsFunc(g.queues, func(q *queue) bool { return q.active }) {

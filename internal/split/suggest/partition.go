@@ -31,7 +31,7 @@ const maxReasons = 3
 
 // partitionOf merges what one connection consumes or calls, and then, while the result is still a split, what dead letters and
 // exchanges connect.
-func partitionOf(t *topology, groups []*group) *partition {
+func partitionOf(t *graph, groups []*group) *partition {
 	p := &partition{groups: groups, reasons: make([][]string, len(groups)), shared: sharedQueues(t, groups)}
 	for i, g := range groups {
 		p.parent, p.size = append(p.parent, i), append(p.size, len(g.queues))
@@ -74,7 +74,7 @@ func partitionOf(t *topology, groups []*group) *partition {
 }
 
 // sharedQueues numbers the queues by group, and finds those that only hold the rejected messages of several groups.
-func sharedQueues(t *topology, groups []*group) map[*queue][]int {
+func sharedQueues(t *graph, groups []*group) map[*queue][]int {
 	number(groups)
 	senders := map[*queue][]int{}
 	for _, f := range t.deadLetters {

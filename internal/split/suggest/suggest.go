@@ -127,7 +127,7 @@ func matchVHosts(groups []*group) Class {
 // restName is the last class if there are more sets than classes.
 const restName = "rest"
 
-func suggestionOf(t *topology, groups []*group, maxClasses int, match matcher) Suggestion {
+func suggestionOf(t *graph, groups []*group, maxClasses int, match matcher) Suggestion {
 	p := partitionOf(t, groups)
 	p.absorb(maxClasses, len(t.queues))
 	p.balance(maxClasses)
@@ -205,7 +205,7 @@ func (p *partition) balance(maxClasses int) {
 }
 
 // sharedPatterns match the shared queues that receive dead letters from another class.
-func (p *partition) sharedPatterns(t *topology, classOf map[int]string) []string {
+func (p *partition) sharedPatterns(t *graph, classOf map[int]string) []string {
 	var patterns []string
 	for _, q := range t.queues {
 		if slices.ContainsFunc(p.shared[q], func(g int) bool { return classOf[p.root(g)] != classOf[p.root(q.group)] }) {

@@ -11,8 +11,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // input has queues given as NAME or VHOST|NAME.
@@ -131,7 +131,7 @@ func checkClasses(t rapid.TB, in *Input, s Suggestion) {
 			if len(c.Patterns) > maxPatterns || len(pattern) > maxPatternLength {
 				t.Fatalf("class %s has %d patterns, one of %d bytes", c.Name, len(c.Patterns), len(pattern))
 			}
-			matcher := policy.NewMatcher(pattern)
+			matcher := topology.NewMatcher(pattern)
 			left = slices.DeleteFunc(left, func(q broker.Queue) bool {
 				matches, known := matcher.Match(q.Name)
 				if !known {

@@ -8,8 +8,8 @@ import (
 
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // queue is one that needs a class.
@@ -41,8 +41,8 @@ type fanOut struct {
 	from, to []*queue
 }
 
-// topology is how the queues of a broker depend on each other, in a fixed order.
-type topology struct {
+// graph is how the queues of a broker depend on each other, in a fixed order.
+type graph struct {
 	queues []*queue
 	// exchanges that applications publish to, routes of dead letters, and the queues of each consuming connection.
 	exchanges, deadLetters, connections []fanOut
@@ -52,8 +52,8 @@ type topology struct {
 	temporary []string
 }
 
-func topologyOf(in Input, includes func(vhost string) bool) *topology {
-	t := &topology{}
+func topologyOf(in Input, includes func(vhost string) bool) *graph {
+	t := &graph{}
 	consumed := map[string][]*queue{}
 	for _, v := range vhostsOf(in.Source) {
 		if !includes(v.Name) {
@@ -82,11 +82,11 @@ func topologyOf(in Input, includes func(vhost string) bool) *topology {
 }
 
 // vhostsOf divides a source into its vhosts that are in use, sorted by name.
-func vhostsOf(source split.Source) []*policy.Vhost {
-	all := map[string]*policy.Vhost{}
-	of := func(name string) *policy.Vhost {
+func vhostsOf(source split.Source) []*topology.Vhost {
+	all := map[string]*topology.Vhost{}
+	of := func(name string) *topology.Vhost {
 		if all[name] == nil {
-			all[name] = &policy.Vhost{Name: name, Capabilities: source.Capabilities, Exchanges: []broker.Exchange{
+			all[name] = &topology.Vhost{Name: name, Capabilities: source.Capabilities, Exchanges: []broker.Exchange{
 				{Name: "amq.direct", Type: "direct"}, {Name: "amq.fanout", Type: "fanout"}, {Name: "amq.topic", Type: "topic"},
 				{Name: "amq.headers", Type: "headers"}, {Name: "amq.match", Type: "headers"}, // exports omit these
 			}}
@@ -116,12 +116,12 @@ func vhostsOf(source split.Source) []*policy.Vhost {
 		slices.SortFunc(v.Queues, func(a, b broker.Queue) int { return cmp.Compare(a.Name, b.Name) })
 		slices.SortFunc(v.Exchanges, func(a, b broker.Exchange) int { return cmp.Compare(a.Name, b.Name) })
 	}
-	return slices.SortedFunc(maps.Values(all), func(a, b *policy.Vhost) int { return cmp.Compare(a.Name, b.Name) })
+	return slices.SortedFunc(maps.Values(all), func(a, b *topology.Vhost) int { return cmp.Compare(a.Name, b.Name) })
 }
 
 // addQueues leaves out the queues that applications recreate on whichever cluster they connect to.
-func (t *topology) addQueues(v *policy.Vhost) map[string]*queue {
-	byName, policies := map[string]*queue{}, policy.Rank(v.Policies, v.Capabilities)
+func (t *graph) addQueues(v *topology.Vhost) map[string]*queue {
+	byName, policies := map[string]*queue{}, topology.Rank(v.Policies, v.Capabilities)
 	for i := range v.Queues {
 		q := &queue{Queue: &v.Queues[i]}
 		if definitions.Nature(q.Queue) != "" || definitions.OfWarren(q.Name) {
@@ -145,8 +145,8 @@ func (t *topology) addQueues(v *policy.Vhost) map[string]*queue {
 	return byName
 }
 
-func (t *topology) addRoutes(v *policy.Vhost, byName map[string]*queue) {
-	router := policy.NewRouter(*v)
+func (t *graph) addRoutes(v *topology.Vhost, byName map[string]*queue) {
+	router := topology.NewRouter(*v)
 	reached := func(r route) (queues []*queue) {
 		var key *string
 		if r.keyed {
@@ -183,7 +183,7 @@ func (t *topology) addRoutes(v *policy.Vhost, byName map[string]*queue) {
 	}
 }
 
-func (t *topology) addDeadLetters(f fanOut) {
+func (t *graph) addDeadLetters(f fanOut) {
 	if slices.ContainsFunc(f.from, func(q *queue) bool { return q.expires }) {
 		markActive(f.to)
 	}
@@ -191,7 +191,7 @@ func (t *topology) addDeadLetters(f fanOut) {
 }
 
 // addExchange skips an exchange that only collects rejected messages: each cluster can have its own.
-func (t *topology) addExchange(f fanOut, rejects bool) {
+func (t *graph) addExchange(f fanOut, rejects bool) {
 	if !rejects || slices.ContainsFunc(f.to, func(q *queue) bool { return q.deadLetters != nil }) {
 		markActive(f.to)
 		t.exchanges = append(t.exchanges, f)
@@ -204,7 +204,7 @@ func markActive(queues []*queue) {
 	}
 }
 
-func noteKeys(v *policy.Vhost, router *policy.Router, byName map[string]*queue) {
+func noteKeys(v *topology.Vhost, router *topology.Router, byName map[string]*queue) {
 	for _, b := range v.Bindings {
 		q, e := byName[b.Destination], router.Exchange(b.Source)
 		switch {

@@ -1,4 +1,4 @@
-package policy
+package users
 
 import (
 	"testing"

@@ -1,4 +1,4 @@
-package policy
+package importer
 
 import (
 	"maps"
@@ -6,23 +6,24 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/definitions"
+	"github.com/warren-mq/warren/internal/policy"
 )
 
-// Importable is what an import into the broker of c may be about: without the administrators, without what spec.defaults says, and without the
+// unmanaged is what an import into the broker of c may be about: without the administrators, without what spec.defaults says, and without the
 // policies that QueuePolicies own or want. policies are those that are for the cluster, or may be.
-func Importable(c *v1alpha1.WorkloadCluster, administrators []string, policies []*v1alpha1.QueuePolicy, d definitions.Document) (definitions.Document, []definitions.Finding) {
+func unmanaged(c *v1alpha1.WorkloadCluster, administrators []string, policies []*v1alpha1.QueuePolicy, d definitions.Document) (definitions.Document, []definitions.Finding) {
 	taken := owned(c, policies)
-	if defaultTypeOf(c) != "" {
+	if policy.DefaultTypeOf(c) != "" {
 		d.VHosts = slices.Clone(d.VHosts)
 		for i := range d.VHosts {
-			if slices.Contains(DefaultVHosts(c), d.VHosts[i].Name) {
+			if slices.Contains(policy.DefaultVHosts(c), d.VHosts[i].Name) {
 				d.VHosts[i].DefaultQueueType = ""
 			}
 		}
 	}
 	d = withoutLimits(c.Spec.Limits, d)
 	return Unmarked(d).Without(func(o definitions.Object) string {
-		_, _, _, _, temporary := ReadTemporaryName(o.Name)
+		_, _, _, _, temporary := policy.ReadTemporaryName(o.Name)
 		switch {
 		case o.User != "" && slices.Contains(administrators, o.User):
 			return "is skipped: it is Warren's administrator"
@@ -48,14 +49,14 @@ func owned(c *v1alpha1.WorkloadCluster, policies []*v1alpha1.QueuePolicy) map[de
 	taken := map[definitions.Object]string{}
 	for _, p := range policies {
 		name := p.BrokerPolicyName()
-		if IsFor(p, c) || p.Status.Owns(string(c.UID), p.Spec.VHost, name) {
+		if policy.IsFor(p, c) || p.Status.Owns(string(c.UID), p.Spec.VHost, name) {
 			why := "is managed by QueuePolicy " + p.Namespace + "/" + p.Name
 			taken[definitions.Object{Kind: definitions.KindPolicy, VHost: p.Spec.VHost, Name: name}] = why
 			taken[definitions.Object{Kind: definitions.KindOperatorPolicy, VHost: p.Spec.VHost, Name: name}] = why
 		}
 	}
-	for _, vhost := range DefaultVHosts(c) {
-		dead := DefaultDeadLettersOf(c, vhost)
+	for _, vhost := range policy.DefaultVHosts(c) {
+		dead := policy.DefaultDeadLettersOf(c, vhost)
 		if dead == nil {
 			continue
 		}
@@ -99,10 +100,10 @@ func Unmarked(d definitions.Document) definitions.Document {
 }
 
 func unmarked(arguments map[string]any) map[string]any {
-	if _, marked := arguments[MadeFor]; !marked {
+	if _, marked := arguments[policy.MadeFor]; !marked {
 		return arguments
 	}
 	out := maps.Clone(arguments)
-	delete(out, MadeFor)
+	delete(out, policy.MadeFor)
 	return out
 }

@@ -1,4 +1,4 @@
-package policy
+package topology
 
 import "github.com/warren-mq/warren/internal/broker"
 
@@ -34,8 +34,8 @@ func (m *Matches) At(i int) (matches, known bool) {
 	return m.matched.has(i), true
 }
 
-// both calls f with the places that m and other both surely match, in their order, until f answers false.
-func (m *Matches) both(other *Matches, f func(i int) bool) {
+// Both calls f with the places that m and other both surely match, in their order, until f answers false.
+func (m *Matches) Both(other *Matches, f func(i int) bool) {
 	for word := range m.matched {
 		common := m.matched[word] & other.matched[word]
 		for bit := 0; common != 0; bit++ {
@@ -52,8 +52,8 @@ type bits []uint64
 func (b bits) set(i int)      { b[i/64] |= 1 << (i % 64) }
 func (b bits) has(i int) bool { return b[i/64]&(1<<(i%64)) != 0 }
 
-// matches of a pattern on the queues, from what is shared if there is such.
-func (v *Vhost) matches(pattern string) *Matches {
+// Matches of a pattern on the queues, from what is shared if there is such.
+func (v *Vhost) Matches(pattern string) *Matches {
 	if v.Match != nil {
 		return v.Match(pattern)
 	}

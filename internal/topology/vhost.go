@@ -1,4 +1,5 @@
-package policy
+// Package topology is the shared model of a vhost: its objects, the policies that apply to them, and where its messages go. It is pure.
+package topology
 
 import (
 	"time"
@@ -40,22 +41,11 @@ type Vhost struct {
 	ReadAt time.Time
 }
 
-// Rendered is all that a QueuePolicy means for one vhost of one version of RabbitMQ.
-type Rendered struct {
-	// Policy; without a definition there is none, as with hard limits alone.
-	Policy broker.Policy
-	// Operator policy for hard limits; nil for none.
-	Operator *broker.Policy
-	// DeadLetter objects that must exist before the policy points at them; nil for none.
-	DeadLetter *DeadLetter
-	// Warnings about what is accepted and still dangerous.
-	Warnings []string
-}
-
-// DeadLetter is where dead messages go.
-type DeadLetter struct {
-	Exchange broker.Exchange
-	// Queue and Binding; nil when somebody else binds a queue.
-	Queue   *broker.Queue
-	Binding *broker.Binding
+// Needs is what a Vhost must hold for DangersOf and the plan of dead letters to decide.
+type Needs struct {
+	// Counts of messages, and Bytes: what comes with the broker's statistics, as the size of their bodies and what the queues'
+	// processes have taken of policies.
+	Counts, Bytes bool
+	// Topology: exchanges and bindings.
+	Topology bool
 }

@@ -1,4 +1,5 @@
-package reconciler
+// Package importer imports definitions into a broker, except those that other objects manage.
+package importer
 
 import (
 	"context"
@@ -15,8 +16,9 @@ import (
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/internal/migration"
 	"github.com/warren-mq/warren/internal/observe"
-	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/split/execution"
+	"github.com/warren-mq/warren/internal/target"
+	"github.com/warren-mq/warren/internal/users"
 )
 
 // Importer brings definitions into one broker.
@@ -40,7 +42,7 @@ func (i *Importer) Look(ctx context.Context, fresh bool) (definitions.Difference
 	if err != nil {
 		return definitions.Difference{}, err
 	}
-	now := definitions.Compare(i.Want, policy.Unmarked(have))
+	now := definitions.Compare(i.Want, Unmarked(have))
 	i.Missing, i.Fixed, i.Waits = slices.Clone(now.Why), now.Fixed, ""
 	for at, finding := range i.Missing {
 		if why := i.refusals[finding.Object]; why != "" {
@@ -132,19 +134,19 @@ func Importable(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadClust
 		return document, nil, err
 	}
 	document, adapted := definitions.Map(document, capabilities)
-	document, left := policy.Importable(c, administrators, policies, document)
+	document, left := unmanaged(c, administrators, policies, document)
 	if unsure {
 		var waits []definitions.Finding
-		document, waits = policy.WithoutPolicies(document)
+		document, waits = WithoutPolicies(document)
 		left = append(left, waits...)
 	}
-	var users v1alpha1.WorkloadUserList
+	var all v1alpha1.WorkloadUserList
 	if r.Kinds.Has("WorkloadUser") {
-		if err := r.Cached.List(ctx, &users, client.UnsafeDisableDeepCopy); err != nil {
+		if err := r.Cached.List(ctx, &all, client.UnsafeDisableDeepCopy); err != nil {
 			return document, nil, fmt.Errorf("list WorkloadUsers: %w", err)
 		}
 	}
-	document, managed := policy.WithoutUsers(c, users.Items, document)
+	document, managed := users.WithoutUsers(c, all.Items, document)
 	document, relayed, err := withoutRelayed(ctx, r, c, document)
 	if err != nil {
 		return document, nil, err
@@ -164,7 +166,7 @@ func migrationsFrom(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadC
 		return nil, fmt.Errorf("list QueueMigrations: %w", err)
 	}
 	for i := range list.Items {
-		if m := &list.Items[i]; policy.From(m.Namespace, m.Spec.Source, []*v1alpha1.WorkloadCluster{c}).Cluster != nil {
+		if m := &list.Items[i]; target.From(m.Namespace, m.Spec.Source, []*v1alpha1.WorkloadCluster{c}).Cluster != nil {
 			out = append(out, m)
 		}
 	}
@@ -183,7 +185,7 @@ func withoutRelayed(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadC
 	}
 	for i := range list.Items {
 		s := &list.Items[i]
-		if len(s.Status.Classes) > 0 && policy.From(s.Namespace, s.Spec.Source, []*v1alpha1.WorkloadCluster{c}).Cluster != nil {
+		if len(s.Status.Classes) > 0 && target.From(s.Namespace, s.Spec.Source, []*v1alpha1.WorkloadCluster{c}).Cluster != nil {
 			var moved []definitions.Finding
 			d, moved = execution.Importable(s, d)
 			left = append(left, moved...)

@@ -1,4 +1,4 @@
-package policy
+package topology
 
 import (
 	"encoding/json"

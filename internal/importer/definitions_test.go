@@ -1,4 +1,4 @@
-package policy
+package importer
 
 import (
 	"fmt"
@@ -9,6 +9,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
+	"github.com/warren-mq/warren/internal/policy"
 )
 
 func TestImportable(t *testing.T) {
@@ -22,8 +23,8 @@ func TestImportable(t *testing.T) {
 		{ObjectMeta: metav1.ObjectMeta{Namespace: "other", Name: "foreign"}, Spec: v1alpha1.QueuePolicySpec{VHost: "/", ClusterRef: &v1alpha1.PolicyClusterReference{Namespace: "ns", Name: "runtime"}}},
 	}
 	policyOf := func(name string) broker.Policy { return broker.Policy{VHost: "/", Name: name} }
-	marked := map[string]any{MadeFor: "ns/mine", "x-expires": 5}
-	got, left := Importable(c, []string{"warren", "renamed"}, policies, definitions.Document{
+	marked := map[string]any{policy.MadeFor: "ns/mine", "x-expires": 5}
+	got, left := unmanaged(c, []string{"warren", "renamed"}, policies, definitions.Document{
 		Users:            []definitions.User{{Name: "warren"}, {Name: "renamed"}, {Name: "app", Limits: map[string]any{"max-channels": 1}}},
 		Parameters:       []definitions.Parameter{{VHost: "a", Component: "vhost-limits", Name: "limits"}, {VHost: "b", Component: "vhost-limits", Name: "limits"}},
 		VHosts:           []definitions.VHost{{Name: "/", DefaultQueueType: broker.Classic}, {Name: "a", DefaultQueueType: broker.Classic}},
@@ -49,7 +50,7 @@ func TestImportable(t *testing.T) {
 	if got.Users[0].Limits != nil || len(got.Parameters) != 1 || got.Parameters[0].VHost != "b" {
 		t.Errorf("limits: %+v %+v", got.Users, got.Parameters)
 	}
-	if len(got.Queues[0].Arguments) != 1 || len(got.Exchanges[0].Arguments) != 1 || marked[MadeFor] == nil {
+	if len(got.Queues[0].Arguments) != 1 || len(got.Exchanges[0].Arguments) != 1 || marked[policy.MadeFor] == nil {
 		t.Errorf("marks: %+v %+v %v", got.Queues, got.Exchanges, marked)
 	}
 	if got, waits := WithoutPolicies(got); len(got.Policies)+len(got.OperatorPolicies) > 0 || len(waits) != 2 || len(got.Users) != 1 {

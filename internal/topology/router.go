@@ -1,4 +1,4 @@
-package policy
+package topology
 
 import (
 	"slices"
@@ -7,7 +7,7 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 )
 
-// Router answers many questions about where the messages of one vhost go. Without the index of NewRouter it scans the vhost for each.
+// Router answers many questions about where the messages of one vhost go.
 type Router struct {
 	vhost     Vhost
 	exchanges map[string]*broker.Exchange
@@ -49,7 +49,7 @@ func NewRouter(v Vhost) *Router {
 		if e == nil {
 			continue
 		}
-		id := identity{source: b.Source, sure: surely(e.Type, b, nil)}
+		id := identity{source: b.Source, sure: Surely(e.Type, b, nil)}
 		if keyed(e) {
 			id.key = b.RoutingKey
 		}
@@ -103,7 +103,7 @@ func (r *Router) Fans(exchange string) []*Fan { return r.bySource[exchange] }
 
 // Alternate is the exchange that gets what no binding of e takes.
 func (r *Router) Alternate(e *broker.Exchange) (name string, given bool) {
-	return alternateOf(*e, r.vhost)
+	return AlternateOf(*e, r.vhost)
 }
 
 // Exchange of this name; nil for none.
@@ -111,23 +111,15 @@ func (r *Router) Exchange(name string) *broker.Exchange { return r.exchanges[nam
 
 // exchange is a named exchange; nil for none.
 func (r *Router) exchange(name string) *broker.Exchange {
-	if r.exchanges == nil || name == "" {
-		return findExchange(r.vhost.Exchanges, name)
+	if name == "" {
+		return nil
 	}
 	return r.exchanges[name]
 }
 
 // leaving are bindings among which are all of an exchange that may take a message with this key.
-func (r *Router) leaving(e *broker.Exchange, key *string) (out []*Fan) {
-	switch {
-	case r.exchanges == nil:
-		for _, b := range r.vhost.Bindings {
-			if b.Source == e.Name && !never(e.Type, b, key) {
-				out = append(out, (&Fan{Binding: b}).add(b))
-			}
-		}
-		return out
-	case key != nil && keyed(e):
+func (r *Router) leaving(e *broker.Exchange, key *string) []*Fan {
+	if key != nil && keyed(e) {
 		return r.byKey[e.Name].matching(wordsOf(e, *key))
 	}
 	return r.bySource[e.Name]
@@ -152,10 +144,10 @@ func (w walk) from(exchange string, certain bool) {
 	}
 	taken, maybe := false, false
 	for _, fan := range w.router.leaving(e, w.key) {
-		if never(e.Type, fan.Binding, w.key) {
+		if Never(e.Type, fan.Binding, w.key) {
 			continue
 		}
-		is := surely(e.Type, fan.Binding, w.key)
+		is := Surely(e.Type, fan.Binding, w.key)
 		taken, maybe = taken || is, true
 		is = is && certain
 		w.fans[fan] = w.fans[fan] || is

@@ -1,4 +1,4 @@
-package policy
+package users
 
 import (
 	"cmp"
@@ -7,18 +7,18 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/target"
 )
 
 // UserTargets is Targets for a WorkloadUser.
-func UserTargets(u *v1alpha1.WorkloadUser, clusters []*v1alpha1.WorkloadCluster) (out []Target, problem *status.Problem) {
+func UserTargets(u *v1alpha1.WorkloadUser, clusters []*v1alpha1.WorkloadCluster) (out []target.Target, problem *status.Problem) {
 	if ref := u.Spec.ClusterRef; ref != nil {
-		out = []Target{granted(u.Namespace, *ref, clusters, "userNamespaces", (*v1alpha1.WorkloadCluster).GrantsUsers)}
+		out = []target.Target{target.Granted(u.Namespace, *ref, clusters, "userNamespaces", (*v1alpha1.WorkloadCluster).GrantsUsers)}
 		out = withCopies(u, out[0], clusters)
 	} else {
-		out, problem = selected("WorkloadUser", clusters, func(c *v1alpha1.WorkloadCluster) bool { return UserIsFor(u, c) })
+		out, problem = target.Selected("WorkloadUser", clusters, func(c *v1alpha1.WorkloadCluster) bool { return UserIsFor(u, c) })
 	}
 	for i, t := range out {
 		if t.Reason == v1alpha1.ReasonStopped {
@@ -29,13 +29,13 @@ func UserTargets(u *v1alpha1.WorkloadUser, clusters []*v1alpha1.WorkloadCluster)
 }
 
 // withCopies adds to the cluster of clusterRef those to which splits have copied the user. They take its place once it is deleted.
-func withCopies(u *v1alpha1.WorkloadUser, named Target, clusters []*v1alpha1.WorkloadCluster) (out []Target) {
+func withCopies(u *v1alpha1.WorkloadUser, named target.Target, clusters []*v1alpha1.WorkloadCluster) (out []target.Target) {
 	exists := false
 	for _, c := range clusters {
-		key := ClusterKey(c.Namespace, c.Name)
+		key := target.ClusterKey(c.Namespace, c.Name)
 		exists = exists || (key == named.Key && c.DeletionTimestamp.IsZero())
 		if UserIsCopy(u, c) && UserIsFor(u, c) {
-			out = append(out, running(Target{Key: key, Cluster: c}))
+			out = append(out, target.Running(target.Target{Key: key, Cluster: c}))
 		}
 	}
 	if exists || len(out) == 0 {
@@ -47,14 +47,14 @@ func withCopies(u *v1alpha1.WorkloadUser, named Target, clusters []*v1alpha1.Wor
 // UserRefKey is the key of the cluster that clusterRef names; "" with a clusterSelector.
 func UserRefKey(u *v1alpha1.WorkloadUser) string {
 	if ref := u.Spec.ClusterRef; ref != nil {
-		return ClusterKey(cmp.Or(ref.Namespace, u.Namespace), ref.Name)
+		return target.ClusterKey(cmp.Or(ref.Namespace, u.Namespace), ref.Name)
 	}
 	return ""
 }
 
 // UserIsCopy reports whether a WorkloadUser with clusterRef owns a copy of its user on another cluster.
 func UserIsCopy(u *v1alpha1.WorkloadUser, c *v1alpha1.WorkloadCluster) bool {
-	key := ClusterKey(c.Namespace, c.Name)
+	key := target.ClusterKey(c.Namespace, c.Name)
 	return u.Spec.ClusterRef != nil && u.Status.On(key).Copied && key != UserRefKey(u) && u.Status.Owns(c)
 }
 
@@ -64,15 +64,9 @@ func UserIsFor(u *v1alpha1.WorkloadUser, c *v1alpha1.WorkloadCluster) bool {
 		return false
 	}
 	if u.Spec.ClusterRef != nil {
-		return ClusterKey(c.Namespace, c.Name) == UserRefKey(u) || UserIsCopy(u, c)
+		return target.ClusterKey(c.Namespace, c.Name) == UserRefKey(u) || UserIsCopy(u, c)
 	}
-	return u.Spec.ClusterSelector != nil && selects(u.Namespace, *u.Spec.ClusterSelector, c)
-}
-
-// ManagesLimit reports whether spec.limits of a cluster sets a limit, or still has to remove it.
-func ManagesLimit(c *v1alpha1.WorkloadCluster, limit broker.Limit) bool {
-	name := limitName(limit)
-	return slices.Contains(c.Status.Limits, name) || slices.ContainsFunc(WantedLimits(c), func(l broker.Limit) bool { return limitName(l) == name })
+	return u.Spec.ClusterSelector != nil && target.Selects(u.Namespace, *u.Spec.ClusterSelector, c)
 }
 
 // UserMarkerPrefix begins the tag that names the WorkloadUser of a user in the broker.

@@ -1,4 +1,4 @@
-package policy
+package topology
 
 import (
 	"slices"
@@ -27,7 +27,7 @@ func Rank(policies []broker.Policy, c broker.Capabilities) *Ranking {
 // OnQueue is the policy in force on a queue, nil for none. It is not known where only the broker can evaluate a pattern, or where
 // two of equal priority match, of which RabbitMQ does not say which one counts.
 func (r *Ranking) OnQueue(q *broker.Queue) (in *broker.Policy, known bool) {
-	return r.first(q.Name, func(p *broker.Policy) bool { return takesPart(*p, r.capabilities, q) })
+	return r.first(q.Name, func(p *broker.Policy) bool { return TakesPart(*p, r.capabilities, q) })
 }
 
 // OnExchange is the policy in force on an exchange.
@@ -55,4 +55,40 @@ func (r *Ranking) first(name string, applies func(*broker.Policy) bool) (in *bro
 		}
 	}
 	return in, true
+}
+
+// TakesPart tells whether the kind of a queue, and every key, lets the policy apply to it. A type that the broker did not
+// say may be any.
+func TakesPart(want broker.Policy, c broker.Capabilities, q *broker.Queue) bool {
+	if q.Type == "" {
+		return want.ApplyTo != broker.ApplyToExchanges
+	}
+	switch want.ApplyTo {
+	case broker.ApplyToExchanges:
+		return false
+	case broker.ApplyToClassicQueues:
+		if q.Type != broker.Classic {
+			return false
+		}
+	case broker.ApplyToQuorumQueues:
+		if q.Type != broker.Quorum {
+			return false
+		}
+	case broker.ApplyToStreams:
+		if q.Type != broker.Stream {
+			return false
+		}
+	}
+	supported, _ := c.SupportsDefinition(q.Type, want.Definition)
+	return supported
+}
+
+// Find is the policy called name in a listing, or nil.
+func Find(policies []broker.Policy, name string) *broker.Policy {
+	for i := range policies {
+		if policies[i].Name == name {
+			return &policies[i]
+		}
+	}
+	return nil
 }

@@ -1,4 +1,5 @@
-package reconciler
+// Package backupread reads the objects that backups and restores depend on.
+package backupread
 
 import (
 	"context"
@@ -15,7 +16,7 @@ import (
 	"github.com/warren-mq/warren/internal/backup"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/observe"
-	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/target"
 )
 
 // BackupSecret is StoredBackup without the snapshots.
@@ -95,30 +96,11 @@ func MovesOf(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster,
 	}
 	defer cancel()
 	return backup.MovesOf(c, splits.Items, migrations.Items, restoring, func(namespace, secret string) backup.Lead {
-		b, err := r.Open(ctx, namespace, policy.Target{Secret: secret}, false)
+		b, err := r.Open(ctx, namespace, target.Target{Secret: secret}, false)
 		if err != nil { // the split or migration cannot use the Secret either
 			return backup.Lead{}
 		}
 		facts, _, err := b.Facts(asking)
 		return backup.Lead{URL: b.Target().URL, Answered: err == nil || broker.KindOf(err) == broker.Unauthorized, Here: facts.Is(c)}
 	}), nil
-}
-
-// RunningBackup names a WorkloadBackup for which one of the clusters must not change now; "" if there is none. A cluster may be nil.
-func (o Options) RunningBackup(ctx context.Context, clusters ...*v1alpha1.WorkloadCluster) (name string, err error) {
-	for _, c := range clusters {
-		if c == nil || !o.Reader.Kinds.Has("WorkloadBackup") {
-			continue
-		}
-		var list v1alpha1.WorkloadBackupList
-		if err := o.Reader.Cached.List(ctx, &list, client.InNamespace(c.Namespace), client.UnsafeDisableDeepCopy); err != nil {
-			return "", fmt.Errorf("list WorkloadBackups: %w", err)
-		}
-		for i := range list.Items {
-			if b := &list.Items[i]; b.Spec.ClusterRef.Name == c.Name && b.HoldsCluster(o.Now()) {
-				name = max(name, "WorkloadBackup "+b.Namespace+"/"+b.Name)
-			}
-		}
-	}
-	return name, nil
 }

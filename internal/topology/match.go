@@ -1,4 +1,4 @@
-package policy
+package topology
 
 import (
 	"regexp"
@@ -34,7 +34,7 @@ func NewMatcher(pattern string) Matcher {
 		return Matcher{}
 	}
 	// One rune for each byte makes Go's "." one byte long, as it is for the broker.
-	expression, err := regexp.Compile(latin1(pattern))
+	expression, err := regexp.Compile(Latin1(pattern))
 	if err != nil {
 		return Matcher{}
 	}
@@ -66,7 +66,7 @@ func (m Matcher) Match(name string) (matched, known bool) {
 	case (m.group || m.classes) && !ascii(name): // case folding and classes differ beyond ASCII
 		return false, false
 	}
-	return m.expression.MatchString(latin1(name)), true
+	return m.expression.MatchString(Latin1(name)), true
 }
 
 var (
@@ -85,7 +85,8 @@ func ascii(s string) bool {
 	return true
 }
 
-func latin1(s string) string {
+// Latin1 returns one rune for each byte.
+func Latin1(s string) string {
 	if ascii(s) {
 		return s
 	}

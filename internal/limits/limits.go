@@ -1,4 +1,5 @@
-package policy
+// Package limits decides which limits of vhosts and users a WorkloadCluster sets in its broker. It is pure.
+package limits
 
 import (
 	"cmp"
@@ -112,4 +113,10 @@ func (p LimitsPlan) Describe() string {
 		words = append(words, "remove "+limitName(l))
 	}
 	return cmp.Or(strings.Join(words, "; "), "no changes")
+}
+
+// ManagesLimit reports whether spec.limits of a cluster sets a limit, or still has to remove it.
+func ManagesLimit(c *v1alpha1.WorkloadCluster, limit broker.Limit) bool {
+	name := limitName(limit)
+	return slices.Contains(c.Status.Limits, name) || slices.ContainsFunc(WantedLimits(c), func(l broker.Limit) bool { return limitName(l) == name })
 }

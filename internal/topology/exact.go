@@ -1,10 +1,8 @@
-package policy
+package topology
 
 import (
 	"strings"
 	"unicode/utf8"
-
-	"github.com/warren-mq/warren/api/v1alpha1"
 )
 
 // MaxPattern is how many bytes a policy's pattern may have: more are refused since RabbitMQ 4.3.
@@ -111,17 +109,4 @@ func Spared(sparing string) (pattern, name string, ok bool) {
 		pattern, ok = strings.CutSuffix(rest, sparingTail)
 	}
 	return pattern, name, ok
-}
-
-// patternOf is the pattern that the broker gets: where it surely matches the dead-letter queue of the same QueuePolicy, that
-// is left out, since limits and dead-lettering would hit dead messages too.
-func patternOf(p *v1alpha1.QueuePolicy) string {
-	dead := p.Spec.DeadLetter
-	if dead == nil || dead.Queue == "" {
-		return p.Spec.Pattern
-	}
-	if matches, known := NewMatcher(p.Spec.Pattern).Match(dead.Queue); !matches || !known {
-		return p.Spec.Pattern
-	}
-	return Sparing(p.Spec.Pattern, dead.Queue)
 }

@@ -1,0 +1,23 @@
+package policy
+
+import "github.com/warren-mq/warren/internal/broker"
+
+// Rendered is all that a QueuePolicy means for one vhost of one version of RabbitMQ.
+type Rendered struct {
+	// Policy; without a definition there is none, as with hard limits alone.
+	Policy broker.Policy
+	// Operator policy for hard limits; nil for none.
+	Operator *broker.Policy
+	// DeadLetter objects that must exist before the policy points at them; nil for none.
+	DeadLetter *DeadLetter
+	// Warnings about what is accepted and still dangerous.
+	Warnings []string
+}
+
+// DeadLetter is where dead messages go.
+type DeadLetter struct {
+	Exchange broker.Exchange
+	// Queue and Binding; nil when somebody else binds a queue.
+	Queue   *broker.Queue
+	Binding *broker.Binding
+}
