@@ -161,6 +161,10 @@ linters:
             - "${base-path}/internal/bench/**"
             - "!${base-path}/internal/bench/plan/**"
             - "!${base-path}/internal/bench/job/**"
+            - "!${base-path}/internal/bench/load/**"
+            - "!${base-path}/internal/bench/benchworker/**"
+            - "!${base-path}/internal/bench/store/**"
+            - "!${base-path}/internal/bench/notify/**"
             - "!$test"
           allow:
             [bytes, cmp, compress/zlib, embed, encoding, errors, fmt, html/template, io$, iter, maps, math, reflect, regexp,
@@ -294,10 +298,19 @@ linters:
           deny:
             - {pkg: github.com/warren-mq/warren/internal, desc: "split, migration and bench do not know one another"}
 
+        bench-adapters:
+          list-mode: lax
+          files: ["${base-path}/internal/**", "${base-path}/controllers/**", "!${base-path}/internal/cli/**", "!$test",
+                  "!${base-path}/internal/bench/load/**", "!${base-path}/internal/bench/benchworker/**"]
+          deny:
+            - {pkg: github.com/warren-mq/warren/internal/bench/load, desc: "only cli and the benchmark pod use the adapters of bench"}
+            - {pkg: github.com/warren-mq/warren/internal/bench/benchworker, desc: "only cli and the benchmark pod use the adapters of bench"}
+            - {pkg: github.com/warren-mq/warren/internal/bench/store, desc: "only cli and the benchmark pod use the adapters of bench"}
+            - {pkg: github.com/warren-mq/warren/internal/bench/notify, desc: "only cli and the benchmark pod use the adapters of bench"}
         # load puts load on brokers and judges nothing; the client library is one of the things that it measures; it knows nothing of Kubernetes.
         load:
           list-mode: lax
-          files: ["${base-path}/internal/load/**", "!$test"]
+          files: ["${base-path}/internal/bench/load/**", "!$test"]
           allow:
             [github.com/warren-mq/warren/internal/bench$, github.com/warren-mq/warren/internal/broker$,
              github.com/warren-mq/warren/client$]
@@ -421,6 +434,9 @@ linters:
       # Who may have a clock: all but the pure packages.
       - linters: [forbidigo]
         path-except: ^(internal/(tuning|desired|adoption|backup|nodeops|gate|policy|topology|target|limits|users|definitions|split|migration|link|routes|bench|object|status|schedule|numbers|plugin/page)|client/(envelope|internal/(adapt|ring)))/|^internal/advise/(report/)?[^/]+\.go$|^controllers/[^/]+/[^/]*status\.go$
+        text: pure packages have no clock
+      - linters: [forbidigo]
+        path: ^internal/bench/(load|benchworker|store|notify)/
         text: pure packages have no clock
       - linters: [forbidigo]
         path: ^(hack|test|internal/cli)/|_test\.go$

@@ -76,7 +76,7 @@ dist: ## Write the files of a release into dist/ (VERSION=0.1.0)
 generate: ## Generate deep copies, CRDs, RBAC, their copies in the chart, and the references in docs/reference
 	$(call TOOL,controller-gen) object:headerFile=hack/boilerplate.go.txt paths=./api/...
 	$(call TOOL,controller-gen) crd:allowDangerousTypes=true paths=./api/... output:crd:dir=config/crd
-	go run ./internal/crdgen config/crd/rabbitmq.warren.dev_*.yaml
+	go run ./hack/crdgen config/crd/rabbitmq.warren.dev_*.yaml
 	$(call TOOL,controller-gen) rbac:roleName=warren paths=./controllers/... output:rbac:dir=config/rbac
 	charts/sync
 	hack/argocd-health >config/argocd/argocd-cm-patch.yaml

@@ -19,10 +19,10 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/warren-mq/warren/internal/bench"
+	"github.com/warren-mq/warren/internal/bench/load"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/broker/management"
 	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/load"
 	"github.com/warren-mq/warren/internal/textfile"
 )
 

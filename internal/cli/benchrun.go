@@ -20,10 +20,10 @@ import (
 	"golang.org/x/term"
 
 	"github.com/warren-mq/warren/internal/bench"
+	"github.com/warren-mq/warren/internal/bench/load"
 	"github.com/warren-mq/warren/internal/bench/report"
+	"github.com/warren-mq/warren/internal/bench/store"
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/load"
-	"github.com/warren-mq/warren/internal/store"
 )
 
 // benchFlags are the flags of bench run.

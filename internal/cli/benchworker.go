@@ -3,8 +3,8 @@ package cli
 import (
 	"github.com/spf13/cobra"
 
+	"github.com/warren-mq/warren/internal/bench/benchworker"
 	"github.com/warren-mq/warren/internal/bench/job"
-	"github.com/warren-mq/warren/internal/benchworker"
 	"github.com/warren-mq/warren/internal/broker"
 )
 

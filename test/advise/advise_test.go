@@ -21,10 +21,10 @@ import (
 	"github.com/warren-mq/warren/internal/advise/report"
 	"github.com/warren-mq/warren/internal/advise/sample"
 	"github.com/warren-mq/warren/internal/bench"
+	"github.com/warren-mq/warren/internal/bench/load"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/broker/management"
 	"github.com/warren-mq/warren/internal/golden"
-	"github.com/warren-mq/warren/internal/load"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/test/brokers"
 )

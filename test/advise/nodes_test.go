@@ -18,7 +18,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/advise"
 	"github.com/warren-mq/warren/internal/advise/sample"
-	"github.com/warren-mq/warren/internal/load"
+	"github.com/warren-mq/warren/internal/bench/load"
 	"github.com/warren-mq/warren/test/brokers"
 )
 

@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/internal/bench"
+	"github.com/warren-mq/warren/internal/bench/load"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/broker/management"
-	"github.com/warren-mq/warren/internal/load"
 	"github.com/warren-mq/warren/test/brokers"
 )
 

@@ -31,9 +31,9 @@ import (
 	"github.com/warren-mq/warren/internal/apply"
 	"github.com/warren-mq/warren/internal/bench"
 	"github.com/warren-mq/warren/internal/bench/job"
+	"github.com/warren-mq/warren/internal/bench/load"
 	"github.com/warren-mq/warren/internal/bench/plan"
-	"github.com/warren-mq/warren/internal/load"
-	"github.com/warren-mq/warren/internal/store"
+	"github.com/warren-mq/warren/internal/bench/store"
 )
 
 // kubernetes is an API server that holds what the pods of a run read and write.

@@ -11,8 +11,8 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/warren-mq/warren/internal/bench"
+	"github.com/warren-mq/warren/internal/bench/load"
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/load"
 	"github.com/warren-mq/warren/test/brokers"
 )
 

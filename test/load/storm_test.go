@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/internal/bench"
-	"github.com/warren-mq/warren/internal/load"
+	"github.com/warren-mq/warren/internal/bench/load"
 	"github.com/warren-mq/warren/test/brokers"
 )
 

@@ -21,10 +21,10 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/bench"
 	"github.com/warren-mq/warren/internal/bench/benchtest"
+	"github.com/warren-mq/warren/internal/bench/load"
 	"github.com/warren-mq/warren/internal/bench/plan"
 	"github.com/warren-mq/warren/internal/bench/report"
 	"github.com/warren-mq/warren/internal/golden"
-	"github.com/warren-mq/warren/internal/load"
 	"github.com/warren-mq/warren/internal/object"
 )
 

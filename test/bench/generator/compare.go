@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/internal/bench"
+	"github.com/warren-mq/warren/internal/bench/load"
 	"github.com/warren-mq/warren/internal/broker/management"
-	"github.com/warren-mq/warren/internal/load"
 	"github.com/warren-mq/warren/test/bench/figures"
 	"github.com/warren-mq/warren/test/brokers"
 )

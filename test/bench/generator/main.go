@@ -19,7 +19,7 @@ import (
 
 	"github.com/warren-mq/warren/client/clienttest"
 	"github.com/warren-mq/warren/internal/bench"
-	"github.com/warren-mq/warren/internal/load"
+	"github.com/warren-mq/warren/internal/bench/load"
 	"github.com/warren-mq/warren/test/bench/figures"
 	"github.com/warren-mq/warren/test/brokers"
 )

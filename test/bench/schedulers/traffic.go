@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/internal/bench"
-	"github.com/warren-mq/warren/internal/load"
+	"github.com/warren-mq/warren/internal/bench/load"
 )
 
 const warmUpSeconds = 5

@@ -18,7 +18,7 @@ import (
 	"github.com/warren-mq/warren/internal/bench"
 	"github.com/warren-mq/warren/internal/bench/benchtest"
 	"github.com/warren-mq/warren/internal/bench/job"
-	"github.com/warren-mq/warren/internal/load"
+	"github.com/warren-mq/warren/internal/bench/load"
 )
 
 // mailboxes of the pods of a run, whose ConfigMaps take no more than those of a real API server.

@@ -20,9 +20,9 @@ import (
 	"github.com/warren-mq/warren/internal/apply"
 	"github.com/warren-mq/warren/internal/bench"
 	"github.com/warren-mq/warren/internal/bench/job"
+	"github.com/warren-mq/warren/internal/bench/load"
+	"github.com/warren-mq/warren/internal/bench/store"
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/load"
-	"github.com/warren-mq/warren/internal/store"
 )
 
 // Options are what the command gives to Run.

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/warren-mq/warren/internal/notify"
+	"github.com/warren-mq/warren/internal/bench/notify"
 )
 
 const token = "T0KEN-of-the-team"

@@ -19,8 +19,8 @@ import (
 	"github.com/warren-mq/warren/internal/apply"
 	"github.com/warren-mq/warren/internal/bench"
 	"github.com/warren-mq/warren/internal/bench/job"
-	"github.com/warren-mq/warren/internal/load"
-	"github.com/warren-mq/warren/internal/store"
+	"github.com/warren-mq/warren/internal/bench/load"
+	"github.com/warren-mq/warren/internal/bench/store"
 )
 
 // mailbox is the ConfigMaps in which the pods of a run meet, and hand back what they measured. The first pod gets the parts of the others,

@@ -20,7 +20,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/bench"
 	"github.com/warren-mq/warren/internal/bench/job"
-	"github.com/warren-mq/warren/internal/load"
+	"github.com/warren-mq/warren/internal/bench/load"
 )
 
 // podCgroups samples the control groups of broker pods, from inside them: a shell that is started once for each pod prints

@@ -11,7 +11,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/warren-mq/warren/internal/bench/job"
-	"github.com/warren-mq/warren/internal/load"
+	"github.com/warren-mq/warren/internal/bench/load"
 )
 
 // Without the right the figures are unknown and the reason is told, each time that they are asked for; the right that is

@@ -194,7 +194,7 @@ func TestCaps(t *testing.T) {
 
 // The scenario that the user's page shows can be run.
 func TestTheScenarioOfThePage(t *testing.T) {
-	page, err := os.ReadFile("../../docs/benchmarks/cli.md")
+	page, err := os.ReadFile("../../../docs/benchmarks/cli.md")
 	if err != nil {
 		t.Fatal(err)
 	}
