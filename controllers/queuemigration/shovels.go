@@ -1,11 +1,9 @@
 package queuemigration
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -19,14 +17,16 @@ import (
 func (r *Reconciler) obey(ctx context.Context, m *v1alpha1.QueueMigration, o migration.ShovelOrder,
 	source, target reconciler.End, in migration.Input,
 ) error {
-	reason, _, _ := strings.Cut(o.Why, "it terminated: ") // the broker's text follows
-	ctx = writelog.WithReason(ctx, cmp.Or(reason, "the shovel terminated"))
+	ctx = writelog.WithReason(ctx, o.Why)
 	ends := reconciler.LinkEnds{Runner: target, Peer: source, Can: in.Target.Capabilities, Trust: in.Trust}
 	if o.Verb == migration.DeleteShovel {
 		return ends.Remove(ctx, o.Link(m))
 	}
 	if err := ends.Create(ctx, o.Link(m)); err != nil || o.Again || m.Spec.InPlace() {
 		return err
+	}
+	if o.BrokerText != "" {
+		o.Why += ": " + o.BrokerText
 	}
 	r.Events.Eventf(m, nil, corev1.EventTypeNormal, "FetchingQueue", string(o.Verb), "%s",
 		reconciler.Note(fmt.Sprintf("%s starts a shovel for queue %q: %s", target.Where.Name, o.Queue, o.Why)))

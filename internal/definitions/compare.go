@@ -69,8 +69,6 @@ func (d Difference) Missing() Document {
 	return out
 }
 
-const isMissing = "is missing"
-
 // Fingerprint tells differences apart without saying anything of values.
 func (d Difference) Fingerprint() string {
 	sum := sha256.New()
@@ -93,17 +91,17 @@ func (s section[T]) compare(want, have Document, into *Difference) {
 		}
 		done[object] = true
 		is, exists := there[object]
-		what := isMissing
+		what, code := "is missing", Absent
 		if exists {
-			what = s.differs(item, is)
+			what, code = s.differs(item, is), ""
 		}
 		switch {
 		case what == "":
 		case exists && s.fixed:
-			into.Fixed = append(into.Fixed, Finding{object, what})
+			into.Fixed = append(into.Fixed, Finding{object, what, code})
 		default:
 			*put = append(*put, item)
-			into.Why = append(into.Why, Finding{object, what})
+			into.Why = append(into.Why, Finding{object, what, code})
 		}
 	}
 }

@@ -5,7 +5,6 @@ package definitions
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/warren-mq/warren/internal/broker"
 )
@@ -118,10 +117,23 @@ type Finding struct {
 	Object
 	// What goes on after the object's name: "is missing".
 	What string
+	// Code is set for the findings that decisions depend on.
+	Code Code
 }
 
+// Code is the kind of a Finding.
+type Code string
+
+// The codes.
+const (
+	// Absent: the broker has no such object.
+	Absent Code = "Absent"
+	// NothingSupported: a policy has only keys that the version does not support.
+	NothingSupported Code = "NothingSupported"
+)
+
 // Missing tells whether the broker has no such object.
-func (f Finding) Missing() bool { return strings.HasPrefix(f.What, isMissing) }
+func (f Finding) Missing() bool { return f.Code == Absent }
 
 func (f Finding) String() string { return f.Object.String() + " " + f.What }
 
@@ -209,7 +221,7 @@ func (s section[T]) without(d *Document, reason func(Object) string) (left []Fin
 	var kept []T
 	for _, item := range *s.of(d) {
 		if why := reason(s.object(item)); why != "" {
-			left = append(left, Finding{s.object(item), why})
+			left = append(left, Finding{Object: s.object(item), What: why})
 			continue
 		}
 		kept = append(kept, item)

@@ -44,7 +44,7 @@ type mapper struct {
 }
 
 func (m *mapper) say(o Object, format string, args ...any) {
-	m.findings = append(m.findings, Finding{o, fmt.Sprintf(format, args...)})
+	m.findings = append(m.findings, Finding{Object: o, What: fmt.Sprintf(format, args...)})
 }
 
 func (m *mapper) leaveOut(o Object, why string) {
@@ -138,7 +138,7 @@ func (m *mapper) policy(kind Kind, p broker.Policy, knows func(string) bool, fau
 	}
 	what := fmt.Sprintf("%s, which RabbitMQ %s does not support", strings.Join(dropped, ", "), line)
 	if len(definition) == 0 {
-		m.say(object, "is skipped: it contains only %s", what)
+		m.findings = append(m.findings, Finding{object, "is skipped: it contains only " + what, NothingSupported})
 		return p, false
 	}
 	if len(dropped) > 0 {

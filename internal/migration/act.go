@@ -56,6 +56,8 @@ func (p *pass) tend(queue string, s Shovel) *ShovelOrder {
 		put.Why, put.Again = "moving the messages of the source queue", !heard.fetched.IsZero()
 	case unfitShovel(s, put) != "":
 		put.Why = unfitShovel(s, put)
+	case again && s.State == broker.ShovelTerminated:
+		put.Why, put.BrokerText = "the shovel terminated", link.Redact(s.Reason)
 	case again:
 		put.Why = failing
 	case failing == "" && s.Most == 0 && p.tooLong(queue):

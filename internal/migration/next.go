@@ -145,6 +145,8 @@ type ShovelOrder struct {
 	// Again: it fetches more of what one before it fetched some of.
 	Again bool
 	Why   string
+	// BrokerText is why the broker has terminated the previous shovel. It stays out of the log.
+	BrokerText string
 }
 
 // pass is one decision in the making.

@@ -28,11 +28,7 @@ func (p *planner) leftOut() {
 	dropped := map[definitions.Object]bool{}
 	for _, t := range p.plan.Targets {
 		for _, one := range t.Policies {
-			at := definitions.Object{Kind: definitions.KindPolicy, VHost: one.VHost, Name: one.Name}
-			if one.Operator {
-				at.Kind = definitions.KindOperatorPolicy
-			}
-			if one.Definition == nil && !dropped[at] {
+			if at := one.object(); one.Definition == nil && !dropped[at] {
 				dropped[at] = true
 				omit(at, "RabbitMQ "+t.Version+" does not support it")
 			}

@@ -22,13 +22,14 @@ func (p *planner) send(i int) {
 		}
 	}
 	mapped, said := definitions.Map(want, target.Capabilities)
-	changes := map[definitions.Object][]string{}
+	changes, emptied := map[definitions.Object][]string{}, map[definitions.Object]bool{}
 	for _, finding := range said {
 		changes[finding.Object] = append(changes[finding.Object], finding.What)
+		emptied[finding.Object] = emptied[finding.Object] || finding.Code == definitions.NothingSupported
 	}
 	sent.Policies = append(policiesOf(want.Policies, mapped.Policies, changes, definitions.KindPolicy),
 		policiesOf(want.OperatorPolicies, mapped.OperatorPolicies, changes, definitions.KindOperatorPolicy)...)
-	p.refused(sent, target.Plugins)
+	p.refused(sent, target.Plugins, emptied)
 	sent.Needs = mapped
 	for _, name := range p.plan.WithoutQueues {
 		if p.byName[name].all&(1<<i) != 0 {
@@ -151,9 +152,9 @@ func policiesOf(want, mapped []broker.Policy, changes map[definitions.Object][]s
 
 // refused policies are those that are left out for more than that nothing is left of them, and those whose keys come with a plugin that
 // the target does not have.
-func (p *planner) refused(sent *Sent, plugins []string) {
+func (p *planner) refused(sent *Sent, plugins []string, emptied map[definitions.Object]bool) {
 	for _, one := range sent.Policies {
-		if one.Definition == nil && !slices.ContainsFunc(one.Changes, func(what string) bool { return strings.Contains(what, "contains only") }) {
+		if one.Definition == nil && !emptied[one.object()] {
 			p.find(PolicyRefused, one.Name+" ("+strings.Join(one.Changes, "; ")+")")
 		}
 		plugin := ""
@@ -197,7 +198,7 @@ func (p *planner) compare(i int, want definitions.Document, has *definitions.Doc
 	p.allFixed(i, differs.Fixed, has.Queues)
 	for _, finding := range differs.Why {
 		isPolicy := finding.Kind == definitions.KindPolicy || finding.Kind == definitions.KindOperatorPolicy
-		if isPolicy && finding.What != "is missing" {
+		if isPolicy && !finding.Missing() {
 			p.find(PolicyDiffers, finding.Name+" ("+finding.What+")")
 		}
 	}
@@ -258,4 +259,12 @@ func (p *planner) rank(i int, mapped definitions.Document, target Target) {
 				topology.Rank(users[v.has.Name], target.Capabilities), topology.Rank(operators[v.has.Name], target.Capabilities)}
 		}
 	}
+}
+
+func (p Policy) object() definitions.Object {
+	out := definitions.Object{Kind: definitions.KindPolicy, VHost: p.VHost, Name: p.Name}
+	if p.Operator {
+		out.Kind = definitions.KindOperatorPolicy
+	}
+	return out
 }
