@@ -39,8 +39,6 @@ type Reconciler struct {
 	known reconciler.Memo[types.UID, known]
 	// relays is what the relays of each split have seen.
 	relays reconciler.Memo[types.UID, remembered]
-	// narrowed holds the UIDs of the splits whose link users were checked.
-	narrowed reconciler.Memo[types.UID, bool]
 
 	followers followers
 }

@@ -64,7 +64,7 @@ func (r *Reconciler) amend(ctx context.Context, st *state, plan *split.Plan) err
 		_, err = r.write(ctx, st.Object, split.Approved, plan, live)
 	}
 	if err == nil {
-		st.approved, st.relays.plan = plan, plan
+		st.approved, st.relays.Plan = plan, plan
 	}
 	return err
 }
@@ -75,9 +75,7 @@ func (r *Reconciler) observeApproved(ctx context.Context, st *state) (err error)
 	if s.Spec.ApprovedPlan != "" || len(s.Status.Classes) > 0 || r.rehearsing(st) {
 		st.approved, err = ApprovedPlan(ctx, r.Reader, s)
 	}
-	if st.engine, st.relays = execution.EngineOf(s, st.approved, nil), nil; st.approved != nil && st.approved.Relays != nil {
-		st.relays = &approvedRelays{plan: st.approved, hold: "the source to be readable"}
-	}
+	st.engine, st.relays = execution.EngineOf(s, st.approved, nil), execution.Maintained(st.approved, nil)
 	return err
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/warren-mq/warren/internal/importer"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/split/execution"
 	"github.com/warren-mq/warren/internal/split/relay"
 	"github.com/warren-mq/warren/internal/status"
 	"github.com/warren-mq/warren/internal/target"
@@ -26,7 +27,7 @@ func (r *Reconciler) prepare(ctx context.Context, st *state) error {
 	}
 	if !st.Plan.Executable {
 		if st.Execution.Left > 0 {
-			st.Execution.Preparing = planBlockers
+			st.Execution.Preparing = execution.PlanBlockers
 		}
 		return nil
 	}
@@ -43,8 +44,6 @@ func (r *Reconciler) prepare(ctx context.Context, st *state) error {
 	st.Execution.Preparing = strings.Join(waits, "; ")
 	return nil
 }
-
-const planBlockers = "the plan's blockers to be resolved"
 
 // prepareTarget gives a target what its queues need, and changes nothing that it has. It answers what is still waited for; "" when all is there. Until
 // then no queue begins to move there, so that a half of it serves nobody.

@@ -20,14 +20,6 @@ import (
 	"github.com/warren-mq/warren/internal/writelog"
 )
 
-// approvedRelays is an approved plan with relays, and what the last planning allows.
-type approvedRelays struct {
-	plan *split.Plan
-	// prepared: the targets have what the plan needs. hold is what classes wait for before they move to their targets.
-	prepared bool
-	hold     string
-}
-
 // relayEngine moves one class at a time, and keeps relays between the clusters.
 type relayEngine struct{ *Reconciler }
 
@@ -36,12 +28,12 @@ func (r relayEngine) Accept(st *state) bool {
 	if !st.Plan.Executable || !st.Execution.Approval.Adopt || st.relays == nil {
 		return st.Plan.Executable
 	}
-	if why := execution.Reassigned(st.Object, st.relays.plan, st.Plan); why != "" {
+	if why := execution.Reassigned(st.Object, st.relays.Plan, st.Plan); why != "" {
 		st.Execution.Problem = &status.Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: why}
 		return false
 	}
-	if st.Plan.Succeed(st.relays.plan); r.Targets(st) == nil { // no target would get a new vhost
-		st.Plan.WithoutQueues = st.relays.plan.WithoutQueues
+	if st.Plan.Succeed(st.relays.Plan); r.Targets(st) == nil { // no target would get a new vhost
+		st.Plan.WithoutQueues = st.relays.Plan.WithoutQueues
 	}
 	return true
 }
@@ -85,32 +77,23 @@ func (r relayEngine) Execute(ctx context.Context, st *state) (*execution.Progres
 
 // takeOver deletes the QueueMigrations of an earlier plan once the targets are prepared, and sets what classes wait for.
 func (r relayEngine) takeOver(ctx context.Context, st *state) error {
-	e, next := cmp.Or(st.Execution, &Execution{}), &approvedRelays{plan: st.approved}
-	switch {
-	case !e.Approval.Stands:
-		next.hold = "the approval of the plan"
-	case e.Problem != nil:
-		next.hold = "a fix: " + e.Problem.Message
-	case !st.Plan.Executable:
-		next.hold = planBlockers
-	case e.Preparing == "":
+	e := cmp.Or(st.Execution, &Execution{})
+	if st.proceeds() && st.Plan.Executable && e.Preparing == "" {
 		for _, m := range st.migrations {
 			if err := r.Writer.Delete(writelog.WithReason(ctx, "relays take over"), m); err != nil {
 				return err
 			}
 			e.Preparing = "QueueMigration " + m.Name + " to be deleted"
 		}
-		fallthrough
-	default:
-		next.hold, next.prepared = e.Preparing, e.Preparing == ""
 	}
-	if st.relays = nil; st.approved != nil && st.approved.Relays != nil && (next.prepared || r.begun(st)) {
-		st.relays = next
+	st.relays = execution.Maintained(st.approved, &execution.Planning{Stands: e.Approval.Stands, Executable: st.Plan.Executable,
+		Problem: cmp.Or(e.Problem, &status.Problem{}).Message, Preparing: e.Preparing, Begun: r.begun(st)})
+	if st.relays == nil && len(st.Object.Status.Classes) == 0 {
+		return nil
 	}
-	if st.relays != nil || len(st.Object.Status.Classes) > 0 {
-		if e.Left = 0; !st.Plan.Executable { // the classes count all queues, and name the blockers if they wait for them
-			e.Preparing = ""
-		}
+	e.Left = 0 // the classes count all queues, and name the blockers if they wait for them
+	if !st.Plan.Executable {
+		e.Preparing = ""
 	}
 	return nil
 }
@@ -120,13 +103,13 @@ func (r relayEngine) followVHosts(ctx context.Context, st *state) error {
 	if st.relays == nil || len(st.input.Source.Unreadable) > 0 {
 		return nil
 	}
-	return r.amend(ctx, st, execution.FollowVHosts(st.approved, st.Plan, st.input.Source.Has, st.relays.prepared && len(st.ready) > 0))
+	return r.amend(ctx, st, execution.FollowVHosts(st.approved, st.Plan, st.input.Source.Has, st.relays.Prepared && len(st.ready) > 0))
 }
 
 // relay maintains the relays and the Services of an approved plan, and cuts its classes over.
-func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approved *approvedRelays) (*Relayed, error) {
-	out := &Relayed{Retiring: relay.Retiring(s, approved.plan, r.Now())}
-	if revoked, err := r.revoke(ctx, s, approved.plan); revoked != "" {
+func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approved *execution.Course) (*Relayed, error) {
+	out := &Relayed{Retiring: relay.Retiring(s, approved.Plan, r.Now())}
+	if revoked, err := r.revoke(ctx, s, approved.Plan); revoked != "" {
 		out.Problems = []string{"the links were removed, and messages stay in their relays: " + errors.Join(errors.New(revoked), err).Error()}
 		r.Metrics.forget(s)
 		if err == nil {
@@ -137,30 +120,30 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 		out.Failure = err.Error()
 	}
 	began := r.Now()
-	all, err := r.observeMembers(ctx, s, approved.plan)
+	all, err := r.observeMembers(ctx, s, approved.Plan)
 	if err != nil {
 		return nil, err
 	}
 	if s.DeletionTimestamp.IsZero() {
-		r.followers.follow(s, all.followed(out.Retiring), relay.VHosts(approved.plan), r.Now().Sub(began))
+		r.followers.follow(s, all.followed(out.Retiring), relay.VHosts(approved.Plan), r.Now().Sub(began))
 	}
 	is, err := r.recallRelays(ctx, s)
 	if err != nil {
 		return nil, err
 	}
-	in := relay.Input{Split: s, Plan: approved.plan, Prepared: approved.prepared, Hold: approved.hold, Memory: is.memory, Record: is.record,
+	in := relay.Input{Split: s, Plan: approved.Plan, Prepared: approved.Prepared, Hold: approved.Hold, Memory: is.memory, Record: is.record,
 		Rehearsal: &is.rehearsal}
 	for _, m := range all {
 		in.Clusters = append(in.Clusters, m.seen)
 	}
-	if in.Departed, err = r.departed(ctx, s, approved.plan); err != nil {
+	if in.Departed, err = r.departed(ctx, s, approved.Plan); err != nil {
 		return nil, err
 	}
 	if in.Hold, err = r.holdForBackups(ctx, all, in.Hold); err != nil {
 		return nil, err
 	}
 	var failure error
-	in.Services, failure = r.switchServices(ctx, s, approved.plan, all[0].Where.Hosts)
+	in.Services, failure = r.switchServices(ctx, s, approved.Plan, all[0].Where.Hosts)
 	in.Now = r.Now()
 	out.Decision = relay.Next(in)
 	failure = cmp.Or(failure, r.rememberRelays(ctx, s, is, &out.Decision))

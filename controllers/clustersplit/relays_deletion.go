@@ -33,7 +33,7 @@ func (r relayEngine) Finalize(ctx context.Context, s *v1alpha1.ClusterSplit) (do
 }
 
 func (r *Reconciler) settleRelays(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, removing bool) (bool, ctrl.Result, error) {
-	relayed, err := r.relay(ctx, s, &approvedRelays{plan: plan})
+	relayed, err := r.relay(ctx, s, &execution.Course{Plan: plan})
 	switch {
 	case err != nil:
 	case relayed.Unswept:

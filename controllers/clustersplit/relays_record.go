@@ -25,6 +25,8 @@ type remembered struct {
 	rehearsal rehearsal.State
 	// stored is what the ConfigMap of the record holds.
 	stored []byte
+	// narrowed: the users of the links were checked.
+	narrowed bool
 }
 
 // recallRelays reads the record from its ConfigMap after a restart of the operator.
@@ -83,6 +85,5 @@ func (r *Reconciler) storeRecord(ctx context.Context, s *v1alpha1.ClusterSplit, 
 
 func (r *Reconciler) forgetRelays(s *v1alpha1.ClusterSplit) {
 	r.relays.Delete(s.UID)
-	r.narrowed.Delete(s.UID)
 	r.Metrics.forget(s)
 }

@@ -12,7 +12,8 @@ import (
 // narrowUsers limits link users that may read a whole vhost, as earlier releases created them, to their one queue. Their links keep
 // running. It checks a split once after the operator starts, or until all its clusters respond.
 func (r *Reconciler) narrowUsers(ctx context.Context, s *v1alpha1.ClusterSplit, all members) error {
-	if r.narrowed.Get(s.UID) {
+	is := r.relays.Get(s.UID)
+	if is.narrowed {
 		return nil
 	}
 	ctx = writelog.WithReason(ctx, "the user of a link needs only its queue")
@@ -34,9 +35,8 @@ func (r *Reconciler) narrowUsers(ctx context.Context, s *v1alpha1.ClusterSplit, 
 			}
 		}
 	}
-	if complete {
-		r.narrowed.Set(s.UID, true)
-	}
+	is.narrowed = complete
+	r.relays.Set(s.UID, is)
 	return nil
 }
 

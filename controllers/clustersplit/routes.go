@@ -24,7 +24,7 @@ func (r *Reconciler) routes(ctx context.Context, st *state) error {
 	case plan == nil:
 		return r.retellRoutes(ctx, s, st.migrations)
 	case st.relays != nil && len(s.Status.Classes) > 0: // an edit that is not approved must not redirect applications
-		s, plan = execution.AsApproved(s, st.relays.plan), st.relays.plan
+		s, plan = execution.AsApproved(s, st.relays.Plan), st.relays.Plan
 	}
 	layouts, err := layoutsOf(ctx, r.Reader, s, plan)
 	if err == nil {

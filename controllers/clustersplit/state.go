@@ -34,7 +34,7 @@ type known struct {
 	last    *Execution
 	counted int
 	// relays is nil unless the approved plan has relays that can be maintained.
-	relays *approvedRelays
+	relays *execution.Course
 }
 
 // proceeds reports whether this reconcile has made a plan that is approved and may be executed.
@@ -45,7 +45,7 @@ func (st *state) proceeds() bool {
 // atRest reports whether nothing waits for a new plan.
 func (st *state) atRest() bool {
 	e := st.Execution
-	return e == nil || (e.Left == 0 && e.Problem == nil && (st.relays == nil || st.relays.hold == ""))
+	return e == nil || (e.Left == 0 && e.Problem == nil && (st.relays == nil || st.relays.Hold == ""))
 }
 
 func (r *Reconciler) recall(s *v1alpha1.ClusterSplit) *state {
