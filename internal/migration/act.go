@@ -57,7 +57,7 @@ func (p *pass) tend(queue string, s Shovel) *ShovelOrder {
 	case unfitShovel(s, put) != "":
 		put.Why = unfitShovel(s, put)
 	case again && s.State == broker.ShovelTerminated:
-		put.Why, put.BrokerText = "the shovel terminated", link.Redact(s.Reason)
+		put.Why, put.BrokerText = "it terminated", link.Redact(s.Reason)
 	case again:
 		put.Why = failing
 	case failing == "" && s.Most == 0 && p.tooLong(queue):
