@@ -19,6 +19,8 @@ type SplitHome string
 const (
 	HomeSource SplitHome = "Source"
 	HomeTarget SplitHome = "Target"
+	// HomePrevious means that the class is on the cluster that it had before an edit of the classes.
+	HomePrevious SplitHome = "Previous"
 )
 
 // CutoverPhase is the progress of a class that changes its home.
@@ -38,8 +40,15 @@ const (
 type SplitClassStatus struct {
 	// Name of the class.
 	Name string `json:"name"`
-	// Home is the cluster that the relays deliver to: Source or Target.
+	// Home is the cluster that the relays deliver to: Source, Target, or Previous until an edit of the classes has been executed.
 	Home SplitHome `json:"home"`
+	// Previous is the WorkloadCluster that the class moves from, and that rollBack returns it to, as namespace/name. It is unset for
+	// the source. Queues that came from another class return to the cluster that they had.
+	// +optional
+	Previous string `json:"previous,omitempty"`
+	// Move identifies the approved edit that home and phase refer to. It is unset for the move from the source.
+	// +optional
+	Move int32 `json:"move,omitempty"`
 	// Phase is Settled, Switching (the routes and the Service lead to the other cluster) or Draining (consumers and messages are
 	// leaving the previous home).
 	Phase CutoverPhase `json:"phase"`
@@ -76,6 +85,19 @@ type SplitRelayStatus struct {
 	// +listType=atomic
 	// +optional
 	Warnings []string `json:"warnings,omitempty"`
+}
+
+// SplitClusterStatus reports a WorkloadCluster that takes part in a split with relays.
+type SplitClusterStatus struct {
+	// Name of the WorkloadCluster, as namespace/name.
+	Name string `json:"name"`
+	// Deletable is true if the cluster is no longer a target, and has no relays, connections, streams or messages left. Warren never
+	// deletes a cluster.
+	// +optional
+	Deletable bool `json:"deletable,omitempty"`
+	// WaitsFor is why a cluster that is no longer a target cannot be deleted yet.
+	// +optional
+	WaitsFor string `json:"waitsFor,omitempty"`
 }
 
 // RelayBudget is what a cluster may hold for the queues of other clusters. Absent values are unknown.

@@ -362,6 +362,12 @@ type ClusterSplitStatus struct {
 	// +optional
 	Classes []SplitClassStatus `json:"classes,omitempty"`
 
+	// Clusters lists the targets of the approved plan, and the earlier ones that still exist, in a split with relays.
+	// +listType=map
+	// +listMapKey=name
+	// +optional
+	Clusters []SplitClusterStatus `json:"clusters,omitempty"`
+
 	// Relays summarizes the relays, if the approved plan has any.
 	// +optional
 	Relays *SplitRelayStatus `json:"relays,omitempty"`

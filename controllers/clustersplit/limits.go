@@ -53,9 +53,9 @@ func carryLimits(ctx context.Context, api broker.Client, limits []broker.Limit) 
 }
 
 // checkLimits reports the limits that refuse applications while links or relays use a part of them.
-func checkLimits(ctx context.Context, all members, out *Relayed) {
+func checkLimits(ctx context.Context, all members, retiring map[string]bool, out *Relayed) {
 	for _, m := range all {
-		if m.seen.Unreadable != "" || m.seen.Former || (m.seen.Key == relay.Source && out.Retiring && out.Left == 0) {
+		if m.seen.Unreadable != "" || m.seen.Former || (retiring[m.seen.Key] && out.LeftOn[m.seen.Key] == 0) {
 			continue
 		}
 		limits, err := observeLimits(ctx, m.Client, m.At.Cluster, m.seen.Nodes, false)

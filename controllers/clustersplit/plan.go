@@ -27,7 +27,7 @@ func (r *Reconciler) observe(ctx context.Context, st *state) (err error) {
 		if err := r.observeApproved(ctx, st); err != nil {
 			return err
 		}
-		if st.relays != nil && relay.Retiring(st.Object, st.approved, r.Now()) { // the source is no longer planned
+		if st.relays != nil && relay.Retiring(st.Object, st.approved, r.Now())[relay.Source] { // the source is no longer planned
 			err = r.extend(ctx, st)
 		} else if in, err := observeSplit(ctx, r.Reader, st.Object, r.Now().Add(-planPolls*r.PollInterval)); err != nil {
 			st.Problem = splitProblem(err)

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -40,9 +39,10 @@ func (r relayEngine) Accept(st *state) bool {
 
 // Targets are all of them, until every class has been on its own.
 func (relayEngine) Targets(st *state) (keys []string) {
+	s := relay.Current(st.Object, st.Plan)
 	if !slices.ContainsFunc(st.Plan.Relays.Classes, func(c split.RelayClass) bool {
-		is := relay.Recorded(st.Object, c.Name)
-		return is == nil || (is.Home == v1alpha1.HomeSource && relay.Wanted(st.Object, c.Name) == v1alpha1.HomeTarget)
+		is := relay.Recorded(s, c.Name)
+		return is == nil || (is.Home != v1alpha1.HomeTarget && relay.Wanted(s, *is) == v1alpha1.HomeTarget)
 	}) {
 		return nil
 	}
@@ -108,7 +108,8 @@ func (r relayEngine) followVHosts(ctx context.Context, st *state) error {
 
 // relay maintains the relays and the Services of an approved plan, and cuts its classes over.
 func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approved *execution.Course) (*Relayed, error) {
-	out := &Relayed{Retiring: relay.Retiring(s, approved.Plan, r.Now())}
+	retiring := relay.Retiring(s, approved.Plan, r.Now())
+	out := &Relayed{Retiring: retiring[relay.Source]}
 	if revoked, err := r.revoke(ctx, s, approved.Plan); revoked != "" {
 		out.Problems = []string{"the links were removed, and messages stay in their relays: " + errors.Join(errors.New(revoked), err).Error()}
 		r.Metrics.forget(s)
@@ -125,7 +126,7 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 		return nil, err
 	}
 	if s.DeletionTimestamp.IsZero() {
-		r.followers.follow(s, all.followed(out.Retiring), relay.VHosts(approved.Plan), r.Now().Sub(began))
+		r.followers.follow(s, all.followed(retiring), relay.VHosts(approved.Plan), r.Now().Sub(began))
 	}
 	is, err := r.recallRelays(ctx, s)
 	if err != nil {
@@ -143,14 +144,14 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 		return nil, err
 	}
 	var failure error
-	in.Services, failure = r.switchServices(ctx, s, approved.Plan, all[0].Where.Hosts)
+	in.Services, failure = r.switchServices(ctx, relay.Current(s, approved.Plan), approved.Plan, all[0].Where.Hosts)
 	in.Now = r.Now()
 	out.Decision = relay.Next(in)
 	failure = cmp.Or(failure, r.rememberRelays(ctx, s, is, &out.Decision))
 	if failure = cmp.Or(r.applyRelays(ctx, s, all, out.Decision), failure, r.narrowUsers(ctx, s, all), r.rehearse(ctx, s, all, out)); failure != nil {
 		out.Failure = failure.Error()
 	}
-	checkLimits(ctx, all, out)
+	checkLimits(ctx, all, retiring, out)
 	r.Metrics.show(s, out.Links, out.Budgets...)
 	return out, nil
 }
@@ -200,6 +201,10 @@ func (d *Relayed) soon(poll time.Duration) time.Duration {
 	return min(poll, longestPoll)
 }
 
+var homeNames = map[v1alpha1.SplitHome]string{
+	v1alpha1.HomeSource: "source", v1alpha1.HomeTarget: "target", v1alpha1.HomePrevious: "previous cluster",
+}
+
 var phaseEvents = map[v1alpha1.CutoverPhase]string{
 	v1alpha1.CutoverSettled:   "class %s is on the %s",
 	v1alpha1.CutoverSwitching: "class %s is switching to the %s",
@@ -213,7 +218,7 @@ func (r *Reconciler) announceClasses(s *v1alpha1.ClusterSplit, before []v1alpha1
 		if old := relay.Recorded(was, c.Name); old == nil || old.Home != c.Home || old.Phase != c.Phase {
 			changed = true
 			r.Events.Eventf(s, nil, corev1.EventTypeNormal, "Cutover", string(c.Phase), phaseEvents[c.Phase],
-				c.Name, strings.ToLower(string(relay.Announced(c))))
+				c.Name, homeNames[relay.Announced(c)])
 		}
 	}
 	return changed

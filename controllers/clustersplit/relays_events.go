@@ -51,10 +51,10 @@ func (f *followers) Start(ctx context.Context, queue workqueue.TypedRateLimiting
 	return nil
 }
 
-// followed are the members whose events are of use. Fetching them opens a connection, which would keep a source from retiring.
-func (m members) followed(retiring bool) members {
+// followed are the members whose events are of use. Fetching them opens a connection, which would keep a cluster from retiring.
+func (m members) followed(retiring map[string]bool) members {
 	return slices.DeleteFunc(slices.Clone(m), func(one *member) bool {
-		return !one.seen.Events || one.seen.Unreadable != "" || one.seen.Former || (retiring && one.seen.Key == relay.Source)
+		return !one.seen.Events || one.seen.Unreadable != "" || retiring[one.seen.Key]
 	})
 }
 

@@ -31,7 +31,7 @@ type member struct {
 	trusts map[string]link.Trust
 }
 
-// members are the source, and then the targets.
+// members are those of a plan, in its order.
 type members []*member
 
 func (m members) at(key string) *member {
@@ -44,15 +44,13 @@ func (r *Reconciler) observeMembers(ctx context.Context, s *v1alpha1.ClusterSpli
 	if err != nil {
 		return nil, err
 	}
-	source := &relay.Cluster{Name: strings.TrimPrefix(plan.Source, target.SecretKey(""))}
-	all := members{{End: reconciler.End{At: target.From(s.Namespace, s.Spec.Source, clusters)}, seen: source}}
-	for _, t := range plan.Targets {
-		at := target.Named(s.Namespace, execution.RefOf(t.Key), clusters)
-		all = append(all, &member{End: reconciler.End{At: at}, seen: &relay.Cluster{Key: t.Key, Name: t.Name}})
-	}
-	for _, key := range plan.Relays.Former {
-		at := target.Named(s.Namespace, execution.RefOf(key), clusters)
-		all = append(all, &member{End: reconciler.End{At: at}, seen: &relay.Cluster{Key: key, Name: execution.RefOf(key).Name, Former: true}})
+	var all members
+	for _, key := range plan.Members() {
+		seen := &relay.Cluster{Key: key, Name: execution.RefOf(key).Name, Former: slices.Contains(plan.Relays.Former, key)}
+		if key == relay.Source {
+			seen.Name = strings.TrimPrefix(plan.Source, target.SecretKey(""))
+		}
+		all = append(all, &member{End: reconciler.End{At: target.From(s.Namespace, execution.EndOf(s, key), clusters)}, seen: seen})
 	}
 	var reads sync.WaitGroup
 	for _, m := range all {
@@ -121,11 +119,11 @@ func (r *Reconciler) readContent(ctx context.Context, s *v1alpha1.ClusterSplit, 
 	vhosts, err := m.VHosts(ctx)
 	for _, name := range relay.VHosts(plan) {
 		if err == nil && slices.Contains(vhosts, name) {
-			m.seen.VHosts[name], err = r.readVHost(ctx, s, m, name, shovels)
+			m.seen.VHosts[name], err = r.readVHost(ctx, s, plan, m, name, shovels)
 		}
 	}
-	if err == nil && m.seen.Key == relay.Source && relay.ClassesMoved(s) {
-		err = r.readRemains(ctx, m, vhosts, relay.NamesUse(s, plan))
+	if _, left := relay.Left(s, plan, m.seen.Key); err == nil && left {
+		err = r.readRemains(ctx, m, vhosts, relay.NamesUse(s, plan, m.seen.Key))
 	}
 	if err == nil {
 		m.seen.Clients, err = r.clientsOf(ctx, s, m.Broker)
@@ -137,7 +135,8 @@ func (r *Reconciler) readContent(ctx context.Context, s *v1alpha1.ClusterSplit, 
 	return err
 }
 
-func (r *Reconciler) readVHost(ctx context.Context, s *v1alpha1.ClusterSplit, m *member, name string, shovels []broker.Shovel,
+func (r *Reconciler) readVHost(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, m *member, name string,
+	shovels []broker.Shovel,
 ) (out *relay.VHost, err error) {
 	out = &relay.VHost{Shovels: map[string]relay.Shovel{}}
 	parts := observe.Parts{Needs: topology.Needs{Counts: true, Bytes: true, Topology: true}, Operators: true}
@@ -153,10 +152,10 @@ func (r *Reconciler) readVHost(ctx context.Context, s *v1alpha1.ClusterSplit, m 
 		}
 		m.seen.Federation = m.seen.Federation || len(out.Upstreams) > 0
 	}
-	if m.seen.Key == relay.Source {
-		if slices.ContainsFunc(s.Status.Classes, func(c v1alpha1.SplitClassStatus) bool { return c.Home == v1alpha1.HomeSource }) {
-			out.GlobalQoS, err = m.SharedGlobalQoS(ctx, name)
-		}
+	if slices.ContainsFunc(s.Status.Classes, func(c v1alpha1.SplitClassStatus) bool {
+		return c.Home != v1alpha1.HomeTarget && slices.Contains(plan.Relays.MoveOf(c.Name).Origins, m.seen.Key)
+	}) {
+		out.GlobalQoS, err = m.SharedGlobalQoS(ctx, name)
 	}
 	if err != nil || !m.seen.Shovelling {
 		return out, err
@@ -176,7 +175,7 @@ func (r *Reconciler) readVHost(ctx context.Context, s *v1alpha1.ClusterSplit, m 
 	return out, err
 }
 
-// readRemains reads the queues of the source's vhosts without relays, and on request its connections.
+// readRemains reads the queues of a cluster's vhosts without relays, and on request its connections.
 func (r *Reconciler) readRemains(ctx context.Context, m *member, vhosts []string, connections bool) (err error) {
 	m.seen.Others = map[string]*topology.Vhost{}
 	for _, name := range vhosts {
@@ -199,8 +198,8 @@ func (r *Reconciler) readRemains(ctx context.Context, m *member, vhosts []string
 func (r *Reconciler) clientsOf(ctx context.Context, s *v1alpha1.ClusterSplit, b observe.Broker) (broker.Clients, error) {
 	open := !s.Spec.Paused && schedule.Outside(s.Spec.Migration.Window, r.Now()) == ""
 	if slices.ContainsFunc(s.Status.Classes, func(c v1alpha1.SplitClassStatus) bool {
-		wanted := relay.Wanted(s, c.Name)
-		return c.Phase != v1alpha1.CutoverSettled || (c.Home != wanted && (open || wanted == v1alpha1.HomeSource))
+		wanted := relay.Wanted(s, c)
+		return c.Phase != v1alpha1.CutoverSettled || (c.Home != wanted && (open || wanted != v1alpha1.HomeTarget))
 	}) {
 		return b.RecentClients(ctx)
 	}

@@ -42,6 +42,9 @@ func forRelays(d *Relayed, out *v1alpha1.ClusterSplitStatus, set status.Setter) 
 			out.Relays = nil // the backlog of a cutover would look stranded
 		}
 		out.Classes = slices.Clone(d.Classes)
+		if d.Clusters != nil {
+			out.Clusters = d.Clusters
+		}
 		for i := range out.Classes {
 			out.Classes[i].WaitsFor = status.Cut(out.Classes[i].WaitsFor, status.ExampleMost)
 		}
@@ -126,9 +129,9 @@ func (d *Relayed) progress(s *v1alpha1.ClusterSplit) execution.Progress {
 	case d.SourceHidden:
 		out.Old = &metav1.Condition{Status: metav1.ConditionUnknown, Reason: v1alpha1.ReasonUnreachable,
 			Message: "the source cannot be read, so what it still has is unknown. If it is gone, delete its WorkloadCluster or connection Secret"}
-	case d.Left > 0:
+	case d.LeftOn[relay.Source] > 0:
 		out.Old = &metav1.Condition{Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonRemoving,
-			Message: fmt.Sprintf("%d relays stay on the source until all of them are empty and unused", d.Left)}
+			Message: fmt.Sprintf("%d relays stay on the source until all of them are empty and unused", d.LeftOn[relay.Source])}
 	default:
 		out.Old = &metav1.Condition{Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonAsExpected, Message: "the source has no relays left"}
 	}

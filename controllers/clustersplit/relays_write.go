@@ -158,21 +158,15 @@ func (r *Reconciler) revoke(ctx context.Context, s *v1alpha1.ClusterSplit, plan 
 	if err != nil || !r.hasLinks(s) {
 		return "", err
 	}
-	ends := []v1alpha1.SplitSource{s.Spec.Source}
-	for _, t := range plan.Targets {
-		ends = append(ends, v1alpha1.SplitSource{ClusterRef: new(execution.RefOf(t.Key))})
-	}
-	for _, key := range plan.Relays.Former {
-		ends = append(ends, v1alpha1.SplitSource{ClusterRef: new(execution.RefOf(key))})
-	}
-	all, denied := make([]target.Target, len(ends)), make([]bool, len(ends))
-	for i, end := range ends {
+	keys, retiring := plan.Members(), relay.Retiring(s, plan, r.Now())
+	all, denied := make([]target.Target, len(keys)), make([]bool, len(keys))
+	for i, key := range keys {
+		end := execution.EndOf(s, key)
 		if all[i] = target.From(s.Namespace, end, clusters); all[i].Reason != v1alpha1.ReasonClusterNotFound {
 			continue
 		}
 		own := target.From(execution.RefOf(all[i].Key).Namespace, end, clusters)
-		retired := i > len(plan.Targets) || (i == 0 && relay.Retiring(s, plan, r.Now())) // the others do without it
-		if own.Cluster != nil && !retired {
+		if own.Cluster != nil && !retiring[key] { // the others do without one that retires
 			revoked = all[i].Message
 		}
 		all[i], denied[i] = own, true

@@ -105,10 +105,14 @@ func (r *Reconciler) switchServices(ctx context.Context, s *v1alpha1.ClusterSpli
 		}
 		live, err := find[corev1.Service](ctx, r.Reader, s, execution.ServiceName(s, class.Name))
 		aliases := map[v1alpha1.SplitHome]string{v1alpha1.HomeTarget: r.alias(s, targetHost(class.Target))}
-		if source != nil {
-			aliases[v1alpha1.HomeSource] = r.alias(s, source...)
+		move := plan.Relays.MoveOf(class.Name)
+		if move.From != relay.Source {
+			aliases[move.Home()] = r.alias(s, targetHost(move.From))
+		} else if source != nil {
+			aliases[move.Home()] = r.alias(s, source...)
 		}
-		if leads[class.Name] = v1alpha1.HomeSource; live != nil && live.Spec.ExternalName == aliases[v1alpha1.HomeTarget] {
+		leads[class.Name] = move.Home()
+		if live != nil && live.Spec.ExternalName == aliases[v1alpha1.HomeTarget] && move.From != class.Target {
 			leads[class.Name] = v1alpha1.HomeTarget
 		}
 		if is := relay.Recorded(s, class.Name); err == nil && is != nil && aliases[relay.Announced(*is)] != "" {

@@ -98,6 +98,11 @@ type Queue struct {
 	TakesDead bool `json:"takesDeadLetters,omitempty"`
 	// Relay is its reach in a plan with relays.
 	Relay Reach `json:"relay,omitempty"`
+	// From is the key of the cluster that it comes from; "" for the source. Reclassified: it also comes from another class.
+	From         string `json:"from,omitempty"`
+	Reclassified bool   `json:"reclassified,omitempty"`
+	// Unchanged: it has moved before, and the edit that this plan is for leaves it on its cluster.
+	Unchanged bool `json:"unchanged,omitempty"`
 
 	Messages    *int64   `json:"messages,omitempty"`
 	Bytes       *int64   `json:"bytes,omitempty"`

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
@@ -46,6 +47,11 @@ type Relays struct {
 	Source string `json:"sourceIdentity,omitempty"`
 	// Former are the keys of targets that earlier approved plans had. Their relays are removed once they are unused.
 	Former []string `json:"formerTargets,omitempty"`
+	// Moves are those of the classes that do not simply come from the source. Previous are the clusters that were homes and are no
+	// longer targets, and Left is when classes had left a cluster before the last edit. None of them enters the hash.
+	Moves    map[string]Move      `json:"moves,omitempty"`
+	Previous []string             `json:"previousHomes,omitempty"`
+	Left     map[string]time.Time `json:"left,omitempty"`
 	// Links is the number of relays. Each has one shovel and one connection.
 	Links int `json:"links"`
 	// MemoryBytes is their estimated memory on all clusters together, for one replica each.
@@ -205,7 +211,7 @@ func (p *Plan) Succeed(previous *Plan) {
 		p.Relays.Former = append(p.Relays.Former, t.Key)
 	}
 	p.Relays.Former = slices.DeleteFunc(p.Relays.Former, func(key string) bool {
-		return slices.ContainsFunc(p.Targets, func(t Sent) bool { return t.Key == key })
+		return p.Relays.IsTarget(key) || slices.Contains(p.Relays.Previous, key)
 	})
 }
 

@@ -32,7 +32,7 @@ func Edit(s *v1alpha1.ClusterSplit, e Event) {
 // Moved reports whether every class has settled where the spec wants it.
 func Moved(s *v1alpha1.ClusterSplit) bool {
 	return len(s.Status.Classes) > 0 && !slices.ContainsFunc(s.Status.Classes, func(c v1alpha1.SplitClassStatus) bool {
-		return c.Phase != v1alpha1.CutoverSettled || c.Home != relay.Wanted(s, c.Name)
+		return c.Phase != v1alpha1.CutoverSettled || c.Home != relay.Wanted(s, c)
 	})
 }
 

@@ -27,14 +27,14 @@ func EngineOf(s *v1alpha1.ClusterSplit, approved, current *split.Plan) Engine {
 	return Migrations
 }
 
-// ProgressOfClasses sums up the classes of a split with relays. queues counts the planned queues of each.
+// ProgressOfClasses sums up the classes of a split with relays. queues is Decision.Queues.
 func ProgressOfClasses(s *v1alpha1.ClusterSplit, classes []v1alpha1.SplitClassStatus, queues map[string]int) Progress {
-	out := Progress{Unsettled: len(classes) == 0}
+	out := Progress{Unsettled: len(classes) == 0, Moved: queues[""]}
 	for _, n := range queues {
 		out.Total += n
 	}
 	for _, c := range classes {
-		wanted := relay.Wanted(s, c.Name)
+		wanted := relay.Wanted(s, c)
 		switch {
 		case c.Phase != v1alpha1.CutoverSettled:
 			out.Unsettled, out.WaitsFor = true, c.WaitsFor
@@ -42,7 +42,7 @@ func ProgressOfClasses(s *v1alpha1.ClusterSplit, classes []v1alpha1.SplitClassSt
 			continue
 		case c.Home != wanted:
 			out.Unsettled, out.WaitsFor = true, cmp.Or(out.WaitsFor, c.WaitsFor)
-		case c.Home == v1alpha1.HomeSource:
+		case c.Home != v1alpha1.HomeTarget:
 			out.RolledBack = c.Name
 		}
 		if c.Home == v1alpha1.HomeTarget {

@@ -71,6 +71,14 @@ func RefOf(key string) v1alpha1.PolicyClusterReference {
 	return v1alpha1.PolicyClusterReference{Namespace: namespace, Name: name}
 }
 
+// EndOf names a member of a split by its key.
+func EndOf(s *v1alpha1.ClusterSplit, key string) v1alpha1.SplitSource {
+	if key == relay.Source {
+		return s.Spec.Source
+	}
+	return v1alpha1.SplitSource{ClusterRef: new(RefOf(key))}
+}
+
 // Importable leaves out of the definitions of a split's source the queues whose home is elsewhere, and their bindings.
 func Importable(s *v1alpha1.ClusterSplit, d definitions.Document) (definitions.Document, []definitions.Finding) {
 	var rules split.RelayRules

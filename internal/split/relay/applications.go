@@ -45,7 +45,7 @@ func (p *pass) linked(c *class, old string) bool {
 	for _, q := range c.queues {
 		own[split.Object{VHost: q.vhost.name, Name: q.queue.name}] = true
 	}
-	from := c.queues[0].at(old).Cluster.Name
+	from := p.cluster(old).Name
 	return !slices.ContainsFunc(p.out.Links, func(l LinkState) bool {
 		at := split.Object{VHost: l.VHost, Name: l.Queue}
 		return l.From == from && own[at] && (l.Running == nil || (!*l.Running && !locked[at]))

@@ -160,7 +160,7 @@ func (v *vhost) buffersFor(queue string) string {
 
 // changesHome reports whether a site is the next home of a queue in a cutover, or the previous one.
 func (q *queue) changesHome(s *site) bool {
-	return !q.settled() && s.Key == q.class.key(other(q.class.Home))
+	return !q.settled() && s == q.away
 }
 
 // holdsItsOwn reports whether a holder is on the home of its queue or on the next one, or has the backlog of the previous one while

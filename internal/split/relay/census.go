@@ -71,7 +71,7 @@ func (p *pass) takeCensus(c *class, to v1alpha1.SplitHome) {
 func (d *Decision) Postpone(s *v1alpha1.ClusterSplit) {
 	for i, next := range d.Classes {
 		is := Recorded(s, next.Name)
-		if is != nil && is.Phase == v1alpha1.CutoverSettled && next.Phase == v1alpha1.CutoverSwitching && is.Home == v1alpha1.HomeSource {
+		if is != nil && is.Phase == v1alpha1.CutoverSettled && next.Phase == v1alpha1.CutoverSwitching && is.Home != v1alpha1.HomeTarget {
 			d.Classes[i] = *is
 			d.Classes[i].WaitsFor = "the census of its clients to be stored"
 		}
@@ -118,7 +118,7 @@ type roll struct {
 
 // awaited crosses off the clients of a class that are back, and returns which are not.
 func (p *pass) awaited(c *class) string {
-	census, old := p.out.Record.Census[c.Name], p.cluster(c.key(other(c.Home)))
+	census, old := p.out.Record.Census[c.Name], p.cluster(c.clusters(c.other(c.Home))[0])
 	lost := old.Gone || (old.Unreadable != "" && old.Key == Source && p.in.Split.Spec.SourceRetention != nil)
 	switch deleting := !p.in.Split.DeletionTimestamp.IsZero(); {
 	case census.Closed.IsZero() && !lost && !p.leaving:
@@ -218,7 +218,10 @@ func (r roll) describe(one Client) string {
 // cause is the likeliest reason for a missing client, with its fix.
 func (r roll) cause(one Client) string {
 	v := r.vhost(one.VHost)
-	home, old := v.at(r.c.key(r.c.Home)), v.at(r.c.key(other(r.c.Home)))
+	home, old := v.at(r.c.clusters(r.c.Home)[0]), v.at(r.c.clusters(r.c.other(r.c.Home))[0])
+	if q := v.byName[one.Queue]; q != nil && q.moves() {
+		home, old = q.home, q.away
+	}
 	staying := slices.IndexFunc(old.uses(), func(u *split.Use) bool {
 		return slices.ContainsFunc(u.Consumes, func(q *broker.Queue) bool { return q.Name == one.Queue })
 	})

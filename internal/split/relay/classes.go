@@ -13,11 +13,13 @@ import (
 // class is a class of the approved plan, in its recorded state.
 type class struct {
 	split.RelayClass
+	move  split.Move
 	Home  v1alpha1.SplitHome
 	Phase v1alpha1.CutoverPhase
 	Since time.Time
 	want  v1alpha1.SplitHome
 
+	// queues are those that change their cluster when the class does.
 	queues []placed
 	// unlinked are the clusters from which one of its links is not running.
 	unlinked map[string]bool
@@ -35,31 +37,24 @@ func (c *class) settled() bool { return c.Phase == v1alpha1.CutoverSettled }
 
 func (c *class) switching() bool { return c.Phase == v1alpha1.CutoverSwitching }
 
-// key of one of its two clusters.
-func (c *class) key(home v1alpha1.SplitHome) string {
-	if home == v1alpha1.HomeTarget {
-		return c.Target
-	}
-	return Source
-}
-
 func (c *class) status(home v1alpha1.SplitHome, phase v1alpha1.CutoverPhase, since time.Time) v1alpha1.SplitClassStatus {
-	return v1alpha1.SplitClassStatus{Name: c.Name, Home: home, Phase: phase, Since: metav1.NewTime(since.Truncate(time.Second))}
+	return v1alpha1.SplitClassStatus{Name: c.Name, Home: home, Previous: c.move.From, Move: c.move.Number, Phase: phase,
+		Since: metav1.NewTime(since.Truncate(time.Second))}
 }
 
-func other(home v1alpha1.SplitHome) v1alpha1.SplitHome {
+func (c *class) other(home v1alpha1.SplitHome) v1alpha1.SplitHome {
 	if home == v1alpha1.HomeTarget {
-		return v1alpha1.HomeSource
+		return c.move.Home()
 	}
 	return v1alpha1.HomeTarget
 }
 
-// Wanted is the home that the spec asks for.
-func Wanted(s *v1alpha1.ClusterSplit, class string) v1alpha1.SplitHome {
-	if slices.ContainsFunc(s.Spec.Classes, func(c v1alpha1.SplitClass) bool { return c.Name == class && c.RollBack }) {
-		return v1alpha1.HomeSource
+// clusters are the keys of those that have the class's queues when it has a home.
+func (c *class) clusters(home v1alpha1.SplitHome) []string {
+	if home == v1alpha1.HomeTarget {
+		return []string{c.Target}
 	}
-	return v1alpha1.HomeTarget
+	return c.move.Origins
 }
 
 // allows reports whether the spec of a class allows a separation.
@@ -69,22 +64,6 @@ func allows(s *v1alpha1.ClusterSplit, class string, separation v1alpha1.SplitSep
 	})
 }
 
-// Announced is the cluster that applications are sent to.
-func Announced(c v1alpha1.SplitClassStatus) v1alpha1.SplitHome {
-	if c.Phase == v1alpha1.CutoverSwitching {
-		return other(c.Home)
-	}
-	return c.Home
-}
-
-// Recorded returns the status of a class; nil for none.
-func Recorded(s *v1alpha1.ClusterSplit, class string) *v1alpha1.SplitClassStatus {
-	if at := slices.IndexFunc(s.Status.Classes, func(c v1alpha1.SplitClassStatus) bool { return c.Name == class }); at >= 0 {
-		return &s.Status.Classes[at]
-	}
-	return nil
-}
-
 func (p *pass) class(name string) *class {
 	return p.classes[slices.IndexFunc(p.classes, func(c *class) bool { return c.Name == name })]
 }
@@ -92,18 +71,23 @@ func (p *pass) class(name string) *class {
 // resume reads the state of each class from the status. Where that is missing, or the links contradict it, as after a restore, the
 // links count. It returns false if the state has to be recorded first, or cannot be determined.
 func (p *pass) resume() (recorded bool) {
-	leads, unknown := p.leads(), slices.IndexFunc(p.in.Clusters[1:], func(c *Cluster) bool { return c.Unreadable != "" && !c.Former })
-	recorded = true
+	leads := p.leads()
+	unknown := slices.IndexFunc(p.in.Clusters, func(c *Cluster) bool { return c.Unreadable != "" && p.in.Plan.Relays.IsTarget(c.Key) })
+	current := Current(p.in.Split, p.in.Plan)
+	recorded = slices.Equal(current.Status.Classes, p.in.Split.Status.Classes)
 	for _, rules := range p.in.Plan.Relays.Classes {
-		c := &class{RelayClass: rules, want: Wanted(p.in.Split, rules.Name), unlinked: map[string]bool{}}
-		is, to := Recorded(p.in.Split, c.Name), leads[c.Name]
+		c := &class{RelayClass: rules, move: p.in.Plan.Relays.MoveOf(rules.Name), want: v1alpha1.HomeTarget, unlinked: map[string]bool{}}
+		if rollsBack(p.in.Split, c.Name) {
+			c.want = c.move.Home()
+		}
+		is, to := Recorded(current, c.Name), leads[c.Name]
 		switch {
-		case is != nil && (unknown >= 0 || is.Phase == v1alpha1.CutoverDraining || to[is.Home] || !to[other(is.Home)]):
+		case is != nil && (unknown >= 0 || is.Phase == v1alpha1.CutoverDraining || to[is.Home] || !to[c.other(is.Home)]):
 		case unknown >= 0 && !p.added(c):
 			p.out.Classes = nil
-			p.problem("cannot read %s: %s", p.in.Clusters[1+unknown].Name, p.in.Clusters[1+unknown].Unreadable)
+			p.problem("cannot read %s: %s", p.in.Clusters[unknown].Name, p.in.Clusters[unknown].Unreadable)
 			return false
-		case len(leads) == 0 && !p.in.Prepared && !p.in.Departed[c.Name]:
+		case len(leads) == 0 && !p.in.Prepared && !p.in.Departed[c.Name] && !p.added(c):
 			p.out.Classes = nil
 			p.wait("the targets to be prepared")
 			return false
@@ -119,7 +103,7 @@ func (p *pass) resume() (recorded bool) {
 	return recorded
 }
 
-// added reports whether a class without a status is new in a running split. It begins on the source, also while its target is down.
+// added reports whether a class without a status is new in a running split. It begins where its queues are, also while its target is down.
 func (p *pass) added(c *class) bool {
 	return len(p.in.Split.Status.Classes) > 0 && !p.in.Departed[c.Name]
 }
@@ -128,22 +112,22 @@ func (p *pass) added(c *class) bool {
 func (p *pass) leads() map[string]map[v1alpha1.SplitHome]bool {
 	out := map[string]map[v1alpha1.SplitHome]bool{}
 	for _, v := range p.vhosts {
-		stays := map[string]bool{}
-		for i := range p.in.Plan.Queues {
-			if q := &p.in.Plan.Queues[i]; q.VHost == v.name && q.Fate == split.Stays {
-				stays[q.Name] = true
-			}
-		}
+		planned := v.planned()
 		for _, l := range v.links {
 			c, _ := p.classify(split.Object{VHost: v.name, Name: l.Queue})
-			if c == nil || l.Queue == "" || l.From == l.To || stays[l.Queue] {
+			if c == nil || l.Queue == "" || l.From == l.To || (planned[l.Queue] != nil && planned[l.Queue].Fate == split.Stays) {
 				continue
 			}
 			if out[c.Name] == nil {
 				out[c.Name] = map[v1alpha1.SplitHome]bool{}
 			}
-			out[c.Name][v1alpha1.HomeSource] = out[c.Name][v1alpha1.HomeSource] || l.To == Source
-			out[c.Name][v1alpha1.HomeTarget] = out[c.Name][v1alpha1.HomeTarget] || l.To != Source
+			switch move := p.in.Plan.Relays.MoveOf(c.Name); {
+			case move.Origin(planned[l.Queue]) == c.Target:
+			case move.Origin(planned[l.Queue]) == l.To:
+				out[c.Name][move.Home()] = true
+			case c.Target == l.To || move.Number == 0:
+				out[c.Name][v1alpha1.HomeTarget] = true
+			}
 		}
 	}
 	return out
@@ -153,12 +137,12 @@ func (p *pass) leads() map[string]map[v1alpha1.SplitHome]bool {
 func (p *pass) resumed(c *class, to map[v1alpha1.SplitHome]bool) v1alpha1.SplitClassStatus {
 	home := c.want // links in both directions: the cutover continues
 	switch {
-	case to == nil && !p.in.Departed[c.Name] && p.in.Services[c.Name] != v1alpha1.HomeTarget:
-		return c.status(v1alpha1.HomeSource, v1alpha1.CutoverSettled, p.in.Now)
-	case to == nil:
+	case len(to) == 0 && !p.in.Departed[c.Name] && p.in.Services[c.Name] != v1alpha1.HomeTarget:
+		return c.status(c.move.Home(), v1alpha1.CutoverSettled, p.in.Now)
+	case len(to) == 0:
 		home = v1alpha1.HomeTarget
 	case !to[home]:
-		home = other(home)
+		home = c.other(home)
 	}
 	if home != c.want && p.in.Services[c.Name] == c.want {
 		return c.status(home, v1alpha1.CutoverSwitching, p.in.Now)

@@ -25,8 +25,11 @@ type closing struct {
 	rounds int
 	began  time.Time
 	// names are its connections, and left those whose turn has yet to come.
-	names, left []string
+	names, left []connection
 }
+
+// connection is one of a client to a cluster.
+type connection struct{ cluster, name string }
 
 // departure is a class that leaves a vhost of a cluster.
 type departure struct {
@@ -39,25 +42,38 @@ type departure struct {
 
 // departures of a class that goes to a home.
 func (p *pass) departures(c *class, to v1alpha1.SplitHome) (out []departure) {
-	own := map[*vhost][]*queue{}
-	for _, q := range c.queues {
-		own[q.vhost] = append(own[q.vhost], q.queue)
-	}
-	for _, v := range p.vhosts {
-		d := departure{vhost: v, old: v.at(c.key(other(to))), next: v.at(c.key(to)), own: own[v]}
-		if len(d.own) == 0 && !c.Claims(v.name) && !v.hasAutoDelete(c, d.old) {
-			continue
+	for _, origin := range c.move.Origins {
+		own := map[*vhost][]*queue{}
+		for _, q := range c.queues {
+			if q.from == origin {
+				own[q.vhost] = append(own[q.vhost], q.queue)
+			}
 		}
-		d.Departure = split.Departure{Uses: d.old.uses(), Arrived: d.next.uses(), Shared: len(d.own) < len(v.queues),
-			Moves:           func(name string) bool { return v.byName[name] != nil && v.byName[name].class == c },
-			Stays:           func(name string) bool { return v.byName[name] == nil || !v.byName[name].relayed(d.old) },
-			KeepsPublishers: allows(p.in.Split, c.Name, v1alpha1.SeparatePublishers),
-			Polled: slices.ContainsFunc(d.own, func(q *queue) bool {
-				return d.old.queues[q.name] != nil && count(d.old.queues[q.name].Polled) > 0
-			})}
-		out = append(out, d)
+		for _, v := range p.vhosts {
+			d := departure{vhost: v, old: v.at(origin), next: v.at(c.Target), own: own[v]}
+			if to != v1alpha1.HomeTarget {
+				d.old, d.next = d.next, d.old
+			}
+			if len(d.own) > 0 || (origin == c.move.From && (c.Claims(v.name) || v.hasAutoDelete(c, d.old))) {
+				d.Departure = d.describe(c, origin)
+				out = append(out, d)
+			}
+		}
 	}
 	return out
+}
+
+// describe returns what the connections to the previous home are judged by.
+func (d departure) describe(c *class, origin string) split.Departure {
+	return split.Departure{Uses: d.old.uses(), Arrived: d.next.uses(), Shared: len(d.own) < len(d.queues),
+		Moves: func(name string) bool {
+			return d.byName[name] != nil && d.byName[name].class == c && d.byName[name].from == origin
+		},
+		Stays:           func(name string) bool { return d.byName[name] == nil || !d.byName[name].relayed(d.old) },
+		KeepsPublishers: allows(d.in.Split, c.Name, v1alpha1.SeparatePublishers),
+		Polled: slices.ContainsFunc(d.own, func(q *queue) bool {
+			return d.old.queues[q.name] != nil && count(d.old.queues[q.name].Polled) > 0
+		})}
 }
 
 // hasAutoDelete reports whether a site has an auto-delete queue that a class matches.
@@ -76,9 +92,10 @@ func (v *vhost) hasAutoDelete(c *class, s *site) bool {
 // them to the new home. Before the home changes, only single active consumers are closed.
 func (p *pass) close(c *class) {
 	census, stage := p.out.Record.Census[c.Name], c.Name+"/"+string(c.Phase)
-	old, round := c.key(other(census.Home)), p.in.Memory.closing[stage]
+	round, unready := p.in.Memory.closing[stage], func(old string) bool { return !p.linked(c, old) || p.unreadable(old) }
 	defer func() { p.out.Memory.closing[stage] = round }()
-	if c.Service && (!p.linked(c, old) || p.unreadable(old) || p.in.Services[c.Name] != census.Home || p.in.Split.Spec.Paused) {
+	if c.Service && (slices.ContainsFunc(c.clusters(c.other(census.Home)), unready) || p.in.Services[c.Name] != census.Home ||
+		p.in.Split.Spec.Paused) {
 		return
 	}
 	pending := c.Phase == v1alpha1.CutoverDraining && census.Closed.IsZero()
@@ -91,8 +108,8 @@ func (p *pass) close(c *class) {
 	if pending && len(round.names) == 0 {
 		census.Closed = p.in.Now.Truncate(time.Second).UTC()
 	}
-	if n := min(len(round.left), closeAtOnce); n > 0 {
-		p.out.Close[old], round.left = append(p.out.Close[old], round.left[:n]...), round.left[n:]
+	for _, one := range round.left[:min(len(round.left), closeAtOnce)] {
+		p.out.Close[one.cluster], round.left = append(p.out.Close[one.cluster], one.name), round.left[1:]
 	}
 }
 
@@ -109,20 +126,21 @@ func lastOpened(all []departure) (last int64) {
 // nextRound forgets the connections of a round that are gone, and begins another one when that is due. pending: the class has yet to
 // close all its followers.
 func (p *pass) nextRound(c *class, round closing, pending bool) closing {
-	var names, open []string
-	census, closed := p.out.Record.Census[c.Name], map[string]bool{}
+	var names, open []connection
+	census, closed := p.out.Record.Census[c.Name], map[connection]bool{}
 	for _, name := range round.names {
 		closed[name] = true
 	}
 	for _, d := range p.departures(c, census.Home) {
 		holding := d.holding(c.Phase)
 		for _, u := range d.Followers() {
-			if closed[u.Name] {
-				open = append(open, u.Name)
+			one := connection{d.old.Key, u.Name}
+			if closed[one] {
+				open = append(open, one)
 			}
 			first := pending && round.rounds == 0 && u.Opened <= census.LastOpened
-			if d.old.Capabilities.Disconnects(u.Wire) && (first || closed[u.Name] || holding[u]) {
-				names = append(names, u.Name)
+			if d.old.Capabilities.Disconnects(u.Wire) && (first || closed[one] || holding[u]) {
+				names = append(names, one)
 			}
 		}
 	}

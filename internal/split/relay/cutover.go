@@ -61,7 +61,7 @@ func (p *pass) next(c *class, busy string) (home v1alpha1.SplitHome, phase v1alp
 			waits = p.stillActive(c)
 		}
 		return c.want, v1alpha1.CutoverDraining, waits
-	case moves && c.want == v1alpha1.HomeSource:
+	case moves && c.want != v1alpha1.HomeTarget:
 		return c.Home, v1alpha1.CutoverSwitching, p.unfit(c)
 	case c.Phase == v1alpha1.CutoverDraining:
 		p.close(c)
@@ -88,7 +88,7 @@ func (p *pass) held(c *class) string {
 // unfit returns why the wanted cluster cannot be the home of a class now.
 func (p *pass) unfit(c *class) string {
 	for _, q := range c.queues {
-		to := q.at(c.key(c.want))
+		to := q.at(q.key(c.want))
 		switch there := to.queues[q.queue.name]; {
 		case !to.readable():
 			return to.Cluster.Name + " to respond"
@@ -111,7 +111,7 @@ func (p *pass) unsafeClients(c *class) string {
 	consumers, classes := map[split.Object][]broker.Consumer{}, map[split.Object]string{}
 	for _, v := range p.vhosts {
 		for _, q := range v.queues {
-			if at := (split.Object{VHost: v.name, Name: q.name}); q.class != nil && q.home.Key == Source {
+			if at := (split.Object{VHost: v.name, Name: q.name}); q.class != nil && slices.Contains(c.move.Origins, q.home.Key) {
 				consumers[at], classes[at] = q.home.applications(q.name), q.class.Name
 			}
 		}
@@ -147,7 +147,7 @@ func (p *pass) unswitched(c *class) string {
 		return ""
 	}
 	for _, q := range c.queues {
-		name, to := q.queue.name, q.at(c.key(c.want))
+		name, to := q.queue.name, q.at(q.key(c.want))
 		if old := q.home.queues[name]; old != nil && old.Consumers == nil {
 			return q.home.Cluster.Name + " to report the consumers of " + q.named(name)
 		}
@@ -161,15 +161,18 @@ func (p *pass) unswitched(c *class) string {
 
 // undrained returns what is left of a class on its previous home.
 func (p *pass) undrained(c *class) string {
-	linked := p.linked(c, c.key(other(c.Home)))
+	linked := map[string]bool{}
+	for _, key := range c.clusters(c.other(c.Home)) {
+		linked[key] = p.linked(c, key)
+	}
 	for _, q := range c.queues {
-		name, old := q.queue.name, q.at(c.key(other(c.Home)))
+		name, old := q.queue.name, q.away
 		switch consumers := old.applications(name); {
 		case q.abandoned(old):
 		case !old.readable():
 			return old.Cluster.Name + " to respond"
 		case !q.relayed(old) || q.queue.deleted() || p.leaving && old.queues[name] == nil:
-		case !linked:
+		case !linked[old.Key]:
 			return "the links from " + old.Cluster.Name + " to run"
 		case len(consumers) > 0:
 			return fmt.Sprintf("the consumers of %s to leave %s: connection %s of user %s", q.named(name), old.Cluster.Name,

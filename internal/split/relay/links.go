@@ -240,13 +240,13 @@ func (v *vhost) retire(q *queue, s *site, l Link) (done bool) {
 	switch {
 	case !s.readable():
 		if done = s.Gone || !linked; !done {
-			v.out.Left++
+			v.remain(s)
 		}
 		return done
 	case there == nil:
 		return true
 	}
-	v.out.Left++
+	v.remain(s)
 	unused := v.unused(q, s)
 	if q.deleted() { // it is unbound, and has no home to forward to
 		done = true

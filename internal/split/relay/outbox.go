@@ -112,7 +112,7 @@ func (v *vhost) outboxOn(q *queue, s, home *site) *broker.Queue {
 // checkOutbox reports a copy that needs an outbox now or after the cutover, on a cluster that cannot run its intake.
 func (v *vhost) checkOutbox(q *queue, s *site) {
 	there := s.queues[q.name]
-	movesFromHere := q.class != nil && s == q.home && q.reach != split.LocalCopies
+	movesFromHere := q.moves() && s == q.home && q.reach != split.LocalCopies
 	if there == nil || (split.NeedsOutbox(there) == "" && (!movesFromHere || !v.usesOutboxTo(q, s, v.at(q.class.Target)))) {
 		return
 	}
@@ -195,7 +195,7 @@ func (v *vhost) dropOutboxes(s *site) {
 			continue
 		}
 		if v.leaving || s.retired {
-			v.out.Left++
+			v.remain(s)
 		}
 		switch relay := s.outboxes[v.queueOf(box.Name)].relay; {
 		case count(box.Messages) > 0 && relay == nil:

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/link"
 	"github.com/warren-mq/warren/internal/policy"
@@ -191,7 +190,7 @@ func (v *vhost) unlimited(kind int, q *queue, one *broker.Queue, s *site) map[st
 func (v *vhost) liftDeliveryLimit(s *site) {
 	lifted := groups{}
 	for _, q := range v.queues {
-		if q.class == nil || q.class.Target != s.Key || q.class.Home != v1alpha1.HomeSource || !v.gainsDeliveryLimit(q, s) {
+		if !q.moves() || q.class.Target != s.Key || q.home == s || !v.gainsDeliveryLimit(q, s) {
 			continue
 		}
 		if name := s.base(1, v.copyOn(q, s)).Name; name != "" {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
 	"github.com/warren-mq/warren/internal/policy"
@@ -19,11 +20,13 @@ type queue struct {
 	planned *split.Queue
 	class   *class
 	reach   split.Reach
-	home    *site
+	// from is the key of the cluster that it comes from. away is the other cluster of its move while home is one of them.
+	from       string
+	home, away *site
 	*Entry
 	// linked are the clusters that have one of its relays or links.
 	linked []string
-	// lease is nil unless it has x-expires, which is expiry. paired: only the source and its target have its local copies.
+	// lease is nil unless it has x-expires, which is expiry. paired: only the source and its homes have its local copies.
 	lease  *lease
 	expiry time.Duration
 	paired bool
@@ -33,29 +36,61 @@ type queue struct {
 func (q *queue) deleted() bool { return q.Want == "" }
 
 // settled reports whether it is not in a cutover.
-func (q *queue) settled() bool { return q.class == nil || q.class.settled() }
+func (q *queue) settled() bool { return !q.moves() || q.class.settled() }
+
+// moves reports whether it changes its cluster when its class does.
+func (q *queue) moves() bool { return q.class != nil && q.from != q.class.Target }
+
+// reclassified reports whether it comes from another class, whose Service its consumers may still use.
+func (q *queue) reclassified() bool { return q.planned != nil && q.planned.Reclassified }
+
+// key is the cluster that it is on when its class has a home.
+func (q *queue) key(home v1alpha1.SplitHome) string {
+	if home == v1alpha1.HomeTarget {
+		return q.class.Target
+	}
+	return q.from
+}
+
+// belongsOn reports whether a site is the source, or one of its homes.
+func (q *queue) belongsOn(s *site) bool {
+	return s.Key == Source || (q.class != nil && (s.Key == q.class.Target || s.Key == q.from))
+}
 
 // has reports whether a cluster is to have a copy.
 func (q *queue) has(s *site) bool {
-	return (q.reach != split.SourceAndTarget && !q.paired) || s.Key == Source || (q.class != nil && s.Key == q.class.Target)
+	return (q.reach != split.SourceAndTarget && !q.paired) || q.belongsOn(s)
 }
 
 // relayed reports whether the copy on a cluster is a relay.
 func (q *queue) relayed(s *site) bool {
-	if s.Former {
+	switch {
+	case s.Former:
 		return slices.Contains(q.linked, s.Key)
+	case s == q.home || q.reach == split.LocalCopies:
+		return false
+	case q.reach == split.SharedCopies:
+		return !s.hosts || (q.class != nil && s.Key == q.class.Target)
 	}
-	own := s.Key == Source || (q.class != nil && s.Key == q.class.Target)
-	return s != q.home && q.reach != split.LocalCopies && (own || q.reach == split.Everywhere)
+	return q.reach == split.Everywhere || q.belongsOn(s)
+}
+
+// planned are the queues of the plan that have relays or copies, by name.
+func (v *vhost) planned() map[string]*split.Queue {
+	out := map[string]*split.Queue{}
+	for i := range v.in.Plan.Queues {
+		if q := &v.in.Plan.Queues[i]; q.VHost == v.name && q.Relay != "" {
+			out[q.Name] = q
+		}
+	}
+	return out
 }
 
 // find lists the queues of the plan, and those that applications have declared since.
 func (v *vhost) find() {
-	planned, names, linked := map[string]*split.Queue{}, map[string]bool{}, map[string][]string{}
-	for i := range v.in.Plan.Queues {
-		if q := &v.in.Plan.Queues[i]; q.VHost == v.name && q.Relay != "" {
-			planned[q.Name], names[q.Name] = q, true
-		}
+	planned, names, linked := v.planned(), map[string]bool{}, map[string][]string{}
+	for name := range planned {
+		names[name] = true
 	}
 	all := v.merged()
 	for i := range all.Queues {
@@ -83,7 +118,7 @@ func (v *vhost) find() {
 
 func (v *vhost) add(q *queue) {
 	v.followLease(q)
-	if v.queues, v.byName[q.name] = append(v.queues, q), q; q.class != nil {
+	if v.queues, v.byName[q.name] = append(v.queues, q), q; q.moves() {
 		q.class.queues = append(q.class.queues, placed{v, q})
 	}
 }
@@ -94,7 +129,8 @@ func (v *vhost) queue(name string, planned *split.Queue, linked []string, reacha
 	q := &queue{name: name, planned: planned, home: v.sites[0], reach: split.SourceAndTarget}
 	if rules != nil && (planned == nil || planned.Fate != split.Stays) {
 		q.class = v.class(rules.Name)
-		q.home = v.at(q.class.key(q.class.Home))
+		q.from = q.class.move.Origin(planned)
+		q.home, q.away = v.at(q.key(q.class.Home)), v.at(q.key(q.class.other(q.class.Home)))
 	}
 	for _, s := range v.sites {
 		if v.protected(s.queues[name], s) {
@@ -205,12 +241,12 @@ func (v *vhost) staysClassic(q *queue) bool {
 		slices.ContainsFunc(v.sites, func(s *site) bool { return s.queues[q.name] != nil && s.queues[q.name].Type == broker.Classic })
 }
 
-// copyOf returns the declaration of a queue on a cluster. A class that converts its queues has them as classic queues on the source.
+// copyOf returns the declaration of a queue on a cluster. A class that converts its queues has them as classic queues where they come from.
 func (v *vhost) copyOf(q *queue, has broker.Queue, s *site) broker.Queue {
 	want := split.RelayOf(has)
 	switch {
 	case q.class == nil || q.class.QueueType != broker.Quorum:
-	case s.Key == Source:
+	case s.Key == Source || (q.moves() && s.Key == q.from):
 		if q.planned != nil && q.planned.Type == broker.Classic && !slices.ContainsFunc(slices.Collect(maps.Keys(want.Arguments)),
 			func(name string) bool { return !broker.Classic.TakesArgument(name) }) {
 			want.Type = broker.Classic

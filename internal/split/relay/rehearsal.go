@@ -2,6 +2,7 @@ package relay
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"slices"
 
@@ -35,7 +36,11 @@ func (p *pass) rehearsePlan() {
 // rehearses at a time, in their order.
 func (p *pass) unrehearsed(c *class) string {
 	if p.rehearsing == "" {
-		p.rehearsing = p.rehearse("the cutover of class "+c.Name, func(q *queue) bool { return q.class == c })
+		subject := "the cutover of class " + c.Name
+		if c.move.Number > 0 { // an earlier rehearsal has tried other links
+			subject += fmt.Sprintf(" (move %d)", c.move.Number)
+		}
+		p.rehearsing = p.rehearse(subject, func(q *queue) bool { return q.class == c && q.moves() })
 	}
 	return p.rehearsing
 }
@@ -88,7 +93,10 @@ func (v *vhost) script(script *rehearsal.Script, moves func(*queue) bool) {
 
 // scriptFederation adds the links to both homes of a class if either has subscribers, which may move with the class.
 func (v *vhost) scriptFederation(script *rehearsal.Script, c *class) {
-	homes := []*site{v.at(c.Target), v.at(Source)}
+	homes := []*site{v.at(c.Target)}
+	for _, key := range c.move.Origins {
+		homes = append(homes, v.at(key))
+	}
 	if !slices.ContainsFunc(homes, v.hasSubscribers) {
 		return
 	}
@@ -108,12 +116,12 @@ func (v *vhost) scriptFederation(script *rehearsal.Script, c *class) {
 	}
 }
 
-// homesOf returns the source, and the target of a queue that moves.
+// homesOf returns the cluster that a queue comes from, and the target of one that moves.
 func (v *vhost) homesOf(q *queue) []*site {
-	if q.class == nil {
-		return []*site{v.at(Source)}
+	if !q.moves() {
+		return []*site{q.home}
 	}
-	return []*site{v.at(q.class.Target), v.at(Source)}
+	return []*site{v.at(q.class.Target), v.at(q.from)}
 }
 
 // hasSubscribers reports whether a site has a queue that federation serves.

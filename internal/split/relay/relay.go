@@ -21,14 +21,14 @@ import (
 )
 
 // Source is the key of the source among the clusters.
-const Source = ""
+const Source = split.SourceKey
 
 // Input is all that a decision depends on.
 type Input struct {
 	Split *v1alpha1.ClusterSplit
 	// Plan that was approved.
 	Plan *split.Plan
-	// Clusters are the source, and then the targets.
+	// Clusters are the members of the plan.
 	Clusters []*Cluster
 	// Prepared: the targets have what the plan needs, so that the first relays can be created.
 	Prepared bool
@@ -64,7 +64,7 @@ type Cluster struct {
 	// Plugins that all its nodes have; nil if they are unknown.
 	Plugins []string
 	Clients broker.Clients
-	// Connections and Others are read only on the source, once all classes have moved; Connections only if NamesUse holds. Others are the
+	// Connections and Others are read only on a cluster that the classes have left; Connections only if NamesUse holds. Others are the
 	// vhosts without relays, each nil if it cannot be read.
 	Connections []broker.Connection
 	Others      map[string]*topology.Vhost
@@ -132,7 +132,7 @@ type Decision struct {
 
 	// Classes to record. It is nil while the homes cannot be determined.
 	Classes []v1alpha1.SplitClassStatus
-	// Queues counts the planned queues of each class.
+	// Queues counts the planned queues of each class. Those that are on their target whatever their class does are under "".
 	Queues map[string]int
 	Links  []LinkState
 	// Problems need a user, and Pending is the first thing that Warren is still working on.
@@ -143,9 +143,13 @@ type Decision struct {
 	// Budgets are those of the clusters that have relays. Filling: a queue may soon need another share.
 	Budgets []split.Budget
 	Filling bool
-	// SourceIdle: all queues have moved, and nothing uses the source. Left counts the relays that are yet to be removed.
+	// SourceIdle: all queues have moved, and nothing uses the source. Left counts the relays that are yet to be removed, and
+	// LeftOn those of each cluster.
 	SourceIdle bool
 	Left       int
+	LeftOn     map[string]int
+	// Clusters are the members other than the source.
+	Clusters []v1alpha1.SplitClusterStatus
 	// Remains is what would be lost with the source, once all classes have moved. SourceHidden: it exists, and cannot be read.
 	Remains      []string
 	SourceHidden bool
@@ -184,8 +188,9 @@ type pass struct {
 	idleClusters map[string]bool
 	// spent are the clusters that have only the reserve of their budget left, by key.
 	spent map[string]bool
-	// retiring: the source's relays are to be removed. leaving: all are.
-	retiring, leaving bool
+	// retiring are the clusters whose relays are to be removed. leaving: all are.
+	retiring map[string]bool
+	leaving  bool
 }
 
 // Next decides what the brokers need, and which class moves on.
@@ -198,7 +203,7 @@ func Next(in Input) Decision {
 		health: map[string]link.Health{}, closing: map[string]closing{}, callers: map[client]time.Time{},
 		holders: map[place]*holder{}, growth: map[string]gauge{}, full: map[place]fullness{}, faults: map[string]time.Time{},
 	}}
-	p.out.Subscriptions = map[string][]broker.Action{}
+	p.out.Subscriptions, p.out.LeftOn = map[string][]broker.Action{}, map[string]int{}
 	p.out.Record = Record{Version: recordVersion, Booted: map[string]map[string]time.Time{}, VHosts: map[string]map[string]*Entry{},
 		Census: map[string]*Census{}, Budgets: map[string]int64{}}
 	if p.index(); !p.resume() {
@@ -221,8 +226,9 @@ func Next(in Input) Decision {
 	for _, c := range in.Clusters {
 		p.idleClusters[c.Key] = p.idle(c.Key)
 	}
-	p.out.Remains = p.remains()
-	p.out.SourceIdle = p.idleClusters[Source] && AllMoved(in.Split, in.Plan) && len(p.out.Remains) == 0
+	source := p.cluster(Source)
+	p.out.Remains, p.out.SourceHidden = p.remains(source), source.Unreadable != "" && !source.Gone
+	p.out.SourceIdle = p.idleClusters[Source] && Vacated(in.Split, in.Plan, Source) && len(p.out.Remains) == 0
 	p.budget()
 	for _, v := range p.vhosts {
 		v.tend()
@@ -230,6 +236,7 @@ func Next(in Input) Decision {
 	p.step()
 	p.advance()
 	p.remind()
+	p.reportClusters()
 	slices.Sort(p.out.Warnings)
 	p.out.Warnings = slices.Compact(p.out.Warnings)
 	return p.out
@@ -249,28 +256,8 @@ func VHosts(plan *split.Plan) []string {
 	return slices.Sorted(maps.Keys(all))
 }
 
-// AllMoved reports whether the classes have moved, and no queue with relays stays on the source.
-func AllMoved(s *v1alpha1.ClusterSplit, plan *split.Plan) bool {
-	return ClassesMoved(s) && !slices.ContainsFunc(plan.Queues, func(q split.Queue) bool { return q.Fate == split.Stays && q.Relay != "" })
-}
-
-// ClassesMoved reports whether every class has settled on its target and is to stay there.
-func ClassesMoved(s *v1alpha1.ClusterSplit) bool {
-	return len(s.Status.Classes) > 0 && !slices.ContainsFunc(s.Status.Classes, func(c v1alpha1.SplitClassStatus) bool {
-		return c.Home != v1alpha1.HomeTarget || c.Phase != v1alpha1.CutoverSettled || Wanted(s, c.Name) != c.Home
-	})
-}
-
-// Retiring reports whether sourceRetention has passed since the last class settled on its target.
-func Retiring(s *v1alpha1.ClusterSplit, plan *split.Plan, now time.Time) bool {
-	return s.Spec.SourceRetention != nil && AllMoved(s, plan) &&
-		!slices.ContainsFunc(s.Status.Classes, func(c v1alpha1.SplitClassStatus) bool {
-			return now.Sub(c.Since.Time) < s.Spec.SourceRetention.Duration
-		})
-}
-
 func (p *pass) retireAdvice(c *Cluster) string {
-	if c.Key == Source && AllMoved(p.in.Split, p.in.Plan) {
+	if Vacated(p.in.Split, p.in.Plan, c.Key) {
 		return " (if you removed it on purpose, set spec.sourceRetention to 0s)"
 	}
 	return ""
@@ -289,7 +276,7 @@ func (p *pass) vhost(name string) *vhost {
 }
 
 // retires reports whether a cluster is to leave the split.
-func (p *pass) retires(c *Cluster) bool { return c.Former || (c.Key == Source && p.retiring) }
+func (p *pass) retires(c *Cluster) bool { return c.Former || p.retiring[c.Key] }
 
 // owns reports whether a policy, whose name may be unknown, is one of this split.
 func (p *pass) owns(name *string) bool { return name != nil && strings.HasPrefix(*name, p.owner) }

@@ -53,6 +53,8 @@ type site struct {
 	dropping, limiting *topology.Ranking
 	// retired: it no longer takes part in routing, so its relays are to be removed.
 	retired bool
+	// hosts: it is a target, or a previous one that a class has yet to leave.
+	hosts bool
 	losses
 	// written are the objects that this decision creates (true) or deletes.
 	written map[*Entry]bool
@@ -73,7 +75,9 @@ func (s *site) readable() bool { return s.VHost != nil }
 // index arranges what was read by vhost.
 func (p *pass) index() {
 	for i := range p.in.Plan.Queues {
-		if q := &p.in.Plan.Queues[i]; q.Fate == split.Moves {
+		if q := &p.in.Plan.Queues[i]; q.Fate == split.Moves && q.From == q.Target {
+			p.out.Queues[""]++
+		} else if q.Fate == split.Moves {
 			p.out.Queues[q.Class]++
 		}
 	}
@@ -85,6 +89,8 @@ func (p *pass) index() {
 		v := &vhost{pass: p, name: name, byName: map[string]*queue{}, links: map[string]Link{}, wanted: map[string]bool{}}
 		for _, c := range p.in.Clusters {
 			s := p.site(c, c.VHosts[name])
+			_, left := Left(p.in.Split, p.in.Plan, c.Key)
+			s.hosts = c.Key != Source && !left
 			v.sites, s.losses, s.retired = append(v.sites, s), lost[c], p.retires(c) && !v.connected(c)
 			if c.Unreadable == "" && c.VHosts[name] == nil && !s.retired {
 				p.fail("%s has no vhost %q: create it", c.Name, name)

@@ -90,7 +90,7 @@ func (p *pass) urgencies() map[string]urgency {
 	for _, v := range p.vhosts {
 		vhosts[v.name] = v
 		for _, q := range v.queues {
-			moving[split.Object{VHost: v.name, Name: q.name}] = q.class != nil && !q.class.settled()
+			moving[split.Object{VHost: v.name, Name: q.name}] = !q.settled()
 		}
 	}
 	for _, l := range p.out.Link {

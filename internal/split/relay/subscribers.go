@@ -83,8 +83,8 @@ func (v *vhost) findHelpers(s *site) {
 // expects reports whether subscribers of an exchange may be about to arrive on a site with their class. Their helper then runs before they do.
 func (v *vhost) expects(s *site, e *broker.Exchange) bool {
 	return !e.AutoDelete && slices.ContainsFunc(v.classes, func(c *class) bool {
-		old := v.at(c.key(other(c.want)))
-		return !c.settled() && c.key(c.want) == s.Key && old.exchanges[v.helperName(old, e)] != nil
+		subscribed := func(key string) bool { return v.at(key).exchanges[v.helperName(v.at(key), e)] != nil }
+		return !c.settled() && slices.Contains(c.clusters(c.want), s.Key) && slices.ContainsFunc(c.clusters(c.other(c.want)), subscribed)
 	})
 }
 

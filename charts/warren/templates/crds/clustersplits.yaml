@@ -576,8 +576,16 @@ spec:
                   properties:
                     home:
                       description: 'Home is the cluster that the relays deliver to:
-                        Source or Target.'
+                        Source, Target, or Previous until an edit of the classes has
+                        been executed.'
                       type: string
+                    move:
+                      description: Move identifies the approved edit that home and
+                        phase refer to. It is unset for the move from the source.
+                      format: int32
+                      maximum: 2147483647
+                      minimum: -2147483648
+                      type: integer
                     name:
                       description: Name of the class.
                       type: string
@@ -585,6 +593,11 @@ spec:
                       description: |-
                         Phase is Settled, Switching (the routes and the Service lead to the other cluster) or Draining (consumers and messages are
                         leaving the previous home).
+                      type: string
+                    previous:
+                      description: |-
+                        Previous is the WorkloadCluster that the class moves from, and that rollBack returns it to, as namespace/name. It is unset for
+                        the source. Queues that came from another class return to the cluster that they had.
                       type: string
                     since:
                       description: Since is when the phase began.
@@ -599,6 +612,32 @@ spec:
                   - name
                   - phase
                   - since
+                  type: object
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
+              clusters:
+                description: Clusters lists the targets of the approved plan, and
+                  the earlier ones that still exist, in a split with relays.
+                items:
+                  description: SplitClusterStatus reports a WorkloadCluster that takes
+                    part in a split with relays.
+                  properties:
+                    deletable:
+                      description: |-
+                        Deletable is true if the cluster is no longer a target, and has no relays, connections, streams or messages left. Warren never
+                        deletes a cluster.
+                      type: boolean
+                    name:
+                      description: Name of the WorkloadCluster, as namespace/name.
+                      type: string
+                    waitsFor:
+                      description: WaitsFor is why a cluster that is no longer a target
+                        cannot be deleted yet.
+                      type: string
+                  required:
+                  - name
                   type: object
                 type: array
                 x-kubernetes-list-map-keys:

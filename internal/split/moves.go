@@ -1,0 +1,58 @@
+package split
+
+import (
+	"slices"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+)
+
+// SourceKey is the key of the source among the clusters of a split.
+const SourceKey = ""
+
+// Move is where a class comes from, and where a rollback returns it to.
+type Move struct {
+	// Number tells it from the earlier moves of the class; 0 for the one from the source.
+	Number int32 `json:"number,omitempty"`
+	// From is the cluster of the class's Service, and of queues that are not in the plan.
+	From string `json:"from"`
+	// Origins are all clusters that the class or one of its queues leaves.
+	Origins []string `json:"origins,omitempty"`
+}
+
+// MoveOf returns the move of a class.
+func (r *Relays) MoveOf(class string) Move {
+	if m, edited := r.Moves[class]; edited {
+		return m
+	}
+	return Move{From: SourceKey, Origins: []string{SourceKey}}
+}
+
+// Home is the home of the class before the move.
+func (m Move) Home() v1alpha1.SplitHome {
+	if m.From == SourceKey {
+		return v1alpha1.HomeSource
+	}
+	return v1alpha1.HomePrevious
+}
+
+// Origin returns the cluster that a queue of the class comes from. planned is nil for a queue that was declared after the approval.
+func (m Move) Origin(planned *Queue) string {
+	if planned == nil {
+		return m.From
+	}
+	return planned.From
+}
+
+// IsTarget reports whether a cluster is the target of a class.
+func (r RelayRules) IsTarget(key string) bool {
+	return slices.ContainsFunc(r.Classes, func(c RelayClass) bool { return c.Target == key })
+}
+
+// Members are the keys of the clusters that a plan with relays may have relays on: the source, the targets, and the earlier ones.
+func (p *Plan) Members() []string {
+	out := []string{SourceKey}
+	for _, t := range p.Targets {
+		out = append(out, t.Key)
+	}
+	return slices.Concat(out, p.Relays.Previous, p.Relays.Former)
+}
