@@ -317,7 +317,7 @@ schedulers-long: ## Load a node whose schedulers are in mode Auto, until the sea
 .PHONY: split-long
 split-long: ## Split clusters under stock frameworks of five protocols, through faults, with TLS, and as in docs/migration/splitting-a-cluster.md (about 30 minutes)
 	@mkdir -p $(OUT)
-	@PURPOSE=split go test -v -tags e2e -timeout 90m -parallel 2 -count 1 ./test/e2e -long -run 'TestStockApplications|TestWholeApplications|TestFrameworks|TestAClassService|TestARehearsal|TestOneClusterBecomesFour' $(ARGS) 2>&1 | tee $(OUT)/split-long.log
+	@PURPOSE=split go test -v -tags e2e -timeout 90m -parallel 2 -count 1 ./test/e2e -long -run 'TestStockApplications|TestWholeApplications|TestFrameworks|TestAClassService|TestARehearsal|TestOneClusterBecomesFour|TestTheLayout' $(ARGS) 2>&1 | tee $(OUT)/split-long.log
 
 .PHONY: upgrade-long
 upgrade-long: ## Upgrade a cluster under traffic from 3.12 to 4.3, one release series at a time, and check that the behaviour of 3.13 is kept; needs micromamba or conda (about 15 minutes)

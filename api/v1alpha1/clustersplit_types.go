@@ -12,12 +12,14 @@ import (
 // +kubebuilder:validation:XValidation:rule="self.classes.all(c, !has(c.fencedUsers) || c.fencedUsers.all(u, self.classes.exists_one(d, has(d.fencedUsers) && u in d.fencedUsers)))",message="a user can be in the fencedUsers of only one class, because it is locked out of the source all at once: put all queues that its applications publish to in that class"
 // +kubebuilder:validation:XValidation:rule="self.classes.map(c, has(c.fencedUsers) ? size(c.fencedUsers) : 0).sum() <= 20",message="at most 20 fencedUsers are allowed across all classes"
 // +kubebuilder:validation:XValidation:rule="!has(self.relays) || self.relays != 'Never' || self.classes.all(c, !(has(c.service) && c.service) && !(has(c.relayEverywhere) && c.relayEverywhere) && !(has(c.rollBack) && c.rollBack))",message="service, relayEverywhere and rollBack need relays: set spec.relays to Auto"
+// +kubebuilder:validation:XValidation:rule="has(self.source) || !has(self.relays) || self.relays != 'Never'",message="a split without a source needs relays: set spec.relays to Auto"
 type ClusterSplitSpec struct {
-	// Source is the cluster to split.
-	Source SplitSource `json:"source"`
+	// Source is the cluster to split. Without it, each class starts on its target, and relays route messages between the targets.
+	// +optional
+	Source SplitSource `json:"source,omitzero"`
 
 	// Classes lists the workload classes in order. A queue belongs to the first class with a pattern that matches its name, so the last class
-	// can be a catch-all.
+	// can be a catch-all. In a split with relays, classes can be added, removed and changed at any time: each edit gives a new plan.
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=32
 	// +listType=map
@@ -80,7 +82,8 @@ type ClusterSplitSpec struct {
 
 	// SourceRetention is the minimum time that source queues are kept after they have moved, such as 168h. They are always kept until all
 	// queues of the plan have moved. Then Warren deletes those that are empty and have no publishers or consumers. This is irreversible, and
-	// RabbitMQ drops messages that are still published to them. If unset, all source queues are kept.
+	// RabbitMQ drops messages that are still published to them. If unset, all source queues are kept. It also applies to a
+	// target that an edit of the classes has replaced.
 	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('0s')",message="sourceRetention cannot be negative"
 	// +optional
 	SourceRetention *metav1.Duration `json:"sourceRetention,omitempty"`
@@ -232,7 +235,8 @@ type SplitClass struct {
 	// +optional
 	RelayEverywhere bool `json:"relayEverywhere,omitempty"`
 
-	// RollBack returns the class to the source, or keeps it there. Unset it to move the class again. It needs relays: in a split
+	// RollBack returns the class to its previous home, or keeps it there. That is the source, unless an edit has moved the class again.
+	// Unset it to move the class again. It needs relays: in a split
 	// without them, the plan changes and needs another approval.
 	// +optional
 	RollBack bool `json:"rollBack,omitempty"`
@@ -492,7 +496,7 @@ type SplitTargetPlan struct {
 // +kubebuilder:printcolumn:name="Reason",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 200",message="the name must have at most 200 characters, because ConfigMaps are named after it"
-// +kubebuilder:validation:XValidation:rule="!has(oldSelf.status) || !has(oldSelf.status.classes) || self.spec.source == oldSelf.spec.source",message="spec.source cannot change once the split has relays"
+// +kubebuilder:validation:XValidation:rule="!has(oldSelf.status) || !has(oldSelf.status.classes) || (has(self.spec.source) ? has(oldSelf.spec.source) && self.spec.source == oldSelf.spec.source : !has(oldSelf.spec.source))",message="spec.source cannot change once the split has relays"
 type ClusterSplit struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`

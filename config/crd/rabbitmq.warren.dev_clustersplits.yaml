@@ -88,7 +88,7 @@ spec:
               classes:
                 description: |-
                   Classes lists the workload classes in order. A queue belongs to the first class with a pattern that matches its name, so the last class
-                  can be a catch-all.
+                  can be a catch-all. In a split with relays, classes can be added, removed and changed at any time: each edit gives a new plan.
                 items:
                   description: 'SplitClass is a workload class: its queues and their
                     target cluster.'
@@ -214,7 +214,8 @@ spec:
                       type: boolean
                     rollBack:
                       description: |-
-                        RollBack returns the class to the source, or keeps it there. Unset it to move the class again. It needs relays: in a split
+                        RollBack returns the class to its previous home, or keeps it there. That is the source, unless an edit has moved the class again.
+                        Unset it to move the class again. It needs relays: in a split
                         without them, the plan changes and needs another approval.
                       type: boolean
                     service:
@@ -469,7 +470,8 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               source:
-                description: Source is the cluster to split.
+                description: Source is the cluster to split. Without it, each class
+                  starts on its target, and relays route messages between the targets.
                 properties:
                   clusterRef:
                     description: ClusterRef names a WorkloadCluster. A cluster in
@@ -519,7 +521,8 @@ spec:
                 description: |-
                   SourceRetention is the minimum time that source queues are kept after they have moved, such as 168h. They are always kept until all
                   queues of the plan have moved. Then Warren deletes those that are empty and have no publishers or consumers. This is irreversible, and
-                  RabbitMQ drops messages that are still published to them. If unset, all source queues are kept.
+                  RabbitMQ drops messages that are still published to them. If unset, all source queues are kept. It also applies to a
+                  target that an edit of the classes has replaced.
                 type: string
                 x-kubernetes-validations:
                 - message: sourceRetention cannot be negative
@@ -538,7 +541,6 @@ spec:
                 type: string
             required:
             - classes
-            - source
             type: object
             x-kubernetes-validations:
             - message: ordering Strict requires strategy Shovel
@@ -558,6 +560,9 @@ spec:
               rule: '!has(self.relays) || self.relays != ''Never'' || self.classes.all(c,
                 !(has(c.service) && c.service) && !(has(c.relayEverywhere) && c.relayEverywhere)
                 && !(has(c.rollBack) && c.rollBack))'
+            - message: 'a split without a source needs relays: set spec.relays to
+                Auto'
+              rule: has(self.source) || !has(self.relays) || self.relays != 'Never'
           status:
             default:
               observedGeneration: 0
@@ -1093,8 +1098,9 @@ spec:
             named after it
           rule: size(self.metadata.name) <= 200
         - message: spec.source cannot change once the split has relays
-          rule: '!has(oldSelf.status) || !has(oldSelf.status.classes) || self.spec.source
-            == oldSelf.spec.source'
+          rule: '!has(oldSelf.status) || !has(oldSelf.status.classes) || (has(self.spec.source)
+            ? has(oldSelf.spec.source) && self.spec.source == oldSelf.spec.source
+            : !has(oldSelf.spec.source))'
     served: true
     storage: true
     subresources:

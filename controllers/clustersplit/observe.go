@@ -16,31 +16,62 @@ import (
 	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/split/execution"
+	"github.com/warren-mq/warren/internal/split/relay"
 	"github.com/warren-mq/warren/internal/status"
 	"github.com/warren-mq/warren/internal/target"
 	"github.com/warren-mq/warren/internal/topology"
 )
 
 // observeSplit reads the source and the targets of a ClusterSplit: for each vhost of the source six lists of it, and of each target that has a
-// vhost of this name. What cannot be read of a target is said there; without the source there is no plan.
-func observeSplit(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, notOlderThan time.Time) (split.Input, error) {
-	in := split.Read(s.Spec, s.Namespace)
-	clusters, err := r.Clusters(ctx, nil)
+// vhost of this name. What cannot be read of a target is said there; without the source there is no plan, unless it has retired.
+func (r *Reconciler) observeSplit(ctx context.Context, st *state) (in split.Input, err error) {
+	s, notOlderThan := st.Object, r.Now().Add(-planPolls*r.PollInterval)
+	in = split.Read(s.Spec, s.Namespace)
+	clusters, err := r.Reader.Clusters(ctx, nil)
 	if err != nil {
 		return in, err
 	}
-	from := target.From(s.Namespace, s.Spec.Source, clusters)
-	if from.Reason != "" {
-		return in, &status.Problem{Reason: from.Reason, Message: "source: " + from.Message}
-	}
-	source, b, err := source(ctx, r, s.Namespace, from, notOlderThan)
-	if err != nil {
+	if in.Splits, err = splitsIn(ctx, r.Reader, s.Namespace); err != nil {
 		return in, err
 	}
-	if from.Cluster != nil {
-		source.MessageSize = split.MessageLimitOf(from.Cluster).Configured
+	var homes []string
+	var b observe.Broker
+	if in.Layout, homes = execution.LayoutOf(s, st.approved, r.Now()); in.Layout == nil || !in.Layout.NoSource {
+		if in.Source, b, err = source(ctx, r.Reader, s.Namespace, target.From(s.Namespace, s.Spec.Source, clusters), notOlderThan); err != nil {
+			return in, err
+		}
 	}
-	in.Source = source
+	for _, key := range homes {
+		home, _, err := source(ctx, r.Reader, s.Namespace, target.Named(s.Namespace, split.RefOfKey(key), clusters), notOlderThan)
+		if err != nil {
+			in.Layout.Unreadable[key] = strings.TrimPrefix(err.Error(), "source: ")
+		} else {
+			in.Layout.Homes[key] = home
+		}
+	}
+	observeTargets(ctx, r.Reader, s, &in, clusters, b, notOlderThan)
+	if b.Client == nil {
+		return in, nil
+	}
+	return in, observeArrivals(ctx, b.Client, &in)
+}
+
+// splitsIn returns the names of the splits in a namespace, by the prefix of their objects in brokers.
+func splitsIn(ctx context.Context, r observe.Reader, namespace string) (map[string]string, error) {
+	var list v1alpha1.ClusterSplitList
+	err := r.Cached.List(ctx, &list, client.InNamespace(namespace), client.UnsafeDisableDeepCopy)
+	out := map[string]string{}
+	for i := range list.Items {
+		out[relay.Owner(&list.Items[i])] = "ClusterSplit " + list.Items[i].Name
+	}
+	return out, err
+}
+
+// observeTargets adds the targets to the input. from is the source, and has no Client if there is none.
+func observeTargets(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, in *split.Input, clusters []*v1alpha1.WorkloadCluster,
+	from observe.Broker, notOlderThan time.Time,
+) {
 	for _, class := range s.Spec.Classes {
 		key := split.KeyOf(split.RefOf(class), s.Namespace)
 		t := in.Targets[key]
@@ -56,9 +87,14 @@ func observeSplit(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSpli
 				continue
 			}
 		}
-		in.Targets[key] = observeTarget(ctx, r, s.Namespace, to, t, source, b, notOlderThan)
+		in.Targets[key] = observeTarget(ctx, r, s.Namespace, to, t, in, from, notOlderThan)
+		if l := in.Layout; l != nil && l.NoSource && l.Approved == nil && in.Targets[key].Unusable == "" { // it may have queues already
+			home, _, err := source(ctx, r, s.Namespace, to, notOlderThan)
+			if l.Homes[key] = home; err != nil {
+				l.Unreadable[key] = err.Error()
+			}
+		}
 	}
-	return in, observeArrivals(ctx, b.Client, &in)
 }
 
 // toBeMade is a target as its template describes it. taken says that somebody else's cluster has its name.
@@ -92,6 +128,9 @@ func FromTemplate(r observe.Reader, s *v1alpha1.ClusterSplit, class v1alpha1.Spl
 
 // source is all that is in a broker.
 func source(ctx context.Context, r observe.Reader, namespace string, from target.Target, notOlderThan time.Time) (split.Source, observe.Broker, error) {
+	if from.Reason != "" {
+		return split.Source{}, observe.Broker{}, &status.Problem{Reason: from.Reason, Message: "source: " + from.Message}
+	}
 	b, err := r.Open(ctx, namespace, from, false)
 	if err != nil {
 		return split.Source{}, b, err
@@ -110,6 +149,9 @@ func source(ctx context.Context, r observe.Reader, namespace string, from target
 	}
 	out, err := ReadSource(ctx, b, from.Cluster, notOlderThan, func(int, int) {})
 	out.Identity, out.Name = b.UID, strings.TrimPrefix(from.Key, namespace+"/")
+	if from.Cluster != nil {
+		out.MessageSize = split.MessageLimitOf(from.Cluster).Configured
+	}
 	return out, b, err
 }
 
@@ -135,7 +177,7 @@ func content(ctx context.Context, b observe.Broker, vhosts []string, notOlderTha
 
 // observeTarget is what is known of a cluster that queues go to. One that does not answer is taken to be as its spec says, so that the plan stays
 // what it is while a target restarts.
-func observeTarget(ctx context.Context, r observe.Reader, namespace string, to target.Target, t split.Target, source split.Source, from observe.Broker, notOlderThan time.Time) split.Target {
+func observeTarget(ctx context.Context, r observe.Reader, namespace string, to target.Target, t split.Target, in *split.Input, from observe.Broker, notOlderThan time.Time) split.Target {
 	if to.Reason != "" {
 		t = t.Suppose()
 		t.Unusable = to.Message
@@ -157,26 +199,22 @@ func observeTarget(ctx context.Context, r observe.Reader, namespace string, to t
 	}
 	t.Identity, t.Capabilities, t.Declarations = b.UID, facts.Capabilities, described.Declarations
 	t.MessageLimit, t.Denied, t.StatisticsOff = described.MessageLimit, described.Denied, facts.StatisticsOff
-	one, err := b.Is(ctx, from)
-	if err != nil {
-		return fail(err)
-	}
-	if one {
-		t.Identity = source.Identity
+	if from.Client != nil {
+		if one, err := b.Is(ctx, from); err != nil {
+			return fail(err)
+		} else if one {
+			t.Identity = in.Source.Identity
+		}
 	}
 	split.Room(&t, facts.Nodes)
-	if t.Limits, err = observeLimits(ctx, b.Client, to.Cluster, facts.Nodes, source.Limits.CountsConnections()); err != nil {
+	if t.Limits, err = observeLimits(ctx, b.Client, to.Cluster, facts.Nodes, in.Source.Limits.CountsConnections()); err != nil {
 		return fail(err)
 	}
 	has, err := b.VHosts(ctx)
 	if err != nil {
 		return fail(err)
 	}
-	wanted := map[string]bool{}
-	for i := range source.Has.Queues {
-		wanted[source.Has.Queues[i].VHost] = true
-	}
-	has = slices.DeleteFunc(has, func(name string) bool { return !wanted[name] })
+	has = slices.DeleteFunc(has, func(name string) bool { return !in.Concerns(name) })
 	t.Has = &definitions.Document{}
 	if err := content(ctx, b, has, notOlderThan, t.Has, func(_ string, err error) error {
 		if broker.IsNotFound(err) {

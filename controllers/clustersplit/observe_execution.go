@@ -3,6 +3,7 @@ package clustersplit
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -20,6 +21,7 @@ import (
 	"github.com/warren-mq/warren/internal/routes"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/execution"
+	"github.com/warren-mq/warren/internal/split/relay"
 	"github.com/warren-mq/warren/internal/status"
 	"github.com/warren-mq/warren/internal/target"
 )
@@ -106,26 +108,37 @@ func SplitLogin(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit,
 	return login.Data, err
 }
 
-// Wheres are where applications find the source of a split and its targets, which need not be there yet.
-func Wheres(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit) (source routes.Where, targets map[string]routes.Where, err error) {
+// Wheres are where applications find the source of a split, its targets, which need not be there yet, and the previous homes of a plan,
+// which may be nil. A source that no class of that plan needs any more has no name if it is gone.
+func Wheres(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, plan *split.Plan) (source routes.Where, targets map[string]routes.Where, err error) {
 	clusters, err := r.Clusters(ctx, nil)
 	if err != nil {
 		return source, nil, err
 	}
-	from := target.From(s.Namespace, s.Spec.Source, clusters)
-	b, err := r.Open(ctx, s.Namespace, from, false)
-	if err != nil {
+	from, refs := target.From(s.Namespace, s.Spec.Source, clusters), split.Clusters(s)
+	needed := split.HasSource(s.Spec)
+	if plan != nil && plan.Relays != nil {
+		needed = needed && !relay.Vacated(s, plan, relay.Source)
+		for _, key := range plan.Members()[1:] {
+			refs = append(refs, execution.EndOf(s, key))
+		}
+	}
+	var b observe.Broker
+	if err = (&status.Problem{Reason: from.Reason, Message: "source: " + from.Message}); from.Cluster != nil || from.Secret != "" {
+		b, err = r.Open(ctx, s.Namespace, from, false)
+	}
+	if err == nil {
+		source = reconciler.Where(b, from, s.Namespace)
+	} else if needed {
 		return source, nil, err
 	}
-	source, targets = reconciler.Where(b, from, s.Namespace), map[string]routes.Where{}
-	for _, class := range s.Spec.Classes {
-		ref := split.RefOf(class)
-		to := target.Named(s.Namespace, ref, clusters)
-		namespace := s.Namespace
-		if ref.Namespace != "" {
-			namespace = ref.Namespace
+	targets = map[string]routes.Where{}
+	for _, end := range refs {
+		if end == s.Spec.Source {
+			continue
 		}
-		targets[to.Key] = reconciler.WhereOf(to, fmt.Sprintf("%s:%d", desired.ClientHost(namespace, ref.Name), desired.PortAMQP), false, s.Namespace)
+		to := target.From(s.Namespace, end, clusters)
+		targets[to.Key] = reconciler.WhereOf(to, fmt.Sprintf("%s:%d", targetHost(to.Key), desired.PortAMQP), false, s.Namespace)
 		if targets[to.Key].Name == source.Name {
 			source.Name += "-old"
 		}
@@ -133,43 +146,54 @@ func Wheres(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit) (so
 	return source, targets, nil
 }
 
-// Wanted is all that the queues of a split need on a target: what the plan says, and the users of the source who may do something in their vhosts. What
-// Warren looks after there by other objects is left out.
-func Wanted(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, c *v1alpha1.WorkloadCluster, api broker.Client, needs definitions.Document) (definitions.Document, error) {
-	clusters, err := r.Clusters(ctx, nil)
-	if err != nil {
-		return needs, err
-	}
-	source, err := r.Open(ctx, s.Namespace, target.From(s.Namespace, s.Spec.Source, clusters), false)
-	if err != nil {
-		return needs, err
-	}
-	me, err := source.Client.WhoAmI(ctx)
-	if err != nil {
-		return needs, err
-	}
-	text, err := source.Client.Definitions(ctx)
-	if err != nil {
-		return needs, err
-	}
-	has, err := observe.ParseExport(ctx, text)
-	if err != nil {
-		return needs, err
-	}
-	vhosts := map[string]bool{}
+// Wanted is all that the queues of a split need on a target: what the plan says, and the users who may do something in their vhosts on the clusters that
+// they come from. What Warren looks after there by other objects is left out.
+func Wanted(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, c *v1alpha1.WorkloadCluster, api broker.Client, sent *split.Sent) (definitions.Document, error) {
+	needs, vhosts := sent.Needs, map[string]bool{}
 	for i := range needs.Queues {
 		vhosts[needs.Queues[i].VHost] = true
 	}
 	for _, v := range needs.VHosts {
 		vhosts[v.Name] = true
 	}
-	accounts := split.Accounts(has, vhosts, me.Name)
-	accounts.Users = split.Unfenced(accounts.Users, s.Spec.Classes)
-	needs.VHosts, needs.Users, needs.Permissions, needs.TopicPermissions = accounts.VHosts, accounts.Users, accounts.Permissions, accounts.TopicPermissions
+	needs.VHosts = nil
+	for _, key := range sent.From {
+		accounts, err := accountsOf(ctx, r, s, key, vhosts)
+		if err != nil {
+			return needs, err
+		}
+		needs.VHosts, needs.Users = append(needs.VHosts, accounts.VHosts...), append(needs.Users, split.Unfenced(accounts.Users, s.Spec.Classes)...)
+		needs.Permissions = append(needs.Permissions, accounts.Permissions...)
+		needs.TopicPermissions = append(needs.TopicPermissions, accounts.TopicPermissions...)
+	}
+	if !slices.Contains(sent.From, relay.Source) { // of several with one name, the first counts
+		needs.VHosts = append(needs.VHosts, sent.Needs.VHosts...)
+	}
 	overview, err := api.Overview(ctx)
 	if err != nil {
 		return needs, err
 	}
 	needs, _, err = importer.Importable(ctx, r, c, overview, needs)
 	return needs, err
+}
+
+// accountsOf reads the users of some vhosts from a member of a split.
+func accountsOf(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, key string, vhosts map[string]bool) (has definitions.Document, err error) {
+	clusters, err := r.Clusters(ctx, nil)
+	if err != nil {
+		return has, err
+	}
+	from, err := r.Open(ctx, s.Namespace, target.From(s.Namespace, execution.EndOf(s, key), clusters), false)
+	if err != nil {
+		return has, err
+	}
+	me, err := from.Client.WhoAmI(ctx)
+	if err != nil {
+		return has, err
+	}
+	text, err := from.Client.Definitions(ctx)
+	if err == nil {
+		has, err = observe.ParseExport(ctx, text)
+	}
+	return split.Accounts(has, vhosts, me.Name), err
 }

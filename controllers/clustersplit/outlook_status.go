@@ -18,7 +18,9 @@ func blockedOutlook(plan *v1alpha1.SplitPlan, e *Execution) status.Outlook {
 		return status.Progressing
 	}
 	blocked := slices.ContainsFunc(plan.Findings, func(f v1alpha1.SplitFinding) bool { return f.InTheWay })
-	waits := slices.ContainsFunc(plan.Findings, func(f v1alpha1.SplitFinding) bool { return f.Reason == string(split.TargetUnusable) })
+	waits := slices.ContainsFunc(plan.Findings, func(f v1alpha1.SplitFinding) bool {
+		return slices.Contains([]split.Code{split.TargetUnusable, split.HomeUnreadable, split.CutoverInProgress}, split.Code(f.Reason))
+	})
 	if blocked && !waits {
 		return status.Stalled
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
@@ -14,7 +15,6 @@ import (
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/execution"
-	"github.com/warren-mq/warren/internal/split/relay"
 	"github.com/warren-mq/warren/internal/status"
 	"github.com/warren-mq/warren/internal/writelog"
 )
@@ -27,15 +27,15 @@ func (r *Reconciler) observe(ctx context.Context, st *state) (err error) {
 		if err := r.observeApproved(ctx, st); err != nil {
 			return err
 		}
-		if st.relays != nil && relay.Retiring(st.Object, st.approved, r.Now())[relay.Source] { // the source is no longer planned
-			err = r.extend(ctx, st)
-		} else if in, err := observeSplit(ctx, r.Reader, st.Object, r.Now().Add(-planPolls*r.PollInterval)); err != nil {
-			st.Problem = splitProblem(err)
+		if !execution.NeedsPlan(st.Object, st.approved, r.Now()) {
+			st.Execution = nil
+		} else if in, err := r.observeSplit(ctx, st); err != nil {
+			st.Problem = splitProblem(st.Object, err)
 		} else {
 			st.input = &in
 		}
 	}
-	if err == nil && st.approved == nil && r.rehearsing(st) { // the approval was removed meanwhile
+	if st.approved == nil && r.rehearsing(st) { // the approval was removed meanwhile
 		err = r.observeApproved(ctx, st)
 	}
 	if err != nil {
@@ -43,15 +43,6 @@ func (r *Reconciler) observe(ctx context.Context, st *state) (err error) {
 	}
 	st.migrations, err = MigrationsOf(ctx, r.Reader, st.Object, st.input != nil)
 	return err
-}
-
-// extend applies an edit to the approved plan of a split whose source has retired.
-func (r *Reconciler) extend(ctx context.Context, st *state) error {
-	plan, why := execution.Extend(st.Object, st.approved)
-	if st.Execution = nil; why != "" {
-		st.Execution = &Execution{Problem: &status.Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: why}}
-	}
-	return r.amend(ctx, st, plan)
 }
 
 // amend replaces the approved plan with relays by one that needs no approval, unless that is nil.
@@ -87,12 +78,18 @@ func (r *Reconciler) plan(ctx context.Context, st *state) (err error) {
 	}
 	split.Remember(in.Classes, s.Status.Plan)
 	in.Begun, in.Accepted = execution.Begun(st.migrations), execution.Accepted(s, st.approved)
-	in.Converted = execution.Converted(st.approved)
+	in.Converted, in.Migrated = execution.Converted(st.approved), execution.Migrated(s, st.migrations)
+	if in.Layout != nil && in.Layout.Edited { // the approval is that of other classes
+		in.Accepted = nil
+	}
 	execution.WithRelays(s, st.approved, in)
-	if err := r.offerServices(ctx, s, in); err != nil {
+	if err := r.checkServices(ctx, s, in); err != nil {
 		return err
 	}
 	st.Plan, st.Execution, st.counted = r.makePlan(*in), nil, len(st.migrations)
+	if err := r.offerServices(ctx, st); err != nil {
+		return err
+	}
 	st.engine = execution.EngineOf(s, st.approved, st.Plan)
 	approval := execution.Judge(s, st.approved, st.Plan, st.migrations)
 	if approval.Stands {
@@ -185,9 +182,12 @@ func (r *Reconciler) store(ctx context.Context, s *v1alpha1.ClusterSplit, pages 
 }
 
 // splitProblem says why there is no plan.
-func splitProblem(err error) *status.Problem {
+func splitProblem(s *v1alpha1.ClusterSplit, err error) *status.Problem {
 	var refusal *status.Problem
 	if errors.As(err, &refusal) {
+		if len(s.Status.Classes) == 0 && meta.IsStatusConditionTrue(s.Status.Conditions, v1alpha1.ConditionMoved) {
+			refusal.Message += ". " + split.MoveAgain
+		}
 		return refusal
 	}
 	problem := reconciler.ProblemOf(fmt.Errorf("source: %w", err))

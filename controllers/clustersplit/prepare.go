@@ -71,7 +71,7 @@ func (r *Reconciler) prepareTarget(ctx context.Context, s *v1alpha1.ClusterSplit
 		return "", err
 	}
 	sent := &plan.Targets[slices.IndexFunc(plan.Targets, func(t split.Sent) bool { return t.Key == key })]
-	if i.Want, err = Wanted(ctx, r.Reader, s, c, i.API, sent.Needs); err != nil {
+	if i.Want, err = Wanted(ctx, r.Reader, s, c, i.API, sent); err != nil {
 		return "", err
 	}
 	// The relays record their copies, and would take these for an application's. They also write their policies before the queues, since
@@ -132,6 +132,9 @@ func (r *Reconciler) give(ctx context.Context, s *v1alpha1.ClusterSplit, i *impo
 
 // make the WorkloadCluster that a template describes. It belongs to nobody, since it will hold queues.
 func (r *Reconciler) make(ctx context.Context, s *v1alpha1.ClusterSplit, class v1alpha1.SplitClass, plan *split.Plan) (waits string, err error) {
+	if plan.Relays != nil {
+		s = relay.Current(s, plan)
+	}
 	if home := relay.Recorded(s, class.Name); home != nil && home.Home == v1alpha1.HomeTarget { // an empty one could not be restored
 		return fmt.Sprintf("WorkloadCluster %s, the home of its class, to be restored or created again", class.Name), nil
 	}

@@ -22,25 +22,22 @@ import (
 // relayEngine moves one class at a time, and keeps relays between the clusters.
 type relayEngine struct{ *Reconciler }
 
-// Accept rejects a plan with blockers, and one that would change the home of a queue without a cutover.
+// Accept rejects a plan with blockers.
 func (r relayEngine) Accept(st *state) bool {
 	if !st.Plan.Executable || !st.Execution.Approval.Adopt || st.relays == nil {
 		return st.Plan.Executable
 	}
-	if why := execution.Reassigned(st.Object, st.relays.Plan, st.Plan); why != "" {
-		st.Execution.Problem = &status.Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: why}
-		return false
-	}
-	if st.Plan.Succeed(st.relays.Plan); r.Targets(st) == nil { // no target would get a new vhost
+	if st.Plan.Succeed(st.relays.Plan); r.Targets(st) == nil && !noSource(st) { // no target would get a new vhost
 		st.Plan.WithoutQueues = st.relays.Plan.WithoutQueues
 	}
 	return true
 }
 
-// Targets are all of them, until every class has been on its own.
+// Targets are all of them, until every class has been on its own. Without a source, a new vhost needs them too.
 func (relayEngine) Targets(st *state) (keys []string) {
 	s := relay.Current(st.Object, st.Plan)
-	if !slices.ContainsFunc(st.Plan.Relays.Classes, func(c split.RelayClass) bool {
+	grown := noSource(st) && (st.relays == nil || !slices.Equal(st.Plan.VHosts(), st.relays.Plan.VHosts()))
+	if !grown && !slices.ContainsFunc(st.Plan.Relays.Classes, func(c split.RelayClass) bool {
 		is := relay.Recorded(s, c.Name)
 		return is == nil || (is.Home != v1alpha1.HomeTarget && relay.Wanted(s, *is) == v1alpha1.HomeTarget)
 	}) {
@@ -51,6 +48,8 @@ func (relayEngine) Targets(st *state) (keys []string) {
 	}
 	return keys
 }
+
+func noSource(st *state) bool { return st.input.Layout != nil && st.input.Layout.NoSource }
 
 // Execute maintains the relays. Until there are any, the progress is that of the QueueMigrations of an earlier plan.
 func (r relayEngine) Execute(ctx context.Context, st *state) (*execution.Progress, error) {
@@ -109,7 +108,7 @@ func (r relayEngine) followVHosts(ctx context.Context, st *state) error {
 // relay maintains the relays and the Services of an approved plan, and cuts its classes over.
 func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approved *execution.Course) (*Relayed, error) {
 	retiring := relay.Retiring(s, approved.Plan, r.Now())
-	out := &Relayed{Retiring: retiring[relay.Source]}
+	out := &Relayed{Retiring: retiring[relay.Source], Unplanned: !execution.NeedsPlan(s, approved.Plan, r.Now())}
 	if revoked, err := r.revoke(ctx, s, approved.Plan); revoked != "" {
 		out.Problems = []string{"the links were removed, and messages stay in their relays: " + errors.Join(errors.New(revoked), err).Error()}
 		r.Metrics.forget(s)
@@ -126,7 +125,7 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 		return nil, err
 	}
 	if s.DeletionTimestamp.IsZero() {
-		r.followers.follow(s, all.followed(retiring), relay.VHosts(approved.Plan), r.Now().Sub(began))
+		r.followers.follow(s, all.followed(retiring), approved.Plan.VHosts(), r.Now().Sub(began))
 	}
 	is, err := r.recallRelays(ctx, s)
 	if err != nil {
@@ -168,16 +167,16 @@ func (r *Reconciler) holdForBackups(ctx context.Context, all members, hold strin
 
 // departed reads from the routes which classes are on their targets, while the status does not record it.
 func (r *Reconciler) departed(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan) (map[string]bool, error) {
-	if len(s.Status.Classes) >= len(plan.Relays.Classes) {
+	if len(s.Status.Classes) >= len(plan.Relays.Classes) || (len(s.Status.Classes) > 0 && len(plan.Relays.Moves) > 0) {
 		return nil, nil
 	}
-	source, _, _ := Wheres(ctx, r.Reader, s) // no class leads to a source that is gone
+	source, _, _ := Wheres(ctx, r.Reader, s, nil) // no class leads to a source that is gone
 	var live corev1.ConfigMap
 	_, err := r.Reader.Get(ctx, s.Namespace, execution.RoutesName(s), &live)
 	out := map[string]bool{}
 	for _, file := range live.BinaryData {
 		for class, gone := range routes.Departed(string(file), source.Name) {
-			out[class] = out[class] || gone
+			out[class] = out[class] || (gone && plan.Relays.MoveOf(class).Number == 0)
 		}
 	}
 	return out, err

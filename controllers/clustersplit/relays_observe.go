@@ -46,7 +46,7 @@ func (r *Reconciler) observeMembers(ctx context.Context, s *v1alpha1.ClusterSpli
 	}
 	var all members
 	for _, key := range plan.Members() {
-		seen := &relay.Cluster{Key: key, Name: execution.RefOf(key).Name, Former: slices.Contains(plan.Relays.Former, key)}
+		seen := &relay.Cluster{Key: key, Name: split.RefOfKey(key).Name, Former: slices.Contains(plan.Relays.Former, key)}
 		if key == relay.Source {
 			seen.Name = strings.TrimPrefix(plan.Source, target.SecretKey(""))
 		}
@@ -117,7 +117,7 @@ func (r *Reconciler) readContent(ctx context.Context, s *v1alpha1.ClusterSplit, 
 		m.seen.Shovelling = m.seen.Shovelling || len(shovels) > 0
 	}
 	vhosts, err := m.VHosts(ctx)
-	for _, name := range relay.VHosts(plan) {
+	for _, name := range plan.VHosts() {
 		if err == nil && slices.Contains(vhosts, name) {
 			m.seen.VHosts[name], err = r.readVHost(ctx, s, plan, m, name, shovels)
 		}

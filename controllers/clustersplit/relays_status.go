@@ -25,8 +25,8 @@ type Relayed struct {
 	Failure string
 	// Rehearsing: a rehearsal is running, or has just ended. Unswept: its scratch objects could not be removed.
 	Rehearsing, Unswept bool
-	// Retiring: sourceRetention has passed, and the split is no longer planned.
-	Retiring bool
+	// Retiring: sourceRetention has passed for the source. Unplanned: the split is not planned until it is edited.
+	Retiring, Unplanned bool
 }
 
 const (
@@ -56,7 +56,7 @@ func forRelays(d *Relayed, out *v1alpha1.ClusterSplitStatus, set status.Setter) 
 	if d.Classes != nil {
 		set.Set(v1alpha1.ConditionCallersColocated, callersColocated(d.Callers))
 	}
-	if d.Retiring {
+	if d.Unplanned {
 		set.Drop(v1alpha1.ConditionPlanned)
 		set.Drop(v1alpha1.ConditionExecutable)
 	}

@@ -165,7 +165,7 @@ func (r *Reconciler) revoke(ctx context.Context, s *v1alpha1.ClusterSplit, plan 
 		if all[i] = target.From(s.Namespace, end, clusters); all[i].Reason != v1alpha1.ReasonClusterNotFound {
 			continue
 		}
-		own := target.From(execution.RefOf(all[i].Key).Namespace, end, clusters)
+		own := target.From(split.RefOfKey(all[i].Key).Namespace, end, clusters)
 		if own.Cluster != nil && !retiring[key] { // the others do without one that retires
 			revoked = all[i].Message
 		}
@@ -192,7 +192,7 @@ func (r *Reconciler) removeAccess(ctx context.Context, s *v1alpha1.ClusterSplit,
 	}
 	ours := func(_, name string) bool { return relay.LeavesCluster(s, name) } // a relay still needs its outbox
 	end := reconciler.End{Broker: b}
-	if err := errors.Join(reconciler.RevokeLinks(ctx, end, ours), reconciler.SweepOne(ctx, end, relay.Scratch(s), relay.VHosts(plan)...)); err != nil {
+	if err := errors.Join(reconciler.RevokeLinks(ctx, end, ours), reconciler.SweepOne(ctx, end, relay.Scratch(s), plan.VHosts()...)); err != nil {
 		return fmt.Errorf("the cleanup is not complete: %w", err)
 	}
 	return nil

@@ -43,7 +43,7 @@ func (r *Reconciler) routes(ctx context.Context, st *state) error {
 }
 
 func layoutsOf(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, plan *split.Plan) (map[string]*routes.Layout, error) {
-	source, targets, err := Wheres(ctx, r, s)
+	source, targets, err := Wheres(ctx, r, s, plan)
 	if err != nil {
 		return nil, err
 	}

@@ -30,44 +30,70 @@ func (r *Reconciler) point(ctx context.Context, s *v1alpha1.ClusterSplit, class 
 	return err
 }
 
-// offerServices creates the missing Services of classes that are on the source, and notes in the input why one cannot be used.
-func (r *Reconciler) offerServices(ctx context.Context, s *v1alpha1.ClusterSplit, in *split.Input) error {
+// checkServices notes in the input why the Service of a class cannot be used.
+func (r *Reconciler) checkServices(ctx context.Context, s *v1alpha1.ClusterSplit, in *split.Input) error {
 	for i, class := range s.Spec.Classes {
 		if !class.Service {
 			continue
 		}
-		source, _, err := Wheres(ctx, r.Reader, s)
+		live, err := find[corev1.Service](ctx, r.Reader, s, execution.ServiceName(s, class.Name))
 		if err != nil {
 			return err
 		}
-		if in.Classes[i].ServiceFault, err = r.offerService(ctx, s, class, source, in.Relayed); err != nil {
+		if live != nil && !execution.OwnService(s, live) {
+			in.Classes[i].ServiceFault = "Service " + live.Name + " exists and does not belong to this ClusterSplit"
+			continue
+		}
+		home, err := r.firstHome(ctx, s, in.Layout, in.Classes[i])
+		if err != nil {
+			return err
+		}
+		target, certificate, err := certificateOf(ctx, r.Reader, s, class)
+		if in.Classes[i].ServiceFault = execution.ServiceFault(s, class.Name, home, target, certificate); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (r *Reconciler) offerService(ctx context.Context, s *v1alpha1.ClusterSplit, class v1alpha1.SplitClass, source routes.Where,
-	relayed bool,
-) (fault string, err error) {
-	live, err := find[corev1.Service](ctx, r.Reader, s, execution.ServiceName(s, class.Name))
-	if err != nil {
-		return "", err
+// firstHome is the cluster that shows how the applications of a class connect: the source, or else one of the present homes.
+func (r *Reconciler) firstHome(ctx context.Context, s *v1alpha1.ClusterSplit, l *split.Layout, class split.Class) (routes.Where, error) {
+	l = cmp.Or(l, &split.Layout{})
+	source, others, err := Wheres(ctx, r.Reader, s, l.Approved)
+	switch {
+	case !l.NoSource:
+		return source, err
+	case l.Approved == nil:
+		return others[class.Target], err
 	}
-	if live != nil && !execution.OwnService(s, live) {
-		return "Service " + live.Name + " exists and does not belong to this ClusterSplit", nil
-	}
-	// Once there are relays, or the Service leads to the target, only the recorded home of the class counts.
-	moved := live != nil && live.Spec.ExternalName == r.alias(s, targetHost(split.KeyOf(split.RefOf(class), s.Namespace)))
-	is := relay.Recorded(s, class.Name)
-	waits := (!relayed && !moved) || (live == nil && is != nil && relay.Announced(*is) == v1alpha1.HomeSource)
-	if waits && execution.ServiceFault(s, class.Name, source, nil, nil) == "" {
-		if err := r.point(ctx, s, class.Name, live, r.alias(s, source.Hosts...)); err != nil {
-			return "", err
+	return others[l.HomeOf(cmp.Or(l.Approved.Relays.Class(class.Name), &l.Approved.Relays.Classes[0]))], err
+}
+
+// offerServices points the Services of new classes at the cluster that their queues are on, so that applications can use them before the
+// approval. Once a class has relays, only its recorded home counts.
+func (r *Reconciler) offerServices(ctx context.Context, st *state) error {
+	s := st.Object
+	for _, class := range st.input.Classes {
+		if !class.Service || st.Plan.Relays == nil || (st.input.Relayed && (st.relays == nil || st.relays.Plan.Relays.Class(class.Name) != nil)) {
+			continue
+		}
+		live, err := find[corev1.Service](ctx, r.Reader, s, execution.ServiceName(s, class.Name))
+		if err != nil {
+			return err
+		}
+		home, others, err := Wheres(ctx, r.Reader, s, st.Plan)
+		if from := st.Plan.Relays.MoveOf(class.Name).From; from != relay.Source {
+			home = others[from]
+		}
+		free := live == nil || (execution.OwnService(s, live) && (st.input.Relayed || live.Spec.ExternalName != r.alias(s, targetHost(class.Target))))
+		if err == nil && free && home.Hosts != nil && execution.ServiceFault(s, class.Name, home, nil, nil) == "" {
+			err = r.point(ctx, s, class.Name, live, r.alias(s, home.Hosts...))
+		}
+		if err != nil {
+			return err
 		}
 	}
-	target, certificate, err := certificateOf(ctx, r.Reader, s, class)
-	return execution.ServiceFault(s, class.Name, source, target, certificate), err
+	return nil
 }
 
 // certificateOf returns the target of a class, if it is known, and the certificate that it serves.
@@ -90,7 +116,7 @@ func certificateOf(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSpl
 }
 
 func targetHost(key string) string {
-	ref := execution.RefOf(key)
+	ref := split.RefOfKey(key)
 	return desired.ClientHost(ref.Namespace, ref.Name)
 }
 

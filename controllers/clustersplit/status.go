@@ -97,12 +97,13 @@ func forProgress(in Split, out *v1alpha1.ClusterSplitStatus, set status.Setter) 
 	}
 	out.Moved, out.WaitsFor = fmt.Sprintf("%d/%d", e.Moved, e.Total+e.Left), status.Cut(cmp.Or(e.WaitsFor, e.Preparing), status.ExampleMost)
 	set.Set(v1alpha1.ConditionMoved, carriedOut(s, e))
+	retiring := in.Relayed != nil && in.Relayed.Retiring
 	switch {
-	case s.Spec.SourceRetention == nil:
+	case s.Spec.SourceRetention == nil || !split.HasSource(s.Spec):
 		set.Drop(v1alpha1.ConditionOldQueuesRemoved)
-	case e.Old == nil || e.Moved < e.Total+e.Left:
+	case e.Old == nil || (e.Moved < e.Total+e.Left && !retiring):
 		set.Set(v1alpha1.ConditionOldQueuesRemoved, status.No(v1alpha1.ReasonRetained, "source queues are retained until all queues of the plan have moved"))
-	case len(e.Remains) > 0 && (e.Old.Status == metav1.ConditionTrue || (in.Relayed != nil && in.Relayed.Retiring)):
+	case len(e.Remains) > 0 && (e.Old.Status == metav1.ConditionTrue || retiring):
 		set.Set(v1alpha1.ConditionOldQueuesRemoved, status.No(v1alpha1.ReasonRemoving, remaining(e.Remains, mostRemains)))
 	default:
 		set.Set(v1alpha1.ConditionOldQueuesRemoved, status.Verdict{Status: e.Old.Status, Reason: e.Old.Reason, Message: e.Old.Message})
@@ -158,7 +159,7 @@ func underWay(e *Execution, far string) status.Verdict {
 	case e.RehearsalFailure != "":
 		return status.No(v1alpha1.ReasonRehearsalFailed, e.RehearsalFailure+"; "+far)
 	case !e.Unsettled && e.RolledBack != "":
-		return status.No(v1alpha1.ReasonRolledBack, "class "+e.RolledBack+" is on the source because rollBack is set; "+far)
+		return status.No(v1alpha1.ReasonRolledBack, "class "+e.RolledBack+" is on its previous home because rollBack is set; "+far)
 	case !e.Unsettled && e.Left == 0 && e.Moved == e.Total && e.Preparing == "":
 		return status.Yes(v1alpha1.ReasonAsExpected, far)
 	case e.Flying == 0 && e.Preparing != "":

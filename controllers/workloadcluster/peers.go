@@ -40,9 +40,9 @@ func relayPeers(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadClust
 		if len(s.Status.Classes) == 0 && meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionRelaysHealthy) == nil {
 			continue
 		}
-		all := []peer{{s.Namespace, s.Spec.Source}}
-		for _, class := range s.Spec.Classes {
-			all = append(all, peer{s.Namespace, v1alpha1.SplitSource{ClusterRef: new(split.RefOf(class))}})
+		var all []peer
+		for _, cluster := range split.Clusters(s) {
+			all = append(all, peer{s.Namespace, cluster})
 		}
 		if own := func(p peer) bool { return isCluster(c, p.namespace, p.ref) }; slices.ContainsFunc(all, own) {
 			out = append(out, slices.DeleteFunc(all, own)...)

@@ -31,12 +31,8 @@ type move struct {
 func movesIn(splits []v1alpha1.ClusterSplit, migrations []v1alpha1.QueueMigration) (out []move) {
 	for i := range splits {
 		s := &splits[i]
-		ends := []v1alpha1.SplitSource{s.Spec.Source}
-		for _, class := range s.Spec.Classes {
-			ends = append(ends, v1alpha1.SplitSource{ClusterRef: new(split.RefOf(class))})
-		}
 		moving := slices.ContainsFunc(s.Status.Classes, func(c v1alpha1.SplitClassStatus) bool { return c.Phase != v1alpha1.CutoverSettled })
-		out = append(out, move{"ClusterSplit", s.Namespace, s.Name, ends, moving})
+		out = append(out, move{"ClusterSplit", s.Namespace, s.Name, split.Clusters(s), moving})
 	}
 	for i := range migrations {
 		m := &migrations[i]

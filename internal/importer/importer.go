@@ -185,7 +185,10 @@ func withoutRelayed(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadC
 	}
 	for i := range list.Items {
 		s := &list.Items[i]
-		if len(s.Status.Classes) > 0 && target.From(s.Namespace, s.Spec.Source, []*v1alpha1.WorkloadCluster{c}).Cluster != nil {
+		replaced := slices.ContainsFunc(s.Status.Clusters, func(one v1alpha1.SplitClusterStatus) bool {
+			return one.Name == target.ClusterKey(c.Namespace, c.Name) && (one.Deletable || one.WaitsFor != "")
+		})
+		if replaced || (len(s.Status.Classes) > 0 && target.From(s.Namespace, s.Spec.Source, []*v1alpha1.WorkloadCluster{c}).Cluster != nil) {
 			var moved []definitions.Finding
 			d, moved = execution.Importable(s, d)
 			left = append(left, moved...)

@@ -23,6 +23,9 @@ type Layout struct {
 	Stay map[string]string
 	// Cutovers by class, in a split with relays.
 	Cutovers map[string]Cutover
+	// From are the clusters of the classes that do not come from the source, and QueuesFrom those of the queues that do not come from
+	// the cluster of their class.
+	From, QueuesFrom map[string]Where
 }
 
 // Combined is one routes file for several migrations. was is the one that applications have, "" for none: what it knows stays in it, since they refuse
@@ -161,10 +164,16 @@ func (f *File) following(queues, exchanges map[string]Route) (string, error) {
 
 // lay down where queues go. Those that a file knows keep their phase as long as they are of the same class.
 func (f *File) lay(l Layout) {
-	f.Clusters[l.Source.Name] = l.Source.Cluster()
+	f.know(l.Source)
 	for name, to := range l.Targets {
-		f.Clusters[to.Name] = to.Cluster()
-		f.direct(name, to.Name, l.Source.Name)
+		from, moved := l.From[name]
+		if !moved {
+			from = l.Source
+		}
+		if f.know(from); from.Name == f.know(to) {
+			from.Name = ""
+		}
+		f.direct(name, to.Name, from.Name)
 	}
 	for into, wanted := range map[*map[string]Route]map[string]string{&f.Queues: l.Queues, &f.Exchanges: l.Exchanges} {
 		for name, of := range wanted {
@@ -179,6 +188,17 @@ func (f *File) lay(l Layout) {
 	for name, c := range l.Cutovers {
 		f.cutOver(name, c)
 	}
+	for name, from := range l.QueuesFrom {
+		f.moveAlone(name, f.know(from), l)
+	}
+}
+
+// know adds a cluster, unless it is gone, and returns its name.
+func (f *File) know(w Where) string {
+	if w.Name != "" {
+		f.Clusters[w.Name] = w.Cluster()
+	}
+	return w.Name
 }
 
 // direct a class from one cluster to another. Where it went the other way before, its queues stay where they are: what has gone furthest has not begun, and so on.
@@ -248,7 +268,7 @@ func (f *File) agree() {
 		was := c.Phase
 		c.Phase = Before
 		switch {
-		case len(phases[name]) == 0 && was == Settled: // whatever becomes of others
+		case c.Old == "", len(phases[name]) == 0 && was == Settled: // whatever becomes of others
 			c.Phase = Settled
 		case len(all) == 0:
 		case slices.Min(all) >= slices.Index(order, Flipped):
@@ -260,7 +280,7 @@ func (f *File) agree() {
 	}
 	for _, all := range []map[string]Route{f.Queues, f.Exchanges} { // a file has a limited size
 		for name, r := range all {
-			if r.Old == "" && r.Phase == f.Classes[r.Class].Phase {
+			if c := f.Classes[r.Class]; r.Old == "" && (r.Phase == c.Phase || c.Old == "") {
 				r.Phase = ""
 				all[name] = r
 			}

@@ -10,15 +10,39 @@ type Cutover struct {
 	Switching, Arrived bool
 }
 
+func (c Cutover) phase() string {
+	switch {
+	case c.Switching:
+		return Watching
+	case c.Arrived:
+		return Settled
+	}
+	return Before
+}
+
+// moveAlone gives a queue the phase of its class's cutover, but a previous cluster of its own.
+func (f *File) moveAlone(queue, from string, l Layout) {
+	class := l.Queues[queue]
+	c, to := l.Cutovers[class], l.Targets[class].Name
+	route := Route{Class: class, Cluster: to, Old: from, Phase: c.phase()}
+	switch has := f.Classes[class]; {
+	case (from == to || from == "") && has.Old == "":
+		route = Route{Class: class, Phase: Settled}
+	case from == to || from == "": // it is on the target, wherever its class is
+		route.Phase = Settled
+		if route.Old = has.Old; has.Old == to {
+			route.Old = has.Cluster
+		}
+	case c.Back:
+		route.Cluster, route.Old = from, to
+	}
+	f.Queues[queue] = route
+}
+
 // cutOver gives all queues and exchanges of a class the same phase.
 func (f *File) cutOver(name string, c Cutover) {
-	phase := Before
-	if c.Switching {
-		phase = Watching
-	} else if c.Arrived {
-		phase = Settled
-	}
-	if was := f.Classes[name]; c.Back {
+	phase := c.phase()
+	if was := f.Classes[name]; c.Back && was.Old != "" {
 		f.direct(name, was.Old, was.Cluster)
 	}
 	for _, all := range []map[string]Route{f.Queues, f.Exchanges} {

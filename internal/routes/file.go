@@ -56,8 +56,9 @@ func (w Where) Cluster() Cluster {
 // Class moves from Old to Cluster.
 type Class struct {
 	Cluster string `json:"cluster"`
-	Old     string `json:"old"`
-	Phase   string `json:"phase"`
+	// Old is "" for a class that has no other cluster.
+	Old   string `json:"old,omitempty"`
+	Phase string `json:"phase"`
 }
 
 // Route is the state of a queue or an exchange.
@@ -65,8 +66,9 @@ type Route struct {
 	Class  string `json:"class"`
 	Phase  string `json:"phase,omitempty"`
 	Marker string `json:"marker,omitempty"`
-	// Old is the cluster of a queue that stays there, whatever becomes of its class.
-	Old string `json:"old,omitempty"`
+	// Old is the cluster of a queue that stays there, whatever becomes of its class. With Cluster, the queue moves between those two.
+	Cluster string `json:"cluster,omitempty"`
+	Old     string `json:"old,omitempty"`
 }
 
 // Parse returns a file with the phase of each queue and exchange written out.

@@ -54,7 +54,7 @@ func (p *planner) usesLinks() bool { return p.plan.Relays != nil || p.in.Options
 // abilities blocks a plan that a cluster is known to be unable to execute. A split that is under way reports these faults in its status.
 func (p *planner) abilities() {
 	source := &p.in.Source
-	if p.in.Relayed || len(p.in.Begun) > 0 {
+	if (p.in.Relayed || len(p.in.Begun) > 0) && !p.newEdit() {
 		return
 	}
 	if source.StatisticsOff {

@@ -58,6 +58,7 @@ func (v *vhost) assign() {
 			VHost: v.has.Name, Name: has.Name, Type: typeOf(has), Fate: Moves, target: -1,
 			Messages: has.Messages, Bytes: has.MessageBytes, Consumers: has.Consumers, PublishRate: has.PublishRate,
 		}
+		q.Unchanged = v.from != nil && v.in.Begun[Object{q.VHost, q.Name}]
 		if has.Policy != nil {
 			q.Policy = *has.Policy
 		}
@@ -123,7 +124,9 @@ func (v *vhost) block(q *Queue, code Code, detail string) {
 }
 
 func (v *vhost) note(q *Queue, code Code, detail string) {
-	q.Reasons = append(q.Reasons, Reason{Code: code, Detail: detail})
+	if q.Reasons = append(q.Reasons, Reason{Code: code, Detail: detail}); q.Unchanged {
+		return
+	}
 	example := v.named(q.Name)
 	if detail != "" {
 		example += " (" + detail + ")"

@@ -86,7 +86,9 @@ func Lasts(budget, used int64, growth float64) *float64 {
 func (p *planner) budgets() {
 	source := Target{Capabilities: p.in.Source.Capabilities}
 	Room(&source, p.in.Source.Nodes)
-	p.budget("", p.plan.Source, source)
+	if !p.fromTarget() && (p.in.Layout == nil || p.in.Source.Live) {
+		p.budget("", p.plan.Source, source)
+	}
 	for _, t := range p.plan.Targets {
 		p.budget(t.Key, t.Name, p.in.Targets[t.Key])
 	}

@@ -97,7 +97,7 @@ func (p *planner) needs(i int) needs {
 	n.memory = p.relayMemoryOn(i, nodes)
 	for at := range p.plan.Queues {
 		q := &p.plan.Queues[at]
-		if q.target != i || q.Fate == Stays {
+		if q.target != i || q.stays() {
 			continue
 		}
 		share := 1 / nodes

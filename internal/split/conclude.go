@@ -43,13 +43,18 @@ func (p *planner) conclude() {
 	if !plan.Live {
 		p.find(FromExport, plan.Source)
 	}
+	p.summarize(hashOf(p))
+}
+
+func (p *planner) summarize(hash string) {
+	plan := p.plan
+	plan.Findings = nil
 	for _, f := range p.found {
 		plan.Findings = append(plan.Findings, *f)
 	}
 	slices.SortFunc(plan.Findings, compareFindings)
 	plan.Executable = !slices.ContainsFunc(plan.Findings, func(f Finding) bool { return f.Weight == Blocks })
-	plan.Hash = hashOf(p)
-	plan.Revision = revisionOf(plan)
+	plan.As(hash)
 }
 
 // revisionOf a plan covers its hash and what is in the way.
@@ -75,6 +80,8 @@ func revisionOf(plan *Plan) string {
 
 // totals of each class in its order, of what has no class, and of all.
 func (p *planner) totals() {
+	delete(p.found, MatchesNothing)
+	p.plan.Classes = nil
 	sums := make([]sum, len(p.in.Classes)+1)
 	place := map[string]int{}
 	for i, class := range p.in.Classes {
@@ -92,7 +99,7 @@ func (p *planner) totals() {
 		all.add(q)
 	}
 	for i, class := range p.in.Classes {
-		if sums[i].Queues == 0 {
+		if sums[i].Queues == 0 && (p.in.Layout == nil || !p.in.Layout.Sourceless) {
 			p.find(MatchesNothing, class.Name)
 		}
 		if p.plan.Relays == nil && sums[i].Move+sums[i].Blocked > 0 {
@@ -124,16 +131,19 @@ type sum struct {
 	rate                            float64
 }
 
+// stays reports whether the plan leaves a queue on its cluster.
+func (q *Queue) stays() bool { return q.Fate == Stays || q.Unchanged }
+
 func (s *sum) add(q *Queue) {
 	s.Queues++
-	switch q.Fate {
-	case Moves:
-		s.Move++
-	case Blocked:
-		s.Blocked++
-	case Stays:
+	switch {
+	case q.stays():
 		s.Stay++
 		return
+	case q.Fate == Moves:
+		s.Move++
+	default:
+		s.Blocked++
 	}
 	if q.Fate == Moves && q.Type != q.TargetType {
 		s.Retyped++

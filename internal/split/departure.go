@@ -19,6 +19,8 @@ type Departure struct {
 	Polled, Shared bool
 	// KeepsPublishers: the class lets connections stay that only publish.
 	KeepsPublishers bool
+	// Partial: all its queues come from other classes, whose applications keep their Service and their connections.
+	Partial bool
 }
 
 // Consumes reports whether a connection consumes from the class.
@@ -42,6 +44,8 @@ func (d Departure) Followers() []*Use {
 	out := slices.DeleteFunc(slices.Clone(d.Uses), func(u *Use) bool {
 		onlyPublishes := u.consumesNothing() && u.Polls == 0 && !u.CallsDirectly() && (!serves || !u.MayCallDirectly())
 		switch {
+		case d.Partial:
+			return d.spares(u, moving[u.Host], serves)
 		case d.Consumes(u):
 			return false
 		case u.Wire.Family() == broker.ProtocolStream, slices.ContainsFunc(u.Consumes, func(q *broker.Queue) bool { return d.Stays(q.Name) }):
@@ -51,6 +55,13 @@ func (d Departure) Followers() []*Use {
 	})
 	slices.SortStableFunc(out, func(a, b *Use) int { return cmp.Compare(a.turn(), b.turn()) })
 	return out
+}
+
+// spares reports whether a partial departure leaves a connection alone. It closes the consumers of its queues, the publishers at their
+// addresses, and callers if it has a server.
+func (d Departure) spares(u *Use, besideConsumer, serves bool) bool {
+	stays := slices.ContainsFunc(u.Consumes, func(q *broker.Queue) bool { return !d.Moves(q.Name) && d.Stays(q.Name) })
+	return stays || !(d.owns(u) || (besideConsumer && u.consumesNothing() && !d.KeepsPublishers) || (serves && u.Calls()))
 }
 
 // turn puts callers before their servers: a request waits for its server in the queue, but the reply to a caller that has not moved is

@@ -41,15 +41,17 @@ func init() {
 
 // departure describes how a class will leave the vhost. ok is false if it has no part in the vhost, or has begun to move.
 func (v *vhost) departure(class *Class, uses []*Use) (d Departure, ok bool) {
-	moves := func(queue string) bool { return v.classOfQueue(queue) == class }
+	moves := func(queue string) bool { return v.classOfQueue(queue) == class && !v.queues[v.at[queue]].Unchanged }
 	d = Departure{Uses: uses, Moves: moves, Stays: func(queue string) bool { return !moves(queue) },
 		Polled: slices.ContainsFunc(PolledQueues(&v.has), moves), KeepsPublishers: class.SeparatesPublishers}
-	ok = class.Rules().Claims(v.has.Name)
+	first := v.from == nil
+	ok, d.Partial = first && class.Rules().Claims(v.has.Name), !first
 	for _, q := range v.queues {
-		if q.Class == class.Name && v.in.Begun[Object{q.VHost, q.Name}] {
+		if first && q.Class == class.Name && v.in.Begun[Object{q.VHost, q.Name}] {
 			return d, false
 		}
-		ok = ok || moves(q.Name) || (q.Class == class.Name && q.is(AutoDelete))
+		ok = ok || moves(q.Name) || (first && q.Class == class.Name && q.is(AutoDelete))
+		d.Partial = d.Partial && (!moves(q.Name) || v.from.reclassifies(q))
 		d.Shared = d.Shared || (q.bit() != 0 && !moves(q.Name))
 	}
 	return d, ok && v.all != 0

@@ -14,6 +14,9 @@ import (
 
 // Make plans a split. The same input gives the same plan, in whatever order a broker lists what it has.
 func Make(in Input) *Plan {
+	if in.Layout != nil {
+		return edited(in)
+	}
 	if in.Options.Relays != RelaysAlways {
 		// A plan that was approved without relays does not get them unasked.
 		if plain := placed(in, false).finish(); in.Options.Relays == RelaysNever || in.Accepted != nil || !plain.crosses() {
@@ -31,8 +34,10 @@ func Make(in Input) *Plan {
 }
 
 // placed assigns the queues, and finds what each target needs.
-func placed(in Input, relayed bool) *planner {
-	p := &planner{in: in, plan: &Plan{Source: in.Source.Name, Live: in.Source.Live, Begun: in.Begun}, found: map[Code]*Finding{}, bits: map[string]int{}, byName: map[string]*vhost{}}
+func placed(in Input, relayed bool) *planner { return placedFrom(in, relayed, nil) }
+
+func placedFrom(in Input, relayed bool, from *origin) *planner {
+	p := &planner{in: in, from: from, plan: &Plan{Source: in.Source.Name, Live: in.Source.Live, Begun: in.Begun}, found: map[Code]*Finding{}, bits: map[string]int{}, byName: map[string]*vhost{}}
 	p.matchers, p.parts = map[string]topology.Matcher{}, partsOf(in.Source)
 	if relayed {
 		p.beginRelays()
@@ -59,12 +64,16 @@ func (p *planner) finish() *Plan {
 	}
 	p.fencedInSeveral()
 	p.leftOut()
+	p.otherSplits()
+	p.migrated()
 	p.conclude()
 	return p.plan
 }
 
 type planner struct {
-	in     Input
+	in Input
+	// from is nil unless it plans the part of an edit that leaves one cluster.
+	from   *origin
 	plan   *Plan
 	vhosts []*vhost
 	found  map[Code]*Finding
@@ -92,11 +101,12 @@ func (p *planner) targets() {
 		p.bits[class.Target] = len(p.plan.Targets)
 		t := p.in.Targets[class.Target]
 		name := cmp.Or(t.Name, class.Target)
-		p.plan.Targets = append(p.plan.Targets, Sent{Key: class.Target, Name: name, Version: t.Capabilities.Version.String(), Identity: t.Identity, Assumed: t.Assumed})
+		p.plan.Targets = append(p.plan.Targets, Sent{Key: class.Target, Name: name, Version: t.Capabilities.Version.String(), Identity: t.Identity, Assumed: t.Assumed,
+			From: []string{SourceKey}})
 		switch {
 		case t.Unusable != "":
 			p.find(TargetUnusable, name+": "+t.Unusable)
-		case t.Identity != "" && t.Identity == p.in.Source.Identity:
+		case t.Identity != "" && t.Identity == p.in.Source.Identity && !p.from.is(class.Target):
 			p.find(SourceIsTarget, name)
 		}
 		relayed := p.plan.Relays != nil
@@ -274,7 +284,7 @@ func compareBindings(a, b *broker.Binding) int {
 // would tell.
 func (v *vhost) shovelled(all []broker.Shovel) map[string]string {
 	out := map[string]string{}
-	for _, s := range all {
+	for _, s := range slices.DeleteFunc(slices.Clone(all), func(s broker.Shovel) bool { return broker.OfRelay(s.Name) }) {
 		for _, end := range []broker.ShovelEnd{s.Source, s.Destination} {
 			if end.Exchange == "" {
 				out[end.Queue] = s.Name

@@ -68,7 +68,7 @@ func (p *planner) messageSizes() {
 	p.plan.MessageSize = largest
 	for i, sent := range p.plan.Targets {
 		t := p.in.Targets[sent.Key]
-		if t.MessageLimit == nil || (sent.Queues == 0 && sent.Relays == 0) {
+		if t.MessageLimit == nil || (sent.Queues == 0 && sent.Relays == 0) || p.from.is(sent.Key) {
 			continue
 		}
 		has := t.MessageLimit.Bytes(t.Capabilities)
@@ -95,6 +95,9 @@ func (p *planner) drains() bool { return p.plan.Relays == nil && !p.in.Options.S
 // underWay reports whether a queue of target number i is approved or has begun to move. A check that earlier releases did not have
 // does not stop such a move.
 func (p *planner) underWay(i int) bool {
+	if p.newEdit() && slices.ContainsFunc(p.plan.Queues, func(q Queue) bool { return q.target == i && !q.stays() }) {
+		return false
+	}
 	return slices.ContainsFunc(p.plan.Queues, func(q Queue) bool {
 		at := Object{q.VHost, q.Name}
 		return q.target == i && (p.in.Begun[at] || p.in.Accepted[at])

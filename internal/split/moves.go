@@ -56,3 +56,45 @@ func (p *Plan) Members() []string {
 	}
 	return slices.Concat(out, p.Relays.Previous, p.Relays.Former)
 }
+
+// Class returns nil for a class that the rules do not have.
+func (r RelayRules) Class(name string) *RelayClass {
+	if at := slices.IndexFunc(r.Classes, func(c RelayClass) bool { return c.Name == name }); at >= 0 {
+		return &r.Classes[at]
+	}
+	return nil
+}
+
+// Rules are those of the spec.
+func (in Input) Rules() RelayRules {
+	out := RelayRules{SharedQueues: in.Options.SharedQueues}
+	for _, c := range in.Classes {
+		out.Classes = append(out.Classes, c.Rules())
+	}
+	return out
+}
+
+// Edits reports whether the rules of a spec differ from approved ones.
+func (r RelayRules) Edits(approved RelayRules) bool {
+	return !r.extend(approved) || !approved.extend(r)
+}
+
+// extend reports whether the rules are the earlier ones, with the same or more patterns.
+func (r RelayRules) extend(earlier RelayRules) bool {
+	return slices.Equal(r.SharedQueues, earlier.SharedQueues) && slices.EqualFunc(r.Classes, earlier.Classes, func(is, was RelayClass) bool {
+		all := r.patternsOf(is)
+		return is.Name == was.Name && is.Target == was.Target && slices.Equal(is.VHosts, was.VHosts) && is.QueueType == was.QueueType &&
+			is.Service == was.Service && is.Everywhere == was.Everywhere &&
+			!slices.ContainsFunc(earlier.patternsOf(was), func(pattern string) bool { return !slices.Contains(all, pattern) })
+	})
+}
+
+func (r RelayRules) patternsOf(c RelayClass) []string {
+	out := slices.Clone(c.Patterns)
+	for _, added := range r.Added {
+		if added.Class == c.Name {
+			out = append(out, added.Pattern)
+		}
+	}
+	return out
+}

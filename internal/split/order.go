@@ -12,7 +12,7 @@ var noteOrder = []Code{
 	DelayedMessages, PublishersUnconfirmed, SubscribersReconnect, RelayLimited, DeadLettersVanish, FederatedExchange, OfFederation,
 	LocalDelayQueue,
 	// Applications or the move can stop working.
-	ClientsNeedRestart, SeparationAllowed, CallersMustFollow, RepliesDoNotCross, LimitIsTight, MessageSizeDiffers, ExchangeTypeUnverified,
+	ConsumersChangeService, ClientsNeedRestart, SeparationAllowed, CallersMustFollow, RepliesDoNotCross, LimitIsTight, MessageSizeDiffers, ExchangeTypeUnverified,
 	IsStream, LeftOut, MirrorsMoveSlowly,
 	// Queues have no replicas, or other settings than the plan intends.
 	LosesMirrors, UnsupportedArgument, Transient, PolicyDiffers, RelayRedeclared, HoldsMessages, HashOrder,

@@ -34,6 +34,8 @@ type Plan struct {
 	// Protocols of the source, and the deprecated Features that its clients need. A plan that was stored has none.
 	Protocols []string `json:"-"`
 	Features  []string `json:"-"`
+	// Extends: it only adds patterns to the approved plan of a split without a source, and moves nothing. A plan that was stored does not.
+	Extends bool `json:"-"`
 	// Begun is that of the input. A plan that was stored has none.
 	Begun map[Object]bool `json:"-"`
 }
@@ -163,6 +165,8 @@ type Sent struct {
 	Relays int `json:"relays,omitempty"`
 	// Limits of vhosts that it gets. A plan that was stored has none.
 	Limits []broker.Limit `json:"-"`
+	// From are the keys of the clusters whose users it gets. A plan that was stored has none.
+	From []string `json:"-"`
 	// Needs is all of that as definitions. A plan that was stored has none.
 	Needs definitions.Document `json:"-"`
 }

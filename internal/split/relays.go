@@ -70,7 +70,7 @@ type Relays struct {
 type RelayRules struct {
 	Classes      []RelayClass `json:"classes"`
 	SharedQueues []string     `json:"sharedQueues,omitempty"`
-	// Added are the patterns that classes got after the source had retired, in that order. They apply to queues without a class.
+	// Added are the patterns that earlier releases gave to classes after the source had retired. They apply to queues without a class.
 	Added []AddedPattern `json:"addedQueues,omitempty"`
 }
 
@@ -206,7 +206,10 @@ func (p *Plan) AddPlugins(c *v1alpha1.WorkloadCluster) {
 
 // Succeed carries over what a plan with relays has to remember of the approved plan that it replaces.
 func (p *Plan) Succeed(previous *Plan) {
-	p.Relays.Foreign, p.Relays.Former = append(p.Relays.Foreign, previous.Relays.Foreign...), slices.Clone(previous.Relays.Former)
+	p.Relays.Former = slices.Clone(previous.Relays.Former)
+	if p.Relays.Left == nil { // the plan of an edit has its own
+		p.Relays.Foreign = append(p.Relays.Foreign, previous.Relays.Foreign...)
+	}
 	for _, t := range previous.Targets {
 		p.Relays.Former = append(p.Relays.Former, t.Key)
 	}
@@ -224,10 +227,9 @@ func (p *Plan) crosses() bool {
 
 // beginRelays adds the rules to the plan, and reports the settings that relays cannot honour.
 func (p *planner) beginRelays() {
-	r := &Relays{Source: p.in.Source.Identity, RelayRules: RelayRules{SharedQueues: p.in.Options.SharedQueues}}
+	r := &Relays{Source: p.in.Source.Identity, RelayRules: p.in.Rules()}
 	p.plan.Relays, p.links = r, map[Direction]int{}
 	for _, c := range p.in.Classes {
-		r.Classes = append(r.Classes, c.Rules())
 		if c.Strict {
 			p.find(RelaysUnsupported, "ordering Strict of class "+c.Name)
 		}
@@ -261,7 +263,7 @@ func (v *vhost) relays() {
 		case q.TargetType == "" && q.bit() != 1<<onSource: // its application declares it, or it has no class yet
 		case q.shared && q.TargetType != "":
 			q.Relay = SharedReach(&v.has.Queues[i])
-		case reachable(q.Name, v.relayClass(q)):
+		case reachable(q.Name, v.plan.Relays.Class(q.Class)):
 			q.Relay = Everywhere
 		case q.TargetType != "":
 			q.Relay = SourceAndTarget
@@ -274,14 +276,6 @@ func (v *vhost) relays() {
 	for i, q := range v.queues {
 		v.judgeRelay(q, &v.has.Queues[i])
 	}
-}
-
-func (v *vhost) relayClass(q *Queue) *RelayClass {
-	classes := v.plan.Relays.Classes
-	if at := slices.IndexFunc(classes, func(c RelayClass) bool { return c.Name == q.Class }); at >= 0 {
-		return &classes[at]
-	}
-	return nil
 }
 
 // judgeRelay counts the links of a queue, and reports what they cannot keep.
@@ -324,6 +318,8 @@ func (v *vhost) count(q *Queue) {
 	link := Direction{To: v.plan.Source}
 	if q.Fate != Stays {
 		link.Class, link.To = q.Class, v.plan.Targets[q.target].Name
+	}
+	if q.Fate != Stays && !v.fromTarget() {
 		v.links[Direction{From: v.plan.Source, Class: link.Class, To: link.To}]++
 		v.plan.Relays.Links++
 	}
@@ -390,7 +386,9 @@ func (p *planner) allFixed(i int, findings []definitions.Finding, queues []broke
 	}
 	for _, finding := range findings {
 		if finding.Kind == definitions.KindQueue && relays[Object{finding.VHost, finding.Name}] {
-			p.find(RelayRedeclared, finding.Name+" on "+p.plan.Targets[i].Name+" ("+finding.What+")")
+			if _, q := p.queue(finding.VHost, finding.Name); q == nil || !q.Unchanged {
+				p.find(RelayRedeclared, finding.Name+" on "+p.plan.Targets[i].Name+" ("+finding.What+")")
+			}
 		} else {
 			p.fixed(i, finding)
 		}
@@ -410,14 +408,16 @@ func (p *planner) concludeRelays() {
 	if p.find(UsesRelays, p.plan.Source+" ("+cost+")"); r.Links > MostLinks {
 		p.find(TooManyRelays, fmt.Sprintf("%s (%d relays)", p.plan.Source, r.Links))
 	}
-	classes := map[Object]string{}
+	classes, moving := map[Object]string{}, map[string]bool{}
 	for i := range p.plan.Queues {
-		if q := &p.plan.Queues[i]; q.Relay != "" && q.Fate != Stays {
-			classes[Object{q.VHost, q.Name}] = q.Class
+		if q := &p.plan.Queues[i]; q.Relay != "" && q.Fate != Stays && !p.from.reclassifies(q) {
+			classes[Object{q.VHost, q.Name}], moving[q.Class] = q.Class, moving[q.Class] || !q.Unchanged
 		}
 	}
 	for _, shared := range r.SharedConnections(p.in.Source.Consumers, classes) {
-		p.find(SharedConnection, shared.String())
+		if slices.ContainsFunc(shared.Classes, func(class string) bool { return moving[class] }) {
+			p.find(SharedConnection, shared.String())
+		}
 	}
 }
 

@@ -47,8 +47,11 @@ func (p *planner) send(i int) {
 	for _, q := range mapped.Queues {
 		p.declared(i, q, changes[definitions.ObjectOfQueue(q)])
 	}
-	p.compare(i, mapped, target.Has)
+	if !p.from.is(sent.Key) {
+		p.compare(i, mapped, target.Has)
+	}
 	p.rank(i, mapped, target)
+	p.judgeResidents(i, target)
 }
 
 // collect what the target number i needs of a vhost.
@@ -84,7 +87,7 @@ func (v *vhost) policiesFor(i int, all []broker.Policy) []broker.Policy {
 	var out []broker.Policy
 	for _, p := range all {
 		reach := v.reach(p)
-		if reach != 0 && reach&bit == 0 && v.plan.Relays == nil {
+		if (reach != 0 && reach&bit == 0 && v.plan.Relays == nil) || v.withheld(i, p) {
 			continue
 		}
 		out = append(out, v.withoutIdle(i, p))
@@ -181,7 +184,9 @@ func (p *planner) declared(i int, made broker.Queue, changes []string) {
 		p.plan.Targets[i].Shared = append(p.plan.Targets[i].Shared, Object{made.VHost, made.Name})
 		return
 	}
-	p.plan.Targets[i].Queues++
+	if !q.Unchanged {
+		p.plan.Targets[i].Queues++
+	}
 	q.Arguments = made.Arguments
 	q.Changes = append(q.Changes, changes...)
 }

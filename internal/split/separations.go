@@ -97,18 +97,19 @@ func (v *vhost) judgeCalls(calls []Call) {
 		judged[key] = true
 		homes := v.homesOf(own)
 		together, follows := v.countServers(c, homes)
-		if together == len(c.Servers) {
+		server := c.Likeliest()
+		involved := append(own, server.Queue.Name)
+		if together == len(c.Servers) || v.unchanged(involved) {
 			continue
 		}
-		server := c.Likeliest()
 		example := v.describeCall(c, server, homes)
 		if together+follows > 0 {
 			v.find(CallersMustFollow, example)
 			continue
 		}
-		v.separates(CallersSeparated, example, slices.ContainsFunc(append(own, server.Queue.Name), func(queue string) bool {
+		v.separates(CallersSeparated, example, slices.ContainsFunc(involved, func(queue string) bool {
 			class := v.classOfQueue(queue)
-			return class != nil && (class.SeparatesCallers || v.in.Begun[Object{v.has.Name, queue}])
+			return class != nil && (class.SeparatesCallers || (v.from == nil && v.in.Begun[Object{v.has.Name, queue}]))
 		}))
 	}
 }

@@ -23,7 +23,14 @@ type Input struct {
 	Converted map[Object]bool
 	// Relayed: the split has created relays.
 	Relayed bool
-	Options Options
+	// Layout is nil unless the classes of a split with relays were edited, or its source is gone.
+	Layout *Layout
+	// Owner begins the names of the split's own objects; "" on the command line. Splits has the names of other splits by theirs.
+	Owner  string
+	Splits map[string]string
+	// Migrated are the targets of the queues that have moved without relays.
+	Migrated map[Object]string
+	Options  Options
 }
 
 // Source is the RabbitMQ that is to be split.

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
@@ -62,7 +63,7 @@ func relayMode(spec v1alpha1.ClusterSplitSpec) RelayMode {
 	switch {
 	case spec.Relays == v1alpha1.RelaysNever:
 		return RelaysNever
-	case slices.ContainsFunc(spec.Classes, func(c v1alpha1.SplitClass) bool { return c.Service || c.RelayEverywhere || c.RollBack }):
+	case !HasSource(spec), slices.ContainsFunc(spec.Classes, func(c v1alpha1.SplitClass) bool { return c.Service || c.RelayEverywhere || c.RollBack }):
 		return RelaysAlways
 	}
 	return RelaysIfNeeded
@@ -150,10 +151,32 @@ func Remember(classes []Class, last *v1alpha1.SplitPlan) {
 	}
 }
 
-// Names tells whether a split names the WorkloadCluster with this key, as its source or a target.
-func Names(s *v1alpha1.ClusterSplit, key string) bool {
-	if ref := s.Spec.Source.ClusterRef; ref != nil && KeyOf(*ref, s.Namespace) == key {
-		return true
+// HasSource reports whether a split has a source.
+func HasSource(spec v1alpha1.ClusterSplitSpec) bool { return spec.Source != v1alpha1.SplitSource{} }
+
+// RefOfKey is the WorkloadCluster with this key.
+func RefOfKey(key string) v1alpha1.PolicyClusterReference {
+	namespace, name, _ := strings.Cut(key, "/")
+	return v1alpha1.PolicyClusterReference{Namespace: namespace, Name: name}
+}
+
+// Clusters are those that the spec of a split names, and those that still have its relays.
+func Clusters(s *v1alpha1.ClusterSplit) (out []v1alpha1.SplitSource) {
+	if HasSource(s.Spec) {
+		out = append(out, s.Spec.Source)
 	}
-	return slices.ContainsFunc(s.Spec.Classes, func(c v1alpha1.SplitClass) bool { return KeyOf(RefOf(c), s.Namespace) == key })
+	for _, c := range s.Spec.Classes {
+		out = append(out, v1alpha1.SplitSource{ClusterRef: new(RefOf(c))})
+	}
+	for _, c := range s.Status.Clusters {
+		out = append(out, v1alpha1.SplitSource{ClusterRef: new(RefOfKey(c.Name))})
+	}
+	return out
+}
+
+// Names tells whether the WorkloadCluster with this key is among the Clusters of a split.
+func Names(s *v1alpha1.ClusterSplit, key string) bool {
+	return slices.ContainsFunc(Clusters(s), func(c v1alpha1.SplitSource) bool {
+		return c.ClusterRef != nil && KeyOf(*c.ClusterRef, s.Namespace) == key
+	})
 }

@@ -66,7 +66,7 @@ func (p *planner) affectedBy(change broker.Change, i int) (affected []string) {
 	for _, v := range p.vhosts {
 		var moving []*Queue
 		for at, q := range v.queues {
-			if q.target != i || q.Fate == Stays {
+			if q.target != i || q.stays() {
 				continue
 			}
 			if moving = append(moving, q); change.AffectsQueue(&v.has.Queues[at]) {

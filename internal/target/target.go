@@ -50,6 +50,9 @@ func From(namespace string, ref v1alpha1.SplitSource, clusters []*v1alpha1.Workl
 	if ref.ConnectionSecretRef != nil {
 		return Target{Key: SecretKey(ref.ConnectionSecretRef.Name), Secret: ref.ConnectionSecretRef.Name}
 	}
+	if ref.ClusterRef == nil {
+		return Target{Reason: v1alpha1.ReasonClusterNotFound, Message: "no cluster is specified"}
+	}
 	return Named(namespace, *ref.ClusterRef, clusters)
 }
 

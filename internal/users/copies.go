@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/target"
 )
 
@@ -31,13 +32,21 @@ func Candidates(u *v1alpha1.WorkloadUser, splits []v1alpha1.ClusterSplit, cluste
 }
 
 func copiesFrom(u *v1alpha1.WorkloadUser, s *v1alpha1.ClusterSplit, clusters []*v1alpha1.WorkloadCluster) bool {
-	ref := s.Spec.Source.ClusterRef
-	if u.Spec.ClusterRef == nil || ref == nil || (s.Spec.ApprovedPlan == "" && s.Status.Moved == "") {
+	if u.Spec.ClusterRef == nil || (s.Spec.ApprovedPlan == "" && s.Status.Moved == "") {
 		return false
 	}
-	from := target.Named(s.Namespace, *ref, clusters)
-	granted := from.Cluster != nil || cmp.Or(ref.Namespace, s.Namespace) == s.Namespace // also if the source is gone
-	return granted && (from.Key == UserRefKey(u) || u.Status.On(from.Key).Copied)
+	refs := []*v1alpha1.PolicyClusterReference{s.Spec.Source.ClusterRef}
+	for _, c := range s.Status.Clusters {
+		refs = append(refs, new(split.RefOfKey(c.Name)))
+	}
+	return slices.ContainsFunc(refs, func(ref *v1alpha1.PolicyClusterReference) bool {
+		if ref == nil {
+			return false
+		}
+		from := target.Named(s.Namespace, *ref, clusters)
+		granted := from.Cluster != nil || cmp.Or(ref.Namespace, s.Namespace) == s.Namespace // also if the cluster is gone
+		return granted && (from.Key == UserRefKey(u) || u.Status.On(from.Key).Copied)
+	})
 }
 
 // copied reports whether the user is a copy. A split copies neither the administrator tag nor the vhosts that do not move.

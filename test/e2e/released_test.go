@@ -34,7 +34,7 @@ func TestUpgradeOfWarren(t *testing.T) {
 		scenarios["SettledSplit"], scenarios["CutoverOfAnAdoptedCluster"] = upgradeUnderSettledSplit, upgradeUnderCutover
 	}
 	if !strings.HasPrefix(k.Released, "a881408") && !strings.HasPrefix(k.Released, "c15f4b1") { // they block queues with x-expires
-		scenarios["DrainingClass"] = upgradeUnderDraining
+		scenarios["DrainingClass"], scenarios["RetiredSource"] = upgradeUnderDraining, upgradeAfterRetirement
 	}
 	var preparing, running sync.WaitGroup
 	install := sync.OnceValue(func() error {

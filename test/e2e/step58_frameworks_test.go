@@ -138,7 +138,7 @@ func (s *frameworkSplit) declare(all []framework) (classes []v1alpha1.SplitClass
 	return classes
 }
 
-func (s *frameworkSplit) object(ctx context.Context) (*v1alpha1.ClusterSplit, error) {
+func (s *serviceSplit) object(ctx context.Context) (*v1alpha1.ClusterSplit, error) {
 	var object v1alpha1.ClusterSplit
 	return &object, k.Client.Get(ctx, s.key, &object)
 }
@@ -161,7 +161,7 @@ func (s *frameworkSplit) approveAny(notes ...split.Code) {
 }
 
 // says waits until a condition begins with a status and reason, and has these texts.
-func (s *frameworkSplit) says(name, begins string, texts ...string) {
+func (s *serviceSplit) says(name, begins string, texts ...string) {
 	s.t.Helper()
 	eventually(s.t, 2*patience, name+" is "+begins, func(ctx context.Context) (string, error) {
 		object, err := s.object(ctx)

@@ -14,9 +14,9 @@ import (
 // cluster is the model of a RabbitMQ cluster with two nodes. No queue is replicated.
 type cluster struct {
 	Broker
-	key      string
-	can      broker.Capabilities
-	policies [2][]broker.Policy
+	key, name string
+	can       broker.Capabilities
+	policies  [2][]broker.Policy
 	// shovels are the links that it runs, by name.
 	shovels map[string]relay.Link
 	booted  [2]time.Time
@@ -69,7 +69,7 @@ func (c *cluster) start(now time.Time) {
 
 // read returns what the management API reports.
 func (c *cluster) read(now time.Time) *relay.Cluster {
-	out := &relay.Cluster{Key: c.key, Name: cmp.Or(c.key, Source), NodesReadAt: now, Shovelling: true}
+	out := &relay.Cluster{Key: c.key, Name: c.name, NodesReadAt: now, Shovelling: true}
 	if c.unreadable {
 		out.Unreadable = "no answer"
 		return out
@@ -105,7 +105,10 @@ func (c *cluster) read(now time.Time) *relay.Cluster {
 
 func (c *cluster) describe(q *broker.Queue, rankings [2]*topology.Ranking) {
 	applied := func(kind int) *string {
-		found, _ := rankings[kind].OnQueue(q)
+		found, known := rankings[kind].OnQueue(q)
+		for i := 0; !known && found == nil && i < len(c.policies[kind]); i++ { // a broker takes one of two with equal priority
+			found, _ = topology.Rank(c.policies[kind][i:i+1], c.can).OnQueue(q)
+		}
 		return &cmp.Or(found, &broker.Policy{}).Name
 	}
 	q.Policy, q.OperatorPolicy = applied(0), applied(1)

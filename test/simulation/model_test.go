@@ -17,7 +17,7 @@ import (
 )
 
 // mostPolls is how long the model may take to settle.
-const mostPolls = 60
+const mostPolls = 120
 
 // model is a split whose brokers are models, and whose operator is the relay decider.
 type model struct {
@@ -29,13 +29,15 @@ type model struct {
 	writes []func()
 	// failure is the first write that harmed an application.
 	failure error
+	// edits is nil unless the classes are edited.
+	edits *edits
 }
 
 func newModel(run *Run, sourceVersion string) *model {
 	m := &model{run: run, clusters: map[string]*cluster{}, in: relay.Input{Prepared: true, Now: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC),
 		Split: &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Namespace: "n", Name: "s"}}}}
 	for _, name := range Clusters {
-		c, version := &cluster{key: name, shovels: map[string]relay.Link{}}, "4.3.6"
+		c, version := &cluster{key: name, name: name, shovels: map[string]relay.Link{}}, "4.3.6"
 		if name == Source {
 			c.key, version = relay.Source, sourceVersion
 		}
@@ -48,6 +50,9 @@ func newModel(run *Run, sourceVersion string) *model {
 }
 
 func (m *model) Split() error {
+	if m.edits != nil {
+		return m.splitForEdits()
+	}
 	old := m.clusters[Source]
 	has := old.read(m.in.Now).VHosts[""]
 	in := split.Input{Options: split.Options{Relays: split.RelaysAlways, LeaveUnassigned: true}, Targets: map[string]split.Target{},
@@ -62,7 +67,7 @@ func (m *model) Split() error {
 	for _, c := range in.Classes {
 		m.in.Split.Spec.Classes = append(m.in.Split.Spec.Classes, v1alpha1.SplitClass{Name: c.Name, RollBack: true})
 	}
-	if m.in.Plan = split.Make(in); len(relay.VHosts(m.in.Plan)) == 0 {
+	if m.in.Plan = split.Make(in); len(m.in.Plan.VHosts()) == 0 {
 		return errNothingToSplit
 	}
 	return nil
@@ -89,6 +94,8 @@ func (m *model) Do(e Event) error {
 		c.connected = e.Verb == Connect
 	case CutOver, RollBack, Retire:
 		Edit(m.in.Split, e)
+	case Rearrange:
+		m.rearrange(e.Variant)
 	default:
 		c.Do(e)
 	}
@@ -138,19 +145,23 @@ func (m *model) write() {
 func (m *model) read() {
 	m.write()
 	m.in.Now, m.in.Clusters = m.in.Now.Add(6*time.Second), nil
-	for _, name := range Clusters {
-		m.in.Clusters = append(m.in.Clusters, m.clusters[name].read(m.in.Now))
+	if m.edits != nil {
+		m.plan()
+	}
+	for _, key := range m.in.Plan.Members() {
+		m.in.Clusters = append(m.in.Clusters, m.clusters[key].read(m.in.Now))
+		m.in.Clusters[len(m.in.Clusters)-1].Former = slices.Contains(m.in.Plan.Relays.Former, key)
 	}
 	m.in.Services = map[string]v1alpha1.SplitHome{}
-	for _, c := range m.in.Split.Status.Classes {
+	for _, c := range relay.Current(m.in.Split, m.in.Plan).Status.Classes {
 		m.in.Services[c.Name] = relay.Announced(c)
 	}
 	m.last = relay.Next(m.in)
 	if m.in.Memory, m.in.Record = m.last.Memory, m.last.Record; m.last.Classes != nil {
 		m.in.Split.Status.Classes = m.last.Classes
 	}
-	for _, name := range Clusters {
-		c := m.clusters[name]
+	for _, key := range m.in.Plan.Members() {
+		c := m.clusters[key]
 		for _, a := range slices.Concat(m.last.Actions[c.key], m.last.Subscriptions[c.key]) {
 			m.writes = append(m.writes, func() { m.send(c, a) })
 		}
@@ -169,7 +180,7 @@ func (m *model) send(c *cluster, a broker.Action) {
 	c.send(a)
 	for _, b := range before {
 		deadEnd := b.ToExchange && c.exchange(b.Destination) == nil && autoDelete(b.Destination)
-		if !deadEnd && !slices.ContainsFunc(c.Bindings, same(b)) && m.run.Stable(b) && slices.Contains(m.run.Members(), cmp.Or(c.key, Source)) {
+		if !deadEnd && !slices.ContainsFunc(c.Bindings, same(b)) && m.run.Stable(b) && slices.Contains(m.run.Members(), c.name) {
 			m.failure = cmp.Or(m.failure, fmt.Errorf("%s of %s on %q removed %s", a.Verb, broker.Subject(a), c.key, describeBinding(b)))
 		}
 	}
@@ -205,22 +216,22 @@ func (m *model) Topology(name string) *Broker {
 }
 
 func (m *model) Settle() (err error) {
-	for _, name := range Clusters {
-		m.clusters[name].start(m.in.Now)
-		m.clusters[name].unreadable = name == Source && m.run.Removed
+	for _, c := range m.clusters {
+		c.start(m.in.Now)
+		c.unreadable = c.name == Source && m.run.Removed
 	}
 	for range mostPolls {
 		moved := Moved(m.in.Split)
 		if m.poll(); m.failure != nil {
 			return m.failure
 		}
-		if m.last.Settled() && m.run.Confirmed(m.last.Record) && len(m.last.Problems) == 0 && moved &&
+		if m.last.Settled() && m.run.Confirmed(m.last.Record) && len(m.last.Problems) == 0 && moved && m.in.Hold == "" &&
 			(m.last.Left == 0 || m.run.Removed) && m.run.Compare(m) == nil {
 			return nil
 		}
 	}
-	return cmp.Or(m.run.Compare(m), fmt.Errorf("the split does not settle: it waits for %q, with problems %q and classes %+v",
-		m.last.Pending, m.last.Problems, m.last.Classes))
+	return errors.Join(m.run.Compare(m), fmt.Errorf("the split does not settle: it waits for %q, and %q, with problems %q and classes %+v",
+		m.last.Pending, m.in.Hold, m.last.Problems, m.last.Classes))
 }
 
 func (m *model) Probe(name string, all []Address) (map[Address][]string, error) {
@@ -235,16 +246,16 @@ func (m *model) Probe(name string, all []Address) (map[Address][]string, error) 
 
 // follow passes a message on through the link of a relay. It has arrived if it stays on the home of its queue.
 func (m *model) follow(name, queue string, hops int) []string {
-	for _, runner := range Clusters {
+	for _, runner := range m.in.Plan.Members() {
 		for _, l := range m.clusters[runner].shovels {
 			inlet, _ := l.Inlet()
 			if m.clusters[l.From] == m.clusters[name] && l.Queue == queue && hops > 0 &&
 				slices.Equal(m.clusters[l.To].Route(inlet.Name, ""), []string{queue}) {
-				return m.follow(cmp.Or(l.To, Source), queue, hops-1)
+				return m.follow(m.clusters[l.To].name, queue, hops-1)
 			}
 		}
 	}
-	if name != Home(m.in.Split, queue) {
+	if name != m.home(queue) {
 		return []string{queue + " stranded on " + name}
 	}
 	return []string{queue}

@@ -116,7 +116,7 @@ func (r *Run) probe(w World) error {
 
 func (r *Run) step(w World, e Event) error {
 	switch {
-	case (r.Removed && (e.Verb == RollBack || (e.Cluster == Source && !slices.Contains([]Verb{Poll, Read, Kill}, e.Verb)))),
+	case (r.Removed && (e.Verb == RollBack || (e.Cluster == Source && !slices.Contains([]Verb{Poll, Read, Kill, Rearrange}, e.Verb)))),
 		e.Verb == Remove && (!r.Retired || r.Connected):
 		return nil
 	case e.Verb == NodeDown, e.Verb == Restart:

@@ -48,6 +48,8 @@ const (
 	// Retire moves all classes and ends sourceRetention. Remove takes the retired source away for good.
 	Retire Verb = "retires"
 	Remove Verb = "is removed"
+	// Rearrange edits the classes. Only the model has it.
+	Rearrange Verb = "gets another layout"
 )
 
 // Event is one step of a sequence. The name of an object tells whether it is transient, auto-delete or a subscriber's queue.

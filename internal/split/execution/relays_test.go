@@ -88,41 +88,6 @@ func TestTheEngineOfASplit(t *testing.T) {
 	}
 }
 
-func TestAClassThatHasMovedKeepsItsQueuesAndItsTarget(t *testing.T) {
-	for name, change := range map[string]func(*split.Plan){
-		"another target": func(p *split.Plan) { p.Relays.Classes[0].Target = "n/b" },
-		"no class": func(p *split.Plan) {
-			p.Queues[0] = split.Queue{VHost: "/", Name: "a.q", Fate: split.Stays, Reasons: []split.Reason{{Code: split.NotAssigned}}}
-		},
-		"another class": func(p *split.Plan) { p.Queues[0].Class = "b" },
-	} {
-		moved, kept := relayedSplit(v1alpha1.HomeTarget, v1alpha1.CutoverSettled)
-		waiting, now := relayedSplit(v1alpha1.HomeSource, v1alpha1.CutoverSettled)
-		if why := Reassigned(moved, kept, now); why != "" {
-			t.Errorf("without a change: %s", why)
-		}
-		if change(now); Reassigned(moved, kept, now) == "" || Reassigned(waiting, kept, now) != "" {
-			t.Errorf("%s: moved %q, waiting %q", name, Reassigned(moved, kept, now), Reassigned(waiting, kept, now))
-		}
-	}
-}
-
-func TestAClassKeepsTheTypeOfItsRelays(t *testing.T) {
-	s, kept := relayedSplit(v1alpha1.HomeSource, v1alpha1.CutoverSettled)
-	_, now := relayedSplit(v1alpha1.HomeSource, v1alpha1.CutoverSettled)
-	kept.Queues[0].TargetType, now.Queues[0].TargetType = broker.Classic, broker.Quorum
-	if why := Reassigned(s, kept, now); why != "" {
-		t.Errorf("an application has declared a queue again: %s", why)
-	}
-	if now.Relays.Classes[0].QueueType = "another"; Reassigned(s, kept, now) == "" {
-		t.Error("the plan is accepted with another queueType than its relays have")
-	}
-	now.Relays.Classes[0].Target = "n/new"
-	if why := Reassigned(s, kept, now); why != "" {
-		t.Errorf("with a target that has no relays: %s", why)
-	}
-}
-
 func TestAlias(t *testing.T) {
 	for host, want := range map[string]string{
 		"Rabbit.example.org:5671": "rabbit.example.org", "old.legacy.svc:5672": "old.legacy.svc.k8s", "old": "old.n.svc.k8s",

@@ -18,23 +18,30 @@ import (
 	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/routes"
 	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/split/relay"
 	"github.com/warren-mq/warren/internal/status"
 )
 
-// Layouts by vhost: where the queues of a plan go, and which stay. targets are by their keys.
+// Layouts by vhost: where the queues of a plan go, and which stay. targets are by their keys, and include the previous ones. The source
+// has no name once it is gone.
 func Layouts(s *v1alpha1.ClusterSplit, plan *split.Plan, source routes.Where, targets map[string]routes.Where) map[string]*routes.Layout {
 	out, exclusive := map[string]*routes.Layout{}, map[string]bool{}
+	in := func(vhost string) *routes.Layout {
+		if out[vhost] == nil {
+			out[vhost] = &routes.Layout{Targets: map[string]routes.Where{}, Queues: map[string]string{}, Exchanges: map[string]string{}, Stay: map[string]string{}}
+		}
+		return out[vhost]
+	}
+	for i := 0; !split.HasSource(s.Spec) && i < len(plan.WithoutQueues); i++ {
+		in(plan.WithoutQueues[i])
+	}
 	for i := range plan.Queues {
 		q := &plan.Queues[i]
 		stream := slices.ContainsFunc(q.Reasons, func(r split.Reason) bool { return r.Code == split.IsStream })
 		if q.Class == "" || q.Fate == split.Stays && !stream {
 			continue
 		}
-		l := out[q.VHost]
-		if l == nil {
-			l = &routes.Layout{Targets: map[string]routes.Where{}, Queues: map[string]string{}, Exchanges: map[string]string{}, Stay: map[string]string{}}
-			out[q.VHost] = l
-		}
+		l := in(q.VHost)
 		if stream {
 			l.Stay[q.Name] = q.Class
 		} else {
@@ -48,7 +55,10 @@ func Layouts(s *v1alpha1.ClusterSplit, plan *split.Plan, source routes.Where, ta
 		for _, class := range s.Spec.Classes {
 			l.Targets[class.Name] = at(targets[split.KeyOf(split.RefOf(class), s.Namespace)])
 		}
-		cutovers(s, l, exclusive)
+		if plan.Relays != nil {
+			cutovers(relay.Current(s, plan), l, exclusive)
+			previousHomes(plan, l, targets)
+		}
 		for i := range plan.Targets {
 			exchanges(s, &plan.Targets[i], vhost, l)
 		}

@@ -69,7 +69,11 @@ func (v *vhost) read(o object) (e *Entry, declared []*site) {
 	for _, s := range v.sites {
 		was, had := before.Copies[s.Key]
 		switch now := o.shapeOn(s); {
-		case s.Former || s.Gone:
+		case s.Gone:
+		case s.Former: // if it becomes a target again, what it has kept is not a declaration
+			if kept := cmp.Or(now, was.Shape); had && kept != "" {
+				e.Copies[s.Key] = Copy{Shape: kept}
+			}
 		case now != "":
 			if e.Copies[s.Key] = (Copy{Shape: now}); now != was.Shape && !was.Written {
 				declared = append(declared, s)

@@ -137,7 +137,7 @@ func (p *pass) leads() map[string]map[v1alpha1.SplitHome]bool {
 func (p *pass) resumed(c *class, to map[v1alpha1.SplitHome]bool) v1alpha1.SplitClassStatus {
 	home := c.want // links in both directions: the cutover continues
 	switch {
-	case len(to) == 0 && !p.in.Departed[c.Name] && p.in.Services[c.Name] != v1alpha1.HomeTarget:
+	case p.added(c) && !to[v1alpha1.HomeTarget], len(to) == 0 && !p.in.Departed[c.Name] && p.in.Services[c.Name] != v1alpha1.HomeTarget:
 		return c.status(c.move.Home(), v1alpha1.CutoverSettled, p.in.Now)
 	case len(to) == 0:
 		home = v1alpha1.HomeTarget

@@ -70,6 +70,7 @@ func (d departure) describe(c *class, origin string) split.Departure {
 			return d.byName[name] != nil && d.byName[name].class == c && d.byName[name].from == origin
 		},
 		Stays:           func(name string) bool { return d.byName[name] == nil || !d.byName[name].relayed(d.old) },
+		Partial:         len(d.own) > 0 && !slices.ContainsFunc(d.own, func(q *queue) bool { return !q.reclassified() }),
 		KeepsPublishers: allows(d.in.Split, c.Name, v1alpha1.SeparatePublishers),
 		Polled: slices.ContainsFunc(d.own, func(q *queue) bool {
 			return d.old.queues[q.name] != nil && count(d.old.queues[q.name].Polled) > 0
@@ -89,7 +90,7 @@ func (v *vhost) hasAutoDelete(c *class, s *site) bool {
 }
 
 // close disconnects the clients of a class with a Service from its previous home, once the links from there run. Their own recovery takes
-// them to the new home. Before the home changes, only single active consumers are closed.
+// them to the new home. Before the home changes, only single active consumers and those of another class are closed.
 func (p *pass) close(c *class) {
 	census, stage := p.out.Record.Census[c.Name], c.Name+"/"+string(c.Phase)
 	round, unready := p.in.Memory.closing[stage], func(old string) bool { return !p.linked(c, old) || p.unreadable(old) }
@@ -157,9 +158,11 @@ func (p *pass) nextRound(c *class, round closing, pending bool) closing {
 // holding are the connections to the previous home that keep a class in its phase.
 func (d departure) holding(phase v1alpha1.CutoverPhase) map[*split.Use]bool {
 	out, switching := map[*split.Use]bool{}, phase == v1alpha1.CutoverSwitching
-	single := func(q *broker.Queue) bool { return d.Moves(q.Name) && definitions.SingleActive(q) }
+	early := func(q *broker.Queue) bool {
+		return d.Moves(q.Name) && (definitions.SingleActive(q) || d.byName[q.Name].reclassified())
+	}
 	for _, u := range d.Uses {
-		out[u] = (!switching && d.Consumes(u)) || slices.ContainsFunc(u.Consumes, single)
+		out[u] = (!switching && d.Consumes(u)) || slices.ContainsFunc(u.Consumes, early)
 	}
 	if switching {
 		return out

@@ -19,6 +19,10 @@ func (p *pass) advance() {
 	}
 	busy := p.busy()
 	for i, c := range p.classes {
+		if len(c.move.Origins) == 0 {
+			p.out.Classes[i] = p.stay(c, p.out.Classes[i])
+			continue
+		}
 		if !c.settled() {
 			p.takeCensus(c, Announced(p.out.Classes[i]))
 		}
@@ -34,6 +38,17 @@ func (p *pass) advance() {
 			p.out.Classes[i].Since = c.status(home, phase, p.in.Now).Since // DNS caches expire from when the Service changes
 		}
 	}
+}
+
+// stay returns the state of a class that has nothing to move, and only waits for its target to be prepared.
+func (p *pass) stay(c *class, is v1alpha1.SplitClassStatus) v1alpha1.SplitClassStatus {
+	if is.WaitsFor = ""; c.Home == c.want && c.settled() {
+		return is
+	}
+	if is.WaitsFor = p.in.Hold; p.in.Hold != "" && c.want == v1alpha1.HomeTarget {
+		return is
+	}
+	return c.status(c.want, v1alpha1.CutoverSettled, p.in.Now)
 }
 
 // busy names a cutover that others wait for.
@@ -111,7 +126,7 @@ func (p *pass) unsafeClients(c *class) string {
 	consumers, classes := map[split.Object][]broker.Consumer{}, map[split.Object]string{}
 	for _, v := range p.vhosts {
 		for _, q := range v.queues {
-			if at := (split.Object{VHost: v.name, Name: q.name}); q.class != nil && slices.Contains(c.move.Origins, q.home.Key) {
+			if at := (split.Object{VHost: v.name, Name: q.name}); q.class != nil && slices.Contains(c.move.Origins, q.home.Key) && !q.reclassified() {
 				consumers[at], classes[at] = q.home.applications(q.name), q.class.Name
 			}
 		}
@@ -144,7 +159,7 @@ func (p *pass) unswitched(c *class) string {
 		if p.in.Now.Sub(c.Since) < p.in.Split.Spec.Migration.Quiet.Duration {
 			return "DNS caches to expire (migration.quiet)"
 		}
-		return ""
+		return p.unfollowed(c)
 	}
 	for _, q := range c.queues {
 		name, to := q.queue.name, q.at(q.key(c.want))

@@ -14,8 +14,7 @@ func Current(s *v1alpha1.ClusterSplit, plan *split.Plan) *v1alpha1.ClusterSplit 
 	out := *s
 	out.Status.Classes = slices.Clone(s.Status.Classes)
 	for i, is := range out.Status.Classes {
-		planned := slices.ContainsFunc(plan.Relays.Classes, func(c split.RelayClass) bool { return c.Name == is.Name })
-		if move := plan.Relays.MoveOf(is.Name); planned && move.Number != is.Move {
+		if move := plan.Relays.MoveOf(is.Name); plan.Relays.Class(is.Name) != nil && move.Number != is.Move {
 			out.Status.Classes[i] = (&class{RelayClass: split.RelayClass{Name: is.Name}, move: move}).status(move.Home(),
 				v1alpha1.CutoverSettled, is.Since.Time)
 		}
@@ -84,12 +83,12 @@ func Vacated(s *v1alpha1.ClusterSplit, plan *split.Plan, key string) bool {
 }
 
 // Retiring returns the clusters that are to leave the split, by key: former targets, and previous homes for which sourceRetention has
-// passed since they were vacated.
+// passed since they were vacated. A source that does not exist is among them.
 func Retiring(s *v1alpha1.ClusterSplit, plan *split.Plan, now time.Time) map[string]bool {
 	out := map[string]bool{}
 	for _, key := range plan.Members() {
 		since, _ := Left(s, plan, key)
-		out[key] = slices.Contains(plan.Relays.Former, key) ||
+		out[key] = slices.Contains(plan.Relays.Former, key) || (key == Source && !split.HasSource(s.Spec)) ||
 			(s.Spec.SourceRetention != nil && now.Sub(since) >= s.Spec.SourceRetention.Duration && Vacated(s, plan, key))
 	}
 	return out

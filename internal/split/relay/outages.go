@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/split"
 )
 
 // A cluster also lacks objects that no application has removed. A node that is down hides its queues' bindings, a restart deletes
@@ -56,9 +57,9 @@ func (p *pass) noteBoots(c *Cluster) (out losses) {
 func (v *vhost) markers(s *site) [2]broker.Exchange {
 	marker := func(kind string) broker.Exchange {
 		return broker.Exchange{VHost: v.name, Name: v.policyName(digest(8, s.Key)) + "-" + kind, Type: "fanout", Internal: true,
-			Durable: kind == "durable"}
+			Durable: kind == split.DurableMarker}
 	}
-	return [2]broker.Exchange{marker("durable"), marker("transient")}
+	return [2]broker.Exchange{marker(split.DurableMarker), marker("transient")}
 }
 
 // checkMarkers adds what the markers of a site show to its losses. A retired site has none, so nothing counts as removed there.

@@ -131,6 +131,7 @@ func (v *vhost) queue(name string, planned *split.Queue, linked []string, reacha
 		q.class = v.class(rules.Name)
 		q.from = q.class.move.Origin(planned)
 		q.home, q.away = v.at(q.key(q.class.Home)), v.at(q.key(q.class.other(q.class.Home)))
+		v.followConsumers(q)
 	}
 	for _, s := range v.sites {
 		if v.protected(s.queues[name], s) {

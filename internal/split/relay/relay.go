@@ -7,7 +7,6 @@ package relay
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -240,20 +239,6 @@ func Next(in Input) Decision {
 	slices.Sort(p.out.Warnings)
 	p.out.Warnings = slices.Compact(p.out.Warnings)
 	return p.out
-}
-
-// VHosts are the vhosts in which a plan has relays.
-func VHosts(plan *split.Plan) []string {
-	all := map[string]bool{}
-	for _, name := range plan.WithoutQueues {
-		all[name] = true
-	}
-	for i := range plan.Queues {
-		if plan.Queues[i].Relay != "" {
-			all[plan.Queues[i].VHost] = true
-		}
-	}
-	return slices.Sorted(maps.Keys(all))
 }
 
 func (p *pass) retireAdvice(c *Cluster) string {

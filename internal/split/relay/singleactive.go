@@ -20,7 +20,7 @@ func (p *pass) stillActive(c *class) string {
 	for _, q := range c.queues {
 		name := q.queue.name
 		switch consumers := q.home.applications(name); {
-		case !q.singleActive():
+		case !q.singleActive() || q.home.Key == q.key(c.want):
 		case q.home.queues[name].Consumers == nil:
 			return q.home.Cluster.Name + " to report the consumers of " + q.named(name)
 		case len(consumers) > 0:

@@ -85,7 +85,7 @@ func (p *pass) index() {
 	for _, c := range p.in.Clusters {
 		lost[c] = p.noteBoots(c)
 	}
-	for _, name := range VHosts(p.in.Plan) {
+	for _, name := range p.in.Plan.VHosts() {
 		v := &vhost{pass: p, name: name, byName: map[string]*queue{}, links: map[string]Link{}, wanted: map[string]bool{}}
 		for _, c := range p.in.Clusters {
 			s := p.site(c, c.VHosts[name])
