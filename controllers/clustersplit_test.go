@@ -53,7 +53,9 @@ func TestClusterSplitSchema(t *testing.T) {
 	namespace := newNamespace(t)
 	for _, c := range []refusal[*v1alpha1.ClusterSplit]{
 		{"plain", func(*v1alpha1.ClusterSplit) {}, ""},
-		{"no source", func(s *v1alpha1.ClusterSplit) { s.Spec.Source = v1alpha1.SplitSource{} }, "set exactly one of clusterRef and connectionSecretRef"},
+		{"no source", func(s *v1alpha1.ClusterSplit) { s.Spec.Source = v1alpha1.SplitSource{} }, ""},
+		{"no source and no relays", func(s *v1alpha1.ClusterSplit) { s.Spec.Source, s.Spec.Relays = v1alpha1.SplitSource{}, v1alpha1.RelaysNever },
+			"a split without a source needs relays"},
 		{"two sources", func(s *v1alpha1.ClusterSplit) { s.Spec.Source.ClusterRef = &v1alpha1.PolicyClusterReference{Name: "a"} }, "set exactly one of clusterRef and connectionSecretRef"},
 		{"no class", func(s *v1alpha1.ClusterSplit) { s.Spec.Classes = nil }, "spec.classes"},
 		{"a class twice", func(s *v1alpha1.ClusterSplit) { s.Spec.Classes[1].Name = "runtime" }, "Duplicate value"},
@@ -116,6 +118,7 @@ func TestTheSourceOfASplitWithRelaysCannotChange(t *testing.T) {
 	must(t, kube.Status().Patch(t.Context(), s, patch(
 		`{"status": {"classes": [{"name": "rest", "home": "Source", "phase": "Settled", "since": "2026-01-01T00:00:00Z"}]}}`)))
 	check(t, "spec.source cannot change", kube.Patch(t.Context(), s, other, client.DryRunAll))
+	check(t, "spec.source cannot change", kube.Patch(t.Context(), s, patch(`{"spec": {"source": null}}`), client.DryRunAll))
 }
 
 // withShovel gives the nodes of a cluster the plugin by which messages come.

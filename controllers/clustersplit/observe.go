@@ -35,6 +35,9 @@ func (r *Reconciler) observeSplit(ctx context.Context, st *state) (in split.Inpu
 	if in.Splits, err = splitsIn(ctx, r.Reader, s.Namespace); err != nil {
 		return in, err
 	}
+	if why := execution.Unplannable(s, st.approved); why != "" {
+		return in, &status.Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: why}
+	}
 	var homes []string
 	var b observe.Broker
 	if in.Layout, homes = execution.LayoutOf(s, st.approved, r.Now()); in.Layout == nil || !in.Layout.NoSource {

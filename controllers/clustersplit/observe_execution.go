@@ -129,8 +129,8 @@ func Wheres(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, pla
 	}
 	if err == nil {
 		source = reconciler.Where(b, from, s.Namespace)
-	} else if needed {
-		return source, nil, err
+	} else if !needed {
+		err = nil
 	}
 	targets = map[string]routes.Where{}
 	for _, end := range refs {
@@ -143,7 +143,7 @@ func Wheres(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, pla
 			source.Name += "-old"
 		}
 	}
-	return source, targets, nil
+	return source, targets, err
 }
 
 // Wanted is all that the queues of a split need on a target: what the plan says, and the users who may do something in their vhosts on the clusters that

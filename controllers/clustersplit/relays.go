@@ -170,13 +170,17 @@ func (r *Reconciler) departed(ctx context.Context, s *v1alpha1.ClusterSplit, pla
 	if len(s.Status.Classes) >= len(plan.Relays.Classes) || (len(s.Status.Classes) > 0 && len(plan.Relays.Moves) > 0) {
 		return nil, nil
 	}
-	source, _, _ := Wheres(ctx, r.Reader, s, nil) // no class leads to a source that is gone
+	source, clusters, _ := Wheres(ctx, r.Reader, s, plan) // no class leads to a source that is gone
 	var live corev1.ConfigMap
 	_, err := r.Reader.Get(ctx, s.Namespace, execution.RoutesName(s), &live)
 	out := map[string]bool{}
-	for _, file := range live.BinaryData {
-		for class, gone := range routes.Departed(string(file), source.Name) {
-			out[class] = out[class] || (gone && plan.Relays.MoveOf(class).Number == 0)
+	for _, class := range plan.Relays.Classes {
+		from := source
+		if key := plan.Relays.MoveOf(class.Name).From; key != relay.Source {
+			from = clusters[key]
+		}
+		for _, file := range live.BinaryData {
+			out[class.Name] = out[class.Name] || routes.Departed(string(file), from.Name)[class.Name]
 		}
 	}
 	return out, err

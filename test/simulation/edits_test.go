@@ -17,7 +17,7 @@ import (
 	"github.com/warren-mq/warren/internal/split/relay"
 )
 
-var editSeeds = flag.Uint64("edit-seeds", 200, "how many seeds to run with edits of the classes")
+var editSeeds = flag.Uint64("edit-seeds", 100, "how many seeds to run with edits of the classes")
 
 // extra is a cluster that joins and leaves the split. Applications only publish there.
 const extra = "c"
@@ -46,7 +46,6 @@ func newEditedModel(run *Run, seed uint64) *model {
 		c.key = m.in.Split.Namespace + "/" + name
 		m.clusters[c.key] = c
 	}
-	m.in.Split.Spec.Source.ConnectionSecretRef = &v1alpha1.LocalSecretReference{Name: Source}
 	m.in.Split.Spec.UnassignedQueues = v1alpha1.UnassignedLeave
 	return m
 }

@@ -36,6 +36,7 @@ type model struct {
 func newModel(run *Run, sourceVersion string) *model {
 	m := &model{run: run, clusters: map[string]*cluster{}, in: relay.Input{Prepared: true, Now: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC),
 		Split: &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Namespace: "n", Name: "s"}}}}
+	m.in.Split.Spec.Source.ConnectionSecretRef = &v1alpha1.LocalSecretReference{Name: Source}
 	for _, name := range Clusters {
 		c, version := &cluster{key: name, name: name, shovels: map[string]relay.Link{}}, "4.3.6"
 		if name == Source {

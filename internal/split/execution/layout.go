@@ -1,6 +1,7 @@
 package execution
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -23,6 +24,19 @@ func NeedsPlan(s *v1alpha1.ClusterSplit, approved *split.Plan, now time.Time) bo
 	}
 	return edited(s, approved) || (s.Status.Plan != nil && s.Status.Plan.Hash != approved.Hash) ||
 		slices.ContainsFunc(approved.Relays.Classes, func(c split.RelayClass) bool { return !relay.Arrived(s, approved, c.Name) })
+}
+
+// Unplannable returns why a split that has lost its approved plan gets no new one; "" if it does. A plan from the source would know
+// nothing of the cluster that a class is on.
+func Unplannable(s *v1alpha1.ClusterSplit, approved *split.Plan) string {
+	for _, c := range split.Read(s.Spec, s.Namespace).Classes {
+		is := relay.Recorded(s, c.Name)
+		if approved == nil && is != nil && is.Home == v1alpha1.HomePrevious && is.Previous != c.Target {
+			return fmt.Sprintf("the approved plan is missing while class %s is on %s: restore the ConfigMap %s, or make that cluster "+
+				"the target of the class", c.Name, is.Previous, split.PageName(s.Name, split.Approved, 0))
+		}
+	}
+	return ""
 }
 
 // LayoutOf returns where the queues of a split are, and the keys of the clusters that have to be read for its plan. The layout is nil

@@ -87,7 +87,7 @@ func (p *pass) resume() (recorded bool) {
 			p.out.Classes = nil
 			p.problem("cannot read %s: %s", p.in.Clusters[unknown].Name, p.in.Clusters[unknown].Unreadable)
 			return false
-		case len(leads) == 0 && !p.in.Prepared && !p.in.Departed[c.Name] && !p.added(c):
+		case len(leads) == 0 && !p.in.Prepared && !p.in.Departed[c.Name] && !p.added(c) && len(c.move.Origins) > 0:
 			p.out.Classes = nil
 			p.wait("the targets to be prepared")
 			return false

@@ -49,6 +49,7 @@ func newWorld(t *testing.T, service bool) *world {
 	w := &world{t: t, Input: Input{Prepared: true, Now: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), Services: map[string]v1alpha1.SplitHome{},
 		Split:    &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Namespace: "n", Name: "s"}},
 		Clusters: []*Cluster{cluster(t, Source, "3.10.8"), cluster(t, "a", "4.3.6"), cluster(t, "b", "4.3.6")}}}
+	w.Split.Spec.Source.ConnectionSecretRef = &v1alpha1.LocalSecretReference{Name: "old"}
 	w.Split.Spec.Migration.Quiet.Duration = time.Minute
 	w.Record.Budgets = map[string]int64{Source: 1 << 30, "a": 1 << 30, "b": 1 << 30} // they stay while no disk space is reported
 	old := w.on(Source)
@@ -158,7 +159,7 @@ func (w *world) step() {
 		}
 		in.Clusters = append(in.Clusters, &seen)
 	}
-	for _, c := range w.Split.Status.Classes {
+	for _, c := range Current(w.Split, w.Plan).Status.Classes {
 		w.Services[c.Name] = Announced(c)
 	}
 	w.last = Next(in)
