@@ -32,6 +32,7 @@ func TestTheLayoutOfASplitChanges(t *testing.T) {
 	}
 	const namespace = "e2e-layout"
 	shareMachine(t, namespace)
+	haveVersions(t, "3.13", "4.1")
 	createAll(t, single(namespace, "legacy", "3.13"))
 	installStock(t)
 	on := func(name string) *cluster.Rabbit { return k.Rabbit(namespace, name) }
@@ -124,6 +125,7 @@ func TestTheLayoutStartsWithoutASource(t *testing.T) {
 	}
 	const namespace = "e2e-day-one"
 	shareMachine(t, namespace)
+	haveVersions(t, "4.1")
 	orders, billing := k.Rabbit(namespace, "orders"), k.Rabbit(namespace, "billing")
 	first := &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "shop"}}
 	first.Spec.Classes = []v1alpha1.SplitClass{classWithService(orders.Name, templateOf(1)), classWithService(billing.Name, templateWith("4.1"))}
@@ -144,6 +146,15 @@ func TestTheLayoutStartsWithoutASource(t *testing.T) {
 	s := &serviceSplit{t: t, key: types.NamespacedName{Namespace: namespace, Name: second.Name}}
 	s.says(v1alpha1.ConditionExecutable, "False", "AlreadySplit (1 vhost: / on orders (ClusterSplit shop))")
 	waitSplit(t, first, v1alpha1.ConditionReady)
+}
+
+func haveVersions(t *testing.T, versions ...string) {
+	t.Helper()
+	for _, version := range versions {
+		if err := k.HaveRabbitMQ(t.Context(), version); err != nil {
+			t.Fatal(err)
+		}
+	}
 }
 
 func templateWith(version string) v1alpha1.SplitTarget {
