@@ -54,7 +54,9 @@ func TestClusterSplitSchema(t *testing.T) {
 	for _, c := range []refusal[*v1alpha1.ClusterSplit]{
 		{"plain", func(*v1alpha1.ClusterSplit) {}, ""},
 		{"no source", func(s *v1alpha1.ClusterSplit) { s.Spec.Source = v1alpha1.SplitSource{} }, ""},
-		{"no source and no relays", func(s *v1alpha1.ClusterSplit) { s.Spec.Source, s.Spec.Relays = v1alpha1.SplitSource{}, v1alpha1.RelaysNever },
+		{"no source and no relays", func(s *v1alpha1.ClusterSplit) {
+			s.Spec.Source, s.Spec.Relays = v1alpha1.SplitSource{}, v1alpha1.RelaysNever
+		},
 			"a split without a source needs relays"},
 		{"two sources", func(s *v1alpha1.ClusterSplit) { s.Spec.Source.ClusterRef = &v1alpha1.PolicyClusterReference{Name: "a"} }, "set exactly one of clusterRef and connectionSecretRef"},
 		{"no class", func(s *v1alpha1.ClusterSplit) { s.Spec.Classes = nil }, "spec.classes"},

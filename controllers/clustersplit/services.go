@@ -69,12 +69,17 @@ func (r *Reconciler) firstHome(ctx context.Context, s *v1alpha1.ClusterSplit, l 
 	return others[l.HomeOf(cmp.Or(l.Approved.Relays.Class(class.Name), &l.Approved.Relays.Classes[0]))], err
 }
 
+// hasRelays reports whether a class has relays, or may have them.
+func (st *state) hasRelays(class string) bool {
+	return st.input.Relayed && (st.relays == nil || st.relays.Plan.Relays.Class(class) != nil)
+}
+
 // offerServices points the Services of new classes at the cluster that their queues are on, so that applications can use them before the
 // approval. Once a class has relays, only its recorded home counts.
 func (r *Reconciler) offerServices(ctx context.Context, st *state) error {
 	s := st.Object
 	for _, class := range st.input.Classes {
-		if !class.Service || st.Plan.Relays == nil || (st.input.Relayed && (st.relays == nil || st.relays.Plan.Relays.Class(class.Name) != nil)) {
+		if !class.Service || st.Plan.Relays == nil || st.hasRelays(class.Name) {
 			continue
 		}
 		live, err := find[corev1.Service](ctx, r.Reader, s, execution.ServiceName(s, class.Name))

@@ -26,9 +26,9 @@ func (r *Reconciler) limits(ctx context.Context, s *state) error {
 	return nil
 }
 
-func (r *Reconciler) tryLimits(ctx context.Context, s *state) (limits.LimitsPlan, error) {
+func (r *Reconciler) tryLimits(ctx context.Context, s *state) (limits.Plan, error) {
 	c := s.Object
-	unchanged := limits.LimitsPlan{Owned: c.Status.Limits}
+	unchanged := limits.Plan{Owned: c.Status.Limits}
 	api, err := r.connect(s)
 	if err != nil {
 		return unchanged, err
@@ -56,7 +56,7 @@ func (r *Reconciler) tryLimits(ctx context.Context, s *state) (limits.LimitsPlan
 }
 
 // observeLimits asks the broker for the limits of vhosts and users, and for who there is only when something differs.
-func observeLimits(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, api broker.Client) (out limits.LimitsSeen, err error) {
+func observeLimits(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, api broker.Client) (out limits.Seen, err error) {
 	if out.Limits, err = api.Limits(ctx); err != nil {
 		return out, err
 	}

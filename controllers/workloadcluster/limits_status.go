@@ -10,7 +10,7 @@ import (
 
 // Limits is what a pass did about spec.limits.
 type Limits struct {
-	Plan limits.LimitsPlan
+	Plan limits.Plan
 	// Problem in the way; nil if none.
 	Problem *status.Problem
 }

@@ -100,7 +100,7 @@ func problem(reason, message string) func(*state) {
 
 func withAdmin(in *state) { in.Object.Spec.Admin = &v1alpha1.AdminSpec{Rotation: "1"} }
 
-func withLimits(plan limits.LimitsPlan) func(*state) {
+func withLimits(plan limits.Plan) func(*state) {
 	return func(in *state) { in.Object.Spec.Limits, in.Limits = &v1alpha1.LimitsSpec{}, &Limits{Plan: plan} }
 }
 
@@ -141,9 +141,9 @@ func TestConditionsOfACluster(t *testing.T) {
 		}),
 			v1alpha1.ConditionCredentialsInForce, no, v1alpha1.ReasonSecretMissing, "vault"},
 		{"credentials that wait", all(withAdmin, func(in *state) { in.Admin.Waits = "until then" }), v1alpha1.ConditionCredentialsInForce, unknown, v1alpha1.ReasonPending, "until then"},
-		{"limits in force", withLimits(limits.LimitsPlan{}), v1alpha1.ConditionLimitsInForce, yes, v1alpha1.ReasonAsExpected, ""},
-		{"limits of nobody", withLimits(limits.LimitsPlan{Absent: []string{`user "a"`, `vhost "b"`}}), v1alpha1.ConditionLimitsInForce, no, v1alpha1.ReasonNotFound, `there is no user "a", no vhost "b"`},
-		{"limits just written", withLimits(limits.LimitsPlan{Recorded: true}), v1alpha1.ConditionLimitsInForce, no, v1alpha1.ReasonNotInForce, ""},
+		{"limits in force", withLimits(limits.Plan{}), v1alpha1.ConditionLimitsInForce, yes, v1alpha1.ReasonAsExpected, ""},
+		{"limits of nobody", withLimits(limits.Plan{Absent: []string{`user "a"`, `vhost "b"`}}), v1alpha1.ConditionLimitsInForce, no, v1alpha1.ReasonNotFound, `there is no user "a", no vhost "b"`},
+		{"limits just written", withLimits(limits.Plan{Recorded: true}), v1alpha1.ConditionLimitsInForce, no, v1alpha1.ReasonNotInForce, ""},
 		{"a wrong spec is reported while paused", all(paused, problem(v1alpha1.ReasonInvalidSpec, "bad")), v1alpha1.ConditionReconciled, no, v1alpha1.ReasonInvalidSpec, "bad"},
 
 		{"all have a place", all(), v1alpha1.ConditionSchedulable, yes, v1alpha1.ReasonAsExpected, ""},

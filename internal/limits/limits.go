@@ -11,8 +11,8 @@ import (
 	"github.com/warren-mq/warren/internal/broker"
 )
 
-// LimitsSeen are what the broker has of limits of vhosts and users.
-type LimitsSeen struct {
+// Seen are what the broker has of limits of vhosts and users.
+type Seen struct {
 	Limits []broker.Limit
 	// VHosts and Users that exist; nil when they were not asked for.
 	VHosts, Users []string
@@ -20,8 +20,8 @@ type LimitsSeen struct {
 	Closed bool
 }
 
-// LimitsPlan is what to do so that the broker has spec.limits.
-type LimitsPlan struct {
+// Plan is what to do so that the broker has spec.limits.
+type Plan struct {
 	Put, Delete []broker.Limit
 	// Owned are those that Warren has set, or is about to: they are recorded before they are set, so that none is forgotten.
 	Owned []string
@@ -54,13 +54,13 @@ func WantedLimits(c *v1alpha1.WorkloadCluster) []broker.Limit {
 }
 
 // NamesNeeded tells whether the plan depends on which vhosts and users there are.
-func (q LimitsSeen) NamesNeeded(c *v1alpha1.WorkloadCluster) bool {
+func (q Seen) NamesNeeded(c *v1alpha1.WorkloadCluster) bool {
 	return slices.ContainsFunc(WantedLimits(c), func(want broker.Limit) bool { return !slices.Contains(q.Limits, want) })
 }
 
 // PlanLimits compares spec.limits with what the broker has. A limit that somebody else has set to what the spec says stays theirs.
-func PlanLimits(c *v1alpha1.WorkloadCluster, have LimitsSeen) LimitsPlan {
-	var plan LimitsPlan
+func PlanLimits(c *v1alpha1.WorkloadCluster, have Seen) Plan {
+	var plan Plan
 	wanted := WantedLimits(c)
 	for _, want := range wanted {
 		name := limitName(want)
@@ -104,7 +104,7 @@ func limitName(l broker.Limit) string {
 }
 
 // Describe says in words what is to be done.
-func (p LimitsPlan) Describe() string {
+func (p Plan) Describe() string {
 	var words []string
 	for _, l := range p.Put {
 		words = append(words, fmt.Sprintf("set %s to %d", limitName(l), l.Value))

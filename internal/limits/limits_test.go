@@ -39,20 +39,20 @@ func TestPlanLimits(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		edit func(*v1alpha1.WorkloadCluster)
-		have LimitsSeen
-		want LimitsPlan
+		have Seen
+		want Plan
 	}{
-		{"what is new is recorded first", nil, LimitsSeen{VHosts: vhosts, Users: users}, LimitsPlan{Owned: all, Recorded: true}},
-		{"what is recorded is set", owning(all...), LimitsSeen{VHosts: vhosts, Users: users}, LimitsPlan{Put: []broker.Limit{slash, ab, app}, Owned: all}},
-		{"at rest", owning(all...), LimitsSeen{Limits: []broker.Limit{slash, ab, other, app}}, LimitsPlan{Owned: all}},
-		{"drift is put back", owning(all...), LimitsSeen{Limits: []broker.Limit{drifted, ab, app}, VHosts: vhosts, Users: users}, LimitsPlan{Put: []broker.Limit{slash}, Owned: all}},
-		{"what somebody else has set stays theirs", nil, LimitsSeen{Limits: []broker.Limit{slash, ab, app}}, LimitsPlan{}},
-		{"and is not removed", without(), LimitsSeen{Limits: []broker.Limit{slash, ab, app}}, LimitsPlan{}},
-		{"until it has to be changed", nil, LimitsSeen{Limits: []broker.Limit{drifted, ab, app}, VHosts: vhosts, Users: users}, LimitsPlan{Owned: all[1:2], Recorded: true}},
-		{"what the spec says no more goes, and stays recorded until then", without(all[1]), LimitsSeen{Limits: []broker.Limit{drifted, ab, other}}, LimitsPlan{Delete: []broker.Limit{drifted}, Owned: all[1:2]}},
-		{"what is gone is forgotten", without(all...), LimitsSeen{Limits: []broker.Limit{other}}, LimitsPlan{}},
-		{"nothing is made for what does not exist", owning(all[0]), LimitsSeen{VHosts: []string{"/"}, Users: []string{"warren"}},
-			LimitsPlan{Owned: all[:2], Recorded: true, Absent: []string{`user "app"`, `vhost "a b"`}}},
+		{"what is new is recorded first", nil, Seen{VHosts: vhosts, Users: users}, Plan{Owned: all, Recorded: true}},
+		{"what is recorded is set", owning(all...), Seen{VHosts: vhosts, Users: users}, Plan{Put: []broker.Limit{slash, ab, app}, Owned: all}},
+		{"at rest", owning(all...), Seen{Limits: []broker.Limit{slash, ab, other, app}}, Plan{Owned: all}},
+		{"drift is put back", owning(all...), Seen{Limits: []broker.Limit{drifted, ab, app}, VHosts: vhosts, Users: users}, Plan{Put: []broker.Limit{slash}, Owned: all}},
+		{"what somebody else has set stays theirs", nil, Seen{Limits: []broker.Limit{slash, ab, app}}, Plan{}},
+		{"and is not removed", without(), Seen{Limits: []broker.Limit{slash, ab, app}}, Plan{}},
+		{"until it has to be changed", nil, Seen{Limits: []broker.Limit{drifted, ab, app}, VHosts: vhosts, Users: users}, Plan{Owned: all[1:2], Recorded: true}},
+		{"what the spec says no more goes, and stays recorded until then", without(all[1]), Seen{Limits: []broker.Limit{drifted, ab, other}}, Plan{Delete: []broker.Limit{drifted}, Owned: all[1:2]}},
+		{"what is gone is forgotten", without(all...), Seen{Limits: []broker.Limit{other}}, Plan{}},
+		{"nothing is made for what does not exist", owning(all[0]), Seen{VHosts: []string{"/"}, Users: []string{"warren"}},
+			Plan{Owned: all[:2], Recorded: true, Absent: []string{`user "app"`, `vhost "a b"`}}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			cluster := limited(c.edit)
@@ -64,7 +64,7 @@ func TestPlanLimits(t *testing.T) {
 			}
 		})
 	}
-	said := LimitsPlan{Put: []broker.Limit{slash}, Delete: []broker.Limit{app}}.Describe()
+	said := Plan{Put: []broker.Limit{slash}, Delete: []broker.Limit{app}}.Describe()
 	if !strings.Contains(said, "set vhost / max-connections to 100") || !strings.Contains(said, "remove user app max-channels") {
 		t.Errorf("%q", said)
 	}

@@ -67,12 +67,17 @@ func (p *pass) tend(queue string, s Shovel) *ShovelOrder {
 	}
 	if p.long(queue) {
 		put.Most = p.portionOf(heard.fetched)
-		if heard, listened := p.out.Heard[queue]; listened {
-			heard.fetched = p.in.Now
-			p.out.Heard[queue] = heard
-		}
+		p.recordFetch(queue)
 	}
 	return &put
+}
+
+// recordFetch notes when the shovel of a queue got its last portion.
+func (p *pass) recordFetch(queue string) {
+	if heard, listened := p.out.Heard[queue]; listened {
+		heard.fetched = p.in.Now
+		p.out.Heard[queue] = heard
+	}
 }
 
 // unfitShovel returns why a declared shovel is not the one that an order would create; "" if it is.

@@ -43,6 +43,9 @@ func (p patterns) at(name string) (matches, known bool) {
 	return false, known
 }
 
+// keepsHome reports whether an edit leaves a queue where it is.
+func (v *vhost) keepsHome(q *Queue) bool { return v.from != nil && v.in.Begun[Object{q.VHost, q.Name}] }
+
 // assign gives each queue its class: the first that matches, so that the last one may have all that is left.
 func (v *vhost) assign() {
 	classes := make([]patterns, len(v.in.Classes))
@@ -58,7 +61,7 @@ func (v *vhost) assign() {
 			VHost: v.has.Name, Name: has.Name, Type: typeOf(has), Fate: Moves, target: -1,
 			Messages: has.Messages, Bytes: has.MessageBytes, Consumers: has.Consumers, PublishRate: has.PublishRate,
 		}
-		q.Unchanged = v.from != nil && v.in.Begun[Object{q.VHost, q.Name}]
+		q.Unchanged = v.keepsHome(q)
 		if has.Policy != nil {
 			q.Policy = *has.Policy
 		}

@@ -47,10 +47,11 @@ func (v *vhost) departure(class *Class, uses []*Use) (d Departure, ok bool) {
 	first := v.from == nil
 	ok, d.Partial = first && class.Rules().Claims(v.has.Name), !first
 	for _, q := range v.queues {
-		if first && q.Class == class.Name && v.in.Begun[Object{q.VHost, q.Name}] {
+		own := first && q.Class == class.Name
+		if own && v.in.Begun[Object{q.VHost, q.Name}] {
 			return d, false
 		}
-		ok = ok || moves(q.Name) || (first && q.Class == class.Name && q.is(AutoDelete))
+		ok = ok || moves(q.Name) || (own && q.is(AutoDelete))
 		d.Partial = d.Partial && (!moves(q.Name) || v.from.reclassifies(q))
 		d.Shared = d.Shared || (q.bit() != 0 && !moves(q.Name))
 	}

@@ -173,7 +173,12 @@ func (e *editor) findHome(q *resident) bool {
 			q.has = cmp.Or(q.has, copies[key])
 		}
 	}
-	return q.has != nil && q.has.Type != broker.Stream && (q.planned != nil || q.home == SourceKey || q.has.Arguments[policy.MadeFor] == nil)
+	return q.has != nil && q.movable()
+}
+
+// movable excludes streams, and the queues that a QueuePolicy has created on a target.
+func (q *resident) movable() bool {
+	return q.has.Type != broker.Stream && (q.planned != nil || q.home == SourceKey || q.has.Arguments[policy.MadeFor] == nil)
 }
 
 // Concerns reports whether the plan depends on what the targets have in a vhost.

@@ -68,6 +68,11 @@ func (p *pass) class(name string) *class {
 	return p.classes[slices.IndexFunc(p.classes, func(c *class) bool { return c.Name == name })]
 }
 
+// needsPreparation reports whether a class without links has to wait for its target to be prepared.
+func (p *pass) needsPreparation(c *class) bool {
+	return !p.in.Prepared && !p.in.Departed[c.Name] && !p.added(c) && len(c.move.Origins) > 0
+}
+
 // resume reads the state of each class from the status. Where that is missing, or the links contradict it, as after a restore, the
 // links count. It returns false if the state has to be recorded first, or cannot be determined.
 func (p *pass) resume() (recorded bool) {
@@ -87,7 +92,7 @@ func (p *pass) resume() (recorded bool) {
 			p.out.Classes = nil
 			p.problem("cannot read %s: %s", p.in.Clusters[unknown].Name, p.in.Clusters[unknown].Unreadable)
 			return false
-		case len(leads) == 0 && !p.in.Prepared && !p.in.Departed[c.Name] && !p.added(c) && len(c.move.Origins) > 0:
+		case len(leads) == 0 && p.needsPreparation(c):
 			p.out.Classes = nil
 			p.wait("the targets to be prepared")
 			return false

@@ -242,12 +242,15 @@ func (v *vhost) staysClassic(q *queue) bool {
 		slices.ContainsFunc(v.sites, func(s *site) bool { return s.queues[q.name] != nil && s.queues[q.name].Type == broker.Classic })
 }
 
+// comesFrom reports whether a cluster is the source, or the previous home of the queue.
+func (q *queue) comesFrom(key string) bool { return key == Source || (q.moves() && key == q.from) }
+
 // copyOf returns the declaration of a queue on a cluster. A class that converts its queues has them as classic queues where they come from.
 func (v *vhost) copyOf(q *queue, has broker.Queue, s *site) broker.Queue {
 	want := split.RelayOf(has)
 	switch {
 	case q.class == nil || q.class.QueueType != broker.Quorum:
-	case s.Key == Source || (q.moves() && s.Key == q.from):
+	case q.comesFrom(s.Key):
 		if q.planned != nil && q.planned.Type == broker.Classic && !slices.ContainsFunc(slices.Collect(maps.Keys(want.Arguments)),
 			func(name string) bool { return !broker.Classic.TakesArgument(name) }) {
 			want.Type = broker.Classic
