@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"sort"
 	"strings"
+	"time"
 
 	"github.com/warren-mq/warren/hack/progress"
 )
@@ -92,13 +93,24 @@ func missing(needs []Need) []string {
 	return names
 }
 
+// lockPatience is how long another process may hold a lock of apt or dpkg, as unattended upgrades do on a new machine.
+const lockPatience = 15 * time.Minute
+
 func apt(args ...string) error {
-	cmd := exec.Command("apt-get", args...)
-	cmd.Env = append(os.Environ(), "DEBIAN_FRONTEND=noninteractive")
-	said, err := cmd.CombinedOutput()
-	if err != nil {
-		lines := strings.Split(strings.TrimSpace(string(said)), "\n")
-		return fmt.Errorf("apt-get %s: %w\n%s", strings.Join(args, " "), err, strings.Join(lines[max(0, len(lines)-15):], "\n"))
+	for began, told := time.Now(), false; ; told = true {
+		cmd := exec.Command("apt-get", args...)
+		cmd.Env = append(os.Environ(), "DEBIAN_FRONTEND=noninteractive", "LC_ALL=C")
+		said, err := cmd.CombinedOutput()
+		if err == nil {
+			return nil
+		}
+		if !strings.Contains(string(said), "Could not get lock") || time.Since(began) > lockPatience {
+			lines := strings.Split(strings.TrimSpace(string(said)), "\n")
+			return fmt.Errorf("apt-get %s: %w\n%s", strings.Join(args, " "), err, strings.Join(lines[max(0, len(lines)-15):], "\n"))
+		}
+		if !told {
+			progress.Say("another process is using apt; waiting for up to %s", lockPatience)
+		}
+		time.Sleep(2 * time.Second)
 	}
-	return nil
 }
