@@ -295,6 +295,7 @@ func TestQueuePolicySchema(t *testing.T) {
 	three := int32(3)
 	for _, c := range []refusal[*v1alpha1.QueuePolicy]{
 		{"limits only", func(*v1alpha1.QueuePolicy) {}, ""},
+		{"without replication", func(p *v1alpha1.QueuePolicy) { p.Spec.Replication = v1alpha1.ReplicationSpec{} }, ""},
 		{"no definition with mode None", func(p *v1alpha1.QueuePolicy) { p.Spec.Definition = nil }, "a policy cannot be empty"},
 		{"definition is a list", func(p *v1alpha1.QueuePolicy) { p.Spec.Definition.Raw = []byte(`[]`) }, "definition"},
 		{"mirrored without a date", func(p *v1alpha1.QueuePolicy) { haTwo(p); p.Spec.QuorumDecision = nil }, "quorumDecision"},

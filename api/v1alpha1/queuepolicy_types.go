@@ -58,8 +58,10 @@ type QueuePolicySpec struct {
 	// +optional
 	ApplyTo PolicyTarget `json:"applyTo,omitempty"`
 
-	// Replication of the queues.
-	Replication ReplicationSpec `json:"replication"`
+	// Replication of the queues. By default, the policy leaves it unchanged.
+	// +kubebuilder:default={mode: None}
+	// +optional
+	Replication ReplicationSpec `json:"replication,omitzero"`
 
 	// QuorumDecision records the plan for migrating mirrored queues to quorum queues. Required with HATwo and HAThree.
 	// +optional

@@ -53,19 +53,14 @@ spec:
           cluster across several, and moves them once the plan is approved.
         properties:
           apiVersion:
-            description: |-
-              APIVersion defines the versioned schema of this representation of an object.
-              Servers should convert recognized schemas to the latest internal value, and
-              may reject unrecognized values.
-              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources
+            description: 'APIVersion defines the versioned schema of this representation
+              of an object. Servers should convert recognized schemas to the latest
+              internal value, and may reject unrecognized values. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources'
             type: string
           kind:
-            description: |-
-              Kind is a string value representing the REST resource this object represents.
-              Servers may infer this from the endpoint the client submits requests to.
-              Cannot be updated.
-              In CamelCase.
-              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds
+            description: 'Kind is a string value representing the REST resource this
+              object represents. Servers may infer this from the endpoint the client
+              submits requests to. Cannot be updated. In CamelCase. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds'
             type: string
           metadata:
             type: object
@@ -74,32 +69,40 @@ spec:
               one RabbitMQ cluster across several.
             properties:
               allowUnmirrored:
-                description: |-
-                  AllowUnmirrored accepts relays for unmirrored classic queues on a cluster with several nodes before RabbitMQ 3.11.28. Such a cluster
-                  can confirm and drop the messages that a link delivers just as the queue's node stops. A change needs no new approval.
+                description: AllowUnmirrored accepts relays for unmirrored classic
+                  queues on a cluster with several nodes before RabbitMQ 3.11.28.
+                  Such a cluster can confirm and drop the messages that a link delivers
+                  just as the queue's node stops. A change needs no new approval.
                 type: boolean
               approvedPlan:
-                description: |-
-                  ApprovedPlan is the hash of the plan to execute, from status.plan.hash. Queues start to move when it matches the current plan. If a
-                  later change affects queues that have not started, no more queues start until the new plan is approved.
+                description: ApprovedPlan is the hash of the plan to execute, from
+                  status.plan.hash. Queues start to move when it matches the current
+                  plan. If a later change affects queues that have not started, no
+                  more queues start until the new plan is approved.
                 maxLength: 8
                 pattern: ^([0-9a-f]{8})?$
                 type: string
               classes:
-                description: |-
-                  Classes lists the workload classes in order. A queue belongs to the first class with a pattern that matches its name, so the last class
-                  can be a catch-all. In a split with relays, classes can be added, removed and changed at any time: each edit gives a new plan.
+                description: 'Classes lists the workload classes in order. A queue
+                  belongs to the first class with a pattern that matches its name,
+                  so the last class can be a catch-all. In a split with relays, classes
+                  can be added, removed and changed at any time: each edit gives a
+                  new plan.'
                 items:
                   description: 'SplitClass is a workload class: its queues and their
                     target cluster.'
                   properties:
                     allowSeparating:
-                      description: |-
-                        AllowSeparating lifts blockers for this class. With Callers, it moves although an RPC caller and its server end up on different
-                        clusters, where replies by the default exchange or direct reply-to are lost. With StreamConsumers, it moves although its
-                        applications consume from a stream, which stays on the source. With Publishers, a cutover does not close the
-                        connections that only publish, and relays carry their messages. With Subscribers, it moves although the
-                        source cannot connect to the targets, so that exclusive and auto-delete queues on the source miss the messages of other clusters.
+                      description: AllowSeparating lifts blockers for this class.
+                        With Callers, it moves although an RPC caller and its server
+                        end up on different clusters, where replies by the default
+                        exchange or direct reply-to are lost. With StreamConsumers,
+                        it moves although its applications consume from a stream,
+                        which stays on the source. With Publishers, a cutover does
+                        not close the connections that only publish, and relays carry
+                        their messages. With Subscribers, it moves although the source
+                        cannot connect to the targets, so that exclusive and auto-delete
+                        queues on the source miss the messages of other clusters.
                         A change needs no new approval.
                       items:
                         description: SplitSeparation is a kind of application whose
@@ -115,17 +118,22 @@ spec:
                       type: array
                       x-kubernetes-list-type: set
                     clientsDeclareQuorum:
-                      description: |-
-                        ClientsDeclareQuorum confirms that applications declare the queues of this class with x-queue-type: quorum, passively, or not at
-                        all. If false, queues that become quorum queues are blocked unless the target accepts declarations without a type and as classic.
-                        A cluster that Warren creates from a template does.
+                      description: 'ClientsDeclareQuorum confirms that applications
+                        declare the queues of this class with x-queue-type: quorum,
+                        passively, or not at all. If false, queues that become quorum
+                        queues are blocked unless the target accepts declarations
+                        without a type and as classic. A cluster that Warren creates
+                        from a template does.'
                       type: boolean
                     fencedUsers:
-                      description: |-
-                        FencedUsers lists users of the source whose applications publish to queues of this class and do not follow the routes. When publishers
-                        switch to the target, Warren closes their connections to the source and locks them out until the ClusterSplit is deleted. Restart these
-                        applications with the address of the target. All queues of the class then move together, so put the queues that such applications
-                        publish to in a separate class.
+                      description: FencedUsers lists users of the source whose applications
+                        publish to queues of this class and do not follow the routes.
+                        When publishers switch to the target, Warren closes their
+                        connections to the source and locks them out until the ClusterSplit
+                        is deleted. Restart these applications with the address of
+                        the target. All queues of the class then move together, so
+                        put the queues that such applications publish to in a separate
+                        class.
                       items:
                         maxLength: 255
                         minLength: 1
@@ -134,10 +142,12 @@ spec:
                       type: array
                       x-kubernetes-list-type: set
                     loginSecretRef:
-                      description: |-
-                        LoginSecretRef names a Secret in this namespace with the username and password that the applications of this class use on both source
-                        and target. If set, Warren creates the service binding Secret NAME-CLASS-binding, with all keys of that Secret and the address of the
-                        cluster that currently serves the class.
+                      description: LoginSecretRef names a Secret in this namespace
+                        with the username and password that the applications of this
+                        class use on both source and target. If set, Warren creates
+                        the service binding Secret NAME-CLASS-binding, with all keys
+                        of that Secret and the address of the cluster that currently
+                        serves the class.
                       properties:
                         name:
                           maxLength: 253
@@ -157,9 +167,10 @@ spec:
                           use such names for the source cluster of a class'
                         rule: self != 'old' && !self.endsWith('-old')
                     ordering:
-                      description: |-
-                        Ordering of this class. Defaults to migration.ordering. Classes whose applications follow the routes can thus keep strict order, while
-                        the applications of other classes are restarted with new addresses.
+                      description: Ordering of this class. Defaults to migration.ordering.
+                        Classes whose applications follow the routes can thus keep
+                        strict order, while the applications of other classes are
+                        restarted with new addresses.
                       enum:
                       - BestEffort
                       - Strict
@@ -175,7 +186,7 @@ spec:
                       default: Quorum
                       description: 'QueueType is the type that classic queues get
                         on the target: Quorum or Classic. Quorum queues remain quorum
-                        queues.'
+                        queues. Default: Quorum.'
                       enum:
                       - Quorum
                       - Classic
@@ -195,10 +206,12 @@ spec:
                       anyOf:
                       - type: integer
                       - type: string
-                      description: |-
-                        RelayBudget is how many bytes of messages the target of this class may hold for queues of other clusters, such as 2Gi. Beyond it,
-                        relays reject or drop messages as their queues would. Defaults to a quarter of the target's free disk space. If classes share a
-                        target, the smallest budget applies. A change needs no new approval.
+                      description: RelayBudget is how many bytes of messages the target
+                        of this class may hold for queues of other clusters, such
+                        as 2Gi. Beyond it, relays reject or drop messages as their
+                        queues would. Defaults to a quarter of the target's free disk
+                        space. If classes share a target, the smallest budget applies.
+                        A change needs no new approval.
                       maxLength: 32
                       pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                       x-kubernetes-int-or-string: true
@@ -208,21 +221,25 @@ spec:
                           0 && quantity(string(self)).compareTo(quantity('100Ti'))
                           <= 0
                     relayEverywhere:
-                      description: |-
-                        RelayEverywhere gives every queue of the class a relay on all clusters, including queues without bindings. Set it if
-                        applications on other clusters publish to them through the default exchange.
+                      description: RelayEverywhere gives every queue of the class
+                        a relay on all clusters, including queues without bindings.
+                        Set it if applications on other clusters publish to them through
+                        the default exchange.
                       type: boolean
                     rollBack:
-                      description: |-
-                        RollBack returns the class to its previous home, or keeps it there. That is the source, unless an edit has moved the class again.
-                        Unset it to move the class again. It needs relays: in a split
-                        without them, the plan changes and needs another approval.
+                      description: 'RollBack returns the class to its previous home,
+                        or keeps it there. That is the source, unless an edit has
+                        moved the class again. Unset it to move the class again. It
+                        needs relays: in a split without them, the plan changes and
+                        needs another approval.'
                       type: boolean
                     service:
-                      description: |-
-                        Service creates the ExternalName Service NAME-CLASS for the applications of the class. It leads to the source until the class's
-                        cutover, when Warren switches it to the target and closes the connections to the class's vhosts on the source. Every queue of
-                        the split then gets relays on all clusters, because these applications have one address.
+                      description: Service creates the ExternalName Service NAME-CLASS
+                        for the applications of the class. It leads to the source
+                        until the class's cutover, when Warren switches it to the
+                        target and closes the connections to the class's vhosts on
+                        the source. Every queue of the split then gets relays on all
+                        clusters, because these applications have one address.
                       type: boolean
                     target:
                       description: Target is the cluster that the queues move to.
@@ -246,16 +263,17 @@ spec:
                           - name
                           type: object
                         messagesPerSecond:
-                          description: |-
-                            MessagesPerSecond is the capacity of the cluster, as measured by a Benchmark. If unset, the plan cannot check whether the target
-                            sustains the rate.
+                          description: MessagesPerSecond is the capacity of the cluster,
+                            as measured by a Benchmark. If unset, the plan cannot
+                            check whether the target sustains the rate.
                           format: int64
                           minimum: 1
                           type: integer
                         template:
-                          description: |-
-                            Template describes a WorkloadCluster that Warren creates when the plan is approved, in this namespace and named after the class. The
-                            cluster is not updated afterwards, and is kept when the ClusterSplit is deleted.
+                          description: Template describes a WorkloadCluster that Warren
+                            creates when the plan is approved, in this namespace and
+                            named after the class. The cluster is not updated afterwards,
+                            and is kept when the ClusterSplit is deleted.
                           properties:
                             spec:
                               description: Spec is a WorkloadCluster spec, with the
@@ -305,13 +323,14 @@ spec:
                     - type: integer
                     - type: string
                     default: 12Mi
-                    description: BytesPerSecond is the assumed total rate of message
-                      bodies.
+                    description: 'BytesPerSecond is the assumed total rate of message
+                      bodies. Default: 12Mi.'
                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                     x-kubernetes-int-or-string: true
                   messagesPerSecond:
                     default: 2500
-                    description: MessagesPerSecond is the assumed total message rate.
+                    description: 'MessagesPerSecond is the assumed total message rate.
+                      Default: 2500.'
                     format: int64
                     minimum: 1
                     type: integer
@@ -324,10 +343,12 @@ spec:
                 anyOf:
                 - type: integer
                 - type: string
-                description: |-
-                  MaxMessageSize is the size of the largest message that applications publish, such as 16Mi. A plan with relays or shovels is blocked
-                  if a target's max_message_size is lower, and clusters from a template get it. Defaults to max_message_size in the source's
-                  spec.config, or else to the default of its version: 128Mi before RabbitMQ 4.0, and 16Mi since.
+                description: 'MaxMessageSize is the size of the largest message that
+                  applications publish, such as 16Mi. A plan with relays or shovels
+                  is blocked if a target''s max_message_size is lower, and clusters
+                  from a template get it. Defaults to max_message_size in the source''s
+                  spec.config, or else to the default of its version: 128Mi before
+                  RabbitMQ 4.0, and 16Mi since.'
                 pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                 x-kubernetes-int-or-string: true
                 x-kubernetes-validations:
@@ -340,17 +361,17 @@ spec:
                 properties:
                   maxInFlight:
                     default: 10
-                    description: |-
-                      MaxInFlight is the number of queues that move at once, across all classes. Queues bound to the same exchange move together, which can
-                      exceed it.
+                    description: 'MaxInFlight is the number of queues that move at
+                      once, across all classes. Queues bound to the same exchange
+                      move together, which can exceed it. Default: 10.'
                     format: int32
                     maximum: 50
                     minimum: 1
                     type: integer
                   maxPause:
                     default: 10s
-                    description: MaxPause is the maximum duration of each pause of
-                      a queue's publishers with ordering Strict.
+                    description: 'MaxPause is the maximum duration of each pause of
+                      a queue''s publishers with ordering Strict. Default: 10s.'
                     type: string
                     x-kubernetes-validations:
                     - message: maxPause must be between 1s and 1m
@@ -368,18 +389,19 @@ spec:
                     type: integer
                   ordering:
                     default: BestEffort
-                    description: |-
-                      Ordering is BestEffort, which preserves message order on each cluster, or Strict, which also preserves it across the move; see
-                      spec.ordering of QueueMigration. A change to BestEffort also applies to queues that are moving. A change to Strict applies only to
-                      queues that have not started.
+                    description: 'Ordering is BestEffort, which preserves message
+                      order on each cluster, or Strict, which also preserves it across
+                      the move; see spec.ordering of QueueMigration. A change to BestEffort
+                      also applies to queues that are moving. A change to Strict applies
+                      only to queues that have not started. Default: BestEffort.'
                     enum:
                     - BestEffort
                     - Strict
                     type: string
                   quiet:
                     default: 1m
-                    description: Quiet is how long a source queue must be empty and
-                      receive no messages before it counts as moved.
+                    description: 'Quiet is how long a source queue must be empty and
+                      receive no messages before it counts as moved. Default: 1m.'
                     type: string
                     x-kubernetes-validations:
                     - message: quiet must be between 15s and 24h, because broker statistics
@@ -391,9 +413,11 @@ spec:
                       rule: duration(self) == duration(self)
                   strategy:
                     default: Drain
-                    description: |-
-                      Strategy specifies how messages leave the source queues. With Drain, consumers empty them after publishers have switched to the targets.
-                      With Shovel, the targets shovel the backlog and any messages that are still published to the source.
+                    description: 'Strategy specifies how messages leave the source
+                      queues. With Drain, consumers empty them after publishers have
+                      switched to the targets. With Shovel, the targets shovel the
+                      backlog and any messages that are still published to the source.
+                      Default: Drain.'
                     enum:
                     - Drain
                     - Shovel
@@ -438,19 +462,22 @@ spec:
                 type: boolean
               relays:
                 default: Auto
-                description: |-
-                  Relays specifies what happens if a binding, a dead-letter exchange or an alternate exchange crosses clusters. With Auto, the plan
-                  adds relays: copies of a queue on the other clusters, whose messages a shovel forwards. With Never, the plan is blocked.
-                  A split keeps relays that it has created.
+                description: 'Relays specifies what happens if a binding, a dead-letter
+                  exchange or an alternate exchange crosses clusters. With Auto, the
+                  plan adds relays: copies of a queue on the other clusters, whose
+                  messages a shovel forwards. With Never, the plan is blocked. A split
+                  keeps relays that it has created. Default: Auto.'
                 enum:
                 - Auto
                 - Never
                 type: string
               replyExchanges:
-                description: |-
-                  ReplyExchanges names exchanges through which servers reply to callers, in a split with relays. An unroutable message is forwarded to
-                  the other clusters, so that the first reply reaches a new caller there, and is not returned to a mandatory publisher. While the
-                  list is empty, Warren recognises such exchanges by the keys of their callers. A change needs no approval.
+                description: ReplyExchanges names exchanges through which servers
+                  reply to callers, in a split with relays. An unroutable message
+                  is forwarded to the other clusters, so that the first reply reaches
+                  a new caller there, and is not returned to a mandatory publisher.
+                  While the list is empty, Warren recognises such exchanges by the
+                  keys of their callers. A change needs no approval.
                 items:
                   maxLength: 255
                   minLength: 1
@@ -459,9 +486,9 @@ spec:
                 type: array
                 x-kubernetes-list-type: set
               sharedQueues:
-                description: |-
-                  SharedQueues lists patterns of queues that are created on every target, such as a dead-letter queue that all classes use. The existing
-                  messages of such a queue move with its class.
+                description: SharedQueues lists patterns of queues that are created
+                  on every target, such as a dead-letter queue that all classes use.
+                  The existing messages of such a queue move with its class.
                 items:
                   maxLength: 1024
                   minLength: 1
@@ -491,9 +518,10 @@ spec:
                     - name
                     type: object
                   connectionSecretRef:
-                    description: |-
-                      ConnectionSecretRef names a Secret in this namespace that describes an external RabbitMQ cluster. Its keys are managementUri (such as
-                      https://rabbit.example.org:15671), username, password and, unless a system CA signed the server certificate, ca.crt.
+                    description: ConnectionSecretRef names a Secret in this namespace
+                      that describes an external RabbitMQ cluster. Its keys are managementUri
+                      (such as https://rabbit.example.org:15671), username, password
+                      and, unless a system CA signed the server certificate, ca.crt.
                     properties:
                       name:
                         maxLength: 253
@@ -518,11 +546,13 @@ spec:
                   rule: quantity(string(self)).compareTo(quantity('1Mi')) >= 0 &&
                     quantity(string(self)).compareTo(quantity('100Ti')) <= 0
               sourceRetention:
-                description: |-
-                  SourceRetention is the minimum time that source queues are kept after they have moved, such as 168h. They are always kept until all
-                  queues of the plan have moved. Then Warren deletes those that are empty and have no publishers or consumers. This is irreversible, and
-                  RabbitMQ drops messages that are still published to them. If unset, all source queues are kept. It also applies to a
-                  target that an edit of the classes has replaced.
+                description: SourceRetention is the minimum time that source queues
+                  are kept after they have moved, such as 168h. They are always kept
+                  until all queues of the plan have moved. Then Warren deletes those
+                  that are empty and have no publishers or consumers. This is irreversible,
+                  and RabbitMQ drops messages that are still published to them. If
+                  unset, all source queues are kept. It also applies to a target that
+                  an edit of the classes has replaced.
                 type: string
                 x-kubernetes-validations:
                 - message: sourceRetention cannot be negative
@@ -532,9 +562,9 @@ spec:
                   rule: duration(self) == duration(self)
               unassignedQueues:
                 default: Refuse
-                description: |-
-                  UnassignedQueues specifies how to handle queues that match no class: Refuse blocks the split, so that none is overlooked; Leave keeps
-                  them on the source.
+                description: 'UnassignedQueues specifies how to handle queues that
+                  match no class: Refuse blocks the split, so that none is overlooked;
+                  Leave keeps them on the source. Default: Refuse.'
                 enum:
                 - Refuse
                 - Leave
@@ -592,14 +622,15 @@ spec:
                       description: Name of the class.
                       type: string
                     phase:
-                      description: |-
-                        Phase is Settled, Switching (the routes and the Service lead to the other cluster) or Draining (consumers and messages are
-                        leaving the previous home).
+                      description: Phase is Settled, Switching (the routes and the
+                        Service lead to the other cluster) or Draining (consumers
+                        and messages are leaving the previous home).
                       type: string
                     previous:
-                      description: |-
-                        Previous is the WorkloadCluster that the class moves from, and that rollBack returns it to, as namespace/name. It is unset for
-                        the source. Queues that came from another class return to the cluster that they had.
+                      description: Previous is the WorkloadCluster that the class
+                        moves from, and that rollBack returns it to, as namespace/name.
+                        It is unset for the source. Queues that came from another
+                        class return to the cluster that they had.
                       type: string
                     since:
                       description: Since is when the phase began.
@@ -627,9 +658,9 @@ spec:
                     part in a split with relays.
                   properties:
                     deletable:
-                      description: |-
-                        Deletable is true if the cluster is no longer a target, and has no relays, connections, streams or messages left. Warren never
-                        deletes a cluster.
+                      description: Deletable is true if the cluster is no longer a
+                        target, and has no relays, connections, streams or messages
+                        left. Warren never deletes a cluster.
                       type: boolean
                     name:
                       description: Name of the WorkloadCluster, as namespace/name.
@@ -652,32 +683,33 @@ spec:
                     state of this API Resource.
                   properties:
                     lastTransitionTime:
-                      description: |-
-                        lastTransitionTime is the last time the condition transitioned from one status to another.
-                        This should be when the underlying condition changed.  If that is not known, then using the time when the API field changed is acceptable.
+                      description: lastTransitionTime is the last time the condition
+                        transitioned from one status to another. This should be when
+                        the underlying condition changed.  If that is not known, then
+                        using the time when the API field changed is acceptable.
                       format: date-time
                       pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                       type: string
                     message:
-                      description: |-
-                        message is a human readable message indicating details about the transition.
-                        This may be an empty string.
+                      description: message is a human readable message indicating
+                        details about the transition. This may be an empty string.
                       maxLength: 32768
                       type: string
                     observedGeneration:
-                      description: |-
-                        observedGeneration represents the .metadata.generation that the condition was set based upon.
-                        For instance, if .metadata.generation is currently 12, but the .status.conditions[x].observedGeneration is 9, the condition is out of date
-                        with respect to the current state of the instance.
+                      description: observedGeneration represents the .metadata.generation
+                        that the condition was set based upon. For instance, if .metadata.generation
+                        is currently 12, but the .status.conditions[x].observedGeneration
+                        is 9, the condition is out of date with respect to the current
+                        state of the instance.
                       format: int64
                       minimum: 0
                       type: integer
                     reason:
-                      description: |-
-                        reason contains a programmatic identifier indicating the reason for the condition's last transition.
-                        Producers of specific condition types may define expected values and meanings for this field,
-                        and whether the values are considered a guaranteed API.
-                        The value should be a CamelCase string.
+                      description: reason contains a programmatic identifier indicating
+                        the reason for the condition's last transition. Producers
+                        of specific condition types may define expected values and
+                        meanings for this field, and whether the values are considered
+                        a guaranteed API. The value should be a CamelCase string.
                         This field may not be empty.
                       maxLength: 1024
                       minLength: 1
@@ -856,9 +888,9 @@ spec:
                     pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
                   relayBudgets:
-                    description: |-
-                      RelayBudgets lists the budget of each cluster, and how long it would last if the other classes published there at their
-                      rates and no link delivered.
+                    description: RelayBudgets lists the budget of each cluster, and
+                      how long it would last if the other classes published there
+                      at their rates and no link delivered.
                     items:
                       description: RelayBudget is what a cluster may hold for the
                         queues of other clusters. Absent values are unknown.
@@ -1068,14 +1100,15 @@ spec:
                     minimum: -2147483648
                     type: integer
                   sourceIdle:
-                    description: |-
-                      SourceIdle is true if all queues have moved, the source's relays have been empty and unused for migration.quiet, and no vhost of
-                      the source has a connection, a stream or a queue left.
+                    description: SourceIdle is true if all queues have moved, the
+                      source's relays have been empty and unused for migration.quiet,
+                      and no vhost of the source has a connection, a stream or a queue
+                      left.
                     type: boolean
                   warnings:
-                    description: |-
-                      Warnings name up to ten queues and exchanges whose clients do not get what they would get on one cluster. Once all classes
-                      have moved, they also name what is left on the source.
+                    description: Warnings name up to ten queues and exchanges whose
+                      clients do not get what they would get on one cluster. Once
+                      all classes have moved, they also name what is left on the source.
                     items:
                       type: string
                     type: array

@@ -50,19 +50,14 @@ spec:
           and corrects drift.
         properties:
           apiVersion:
-            description: |-
-              APIVersion defines the versioned schema of this representation of an object.
-              Servers should convert recognized schemas to the latest internal value, and
-              may reject unrecognized values.
-              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources
+            description: 'APIVersion defines the versioned schema of this representation
+              of an object. Servers should convert recognized schemas to the latest
+              internal value, and may reject unrecognized values. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources'
             type: string
           kind:
-            description: |-
-              Kind is a string value representing the REST resource this object represents.
-              Servers may infer this from the endpoint the client submits requests to.
-              Cannot be updated.
-              In CamelCase.
-              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds
+            description: 'Kind is a string value representing the REST resource this
+              object represents. Servers may infer this from the endpoint the client
+              submits requests to. Cannot be updated. In CamelCase. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds'
             type: string
           metadata:
             type: object
@@ -71,30 +66,34 @@ spec:
               and the clusters that get it.
             properties:
               acceptDataLoss:
-                description: |-
-                  AcceptDataLoss allows settings that can drop messages or queues: a limit below the current depth of a matching queue, drop-head, a
-                  message TTL without dead-lettering, queue expiry, and stream retention. If false, such a policy is not applied. If the pattern matches
-                  every queue, all but the first also require rollout.
+                description: 'AcceptDataLoss allows settings that can drop messages
+                  or queues: a limit below the current depth of a matching queue,
+                  drop-head, a message TTL without dead-lettering, queue expiry, and
+                  stream retention. If false, such a policy is not applied. If the
+                  pattern matches every queue, all but the first also require rollout.'
                 type: boolean
               acceptMaskedKeys:
-                description: |-
-                  AcceptMaskedKeys allows the policy to remove keys that queues get from a policy with a lower priority; only one policy applies to a
-                  queue. If false, such a policy is not applied.
+                description: AcceptMaskedKeys allows the policy to remove keys that
+                  queues get from a policy with a lower priority; only one policy
+                  applies to a queue. If false, such a policy is not applied.
                 type: boolean
               acceptMirrorAll:
                 description: AcceptMirrorAll allows ha-mode all and ha-mode nodes
                   in definition, which put the load of every queue on every node.
                 type: boolean
               adopt:
-                description: |-
-                  Adopt acknowledges an existing policy with the same name that Warren did not create: the conflict message then shows how it differs from
-                  the spec. An identical policy is always adopted, because that overwrites nothing.
+                description: 'Adopt acknowledges an existing policy with the same
+                  name that Warren did not create: the conflict message then shows
+                  how it differs from the spec. An identical policy is always adopted,
+                  because that overwrites nothing.'
                 type: boolean
               applyTo:
-                description: |-
-                  ApplyTo restricts the policy to a kind of object. The default depends on the replication mode: classic queues for HATwo and HAThree,
-                  quorum queues for Quorum, all queues for None. RabbitMQ before 3.12 supports only Queues, Exchanges and All; there, the keys of the
-                  definition keep the policy from applying to other queue types.
+                description: 'ApplyTo restricts the policy to a kind of object. The
+                  default depends on the replication mode: classic queues for HATwo
+                  and HAThree, quorum queues for Quorum, all queues for None. RabbitMQ
+                  before 3.12 supports only Queues, Exchanges and All; there, the
+                  keys of the definition keep the policy from applying to other queue
+                  types.'
                 enum:
                 - Queues
                 - ClassicQueues
@@ -121,8 +120,8 @@ spec:
                 - name
                 type: object
               clusterSelector:
-                description: |-
-                  ClusterSelector selects all matching WorkloadClusters, including those created later. When a cluster stops matching, deletionPolicy
+                description: ClusterSelector selects all matching WorkloadClusters,
+                  including those created later. When a cluster stops matching, deletionPolicy
                   decides whether its policy is deleted.
                 properties:
                   matchLabels:
@@ -133,9 +132,10 @@ spec:
                     minProperties: 1
                     type: object
                   namespaces:
-                    description: |-
-                      Namespaces to select clusters in. Defaults to the namespace of the QueuePolicy. A cluster in another namespace is selected only if it
-                      lists the QueuePolicy's namespace in access.policyNamespaces.
+                    description: Namespaces to select clusters in. Defaults to the
+                      namespace of the QueuePolicy. A cluster in another namespace
+                      is selected only if it lists the QueuePolicy's namespace in
+                      access.policyNamespaces.
                     items:
                       maxLength: 63
                       type: string
@@ -152,9 +152,10 @@ spec:
                 - message: set workloadClass, matchLabels or both
                   rule: has(self.workloadClass) || has(self.matchLabels)
               connectionSecretRef:
-                description: |-
-                  ConnectionSecretRef names a Secret in this namespace that describes an external RabbitMQ cluster. Its keys are managementUri (such as
-                  https://rabbit.example.org:15671), username, password and, unless a system CA signed the server certificate, ca.crt.
+                description: ConnectionSecretRef names a Secret in this namespace
+                  that describes an external RabbitMQ cluster. Its keys are managementUri
+                  (such as https://rabbit.example.org:15671), username, password and,
+                  unless a system CA signed the server certificate, ca.crt.
                 properties:
                   name:
                     maxLength: 253
@@ -164,9 +165,9 @@ spec:
                 - name
                 type: object
               deadLetter:
-                description: |-
-                  DeadLetter specifies where messages go that are rejected, expire or exceed a limit. The exchange, queue and binding are created before
-                  the policy refers to them.
+                description: DeadLetter specifies where messages go that are rejected,
+                  expire or exceed a limit. The exchange, queue and binding are created
+                  before the policy refers to them.
                 properties:
                   exchange:
                     description: Exchange is the dead-letter exchange. If missing,
@@ -202,9 +203,9 @@ spec:
                           rule: duration(self) == duration(self)
                     type: object
                   queue:
-                    description: |-
-                      Queue is the dead-letter queue. If missing, it is created and bound to the exchange. If unset, bind a queue yourself; Warren warns while
-                      none is bound.
+                    description: Queue is the dead-letter queue. If missing, it is
+                      created and bound to the exchange. If unset, bind a queue yourself;
+                      Warren warns while none is bound.
                     maxLength: 255
                     minLength: 1
                     type: string
@@ -216,15 +217,16 @@ spec:
                     - Classic
                     type: string
                   routingKey:
-                    description: |-
-                      RoutingKey of dead-lettered messages. Defaults to the name of the dead-letter queue if queue is set; otherwise messages keep their
-                      routing key.
+                    description: RoutingKey of dead-lettered messages. Defaults to
+                      the name of the dead-letter queue if queue is set; otherwise
+                      messages keep their routing key.
                     maxLength: 255
                     type: string
                   strategy:
-                    description: |-
-                      Strategy is AtMostOnce (the default), which can lose a message when a node fails, or AtLeastOnce, which keeps a message in its quorum
-                      queue until the dead-letter queue confirms it. With a length limit, AtLeastOnce requires overflow RejectPublish.
+                    description: Strategy is AtMostOnce (the default), which can lose
+                      a message when a node fails, or AtLeastOnce, which keeps a message
+                      in its quorum queue until the dead-letter queue confirms it.
+                      With a length limit, AtLeastOnce requires overflow RejectPublish.
                     enum:
                     - AtMostOnce
                     - AtLeastOnce
@@ -272,21 +274,21 @@ spec:
                 type: object
               deletionPolicy:
                 default: Delete
-                description: DeletionPolicy specifies what happens to the policy in
-                  the broker when this object is deleted.
+                description: 'DeletionPolicy specifies what happens to the policy
+                  in the broker when this object is deleted. Default: Delete.'
                 enum:
                 - Retain
                 - Delete
                 type: string
               hardLimits:
-                description: |-
-                  HardLimits are applied as a RabbitMQ operator policy with the same name. If a policy or queue argument sets the same limit, the lower
-                  value applies.
+                description: HardLimits are applied as a RabbitMQ operator policy
+                  with the same name. If a policy or queue argument sets the same
+                  limit, the lower value applies.
                 properties:
                   deliveryLimit:
-                    description: |-
-                      DeliveryLimit of quorum queues. In RabbitMQ 4.0 and later, the broker's default is 20 and -1 disables the limit for queues that get none
-                      from a policy or argument.
+                    description: DeliveryLimit of quorum queues. In RabbitMQ 4.0 and
+                      later, the broker's default is 20 and -1 disables the limit
+                      for queues that get none from a policy or argument.
                     format: int64
                     minimum: -1
                     type: integer
@@ -324,18 +326,19 @@ spec:
                 description: Limits for the queues and their messages.
                 properties:
                   consumerTimeout:
-                    description: |-
-                      ConsumerTimeout is how long a consumer may leave a message unacknowledged. After that, the consumer is cut off and its messages are
-                      requeued.
+                    description: ConsumerTimeout is how long a consumer may leave
+                      a message unacknowledged. After that, the consumer is cut off
+                      and its messages are requeued.
                     type: string
                     x-kubernetes-validations:
                     - message: 'a duration has the units h, m, s or ms, and there
                         is none for days: write 168h for 7 days'
                       rule: duration(self) == duration(self)
                   deliveryLimit:
-                    description: |-
-                      DeliveryLimit is how often a message can be returned to a quorum queue before it is dropped or dead-lettered. In RabbitMQ 4.0 and later,
-                      the broker's default is 20 and -1 disables the limit.
+                    description: DeliveryLimit is how often a message can be returned
+                      to a quorum queue before it is dropped or dead-lettered. In
+                      RabbitMQ 4.0 and later, the broker's default is 20 and -1 disables
+                      the limit.
                     format: int64
                     minimum: -1
                     type: integer
@@ -369,9 +372,10 @@ spec:
                         is none for days: write 168h for 7 days'
                       rule: duration(self) == duration(self)
                   overflow:
-                    description: |-
-                      Overflow is the behaviour at the limit. RejectPublish (the default) rejects new messages. RejectPublishDeadLetter, for classic queues,
-                      also dead-letters them. DropHead drops the oldest messages and requires acceptDataLoss.
+                    description: Overflow is the behaviour at the limit. RejectPublish
+                      (the default) rejects new messages. RejectPublishDeadLetter,
+                      for classic queues, also dead-letters them. DropHead drops the
+                      oldest messages and requires acceptDataLoss.
                     enum:
                     - DropHead
                     - RejectPublish
@@ -379,9 +383,10 @@ spec:
                     type: string
                 type: object
               pattern:
-                description: |-
-                  Pattern is a regular expression that matches queue names. The broker evaluates it as PCRE on bytes, without implicit anchors. It is not
-                  compiled before it reaches the broker. RabbitMQ 4.3 accepts at most 1024 bytes.
+                description: Pattern is a regular expression that matches queue names.
+                  The broker evaluates it as PCRE on bytes, without implicit anchors.
+                  It is not compiled before it reaches the broker. RabbitMQ 4.3 accepts
+                  at most 1024 bytes.
                 maxLength: 1024
                 minLength: 1
                 type: string
@@ -397,8 +402,9 @@ spec:
                 type: string
               priority:
                 default: 0
-                description: Priority of the policy. Of all policies that match a
-                  queue, only the one with the highest priority applies.
+                description: 'Priority of the policy. Of all policies that match a
+                  queue, only the one with the highest priority applies. Default:
+                  0.'
                 format: int32
                 maximum: 2147483647
                 minimum: -2147483648
@@ -415,9 +421,9 @@ spec:
                   queues to quorum queues. Required with HATwo and HAThree.
                 properties:
                   by:
-                    description: |-
-                      By is the last day on which mirrored queues are accepted, such as 2027-09-30. From the next day (UTC), the QuorumDecisionDue condition
-                      is True; the policy remains applied.
+                    description: By is the last day on which mirrored queues are accepted,
+                      such as 2027-09-30. From the next day (UTC), the QuorumDecisionDue
+                      condition is True; the policy remains applied.
                     format: date
                     maxLength: 10
                     type: string
@@ -433,12 +439,16 @@ spec:
                 - by
                 type: object
               replication:
-                description: Replication of the queues.
+                default:
+                  mode: None
+                description: 'Replication of the queues. By default, the policy leaves
+                  it unchanged. Default: {"mode":"None"}.'
                 properties:
                   mode:
-                    description: |-
-                      Mode is the kind of replication. HATwo and HAThree mirror classic queues on two or three nodes (RabbitMQ 3.13 and earlier). Quorum sets
-                      the replication keys that a policy can set on quorum queues. None leaves replication unchanged.
+                    description: Mode is the kind of replication. HATwo and HAThree
+                      mirror classic queues on two or three nodes (RabbitMQ 3.13 and
+                      earlier). Quorum sets the replication keys that a policy can
+                      set on quorum queues. None leaves replication unchanged.
                     enum:
                     - HATwo
                     - HAThree
@@ -453,9 +463,9 @@ spec:
                     minimum: 1
                     type: integer
                   sync:
-                    description: |-
-                      Sync specifies whether a new mirror copies the existing messages immediately (Automatic, the default) or receives only new messages
-                      (Manual).
+                    description: Sync specifies whether a new mirror copies the existing
+                      messages immediately (Automatic, the default) or receives only
+                      new messages (Manual).
                     enum:
                     - Automatic
                     - Manual
@@ -475,16 +485,17 @@ spec:
                 properties:
                   batchSize:
                     default: 20
-                    description: BatchSize is the number of queues that get the policy
-                      at once.
+                    description: 'BatchSize is the number of queues that get the policy
+                      at once. Default: 20.'
                     format: int32
                     maximum: 1000
                     minimum: 1
                     type: integer
                   maxUnsynchronised:
-                    description: |-
-                      MaxUnsynchronised is the maximum number of queues in the vhost with an unsynchronised mirror or member. Batches are reduced to stay
-                      within it. Defaults to batchSize. Mirrors with sync Manual do not count.
+                    description: MaxUnsynchronised is the maximum number of queues
+                      in the vhost with an unsynchronised mirror or member. Batches
+                      are reduced to stay within it. Defaults to batchSize. Mirrors
+                      with sync Manual do not count.
                     format: int32
                     maximum: 1000
                     minimum: 1
@@ -508,8 +519,8 @@ spec:
                     type: boolean
                   soak:
                     default: 1m
-                    description: Soak is how long a batch must be healthy before the
-                      next one starts.
+                    description: 'Soak is how long a batch must be healthy before
+                      the next one starts. Default: 1m.'
                     type: string
                     x-kubernetes-validations:
                     - message: 'a duration has the units h, m, s or ms, and there
@@ -525,13 +536,12 @@ spec:
                 type: object
               vhost:
                 default: /
-                description: VHost of the policy. Immutable.
+                description: 'VHost of the policy. Immutable. Default: /.'
                 maxLength: 255
                 minLength: 1
                 type: string
             required:
             - pattern
-            - replication
             type: object
             x-kubernetes-validations:
             - message: set exactly one of clusterRef, clusterSelector and connectionSecretRef
@@ -569,22 +579,26 @@ spec:
                         or secret/NAME.
                       type: string
                     leftBehind:
-                      description: |-
-                        LeftBehind lists policies in brokers that the connection Secret previously named. Warren cannot delete them, because it no longer has
-                        the credentials. To clear an entry, point the Secret at that broker again, or set the annotation rabbitmq.warren.dev/orphan: "true".
+                      description: 'LeftBehind lists policies in brokers that the
+                        connection Secret previously named. Warren cannot delete them,
+                        because it no longer has the credentials. To clear an entry,
+                        point the Secret at that broker again, or set the annotation
+                        rabbitmq.warren.dev/orphan: "true".'
                       items:
                         description: LeftBehind is a policy that remains in a broker
                           that is no longer reachable.
                         properties:
                           clusterUID:
-                            description: |-
-                              ClusterUID is the UID of the WorkloadCluster; a recreated cluster with the same name is a different broker. For an external cluster it
-                              is derived from the address.
+                            description: ClusterUID is the UID of the WorkloadCluster;
+                              a recreated cluster with the same name is a different
+                              broker. For an external cluster it is derived from the
+                              address.
                             type: string
                           deadLetters:
-                            description: |-
-                              DeadLetters lists the dead-letter exchanges and queues that this object created or is about to create: those of spec.deadLetter, and
-                              previous ones that still exist.
+                            description: 'DeadLetters lists the dead-letter exchanges
+                              and queues that this object created or is about to create:
+                              those of spec.deadLetter, and previous ones that still
+                              exist.'
                             items:
                               description: OwnedDeadLetter is a dead-letter exchange
                                 and its queue.
@@ -630,9 +644,11 @@ spec:
                           vhost:
                             type: string
                           written:
-                            description: |-
-                              Written is a digest of the spec that was last fully applied to the broker. While the spec still matches it, any difference in the broker
-                              is drift, which Warren reverts without the consent that a first write requires.
+                            description: Written is a digest of the spec that was
+                              last fully applied to the broker. While the spec still
+                              matches it, any difference in the broker is drift, which
+                              Warren reverts without the consent that a first write
+                              requires.
                             type: string
                         required:
                         - clusterUID
@@ -651,14 +667,16 @@ spec:
                         or is about to create, and may update and delete.
                       properties:
                         clusterUID:
-                          description: |-
-                            ClusterUID is the UID of the WorkloadCluster; a recreated cluster with the same name is a different broker. For an external cluster it
-                            is derived from the address.
+                          description: ClusterUID is the UID of the WorkloadCluster;
+                            a recreated cluster with the same name is a different
+                            broker. For an external cluster it is derived from the
+                            address.
                           type: string
                         deadLetters:
-                          description: |-
-                            DeadLetters lists the dead-letter exchanges and queues that this object created or is about to create: those of spec.deadLetter, and
-                            previous ones that still exist.
+                          description: 'DeadLetters lists the dead-letter exchanges
+                            and queues that this object created or is about to create:
+                            those of spec.deadLetter, and previous ones that still
+                            exist.'
                           items:
                             description: OwnedDeadLetter is a dead-letter exchange
                               and its queue.
@@ -699,9 +717,10 @@ spec:
                         vhost:
                           type: string
                         written:
-                          description: |-
-                            Written is a digest of the spec that was last fully applied to the broker. While the spec still matches it, any difference in the broker
-                            is drift, which Warren reverts without the consent that a first write requires.
+                          description: Written is a digest of the spec that was last
+                            fully applied to the broker. While the spec still matches
+                            it, any difference in the broker is drift, which Warren
+                            reverts without the consent that a first write requires.
                           type: string
                       required:
                       - clusterUID
@@ -869,9 +888,9 @@ spec:
                           - RolledBack
                           type: string
                         protectedSince:
-                          description: |-
-                            ProtectedSince is the time since which all classic queues of the current step reject publishes on overflow, so that the limit itself can
-                            be applied.
+                          description: ProtectedSince is the time since which all
+                            classic queues of the current step reject publishes on
+                            overflow, so that the limit itself can be applied.
                           format: date-time
                           pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                           type: string
@@ -928,32 +947,33 @@ spec:
                     state of this API Resource.
                   properties:
                     lastTransitionTime:
-                      description: |-
-                        lastTransitionTime is the last time the condition transitioned from one status to another.
-                        This should be when the underlying condition changed.  If that is not known, then using the time when the API field changed is acceptable.
+                      description: lastTransitionTime is the last time the condition
+                        transitioned from one status to another. This should be when
+                        the underlying condition changed.  If that is not known, then
+                        using the time when the API field changed is acceptable.
                       format: date-time
                       pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                       type: string
                     message:
-                      description: |-
-                        message is a human readable message indicating details about the transition.
-                        This may be an empty string.
+                      description: message is a human readable message indicating
+                        details about the transition. This may be an empty string.
                       maxLength: 32768
                       type: string
                     observedGeneration:
-                      description: |-
-                        observedGeneration represents the .metadata.generation that the condition was set based upon.
-                        For instance, if .metadata.generation is currently 12, but the .status.conditions[x].observedGeneration is 9, the condition is out of date
-                        with respect to the current state of the instance.
+                      description: observedGeneration represents the .metadata.generation
+                        that the condition was set based upon. For instance, if .metadata.generation
+                        is currently 12, but the .status.conditions[x].observedGeneration
+                        is 9, the condition is out of date with respect to the current
+                        state of the instance.
                       format: int64
                       minimum: 0
                       type: integer
                     reason:
-                      description: |-
-                        reason contains a programmatic identifier indicating the reason for the condition's last transition.
-                        Producers of specific condition types may define expected values and meanings for this field,
-                        and whether the values are considered a guaranteed API.
-                        The value should be a CamelCase string.
+                      description: reason contains a programmatic identifier indicating
+                        the reason for the condition's last transition. Producers
+                        of specific condition types may define expected values and
+                        meanings for this field, and whether the values are considered
+                        a guaranteed API. The value should be a CamelCase string.
                         This field may not be empty.
                       maxLength: 1024
                       minLength: 1
@@ -983,9 +1003,9 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               inForce:
-                description: |-
-                  InForce is the number of queues to which the policy applies out of all matching queues, across all clusters, such as "412/412". It is
-                  "412/?" if the pattern cannot be evaluated outside the broker.
+                description: InForce is the number of queues to which the policy applies
+                  out of all matching queues, across all clusters, such as "412/412".
+                  It is "412/?" if the pattern cannot be evaluated outside the broker.
                 type: string
               observedGeneration:
                 description: ObservedGeneration is the generation of the spec that

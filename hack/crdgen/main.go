@@ -1,6 +1,6 @@
 // Command crdgen tightens the CustomResourceDefinitions that controller-gen has written, so that the API server admits only values
 // that the Go types can decode. Markers cannot do this: they do not reach the fields of embedded Kubernetes types.
-// It also gives every Kind a default status.
+// It also gives every Kind a default status, and prepares the descriptions for kubectl explain.
 package main
 
 import (
@@ -63,6 +63,7 @@ func rewrite(path string) error {
 	}
 	version, _ := versions[0].(node)
 	tighten(child(version, "schema", "openAPIV3Schema"), goType)
+	describe(child(version, "schema", "openAPIV3Schema"))
 	if err := defaultStatus(child(version, "schema", "openAPIV3Schema", "properties", "status")); err != nil {
 		return err
 	}

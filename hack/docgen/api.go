@@ -95,7 +95,8 @@ func fieldRows(prefix string, s schema, goType reflect.Type) string {
 			element, suffix = *field.Items, "[]"
 		}
 		typeName, own := describeType(element, types[name])
-		description := plain(field.Description)
+		// The default at the end of a description is for kubectl explain, and facts has it too.
+		description := plain(strings.TrimSuffix(field.Description, " Default: "+strings.Trim(string(field.Default), `"`)+"."))
 		if facts := field.facts(slices.Contains(s.Required, name)); len(facts) > 0 {
 			description = strings.TrimPrefix(description+"<br>"+strings.Join(facts, " "), "<br>")
 		}

@@ -59,19 +59,14 @@ spec:
           reports regressions.
         properties:
           apiVersion:
-            description: |-
-              APIVersion defines the versioned schema of this representation of an object.
-              Servers should convert recognized schemas to the latest internal value, and
-              may reject unrecognized values.
-              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources
+            description: 'APIVersion defines the versioned schema of this representation
+              of an object. Servers should convert recognized schemas to the latest
+              internal value, and may reject unrecognized values. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources'
             type: string
           kind:
-            description: |-
-              Kind is a string value representing the REST resource this object represents.
-              Servers may infer this from the endpoint the client submits requests to.
-              Cannot be updated.
-              In CamelCase.
-              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds
+            description: 'Kind is a string value representing the REST resource this
+              object represents. Servers may infer this from the endpoint the client
+              submits requests to. Cannot be updated. In CamelCase. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds'
             type: string
           metadata:
             type: object
@@ -80,9 +75,9 @@ spec:
               and when.
             properties:
               allowProduction:
-                description: |-
-                  AllowProduction lets runs start although other clients use, or may use, the cluster. An alarm, a RabbitMQ node that is down, or too
-                  little disk space still blocks a run.
+                description: AllowProduction lets runs start although other clients
+                  use, or may use, the cluster. An alarm, a RabbitMQ node that is
+                  down, or too little disk space still blocks a run.
                 type: boolean
               caps:
                 default: {}
@@ -127,9 +122,9 @@ spec:
                 - name
                 type: object
               custom:
-                description: |-
-                  Custom lists your own scenarios, in the format that `warren bench scenarios NAME` prints. The operator validates them and reports errors
-                  in the Accepted condition.
+                description: Custom lists your own scenarios, in the format that `warren
+                  bench scenarios NAME` prints. The operator validates them and reports
+                  errors in the Accepted condition.
                 items:
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
@@ -141,10 +136,13 @@ spec:
                 properties:
                   maxRegression:
                     default: 10%
-                    description: |-
-                      MaxRegression is how much worse a metric may be than in the history of the same scenario, broker version and machine, in percent. A
-                      metric has regressed if it is worse by more than this and by more than three times the median deviation of the history, and its runs do
-                      not overlap with the earlier runs (with their middle half, if there are eight or more).
+                    description: 'MaxRegression is how much worse a metric may be
+                      than in the history of the same scenario, broker version and
+                      machine, in percent. A metric has regressed if it is worse by
+                      more than this and by more than three times the median deviation
+                      of the history, and its runs do not overlap with the earlier
+                      runs (with their middle half, if there are eight or more). Default:
+                      10%.'
                     maxLength: 6
                     pattern: ^(0\.[1-9]|[1-9][0-9]?(\.[0-9])?)%$
                     type: string
@@ -154,27 +152,27 @@ spec:
                 description: Generator configures the pods that generate the load.
                 properties:
                   brokerCgroups:
-                    description: |-
-                      BrokerCgroups samples CPU, throttling, memory, disk and network usage from the cgroups of the broker containers during a run, and
-                      records the CPU model of their Kubernetes nodes. For this, the ServiceAccount of the run gets the permission to exec into the cluster's
-                      pods only, by name. The operator must be allowed to grant it (chart value benchmark.brokerCgroups). If false, these metrics are unknown.
+                    description: BrokerCgroups samples CPU, throttling, memory, disk
+                      and network usage from the cgroups of the broker containers
+                      during a run, and records the CPU model of their Kubernetes
+                      nodes. For this, the ServiceAccount of the run gets the permission
+                      to exec into the cluster's pods only, by name. The operator
+                      must be allowed to grant it (chart value benchmark.brokerCgroups).
+                      If false, these metrics are unknown.
                     type: boolean
                   imagePullSecrets:
                     description: ImagePullSecrets names Secrets in this namespace
                       for pulling the Warren image, which the pods run.
                     items:
-                      description: |-
-                        LocalObjectReference contains enough information to let you locate the
-                        referenced object inside the same namespace.
+                      description: LocalObjectReference contains enough information
+                        to let you locate the referenced object inside the same namespace.
                       properties:
                         name:
                           default: ""
-                          description: |-
-                            Name of the referent.
-                            This field is effectively required, but due to backwards compatibility is
-                            allowed to be empty. Instances of this type with an empty value here are
-                            almost certainly wrong.
-                            More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
+                          description: 'Name of the referent. This field is effectively
+                            required, but due to backwards compatibility is allowed
+                            to be empty. Instances of this type with an empty value
+                            here are almost certainly wrong. More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names'
                           type: string
                       type: object
                       x-kubernetes-map-type: atomic
@@ -210,9 +208,10 @@ spec:
                     type: object
                   pods:
                     default: 1
-                    description: |-
-                      Pods is the number of pods that share the load. Each of N pods runs every Nth publisher, consumer and connection, and an equal share of
-                      the rate. They start together and end each phase together.
+                    description: 'Pods is the number of pods that share the load.
+                      Each of N pods runs every Nth publisher, consumer and connection,
+                      and an equal share of the rate. They start together and end
+                      each phase together. Default: 1.'
                     format: int32
                     maximum: 8
                     minimum: 1
@@ -222,32 +221,31 @@ spec:
                       limits:
                         cpu: "2"
                         memory: 1Gi
-                    description: Resources of each pod. Requests default to the limits.
+                    description: 'Resources of each pod. Requests default to the limits.
                       Increase them if the verdict reports the generator as the bottleneck.
+                      Default: {"limits":{"cpu":"2","memory":"1Gi"}}.'
                     properties:
                       claims:
                         description: |-
-                          Claims lists the names of resources, defined in spec.resourceClaims,
-                          that are used by this container.
+                          Claims lists the names of resources, defined in spec.resourceClaims, that are used by this container.
 
-                          This field depends on the
-                          DynamicResourceAllocation feature gate.
+                          This field depends on the DynamicResourceAllocation feature gate.
 
                           This field is immutable. It can only be set for containers.
                         items:
                           description: ResourceClaim references one entry in PodSpec.ResourceClaims.
                           properties:
                             name:
-                              description: |-
-                                Name must match the name of one entry in pod.spec.resourceClaims of
-                                the Pod where this field is used. It makes that resource available
-                                inside a container.
+                              description: Name must match the name of one entry in
+                                pod.spec.resourceClaims of the Pod where this field
+                                is used. It makes that resource available inside a
+                                container.
                               type: string
                             request:
-                              description: |-
-                                Request is the name chosen for a request in the referenced claim.
-                                If empty, everything from the claim is made available, otherwise
-                                only the result of this request.
+                              description: Request is the name chosen for a request
+                                in the referenced claim. If empty, everything from
+                                the claim is made available, otherwise only the result
+                                of this request.
                               type: string
                           required:
                           - name
@@ -263,9 +261,8 @@ spec:
                           - type: string
                           pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                           x-kubernetes-int-or-string: true
-                        description: |-
-                          Limits describes the maximum amount of compute resources allowed.
-                          More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                        description: 'Limits describes the maximum amount of compute
+                          resources allowed. More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/'
                         type: object
                       requests:
                         additionalProperties:
@@ -274,50 +271,52 @@ spec:
                           - type: string
                           pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                           x-kubernetes-int-or-string: true
-                        description: |-
-                          Requests describes the minimum amount of compute resources required.
-                          If Requests is omitted for a container, it defaults to Limits if that is explicitly specified,
-                          otherwise to an implementation-defined value. Requests cannot exceed Limits.
-                          More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                        description: 'Requests describes the minimum amount of compute
+                          resources required. If Requests is omitted for a container,
+                          it defaults to Limits if that is explicitly specified, otherwise
+                          to an implementation-defined value. Requests cannot exceed
+                          Limits. More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/'
                         type: object
                     type: object
                   tolerations:
                     description: Tolerations of the pods.
                     items:
-                      description: |-
-                        The pod this Toleration is attached to tolerates any taint that matches
-                        the triple <key,value,effect> using the matching operator <operator>.
+                      description: The pod this Toleration is attached to tolerates
+                        any taint that matches the triple <key,value,effect> using
+                        the matching operator <operator>.
                       properties:
                         effect:
-                          description: |-
-                            Effect indicates the taint effect to match. Empty means match all taint effects.
-                            When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
+                          description: Effect indicates the taint effect to match.
+                            Empty means match all taint effects. When specified, allowed
+                            values are NoSchedule, PreferNoSchedule and NoExecute.
                           type: string
                         key:
-                          description: |-
-                            Key is the taint key that the toleration applies to. Empty means match all taint keys.
-                            If the key is empty, operator must be Exists; this combination means to match all values and all keys.
+                          description: Key is the taint key that the toleration applies
+                            to. Empty means match all taint keys. If the key is empty,
+                            operator must be Exists; this combination means to match
+                            all values and all keys.
                           type: string
                         operator:
-                          description: |-
-                            Operator represents a key's relationship to the value.
-                            Valid operators are Exists, Equal, Lt, and Gt. Defaults to Equal.
-                            Exists is equivalent to wildcard for value, so that a pod can
-                            tolerate all taints of a particular category.
-                            Lt and Gt perform numeric comparisons (requires feature gate TaintTolerationComparisonOperators).
+                          description: Operator represents a key's relationship to
+                            the value. Valid operators are Exists, Equal, Lt, and
+                            Gt. Defaults to Equal. Exists is equivalent to wildcard
+                            for value, so that a pod can tolerate all taints of a
+                            particular category. Lt and Gt perform numeric comparisons
+                            (requires feature gate TaintTolerationComparisonOperators).
                           type: string
                         tolerationSeconds:
-                          description: |-
-                            TolerationSeconds represents the period of time the toleration (which must be
-                            of effect NoExecute, otherwise this field is ignored) tolerates the taint. By default,
-                            it is not set, which means tolerate the taint forever (do not evict). Zero and
-                            negative values will be treated as 0 (evict immediately) by the system.
+                          description: TolerationSeconds represents the period of
+                            time the toleration (which must be of effect NoExecute,
+                            otherwise this field is ignored) tolerates the taint.
+                            By default, it is not set, which means tolerate the taint
+                            forever (do not evict). Zero and negative values will
+                            be treated as 0 (evict immediately) by the system.
                           format: int64
                           type: integer
                         value:
-                          description: |-
-                            Value is the taint value the toleration matches to.
-                            If the operator is Exists, the value should be empty, otherwise just a regular string.
+                          description: Value is the taint value the toleration matches
+                            to. If the operator is Exists, the value should be empty,
+                            otherwise just a regular string.
                           type: string
                       type: object
                     maxItems: 16
@@ -329,18 +328,21 @@ spec:
                 properties:
                   limit:
                     default: 10
-                    description: |-
-                      Limit is the number of runs whose results are kept, including the latest. Each run has one ConfigMap per scenario, one ConfigMap with
-                      the report, and one directory on the volume.
+                    description: 'Limit is the number of runs whose results are kept,
+                      including the latest. Each run has one ConfigMap per scenario,
+                      one ConfigMap with the report, and one directory on the volume.
+                      Default: 10.'
                     format: int32
                     maximum: 100
                     minimum: 1
                     type: integer
                   volumeClaimRef:
-                    description: |-
-                      VolumeClaimRef names a PersistentVolumeClaim, in the same namespace, that also stores each run in the directory NAME/RUN: the full
-                      result (JSON) and the latencies (HdrHistogram log) of each scenario, and the report (HTML). The generator pods mount it, so they are
-                      scheduled where the volume is available. With more than one pod it must be ReadWriteMany.
+                    description: 'VolumeClaimRef names a PersistentVolumeClaim, in
+                      the same namespace, that also stores each run in the directory
+                      NAME/RUN: the full result (JSON) and the latencies (HdrHistogram
+                      log) of each scenario, and the report (HTML). The generator
+                      pods mount it, so they are scheduled where the volume is available.
+                      With more than one pod it must be ReadWriteMany.'
                     properties:
                       name:
                         description: Name of the PersistentVolumeClaim.
@@ -352,10 +354,11 @@ spec:
                     type: object
                 type: object
               link:
-                description: |-
-                  Link is the network link speed of each Kubernetes node that runs the cluster, in bits per second, such as 10Gbit. Warren cannot detect
-                  it, because a pod sees only a virtual device with a nominal speed. If unset, a saturated link is not detected and the network is never
-                  reported as the bottleneck.
+                description: Link is the network link speed of each Kubernetes node
+                  that runs the cluster, in bits per second, such as 10Gbit. Warren
+                  cannot detect it, because a pod sees only a virtual device with
+                  a nominal speed. If unset, a saturated link is not detected and
+                  the network is never reported as the bottleneck.
                 maxLength: 10
                 pattern: ^[1-9][0-9]{0,5}[kMG]bit$
                 type: string
@@ -364,13 +367,14 @@ spec:
                   or ends, and when a run fails.
                 properties:
                   webhookSecretRef:
-                    description: |-
-                      WebhookSecretRef names a Secret, in the same namespace, that holds a webhook URL. The webhook receives a POST with a JSON body whose
-                      text field is a human-readable message of one or more lines.
+                    description: WebhookSecretRef names a Secret, in the same namespace,
+                      that holds a webhook URL. The webhook receives a POST with a
+                      JSON body whose text field is a human-readable message of one
+                      or more lines.
                     properties:
                       key:
                         default: url
-                        description: Key in the Secret.
+                        description: 'Key in the Secret. Default: url.'
                         maxLength: 253
                         minLength: 1
                         type: string
@@ -390,8 +394,8 @@ spec:
                 type: boolean
               runs:
                 default: 3
-                description: Runs is how many times each scenario is repeated. The
-                  median is reported.
+                description: 'Runs is how many times each scenario is repeated. The
+                  median is reported. Default: 3.'
                 format: int32
                 maximum: 20
                 minimum: 1
@@ -437,14 +441,15 @@ spec:
                 x-kubernetes-list-type: set
               trigger:
                 default: {}
-                description: |-
-                  Trigger specifies what starts a run. A run also starts when this object is created, and when the annotation rabbitmq.warren.dev/run gets
-                  a new value.
+                description: Trigger specifies what starts a run. A run also starts
+                  when this object is created, and when the annotation rabbitmq.warren.dev/run
+                  gets a new value.
                 properties:
                   cron:
-                    description: |-
-                      Cron starts runs on a schedule, in UTC: minute, hour, day of month, month, day of week, such as "0 4 * * SUN". A run that is more than
-                      one hour late, because the cluster was not ready or the operator was not running, is skipped.
+                    description: 'Cron starts runs on a schedule, in UTC: minute,
+                      hour, day of month, month, day of week, such as "0 4 * * SUN".
+                      A run that is more than one hour late, because the cluster was
+                      not ready or the operator was not running, is skipped.'
                     maxLength: 100
                     type: string
                     x-kubernetes-validations:
@@ -452,9 +457,10 @@ spec:
                         month, day of week), such as 0 4 * * SUN
                       rule: self == "" || self.matches(r'^[^\s@=]+(\s+[^\s@=]+){4}$')
                   onChange:
-                    description: |-
-                      OnChange starts a run when the cluster has changed since the latest run: its version, image, number of nodes, resources, tuned values or
-                      QueuePolicies. The run waits until the cluster is ready and has been unchanged for one minute.
+                    description: 'OnChange starts a run when the cluster has changed
+                      since the latest run: its version, image, number of nodes, resources,
+                      tuned values or QueuePolicies. The run waits until the cluster
+                      is ready and has been unchanged for one minute.'
                     type: boolean
                 type: object
             required:
@@ -524,32 +530,33 @@ spec:
                     state of this API Resource.
                   properties:
                     lastTransitionTime:
-                      description: |-
-                        lastTransitionTime is the last time the condition transitioned from one status to another.
-                        This should be when the underlying condition changed.  If that is not known, then using the time when the API field changed is acceptable.
+                      description: lastTransitionTime is the last time the condition
+                        transitioned from one status to another. This should be when
+                        the underlying condition changed.  If that is not known, then
+                        using the time when the API field changed is acceptable.
                       format: date-time
                       pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                       type: string
                     message:
-                      description: |-
-                        message is a human readable message indicating details about the transition.
-                        This may be an empty string.
+                      description: message is a human readable message indicating
+                        details about the transition. This may be an empty string.
                       maxLength: 32768
                       type: string
                     observedGeneration:
-                      description: |-
-                        observedGeneration represents the .metadata.generation that the condition was set based upon.
-                        For instance, if .metadata.generation is currently 12, but the .status.conditions[x].observedGeneration is 9, the condition is out of date
-                        with respect to the current state of the instance.
+                      description: observedGeneration represents the .metadata.generation
+                        that the condition was set based upon. For instance, if .metadata.generation
+                        is currently 12, but the .status.conditions[x].observedGeneration
+                        is 9, the condition is out of date with respect to the current
+                        state of the instance.
                       format: int64
                       minimum: 0
                       type: integer
                     reason:
-                      description: |-
-                        reason contains a programmatic identifier indicating the reason for the condition's last transition.
-                        Producers of specific condition types may define expected values and meanings for this field,
-                        and whether the values are considered a guaranteed API.
-                        The value should be a CamelCase string.
+                      description: reason contains a programmatic identifier indicating
+                        the reason for the condition's last transition. Producers
+                        of specific condition types may define expected values and
+                        meanings for this field, and whether the values are considered
+                        a guaranteed API. The value should be a CamelCase string.
                         This field may not be empty.
                       maxLength: 1024
                       minLength: 1
@@ -639,9 +646,10 @@ spec:
                       such as "runtime-baseline/20270101-040000-1a2b3c4d".
                     type: string
                   headline:
-                    description: |-
-                      Headline is the throughput of one scenario and its change since the previous run, such as "SmallConfirmed 61k/s (+2%)". The scenario is
-                      SmallConfirmed if the run includes it, otherwise the first one.
+                    description: Headline is the throughput of one scenario and its
+                      change since the previous run, such as "SmallConfirmed 61k/s
+                      (+2%)". The scenario is SmallConfirmed if the run includes it,
+                      otherwise the first one.
                     type: string
                   id:
                     type: string

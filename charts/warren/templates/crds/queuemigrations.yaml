@@ -66,19 +66,14 @@ spec:
           with their messages, publishers and consumers.
         properties:
           apiVersion:
-            description: |-
-              APIVersion defines the versioned schema of this representation of an object.
-              Servers should convert recognized schemas to the latest internal value, and
-              may reject unrecognized values.
-              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources
+            description: 'APIVersion defines the versioned schema of this representation
+              of an object. Servers should convert recognized schemas to the latest
+              internal value, and may reject unrecognized values. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources'
             type: string
           kind:
-            description: |-
-              Kind is a string value representing the REST resource this object represents.
-              Servers may infer this from the endpoint the client submits requests to.
-              Cannot be updated.
-              In CamelCase.
-              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds
+            description: 'Kind is a string value representing the REST resource this
+              object represents. Servers may infer this from the endpoint the client
+              submits requests to. Cannot be updated. In CamelCase. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds'
             type: string
           metadata:
             type: object
@@ -87,25 +82,30 @@ spec:
               cluster to another, or converts classic queues to quorum queues in place.
             properties:
               approved:
-                description: |-
-                  Approved must be true before an in-place conversion (no target) starts. Queues are replaced while no client is connected to their vhost,
-                  so Warren closes all connections to it. Applications that declare a converted queue must then declare it as a quorum queue.
+                description: Approved must be true before an in-place conversion (no
+                  target) starts. Queues are replaced while no client is connected
+                  to their vhost, so Warren closes all connections to it. Applications
+                  that declare a converted queue must then declare it as a quorum
+                  queue.
                 type: boolean
               cancel:
-                description: |-
-                  Cancel ends the migration. A queue stays on the source if none of its messages has reached the target yet. Other queues finish moving,
-                  which is the only way to keep their messages together. It cannot be reverted.
+                description: Cancel ends the migration. A queue stays on the source
+                  if none of its messages has reached the target yet. Other queues
+                  finish moving, which is the only way to keep their messages together.
+                  It cannot be reverted.
                 type: boolean
               clientsDeclareQuorum:
-                description: |-
-                  ClientsDeclareQuorum confirms that applications declare the queues that become quorum queues with x-queue-type: quorum, passively,
-                  or not at all. If false, these queues are blocked until the target accepts declarations without a type and as classic.
-                  It has no effect without a target, where approved covers this.
+                description: 'ClientsDeclareQuorum confirms that applications declare
+                  the queues that become quorum queues with x-queue-type: quorum,
+                  passively, or not at all. If false, these queues are blocked until
+                  the target accepts declarations without a type and as classic. It
+                  has no effect without a target, where approved covers this.'
                 type: boolean
               deadLetterExchanges:
-                description: |-
-                  DeadLetterExchanges lists exchanges that receive only dead-lettered messages, and none from clients. Queues bound to such an exchange
-                  need not move together, because each cluster has its own. Immutable.
+                description: DeadLetterExchanges lists exchanges that receive only
+                  dead-lettered messages, and none from clients. Queues bound to such
+                  an exchange need not move together, because each cluster has its
+                  own. Immutable.
                 items:
                   maxLength: 255
                   minLength: 1
@@ -114,10 +114,12 @@ spec:
                 type: array
                 x-kubernetes-list-type: set
               fencedUsers:
-                description: |-
-                  FencedUsers lists users of the source whose applications publish to these queues and do not follow the routes. When publishers switch to
-                  the target, Warren closes their connections to the source and locks them out until this object is deleted. Restart these applications
-                  with the address of the target. All queues then switch together. These users should have no other work on the source. Immutable.
+                description: FencedUsers lists users of the source whose applications
+                  publish to these queues and do not follow the routes. When publishers
+                  switch to the target, Warren closes their connections to the source
+                  and locks them out until this object is deleted. Restart these applications
+                  with the address of the target. All queues then switch together.
+                  These users should have no other work on the source. Immutable.
                 items:
                   maxLength: 255
                   minLength: 1
@@ -127,19 +129,23 @@ spec:
                 x-kubernetes-list-type: set
               maxInFlight:
                 default: 10
-                description: |-
-                  MaxInFlight is the number of queues that move at once. Queues bound to the same exchange move together, which can exceed it. With 0, no
-                  queue starts, and moves in progress continue.
+                description: 'MaxInFlight is the number of queues that move at once.
+                  Queues bound to the same exchange move together, which can exceed
+                  it. With 0, no queue starts, and moves in progress continue. Default:
+                  10.'
                 format: int32
                 maximum: 50
                 minimum: 0
                 type: integer
               maxPause:
                 default: 10s
-                description: |-
-                  MaxPause limits how long the publishers of a queue pause with ordering Strict, and how long an in-place conversion keeps a vhost closed
-                  while it waits for the queues to empty. If it is exceeded, clients resume on the source and Warren retries a few minutes later. Quorum
-                  source queues need about 5s, because their message counts lag by that much; other queues need less than 1s.
+                description: 'MaxPause limits how long the publishers of a queue pause
+                  with ordering Strict, and how long an in-place conversion keeps
+                  a vhost closed while it waits for the queues to empty. If it is
+                  exceeded, clients resume on the source and Warren retries a few
+                  minutes later. Quorum source queues need about 5s, because their
+                  message counts lag by that much; other queues need less than 1s.
+                  Default: 10s.'
                 type: string
                 x-kubernetes-validations:
                 - message: maxPause must be between 1s and 1m
@@ -148,19 +154,23 @@ spec:
                     for days: write 168h for 7 days'
                   rule: duration(self) == duration(self)
               messagesPerSecond:
-                description: |-
-                  MessagesPerSecond limits the total rate of strategy Shovel across all queues, while source queues have a backlog. Unlimited if unset. A
-                  backlog of less than one second at this rate is shovelled without a limit, as are messages that are published to such a queue
+                description: MessagesPerSecond limits the total rate of strategy Shovel
+                  across all queues, while source queues have a backlog. Unlimited
+                  if unset. A backlog of less than one second at this rate is shovelled
+                  without a limit, as are messages that are published to such a queue
                   afterwards.
                 format: int64
                 minimum: 1
                 type: integer
               ordering:
                 default: BestEffort
-                description: |-
-                  Ordering is BestEffort, which preserves message order on each cluster, or Strict, which also preserves it across the move: the
-                  publishers of a queue pause briefly, and resume on the target once all earlier messages have arrived there. Strict requires strategy
-                  Shovel and publishers that follow the routes with the client library. If a Strict move cannot complete, you can change it to BestEffort.
+                description: 'Ordering is BestEffort, which preserves message order
+                  on each cluster, or Strict, which also preserves it across the move:
+                  the publishers of a queue pause briefly, and resume on the target
+                  once all earlier messages have arrived there. Strict requires strategy
+                  Shovel and publishers that follow the routes with the client library.
+                  If a Strict move cannot complete, you can change it to BestEffort.
+                  Default: BestEffort.'
                 enum:
                 - BestEffort
                 - Strict
@@ -170,9 +180,9 @@ spec:
                   that are already running on the target continue.
                 type: boolean
               queues:
-                description: |-
-                  Queues lists the queues to move. List at most 500, because each step rewrites the whole object, unless more must move together because
-                  they share publishers. Immutable.
+                description: Queues lists the queues to move. List at most 500, because
+                  each step rewrites the whole object, unless more must move together
+                  because they share publishers. Immutable.
                 items:
                   description: MigratedQueue is a queue to move.
                   properties:
@@ -203,8 +213,8 @@ spec:
                   rule: self.map(q, size(q.name)).sum() <= 200000
               quiet:
                 default: 1m
-                description: Quiet is how long a source queue must be empty and receive
-                  no messages before it counts as moved.
+                description: 'Quiet is how long a source queue must be empty and receive
+                  no messages before it counts as moved. Default: 1m.'
                 type: string
                 x-kubernetes-validations:
                 - message: quiet must be between 15s and 24h, because broker statistics
@@ -234,9 +244,10 @@ spec:
                     - name
                     type: object
                   connectionSecretRef:
-                    description: |-
-                      ConnectionSecretRef names a Secret in this namespace that describes an external RabbitMQ cluster. Its keys are managementUri (such as
-                      https://rabbit.example.org:15671), username, password and, unless a system CA signed the server certificate, ca.crt.
+                    description: ConnectionSecretRef names a Secret in this namespace
+                      that describes an external RabbitMQ cluster. Its keys are managementUri
+                      (such as https://rabbit.example.org:15671), username, password
+                      and, unless a system CA signed the server certificate, ca.crt.
                     properties:
                       name:
                         maxLength: 253
@@ -250,10 +261,11 @@ spec:
                 - message: set exactly one of clusterRef and connectionSecretRef
                   rule: has(self.clusterRef) != has(self.connectionSecretRef)
               sourceRetention:
-                description: |-
-                  SourceRetention is how long source queues are kept after all queues have moved, such as 168h. Then Warren deletes those that are empty
-                  and have no publishers or consumers. This is irreversible, and RabbitMQ drops messages that are still published to them. If unset, all
-                  source queues are kept.
+                description: SourceRetention is how long source queues are kept after
+                  all queues have moved, such as 168h. Then Warren deletes those that
+                  are empty and have no publishers or consumers. This is irreversible,
+                  and RabbitMQ drops messages that are still published to them. If
+                  unset, all source queues are kept.
                 type: string
                 x-kubernetes-validations:
                 - message: sourceRetention cannot be negative
@@ -263,17 +275,20 @@ spec:
                   rule: duration(self) == duration(self)
               strategy:
                 default: Drain
-                description: |-
-                  Strategy specifies how messages leave the source queues. With Drain, consumers empty them after publishers have switched to the target.
-                  With Shovel, the target shovels the backlog and any messages that are still published to the source. Immutable.
+                description: 'Strategy specifies how messages leave the source queues.
+                  With Drain, consumers empty them after publishers have switched
+                  to the target. With Shovel, the target shovels the backlog and any
+                  messages that are still published to the source. Immutable. Default:
+                  Drain.'
                 enum:
                 - Drain
                 - Shovel
                 type: string
               target:
-                description: |-
-                  Target is the cluster that the queues move to. Strategy Shovel requires the plugins rabbitmq_shovel and rabbitmq_shovel_management
-                  there. If unset, classic queues are converted in place to quorum queues with the same names, and the source needs these plugins.
+                description: Target is the cluster that the queues move to. Strategy
+                  Shovel requires the plugins rabbitmq_shovel and rabbitmq_shovel_management
+                  there. If unset, classic queues are converted in place to quorum
+                  queues with the same names, and the source needs these plugins.
                   Immutable.
                 properties:
                   clusterRef:
@@ -294,9 +309,10 @@ spec:
                     - name
                     type: object
                   connectionSecretRef:
-                    description: |-
-                      ConnectionSecretRef names a Secret in this namespace that describes an external RabbitMQ cluster. Its keys are managementUri (such as
-                      https://rabbit.example.org:15671), username, password and, unless a system CA signed the server certificate, ca.crt.
+                    description: ConnectionSecretRef names a Secret in this namespace
+                      that describes an external RabbitMQ cluster. Its keys are managementUri
+                      (such as https://rabbit.example.org:15671), username, password
+                      and, unless a system CA signed the server certificate, ca.crt.
                     properties:
                       name:
                         maxLength: 253
@@ -310,15 +326,18 @@ spec:
                 - message: set exactly one of clusterRef and connectionSecretRef
                   rule: has(self.clusterRef) != has(self.connectionSecretRef)
               undoneSplit:
-                description: |-
-                  UndoneSplit names a deleted ClusterSplit of this namespace whose queues this migration moves back. Queues that still exist on the target
-                  from before the split are reused as they are, even classic queues, and applications keep following the routes of that split. Immutable.
+                description: UndoneSplit names a deleted ClusterSplit of this namespace
+                  whose queues this migration moves back. Queues that still exist
+                  on the target from before the split are reused as they are, even
+                  classic queues, and applications keep following the routes of that
+                  split. Immutable.
                 maxLength: 253
                 minLength: 1
                 type: string
               vhost:
                 default: /
-                description: VHost of the queues, on both clusters. Immutable.
+                description: 'VHost of the queues, on both clusters. Immutable. Default:
+                  /.'
                 maxLength: 255
                 minLength: 1
                 type: string
@@ -347,9 +366,9 @@ spec:
                 - duration
                 type: object
               workloadClass:
-                description: |-
-                  WorkloadClass is the class under which applications look up the queues: the routes direct its publishers and consumers to a cluster.
-                  Required with a target. Immutable.
+                description: 'WorkloadClass is the class under which applications
+                  look up the queues: the routes direct its publishers and consumers
+                  to a cluster. Required with a target. Immutable.'
                 maxLength: 40
                 minLength: 1
                 pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
@@ -441,32 +460,33 @@ spec:
                     state of this API Resource.
                   properties:
                     lastTransitionTime:
-                      description: |-
-                        lastTransitionTime is the last time the condition transitioned from one status to another.
-                        This should be when the underlying condition changed.  If that is not known, then using the time when the API field changed is acceptable.
+                      description: lastTransitionTime is the last time the condition
+                        transitioned from one status to another. This should be when
+                        the underlying condition changed.  If that is not known, then
+                        using the time when the API field changed is acceptable.
                       format: date-time
                       pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                       type: string
                     message:
-                      description: |-
-                        message is a human readable message indicating details about the transition.
-                        This may be an empty string.
+                      description: message is a human readable message indicating
+                        details about the transition. This may be an empty string.
                       maxLength: 32768
                       type: string
                     observedGeneration:
-                      description: |-
-                        observedGeneration represents the .metadata.generation that the condition was set based upon.
-                        For instance, if .metadata.generation is currently 12, but the .status.conditions[x].observedGeneration is 9, the condition is out of date
-                        with respect to the current state of the instance.
+                      description: observedGeneration represents the .metadata.generation
+                        that the condition was set based upon. For instance, if .metadata.generation
+                        is currently 12, but the .status.conditions[x].observedGeneration
+                        is 9, the condition is out of date with respect to the current
+                        state of the instance.
                       format: int64
                       minimum: 0
                       type: integer
                     reason:
-                      description: |-
-                        reason contains a programmatic identifier indicating the reason for the condition's last transition.
-                        Producers of specific condition types may define expected values and meanings for this field,
-                        and whether the values are considered a guaranteed API.
-                        The value should be a CamelCase string.
+                      description: reason contains a programmatic identifier indicating
+                        the reason for the condition's last transition. Producers
+                        of specific condition types may define expected values and
+                        meanings for this field, and whether the values are considered
+                        a guaranteed API. The value should be a CamelCase string.
                         This field may not be empty.
                       maxLength: 1024
                       minLength: 1
@@ -534,15 +554,16 @@ spec:
                 minimum: -2147483648
                 type: integer
               ledger:
-                description: |-
-                  Ledger has one letter per queue, in the order of spec.queues: "." waiting; "P" target prepared; "W" consumers consume from both clusters
-                  (from the target, with ordering Strict); "H" publishers are about to switch together; "F" publishers have switched to the target; "C"
-                  source side closed; "M" moved.
+                description: 'Ledger has one letter per queue, in the order of spec.queues:
+                  "." waiting; "P" target prepared; "W" consumers consume from both
+                  clusters (from the target, with ordering Strict); "H" publishers
+                  are about to switch together; "F" publishers have switched to the
+                  target; "C" source side closed; "M" moved.'
                 type: string
               left:
-                description: |-
-                  Left is the remaining backlog of the source queues at steps "H", "F" and "C". Absent if there are no such queues, or if the source does
-                  not report the backlog of one of them.
+                description: Left is the remaining backlog of the source queues at
+                  steps "H", "F" and "C". Absent if there are no such queues, or if
+                  the source does not report the backlog of one of them.
                 properties:
                   bytes:
                     description: Bytes is the total size of their bodies. Absent if
@@ -555,9 +576,9 @@ spec:
                     format: int64
                     type: integer
                   rate:
-                    description: |-
-                      Rate at which the backlog shrinks, such as "9.8k/s", over at least the last ten seconds. Negative if the backlog grows. Absent until a
-                      queue has been observed for that long.
+                    description: Rate at which the backlog shrinks, such as "9.8k/s",
+                      over at least the last ten seconds. Negative if the backlog
+                      grows. Absent until a queue has been observed for that long.
                     type: string
                 required:
                 - messages
@@ -591,9 +612,9 @@ spec:
                 - summary
                 type: object
               missingMessages:
-                description: |-
-                  MissingMessages counts messages that were kept during in-place conversions and are not in their queues afterwards, beyond what
-                  consumers and dead-lettering explain.
+                description: MissingMessages counts messages that were kept during
+                  in-place conversions and are not in their queues afterwards, beyond
+                  what consumers and dead-lettering explain.
                 format: int64
                 type: integer
               moved:
@@ -606,9 +627,9 @@ spec:
                 format: int64
                 type: integer
               outOfOrder:
-                description: |-
-                  OutOfOrder counts messages that reached a source queue after its publishers had switched to the target, with ordering Strict. They were
-                  moved, but arrived after newer messages.
+                description: OutOfOrder counts messages that reached a source queue
+                  after its publishers had switched to the target, with ordering Strict.
+                  They were moved, but arrived after newer messages.
                 format: int64
                 type: integer
               source:

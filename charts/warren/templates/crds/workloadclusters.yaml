@@ -55,19 +55,14 @@ spec:
         description: WorkloadCluster is a RabbitMQ cluster for one workload class.
         properties:
           apiVersion:
-            description: |-
-              APIVersion defines the versioned schema of this representation of an object.
-              Servers should convert recognized schemas to the latest internal value, and
-              may reject unrecognized values.
-              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources
+            description: 'APIVersion defines the versioned schema of this representation
+              of an object. Servers should convert recognized schemas to the latest
+              internal value, and may reject unrecognized values. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources'
             type: string
           kind:
-            description: |-
-              Kind is a string value representing the REST resource this object represents.
-              Servers may infer this from the endpoint the client submits requests to.
-              Cannot be updated.
-              In CamelCase.
-              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds
+            description: 'Kind is a string value representing the REST resource this
+              object represents. Servers may infer this from the endpoint the client
+              submits requests to. Cannot be updated. In CamelCase. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds'
             type: string
           metadata:
             type: object
@@ -80,9 +75,10 @@ spec:
                   A change restarts no pod.
                 properties:
                   migrationNamespaces:
-                    description: |-
-                      MigrationNamespaces lists the namespaces whose QueueMigrations and ClusterSplits may use this cluster as source or target; "*" means
-                      all. Such a namespace can move the messages of any queue out of the cluster.
+                    description: MigrationNamespaces lists the namespaces whose QueueMigrations
+                      and ClusterSplits may use this cluster as source or target;
+                      "*" means all. Such a namespace can move the messages of any
+                      queue out of the cluster.
                     items:
                       maxLength: 63
                       minLength: 1
@@ -101,9 +97,10 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                   userNamespaces:
-                    description: |-
-                      UserNamespaces lists the namespaces whose WorkloadUsers may name or select this cluster; "*" means all. Such a namespace can give
-                      itself access to the messages of any vhost. Removing a namespace deletes its users.
+                    description: UserNamespaces lists the namespaces whose WorkloadUsers
+                      may name or select this cluster; "*" means all. Such a namespace
+                      can give itself access to the messages of any vhost. Removing
+                      a namespace deletes its users.
                     items:
                       maxLength: 63
                       minLength: 1
@@ -124,9 +121,11 @@ spec:
                     minLength: 1
                     type: string
                   secretRef:
-                    description: |-
-                      SecretRef names a Secret in this namespace with the keys username and password, managed by you or by a tool such as Vault or External
-                      Secrets. Warren only reads it, and applies every change to the broker. No RabbitMQ node is created until the Secret exists.
+                    description: SecretRef names a Secret in this namespace with the
+                      keys username and password, managed by you or by a tool such
+                      as Vault or External Secrets. Warren only reads it, and applies
+                      every change to the broker. No RabbitMQ node is created until
+                      the Secret exists.
                     properties:
                       name:
                         maxLength: 253
@@ -141,8 +140,8 @@ spec:
                     in that Secret instead'
                   rule: '!(has(self.secretRef) && has(self.rotation))'
               adopt:
-                description: |-
-                  Adopt takes over the running cluster of the same name in place, with one rolling restart. Nothing changes until you approve
+                description: Adopt takes over the running cluster of the same name
+                  in place, with one rolling restart. Nothing changes until you approve
                   status.adoption. It cannot be added or removed later.
                 properties:
                   from:
@@ -155,17 +154,19 @@ spec:
                 - from
                 type: object
               advancedConfig:
-                description: |-
-                  AdvancedConfig is the content of advanced.config: Erlang terms for settings that rabbitmq.conf has no key for. Syntax errors, settings
-                  that Warren sets itself, and passwords are rejected before any pod restarts. A change restarts the pods, one at a time.
+                description: 'AdvancedConfig is the content of advanced.config: Erlang
+                  terms for settings that rabbitmq.conf has no key for. Syntax errors,
+                  settings that Warren sets itself, and passwords are rejected before
+                  any pod restarts. A change restarts the pods, one at a time.'
                 maxLength: 65536
                 minLength: 1
                 type: string
               advancedConfigFrom:
-                description: |-
-                  AdvancedConfigFrom reads advanced.config from a Secret or a ConfigMap: the entry "advanced.config", or else the only entry. It replaces
-                  advancedConfig and is validated like it, except that a Secret may contain passwords. It is read once per poll interval, and a change
-                  restarts the pods, one at a time.
+                description: 'AdvancedConfigFrom reads advanced.config from a Secret
+                  or a ConfigMap: the entry "advanced.config", or else the only entry.
+                  It replaces advancedConfig and is validated like it, except that
+                  a Secret may contain passwords. It is read once per poll interval,
+                  and a change restarts the pods, one at a time.'
                 properties:
                   configMapRef:
                     description: ConfigMapRef names a ConfigMap.
@@ -193,10 +194,11 @@ spec:
                 - message: set exactly one of secretRef and configMapRef
                   rule: has(self.secretRef) != has(self.configMapRef)
               config:
-                description: |-
-                  Config lists additional lines of rabbitmq.conf. Keys that the version does not know, that Warren sets itself, or that belong to a
-                  disabled plugin are rejected before any pod restarts. A line that only repeats Warren's own value is accepted. A change restarts the
-                  pods, one at a time.
+                description: Config lists additional lines of rabbitmq.conf. Keys
+                  that the version does not know, that Warren sets itself, or that
+                  belong to a disabled plugin are rejected before any pod restarts.
+                  A line that only repeats Warren's own value is accepted. A change
+                  restarts the pods, one at a time.
                 items:
                   description: ConfigLine is one line of rabbitmq.conf.
                   properties:
@@ -207,14 +209,17 @@ spec:
                       pattern: ^[^\s=#]+$
                       type: string
                     unchecked:
-                      description: |-
-                        Unchecked allows a key that Warren does not know, such as one of a plugin in a custom image. If RabbitMQ does not know it either, the
-                        node fails to boot and the rolling update stops there. Keys that Warren sets are still rejected.
+                      description: Unchecked allows a key that Warren does not know,
+                        such as one of a plugin in a custom image. If RabbitMQ does
+                        not know it either, the node fails to boot and the rolling
+                        update stops there. Keys that Warren sets are still rejected.
                       type: boolean
                     value:
-                      description: |-
-                        Value of the setting, on one line. A # would start a comment, so a value that contains one is single-quoted from RabbitMQ 3.13.7 and
-                        rejected for earlier versions. Anyone who can read the WorkloadCluster can see it, so put passwords in a Secret in configFrom.
+                      description: 'Value of the setting, on one line. A # would start
+                        a comment, so a value that contains one is single-quoted from
+                        RabbitMQ 3.13.7 and rejected for earlier versions. Anyone
+                        who can read the WorkloadCluster can see it, so put passwords
+                        in a Secret in configFrom.'
                       maxLength: 4096
                       minLength: 1
                       pattern: ^[^\r\n]+$
@@ -229,9 +234,11 @@ spec:
                 - key
                 x-kubernetes-list-type: map
               configFrom:
-                description: |-
-                  ConfigFrom lists Secrets and ConfigMaps with additional lines of rabbitmq.conf, validated like config. Values from a Secret are only
-                  ever copied to other Secrets. The sources are read once per poll interval (30s by default). A change restarts the pods, one at a time.
+                description: ConfigFrom lists Secrets and ConfigMaps with additional
+                  lines of rabbitmq.conf, validated like config. Values from a Secret
+                  are only ever copied to other Secrets. The sources are read once
+                  per poll interval (30s by default). A change restarts the pods,
+                  one at a time.
                 items:
                   description: ConfigSource is a Secret or a ConfigMap with lines
                     of rabbitmq.conf.
@@ -248,9 +255,10 @@ spec:
                       - name
                       type: object
                     secretRef:
-                      description: |-
-                        SecretRef names a Secret in the same namespace. An entry whose name ends in ".conf" holds lines of rabbitmq.conf. Any other entry is one
-                        setting, with the entry's name as its key, such as "auth_ldap.dn_lookup_bind.password".
+                      description: SecretRef names a Secret in the same namespace.
+                        An entry whose name ends in ".conf" holds lines of rabbitmq.conf.
+                        Any other entry is one setting, with the entry's name as its
+                        key, such as "auth_ldap.dn_lookup_bind.password".
                       properties:
                         name:
                           maxLength: 253
@@ -271,15 +279,16 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               connections:
-                description: |-
-                  Connections limits client connections and channels on each node. If unset, RabbitMQ's defaults apply. A change restarts the pods, one at
-                  a time.
+                description: Connections limits client connections and channels on
+                  each node. If unset, RabbitMQ's defaults apply. A change restarts
+                  the pods, one at a time.
                 properties:
                   handshakeTimeout:
                     default: 30s
-                    description: |-
-                      HandshakeTimeout is how long a connection may take to open. With RabbitMQ's default of 10s, a node that is busy with thousands of
-                      connections drops clients, which then retry.
+                    description: 'HandshakeTimeout is how long a connection may take
+                      to open. With RabbitMQ''s default of 10s, a node that is busy
+                      with thousands of connections drops clients, which then retry.
+                      Default: 30s.'
                     type: string
                     x-kubernetes-validations:
                     - message: 'a duration has the units h, m, s or ms, and there
@@ -287,18 +296,19 @@ spec:
                       rule: duration(self) == duration(self)
                   listenBacklog:
                     default: 4096
-                    description: |-
-                      ListenBacklog is the number of connections that can wait to be accepted. When all clients reconnect at once, those beyond it are dropped
-                      and must retry. RabbitMQ's default is 128. The kernel caps it at net.core.somaxconn.
+                    description: 'ListenBacklog is the number of connections that
+                      can wait to be accepted. When all clients reconnect at once,
+                      those beyond it are dropped and must retry. RabbitMQ''s default
+                      is 128. The kernel caps it at net.core.somaxconn. Default: 4096.'
                     format: int32
                     maximum: 65535
                     minimum: 16
                     type: integer
                   maxChannels:
                     default: 2047
-                    description: MaxChannels is the maximum number of channels per
-                      connection. 2047 is RabbitMQ's default; clients should need
-                      less than a tenth of that.
+                    description: 'MaxChannels is the maximum number of channels per
+                      connection. 2047 is RabbitMQ''s default; clients should need
+                      less than a tenth of that. Default: 2047.'
                     format: int32
                     maximum: 65535
                     minimum: 1
@@ -335,9 +345,11 @@ spec:
                     properties:
                       exchange:
                         default: dlx
-                        description: |-
-                          Exchange is the name that queues and policies can use as their dead-letter exchange. It routes each message to the queues bound with its
-                          routing key or, if there are none, through its alternate exchange to the catch-all queue.
+                        description: 'Exchange is the name that queues and policies
+                          can use as their dead-letter exchange. It routes each message
+                          to the queues bound with its routing key or, if there are
+                          none, through its alternate exchange to the catch-all queue.
+                          Default: dlx.'
                         maxLength: 240
                         pattern: ^[^\r\n]+$
                         type: string
@@ -354,9 +366,9 @@ spec:
                       rule: '!self.exchange.startsWith(''amq.'') && (!has(self.queue)
                         || !self.queue.startsWith(''amq.''))'
                   queueType:
-                    description: |-
-                      QueueType is the type of queues that clients declare without a type: Quorum or Classic. Existing queues keep their type. Quorum requires
-                      RabbitMQ 3.11.12 or later.
+                    description: 'QueueType is the type of queues that clients declare
+                      without a type: Quorum or Classic. Existing queues keep their
+                      type. Quorum requires RabbitMQ 3.11.12 or later.'
                     enum:
                     - Quorum
                     - Classic
@@ -376,15 +388,17 @@ spec:
                 type: object
               definitionsBackup:
                 default: {}
-                description: |-
-                  DefinitionsBackup specifies when the broker's definitions are backed up: vhosts, users with password hashes, permissions, policies,
-                  exchanges, queues and bindings, but no messages. Each backup is a Secret that definitionsFrom can read directly.
+                description: 'DefinitionsBackup specifies when the broker''s definitions
+                  are backed up: vhosts, users with password hashes, permissions,
+                  policies, exchanges, queues and bindings, but no messages. Each
+                  backup is a Secret that definitionsFrom can read directly.'
                 properties:
                   beforeChanges:
                     default: Always
-                    description: |-
-                      BeforeChanges is Always or Never. With Always, definitions are backed up before an upgrade to another release series, and once before a
-                      scale-in removes the first node or queue. These operations wait for the backup.
+                    description: 'BeforeChanges is Always or Never. With Always, definitions
+                      are backed up before an upgrade to another release series, and
+                      once before a scale-in removes the first node or queue. These
+                      operations wait for the backup. Default: Always.'
                     enum:
                     - Always
                     - Never
@@ -397,23 +411,24 @@ spec:
                     type: string
                   keep:
                     default: 5
-                    description: |-
-                      Keep is the number of backup Secrets to keep; the oldest are deleted. A Secret named in definitionsFrom of any cluster in the namespace
-                      is never deleted.
+                    description: 'Keep is the number of backup Secrets to keep; the
+                      oldest are deleted. A Secret named in definitionsFrom of any
+                      cluster in the namespace is never deleted. Default: 5.'
                     format: int32
                     maximum: 50
                     minimum: 1
                     type: integer
                 type: object
               definitionsFrom:
-                description: |-
-                  DefinitionsFrom names a definitions export to keep applied: Warren restores missing or modified objects where that loses nothing.
-                  Existing queues and exchanges are never modified, and nothing is ever deleted. A change restarts no pod.
+                description: 'DefinitionsFrom names a definitions export to keep applied:
+                  Warren restores missing or modified objects where that loses nothing.
+                  Existing queues and exchanges are never modified, and nothing is
+                  ever deleted. A change restarts no pod.'
                 properties:
                   configMapRef:
-                    description: |-
-                      ConfigMapRef names a ConfigMap in the same namespace. Note that an export contains password hashes, and the plaintext passwords of
-                      shovels.
+                    description: ConfigMapRef names a ConfigMap in the same namespace.
+                      Note that an export contains password hashes, and the plaintext
+                      passwords of shovels.
                     properties:
                       name:
                         maxLength: 253
@@ -444,16 +459,17 @@ spec:
                     anyOf:
                     - type: integer
                     - type: string
-                    description: |-
-                      FreeLimit is the free disk space below which publishers are blocked. Defaults to a tenth of the volume, but at least 512Mi and twice the
-                      Raft write-ahead log, and at most half of the volume.
+                    description: FreeLimit is the free disk space below which publishers
+                      are blocked. Defaults to a tenth of the volume, but at least
+                      512Mi and twice the Raft write-ahead log, and at most half of
+                      the volume.
                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                     x-kubernetes-int-or-string: true
                 type: object
               env:
-                description: |-
-                  Env lists environment variables for RabbitMQ. Variables that Warren sets, or that override its settings, are rejected. A change restarts
-                  the pods, one at a time.
+                description: Env lists environment variables for RabbitMQ. Variables
+                  that Warren sets, or that override its settings, are rejected. A
+                  change restarts the pods, one at a time.
                 items:
                   description: EnvironmentLine is an environment variable of RabbitMQ.
                   properties:
@@ -477,9 +493,11 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               envFrom:
-                description: |-
-                  EnvFrom lists Secrets and ConfigMaps with additional environment variables, one per entry. They are validated like env, except that a
-                  Secret may contain sensitive values. They are read once per poll interval, and a change restarts the pods, one at a time.
+                description: EnvFrom lists Secrets and ConfigMaps with additional
+                  environment variables, one per entry. They are validated like env,
+                  except that a Secret may contain sensitive values. They are read
+                  once per poll interval, and a change restarts the pods, one at a
+                  time.
                 items:
                   description: Source is a Secret or a ConfigMap in the same namespace.
                   properties:
@@ -516,9 +534,9 @@ spec:
                 description: Erlang tunes the Erlang virtual machine.
                 properties:
                   additionalFlags:
-                    description: |-
-                      AdditionalFlags of the Erlang VM, one with its value in each item: "+P 2000000" or "-kernel net_ticktime 30". Flags that the
-                      operator sets are rejected. A change restarts the pods.
+                    description: 'AdditionalFlags of the Erlang VM, one with its value
+                      in each item: "+P 2000000" or "-kernel net_ticktime 30". Flags
+                      that the operator sets are rejected. A change restarts the pods.'
                     items:
                       maxLength: 256
                       pattern: ^[-+][A-Za-z][!-~]*( [!-~]+)*$
@@ -538,9 +556,11 @@ spec:
                       rule: self.all(f, !f.startsWith('+Q'))
                   bindType:
                     default: Unbound
-                    description: |-
-                      BindType specifies how schedulers are bound to CPUs. Binding starts at the first CPU of the Kubernetes node, so it helps only a pod with
-                      exclusive CPUs, and slows down pods that share a Kubernetes node. A change restarts the pods, one at a time.
+                    description: 'BindType specifies how schedulers are bound to CPUs.
+                      Binding starts at the first CPU of the Kubernetes node, so it
+                      helps only a pod with exclusive CPUs, and slows down pods that
+                      share a Kubernetes node. A change restarts the pods, one at
+                      a time. Default: Unbound.'
                     enum:
                     - Unbound
                     - NoSpread
@@ -553,10 +573,11 @@ spec:
                     - DefaultBind
                     type: string
                   inetConfig:
-                    description: |-
-                      InetConfig configures Erlang's name resolver with terms such as "{lookup, [file, dns]}.", appended to the lines that Warren writes. Most
-                      clusters do not need it: by default, names resolve as in any pod. It is validated before any pod restarts. A change restarts the pods,
-                      one at a time.
+                    description: 'InetConfig configures Erlang''s name resolver with
+                      terms such as "{lookup, [file, dns]}.", appended to the lines
+                      that Warren writes. Most clusters do not need it: by default,
+                      names resolve as in any pod. It is validated before any pod
+                      restarts. A change restarts the pods, one at a time.'
                     maxLength: 8192
                     minLength: 1
                     type: string
@@ -573,9 +594,9 @@ spec:
                         minimum: 1
                         type: integer
                       max:
-                        description: |-
-                          Max is the maximum count in mode Auto. Defaults to twice the whole CPUs of the limit. This many threads are started, so a change
-                          restarts the pods.
+                        description: Max is the maximum count in mode Auto. Defaults
+                          to twice the whole CPUs of the limit. This many threads
+                          are started, so a change restarts the pods.
                         format: int32
                         maximum: 1024
                         minimum: 1
@@ -589,9 +610,11 @@ spec:
                         type: integer
                       mode:
                         default: FromCPULimit
-                        description: |-
-                          Mode is FromCPULimit (one scheduler per whole CPU of the limit, at least 1), Fixed (count), or Auto. Auto starts with one per whole CPU
-                          and tests under load, without restarts, whether another count between min and max performs better.
+                        description: 'Mode is FromCPULimit (one scheduler per whole
+                          CPU of the limit, at least 1), Fixed (count), or Auto. Auto
+                          starts with one per whole CPU and tests under load, without
+                          restarts, whether another count between min and max performs
+                          better. Default: FromCPULimit.'
                         enum:
                         - FromCPULimit
                         - Fixed
@@ -608,18 +631,20 @@ spec:
                     - message: min must not exceed max
                       rule: '!has(self.min) || !has(self.max) || self.min <= self.max'
                   watchdog:
-                    description: |-
-                      Watchdog is Erlang code inside each node. It restarts a node whose boot hangs, and closes the client connections of one that is cut
-                      off from the majority. Disabled runs RabbitMQ without it; Enabled if unset. A change restarts the pods, one at a time.
+                    description: Watchdog is Erlang code inside each node. It restarts
+                      a node whose boot hangs, and closes the client connections of
+                      one that is cut off from the majority. Disabled runs RabbitMQ
+                      without it; Enabled if unset. A change restarts the pods, one
+                      at a time.
                     enum:
                     - Enabled
                     - Disabled
                     type: string
                 type: object
               image:
-                description: |-
-                  Image overrides the default image for the version. If its tag does not start with a version, also set version. A change restarts the
-                  pods, one at a time.
+                description: Image overrides the default image for the version. If
+                  its tag does not start with a version, also set version. A change
+                  restarts the pods, one at a time.
                 maxLength: 512
                 minLength: 1
                 type: string
@@ -657,8 +682,8 @@ spec:
                       rule: self.all(k, !k.matches('(^|[.])(kubernetes[.]io|k8s[.]io|warren[.]dev|argoproj[.]io|helm[.]sh|fluxcd[.]io|k14s[.]io|cattle[.]io)/'))
                 type: object
               jobs:
-                description: |-
-                  Jobs that run RabbitMQ's command line tools get pod.labels and pod.annotations; this adds to them or overrides them. A change
+                description: Jobs that run RabbitMQ's command line tools get pod.labels
+                  and pod.annotations; this adds to them or overrides them. A change
                   restarts no pod.
                 properties:
                   annotations:
@@ -858,9 +883,9 @@ spec:
                 properties:
                   highWatermark:
                     default: 0.6
-                    description: |-
-                      HighWatermark is the fraction of the memory limit, after headroom for the runtime and the page cache, above which
-                      publishers are blocked.
+                    description: 'HighWatermark is the fraction of the memory limit,
+                      after headroom for the runtime and the page cache, above which
+                      publishers are blocked. Default: 0.6.'
                     maximum: 0.9
                     minimum: 0.1
                     type: number
@@ -870,13 +895,14 @@ spec:
                 description: Network configures IP families and the NetworkPolicy.
                 properties:
                   ipFamilies:
-                    description: |-
-                      IPFamilies of the cluster's Services, primary family first. Defaults to those of the Kubernetes cluster. With only IPv6, the RabbitMQ
-                      nodes also communicate with each other over IPv6.
+                    description: IPFamilies of the cluster's Services, primary family
+                      first. Defaults to those of the Kubernetes cluster. With only
+                      IPv6, the RabbitMQ nodes also communicate with each other over
+                      IPv6.
                     items:
-                      description: |-
-                        IPFamily represents the IP Family (IPv4 or IPv6). This type is used
-                        to express the family of an IP expressed by a type (e.g. service.spec.ipFamilies).
+                      description: IPFamily represents the IP Family (IPv4 or IPv6).
+                        This type is used to express the family of an IP expressed
+                        by a type (e.g. service.spec.ipFamilies).
                       enum:
                       - IPv4
                       - IPv6
@@ -909,8 +935,8 @@ spec:
                         properties:
                           allow:
                             default: Everyone
-                            description: Allow is Everyone, or Listed to allow only
-                              the peers in from.
+                            description: 'Allow is Everyone, or Listed to allow only
+                              the peers in from. Default: Everyone.'
                             enum:
                             - Everyone
                             - Listed
@@ -954,24 +980,28 @@ spec:
                                         selector requirements. The requirements are
                                         ANDed.
                                       items:
-                                        description: |-
-                                          A label selector requirement is a selector that contains values, a key, and an operator that
-                                          relates the key and values.
+                                        description: A label selector requirement
+                                          is a selector that contains values, a key,
+                                          and an operator that relates the key and
+                                          values.
                                         properties:
                                           key:
                                             description: key is the label key that
                                               the selector applies to.
                                             type: string
                                           operator:
-                                            description: |-
-                                              operator represents a key's relationship to a set of values.
-                                              Valid operators are In, NotIn, Exists and DoesNotExist.
+                                            description: operator represents a key's
+                                              relationship to a set of values. Valid
+                                              operators are In, NotIn, Exists and
+                                              DoesNotExist.
                                             type: string
                                           values:
-                                            description: |-
-                                              values is an array of string values. If the operator is In or NotIn,
-                                              the values array must be non-empty. If the operator is Exists or DoesNotExist,
-                                              the values array must be empty. This array is replaced during a strategic
+                                            description: values is an array of string
+                                              values. If the operator is In or NotIn,
+                                              the values array must be non-empty.
+                                              If the operator is Exists or DoesNotExist,
+                                              the values array must be empty. This
+                                              array is replaced during a strategic
                                               merge patch.
                                             items:
                                               type: string
@@ -986,10 +1016,12 @@ spec:
                                     matchLabels:
                                       additionalProperties:
                                         type: string
-                                      description: |-
-                                        matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
-                                        map is equivalent to an element of matchExpressions, whose key field is "key", the
-                                        operator is "In", and the values array contains only "value". The requirements are ANDed.
+                                      description: matchLabels is a map of {key,value}
+                                        pairs. A single {key,value} in the matchLabels
+                                        map is equivalent to an element of matchExpressions,
+                                        whose key field is "key", the operator is
+                                        "In", and the values array contains only "value".
+                                        The requirements are ANDed.
                                       type: object
                                   type: object
                                   x-kubernetes-map-type: atomic
@@ -1003,24 +1035,28 @@ spec:
                                         selector requirements. The requirements are
                                         ANDed.
                                       items:
-                                        description: |-
-                                          A label selector requirement is a selector that contains values, a key, and an operator that
-                                          relates the key and values.
+                                        description: A label selector requirement
+                                          is a selector that contains values, a key,
+                                          and an operator that relates the key and
+                                          values.
                                         properties:
                                           key:
                                             description: key is the label key that
                                               the selector applies to.
                                             type: string
                                           operator:
-                                            description: |-
-                                              operator represents a key's relationship to a set of values.
-                                              Valid operators are In, NotIn, Exists and DoesNotExist.
+                                            description: operator represents a key's
+                                              relationship to a set of values. Valid
+                                              operators are In, NotIn, Exists and
+                                              DoesNotExist.
                                             type: string
                                           values:
-                                            description: |-
-                                              values is an array of string values. If the operator is In or NotIn,
-                                              the values array must be non-empty. If the operator is Exists or DoesNotExist,
-                                              the values array must be empty. This array is replaced during a strategic
+                                            description: values is an array of string
+                                              values. If the operator is In or NotIn,
+                                              the values array must be non-empty.
+                                              If the operator is Exists or DoesNotExist,
+                                              the values array must be empty. This
+                                              array is replaced during a strategic
                                               merge patch.
                                             items:
                                               type: string
@@ -1035,10 +1071,12 @@ spec:
                                     matchLabels:
                                       additionalProperties:
                                         type: string
-                                      description: |-
-                                        matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
-                                        map is equivalent to an element of matchExpressions, whose key field is "key", the
-                                        operator is "In", and the values array contains only "value". The requirements are ANDed.
+                                      description: matchLabels is a map of {key,value}
+                                        pairs. A single {key,value} in the matchLabels
+                                        map is equivalent to an element of matchExpressions,
+                                        whose key field is "key", the operator is
+                                        "In", and the values array contains only "value".
+                                        The requirements are ANDed.
                                       type: object
                                   type: object
                                   x-kubernetes-map-type: atomic
@@ -1057,9 +1095,10 @@ spec:
                           rule: '!has(self.from) || has(self.allow) && self.allow
                             == ''Listed'''
                       furtherPorts:
-                        description: |-
-                          FurtherPorts lists additional ports that are open to everyone, such as those opened by advancedConfig or by plugins in a custom image.
-                          Ports of containers in pod.containers need not be listed.
+                        description: FurtherPorts lists additional ports that are
+                          open to everyone, such as those opened by advancedConfig
+                          or by plugins in a custom image. Ports of containers in
+                          pod.containers need not be listed.
                         items:
                           format: int32
                           maximum: 65535
@@ -1075,8 +1114,8 @@ spec:
                         properties:
                           allow:
                             default: Everyone
-                            description: Allow is Everyone, or Listed to allow only
-                              the peers in from.
+                            description: 'Allow is Everyone, or Listed to allow only
+                              the peers in from. Default: Everyone.'
                             enum:
                             - Everyone
                             - Listed
@@ -1120,24 +1159,28 @@ spec:
                                         selector requirements. The requirements are
                                         ANDed.
                                       items:
-                                        description: |-
-                                          A label selector requirement is a selector that contains values, a key, and an operator that
-                                          relates the key and values.
+                                        description: A label selector requirement
+                                          is a selector that contains values, a key,
+                                          and an operator that relates the key and
+                                          values.
                                         properties:
                                           key:
                                             description: key is the label key that
                                               the selector applies to.
                                             type: string
                                           operator:
-                                            description: |-
-                                              operator represents a key's relationship to a set of values.
-                                              Valid operators are In, NotIn, Exists and DoesNotExist.
+                                            description: operator represents a key's
+                                              relationship to a set of values. Valid
+                                              operators are In, NotIn, Exists and
+                                              DoesNotExist.
                                             type: string
                                           values:
-                                            description: |-
-                                              values is an array of string values. If the operator is In or NotIn,
-                                              the values array must be non-empty. If the operator is Exists or DoesNotExist,
-                                              the values array must be empty. This array is replaced during a strategic
+                                            description: values is an array of string
+                                              values. If the operator is In or NotIn,
+                                              the values array must be non-empty.
+                                              If the operator is Exists or DoesNotExist,
+                                              the values array must be empty. This
+                                              array is replaced during a strategic
                                               merge patch.
                                             items:
                                               type: string
@@ -1152,10 +1195,12 @@ spec:
                                     matchLabels:
                                       additionalProperties:
                                         type: string
-                                      description: |-
-                                        matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
-                                        map is equivalent to an element of matchExpressions, whose key field is "key", the
-                                        operator is "In", and the values array contains only "value". The requirements are ANDed.
+                                      description: matchLabels is a map of {key,value}
+                                        pairs. A single {key,value} in the matchLabels
+                                        map is equivalent to an element of matchExpressions,
+                                        whose key field is "key", the operator is
+                                        "In", and the values array contains only "value".
+                                        The requirements are ANDed.
                                       type: object
                                   type: object
                                   x-kubernetes-map-type: atomic
@@ -1169,24 +1214,28 @@ spec:
                                         selector requirements. The requirements are
                                         ANDed.
                                       items:
-                                        description: |-
-                                          A label selector requirement is a selector that contains values, a key, and an operator that
-                                          relates the key and values.
+                                        description: A label selector requirement
+                                          is a selector that contains values, a key,
+                                          and an operator that relates the key and
+                                          values.
                                         properties:
                                           key:
                                             description: key is the label key that
                                               the selector applies to.
                                             type: string
                                           operator:
-                                            description: |-
-                                              operator represents a key's relationship to a set of values.
-                                              Valid operators are In, NotIn, Exists and DoesNotExist.
+                                            description: operator represents a key's
+                                              relationship to a set of values. Valid
+                                              operators are In, NotIn, Exists and
+                                              DoesNotExist.
                                             type: string
                                           values:
-                                            description: |-
-                                              values is an array of string values. If the operator is In or NotIn,
-                                              the values array must be non-empty. If the operator is Exists or DoesNotExist,
-                                              the values array must be empty. This array is replaced during a strategic
+                                            description: values is an array of string
+                                              values. If the operator is In or NotIn,
+                                              the values array must be non-empty.
+                                              If the operator is Exists or DoesNotExist,
+                                              the values array must be empty. This
+                                              array is replaced during a strategic
                                               merge patch.
                                             items:
                                               type: string
@@ -1201,10 +1250,12 @@ spec:
                                     matchLabels:
                                       additionalProperties:
                                         type: string
-                                      description: |-
-                                        matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
-                                        map is equivalent to an element of matchExpressions, whose key field is "key", the
-                                        operator is "In", and the values array contains only "value". The requirements are ANDed.
+                                      description: matchLabels is a map of {key,value}
+                                        pairs. A single {key,value} in the matchLabels
+                                        map is equivalent to an element of matchExpressions,
+                                        whose key field is "key", the operator is
+                                        "In", and the values array contains only "value".
+                                        The requirements are ANDed.
                                       type: object
                                   type: object
                                   x-kubernetes-map-type: atomic
@@ -1224,8 +1275,8 @@ spec:
                             == ''Listed'''
                       mode:
                         default: Enforce
-                        description: Mode is Enforce to create a NetworkPolicy, or
-                          None to create none.
+                        description: 'Mode is Enforce to create a NetworkPolicy, or
+                          None to create none. Default: Enforce.'
                         enum:
                         - Enforce
                         - None
@@ -1237,8 +1288,8 @@ spec:
                         properties:
                           allow:
                             default: Everyone
-                            description: Allow is Everyone, or Listed to allow only
-                              the peers in from.
+                            description: 'Allow is Everyone, or Listed to allow only
+                              the peers in from. Default: Everyone.'
                             enum:
                             - Everyone
                             - Listed
@@ -1282,24 +1333,28 @@ spec:
                                         selector requirements. The requirements are
                                         ANDed.
                                       items:
-                                        description: |-
-                                          A label selector requirement is a selector that contains values, a key, and an operator that
-                                          relates the key and values.
+                                        description: A label selector requirement
+                                          is a selector that contains values, a key,
+                                          and an operator that relates the key and
+                                          values.
                                         properties:
                                           key:
                                             description: key is the label key that
                                               the selector applies to.
                                             type: string
                                           operator:
-                                            description: |-
-                                              operator represents a key's relationship to a set of values.
-                                              Valid operators are In, NotIn, Exists and DoesNotExist.
+                                            description: operator represents a key's
+                                              relationship to a set of values. Valid
+                                              operators are In, NotIn, Exists and
+                                              DoesNotExist.
                                             type: string
                                           values:
-                                            description: |-
-                                              values is an array of string values. If the operator is In or NotIn,
-                                              the values array must be non-empty. If the operator is Exists or DoesNotExist,
-                                              the values array must be empty. This array is replaced during a strategic
+                                            description: values is an array of string
+                                              values. If the operator is In or NotIn,
+                                              the values array must be non-empty.
+                                              If the operator is Exists or DoesNotExist,
+                                              the values array must be empty. This
+                                              array is replaced during a strategic
                                               merge patch.
                                             items:
                                               type: string
@@ -1314,10 +1369,12 @@ spec:
                                     matchLabels:
                                       additionalProperties:
                                         type: string
-                                      description: |-
-                                        matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
-                                        map is equivalent to an element of matchExpressions, whose key field is "key", the
-                                        operator is "In", and the values array contains only "value". The requirements are ANDed.
+                                      description: matchLabels is a map of {key,value}
+                                        pairs. A single {key,value} in the matchLabels
+                                        map is equivalent to an element of matchExpressions,
+                                        whose key field is "key", the operator is
+                                        "In", and the values array contains only "value".
+                                        The requirements are ANDed.
                                       type: object
                                   type: object
                                   x-kubernetes-map-type: atomic
@@ -1331,24 +1388,28 @@ spec:
                                         selector requirements. The requirements are
                                         ANDed.
                                       items:
-                                        description: |-
-                                          A label selector requirement is a selector that contains values, a key, and an operator that
-                                          relates the key and values.
+                                        description: A label selector requirement
+                                          is a selector that contains values, a key,
+                                          and an operator that relates the key and
+                                          values.
                                         properties:
                                           key:
                                             description: key is the label key that
                                               the selector applies to.
                                             type: string
                                           operator:
-                                            description: |-
-                                              operator represents a key's relationship to a set of values.
-                                              Valid operators are In, NotIn, Exists and DoesNotExist.
+                                            description: operator represents a key's
+                                              relationship to a set of values. Valid
+                                              operators are In, NotIn, Exists and
+                                              DoesNotExist.
                                             type: string
                                           values:
-                                            description: |-
-                                              values is an array of string values. If the operator is In or NotIn,
-                                              the values array must be non-empty. If the operator is Exists or DoesNotExist,
-                                              the values array must be empty. This array is replaced during a strategic
+                                            description: values is an array of string
+                                              values. If the operator is In or NotIn,
+                                              the values array must be non-empty.
+                                              If the operator is Exists or DoesNotExist,
+                                              the values array must be empty. This
+                                              array is replaced during a strategic
                                               merge patch.
                                             items:
                                               type: string
@@ -1363,10 +1424,12 @@ spec:
                                     matchLabels:
                                       additionalProperties:
                                         type: string
-                                      description: |-
-                                        matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
-                                        map is equivalent to an element of matchExpressions, whose key field is "key", the
-                                        operator is "In", and the values array contains only "value". The requirements are ANDed.
+                                      description: matchLabels is a map of {key,value}
+                                        pairs. A single {key,value} in the matchLabels
+                                        map is equivalent to an element of matchExpressions,
+                                        whose key field is "key", the operator is
+                                        "In", and the values array contains only "value".
+                                        The requirements are ANDed.
                                       type: object
                                   type: object
                                   x-kubernetes-map-type: atomic
@@ -1404,9 +1467,9 @@ spec:
                   is still updated, and deletion still works.
                 type: boolean
               plugins:
-                description: |-
-                  Plugins lists plugins to enable in addition to those that Warren requires. Added plugins are enabled on the running nodes. Removing one
-                  restarts the pods, one at a time.
+                description: Plugins lists plugins to enable in addition to those
+                  that Warren requires. Added plugins are enabled on the running nodes.
+                  Removing one restarts the pods, one at a time.
                 items:
                   maxLength: 100
                   pattern: ^[a-z][a-z0-9_]*$
@@ -1462,9 +1525,10 @@ spec:
                     description: Containers lists sidecar containers that run next
                       to RabbitMQ.
                     items:
-                      description: |-
-                        ExtraContainer is an additional container of the pods. It runs under the restricted Pod Security Standard: as the RabbitMQ user, with a
-                        read-only root file system and no capabilities.
+                      description: 'ExtraContainer is an additional container of the
+                        pods. It runs under the restricted Pod Security Standard:
+                        as the RabbitMQ user, with a read-only root file system and
+                        no capabilities.'
                       properties:
                         args:
                           items:
@@ -1484,21 +1548,22 @@ spec:
                               present in a Container.
                             properties:
                               name:
-                                description: |-
-                                  Name of the environment variable.
-                                  May consist of any printable ASCII characters except '='.
+                                description: Name of the environment variable. May
+                                  consist of any printable ASCII characters except
+                                  '='.
                                 type: string
                               value:
-                                description: |-
-                                  Variable references $(VAR_NAME) are expanded
-                                  using the previously defined environment variables in the container and
-                                  any service environment variables. If a variable cannot be resolved,
-                                  the reference in the input string will be unchanged. Double $$ are reduced
-                                  to a single $, which allows for escaping the $(VAR_NAME) syntax: i.e.
-                                  "$$(VAR_NAME)" will produce the string literal "$(VAR_NAME)".
-                                  Escaped references will never be expanded, regardless of whether the variable
-                                  exists or not.
-                                  Defaults to "".
+                                description: 'Variable references $(VAR_NAME) are
+                                  expanded using the previously defined environment
+                                  variables in the container and any service environment
+                                  variables. If a variable cannot be resolved, the
+                                  reference in the input string will be unchanged.
+                                  Double $$ are reduced to a single $, which allows
+                                  for escaping the $(VAR_NAME) syntax: i.e. "$$(VAR_NAME)"
+                                  will produce the string literal "$(VAR_NAME)". Escaped
+                                  references will never be expanded, regardless of
+                                  whether the variable exists or not. Defaults to
+                                  "".'
                                 type: string
                               valueFrom:
                                 description: Source for the environment variable's
@@ -1508,18 +1573,18 @@ spec:
                                     description: Selects a key of a ConfigMap.
                                     properties:
                                       key:
-                                        description: |-
-                                          The key to select from the ConfigMap's Data field.
-                                          Keys in the BinaryData field are not currently propagated to container env vars.
+                                        description: The key to select from the ConfigMap's
+                                          Data field. Keys in the BinaryData field
+                                          are not currently propagated to container
+                                          env vars.
                                         type: string
                                       name:
                                         default: ""
-                                        description: |-
-                                          Name of the referent.
-                                          This field is effectively required, but due to backwards compatibility is
-                                          allowed to be empty. Instances of this type with an empty value here are
-                                          almost certainly wrong.
-                                          More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
+                                        description: 'Name of the referent. This field
+                                          is effectively required, but due to backwards
+                                          compatibility is allowed to be empty. Instances
+                                          of this type with an empty value here are
+                                          almost certainly wrong. More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names'
                                         type: string
                                       optional:
                                         description: Specify whether the ConfigMap
@@ -1530,9 +1595,11 @@ spec:
                                     type: object
                                     x-kubernetes-map-type: atomic
                                   fieldRef:
-                                    description: |-
-                                      Selects a field of the pod: supports metadata.name, metadata.namespace, `metadata.labels['<KEY>']`, `metadata.annotations['<KEY>']`,
-                                      spec.nodeName, spec.serviceAccountName, status.hostIP, status.podIP, status.podIPs.
+                                    description: 'Selects a field of the pod: supports
+                                      metadata.name, metadata.namespace, `metadata.labels[''<KEY>'']`,
+                                      `metadata.annotations[''<KEY>'']`, spec.nodeName,
+                                      spec.serviceAccountName, status.hostIP, status.podIP,
+                                      status.podIPs.'
                                     properties:
                                       apiVersion:
                                         description: Version of the schema the FieldPath
@@ -1547,31 +1614,31 @@ spec:
                                     type: object
                                     x-kubernetes-map-type: atomic
                                   fileKeyRef:
-                                    description: |-
-                                      FileKeyRef selects a key of the env file.
-                                      Requires the EnvFiles feature gate to be enabled.
+                                    description: FileKeyRef selects a key of the env
+                                      file. Requires the EnvFiles feature gate to
+                                      be enabled.
                                     properties:
                                       key:
-                                        description: |-
-                                          The key within the env file. An invalid key will prevent the pod from starting.
-                                          The keys defined within a source may consist of any printable ASCII characters except '='.
-                                          During Alpha stage of the EnvFiles feature gate, the key size is limited to 128 characters.
+                                        description: The key within the env file.
+                                          An invalid key will prevent the pod from
+                                          starting. The keys defined within a source
+                                          may consist of any printable ASCII characters
+                                          except '='. During Alpha stage of the EnvFiles
+                                          feature gate, the key size is limited to
+                                          128 characters.
                                         type: string
                                       optional:
                                         default: false
                                         description: |-
-                                          Specify whether the file or its key must be defined. If the file or key
-                                          does not exist, then the env var is not published.
-                                          If optional is set to true and the specified key does not exist,
-                                          the environment variable will not be set in the Pod's containers.
+                                          Specify whether the file or its key must be defined. If the file or key does not exist, then the env var is not published. If optional is set to true and the specified key does not exist, the environment variable will not be set in the Pod's containers.
 
-                                          If optional is set to false and the specified key does not exist,
-                                          an error will be returned during Pod creation.
+                                          If optional is set to false and the specified key does not exist, an error will be returned during Pod creation. Default: false.
                                         type: boolean
                                       path:
-                                        description: |-
-                                          The path within the volume from which to select the file.
-                                          Must be relative and may not contain the '..' path or start with '..'.
+                                        description: The path within the volume from
+                                          which to select the file. Must be relative
+                                          and may not contain the '..' path or start
+                                          with '..'.
                                         type: string
                                       volumeName:
                                         description: The name of the volume mount
@@ -1584,9 +1651,11 @@ spec:
                                     type: object
                                     x-kubernetes-map-type: atomic
                                   resourceFieldRef:
-                                    description: |-
-                                      Selects a resource of the container: only resources limits and requests
-                                      (limits.cpu, limits.memory, limits.ephemeral-storage, requests.cpu, requests.memory and requests.ephemeral-storage) are currently supported.
+                                    description: 'Selects a resource of the container:
+                                      only resources limits and requests (limits.cpu,
+                                      limits.memory, limits.ephemeral-storage, requests.cpu,
+                                      requests.memory and requests.ephemeral-storage)
+                                      are currently supported.'
                                     properties:
                                       containerName:
                                         description: 'Container name: required for
@@ -1617,12 +1686,11 @@ spec:
                                         type: string
                                       name:
                                         default: ""
-                                        description: |-
-                                          Name of the referent.
-                                          This field is effectively required, but due to backwards compatibility is
-                                          allowed to be empty. Instances of this type with an empty value here are
-                                          almost certainly wrong.
-                                          More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
+                                        description: 'Name of the referent. This field
+                                          is effectively required, but due to backwards
+                                          compatibility is allowed to be empty. Instances
+                                          of this type with an empty value here are
+                                          almost certainly wrong. More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names'
                                         type: string
                                       optional:
                                         description: Specify whether the Secret or
@@ -1654,12 +1722,11 @@ spec:
                                 properties:
                                   name:
                                     default: ""
-                                    description: |-
-                                      Name of the referent.
-                                      This field is effectively required, but due to backwards compatibility is
-                                      allowed to be empty. Instances of this type with an empty value here are
-                                      almost certainly wrong.
-                                      More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
+                                    description: 'Name of the referent. This field
+                                      is effectively required, but due to backwards
+                                      compatibility is allowed to be empty. Instances
+                                      of this type with an empty value here are almost
+                                      certainly wrong. More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names'
                                     type: string
                                   optional:
                                     description: Specify whether the ConfigMap must
@@ -1668,21 +1735,20 @@ spec:
                                 type: object
                                 x-kubernetes-map-type: atomic
                               prefix:
-                                description: |-
-                                  Optional text to prepend to the name of each environment variable.
-                                  May consist of any printable ASCII characters except '='.
+                                description: Optional text to prepend to the name
+                                  of each environment variable. May consist of any
+                                  printable ASCII characters except '='.
                                 type: string
                               secretRef:
                                 description: The Secret to select from
                                 properties:
                                   name:
                                     default: ""
-                                    description: |-
-                                      Name of the referent.
-                                      This field is effectively required, but due to backwards compatibility is
-                                      allowed to be empty. Instances of this type with an empty value here are
-                                      almost certainly wrong.
-                                      More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
+                                    description: 'Name of the referent. This field
+                                      is effectively required, but due to backwards
+                                      compatibility is allowed to be empty. Instances
+                                      of this type with an empty value here are almost
+                                      certainly wrong. More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names'
                                     type: string
                                   optional:
                                     description: Specify whether the Secret must be
@@ -1826,9 +1892,9 @@ spec:
                               a single container.
                             properties:
                               containerPort:
-                                description: |-
-                                  Number of port to expose on the pod's IP address.
-                                  This must be a valid port number, 0 < x < 65536.
+                                description: Number of port to expose on the pod's
+                                  IP address. This must be a valid port number, 0
+                                  < x < 65536.
                                 format: int32
                                 maximum: 2147483647
                                 minimum: -2147483648
@@ -1838,26 +1904,25 @@ spec:
                                   to.
                                 type: string
                               hostPort:
-                                description: |-
-                                  Number of port to expose on the host.
-                                  If specified, this must be a valid port number, 0 < x < 65536.
-                                  If HostNetwork is specified, this must match ContainerPort.
-                                  Most containers do not need this.
+                                description: Number of port to expose on the host.
+                                  If specified, this must be a valid port number,
+                                  0 < x < 65536. If HostNetwork is specified, this
+                                  must match ContainerPort. Most containers do not
+                                  need this.
                                 format: int32
                                 maximum: 2147483647
                                 minimum: -2147483648
                                 type: integer
                               name:
-                                description: |-
-                                  If specified, this must be an IANA_SVC_NAME and unique within the pod. Each
-                                  named port in a pod must have a unique name. Name for the port that can be
-                                  referred to by services.
+                                description: If specified, this must be an IANA_SVC_NAME
+                                  and unique within the pod. Each named port in a
+                                  pod must have a unique name. Name for the port that
+                                  can be referred to by services.
                                 type: string
                               protocol:
                                 default: TCP
-                                description: |-
-                                  Protocol for port. Must be UDP, TCP, or SCTP.
-                                  Defaults to "TCP".
+                                description: 'Protocol for port. Must be UDP, TCP,
+                                  or SCTP. Defaults to "TCP". Default: TCP.'
                                 type: string
                             required:
                             - containerPort
@@ -1986,11 +2051,9 @@ spec:
                           properties:
                             claims:
                               description: |-
-                                Claims lists the names of resources, defined in spec.resourceClaims,
-                                that are used by this container.
+                                Claims lists the names of resources, defined in spec.resourceClaims, that are used by this container.
 
-                                This field depends on the
-                                DynamicResourceAllocation feature gate.
+                                This field depends on the DynamicResourceAllocation feature gate.
 
                                 This field is immutable. It can only be set for containers.
                               items:
@@ -1998,15 +2061,15 @@ spec:
                                   PodSpec.ResourceClaims.
                                 properties:
                                   name:
-                                    description: |-
-                                      Name must match the name of one entry in pod.spec.resourceClaims of
-                                      the Pod where this field is used. It makes that resource available
+                                    description: Name must match the name of one entry
+                                      in pod.spec.resourceClaims of the Pod where
+                                      this field is used. It makes that resource available
                                       inside a container.
                                     type: string
                                   request:
-                                    description: |-
-                                      Request is the name chosen for a request in the referenced claim.
-                                      If empty, everything from the claim is made available, otherwise
+                                    description: Request is the name chosen for a
+                                      request in the referenced claim. If empty, everything
+                                      from the claim is made available, otherwise
                                       only the result of this request.
                                     type: string
                                 required:
@@ -2023,9 +2086,8 @@ spec:
                                 - type: string
                                 pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                                 x-kubernetes-int-or-string: true
-                              description: |-
-                                Limits describes the maximum amount of compute resources allowed.
-                                More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                              description: 'Limits describes the maximum amount of
+                                compute resources allowed. More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/'
                               type: object
                             requests:
                               additionalProperties:
@@ -2034,11 +2096,11 @@ spec:
                                 - type: string
                                 pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                                 x-kubernetes-int-or-string: true
-                              description: |-
-                                Requests describes the minimum amount of compute resources required.
-                                If Requests is omitted for a container, it defaults to Limits if that is explicitly specified,
-                                otherwise to an implementation-defined value. Requests cannot exceed Limits.
-                                More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                              description: 'Requests describes the minimum amount
+                                of compute resources required. If Requests is omitted
+                                for a container, it defaults to Limits if that is
+                                explicitly specified, otherwise to an implementation-defined
+                                value. Requests cannot exceed Limits. More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/'
                               type: object
                           type: object
                         securityContext:
@@ -2225,18 +2287,15 @@ spec:
                     description: ImagePullSecrets names the Secrets for pulling the
                       images.
                     items:
-                      description: |-
-                        LocalObjectReference contains enough information to let you locate the
-                        referenced object inside the same namespace.
+                      description: LocalObjectReference contains enough information
+                        to let you locate the referenced object inside the same namespace.
                       properties:
                         name:
                           default: ""
-                          description: |-
-                            Name of the referent.
-                            This field is effectively required, but due to backwards compatibility is
-                            allowed to be empty. Instances of this type with an empty value here are
-                            almost certainly wrong.
-                            More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
+                          description: 'Name of the referent. This field is effectively
+                            required, but due to backwards compatibility is allowed
+                            to be empty. Instances of this type with an empty value
+                            here are almost certainly wrong. More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names'
                           type: string
                       type: object
                       x-kubernetes-map-type: atomic
@@ -2248,9 +2307,10 @@ spec:
                   initContainers:
                     description: InitContainers run in order before RabbitMQ starts.
                     items:
-                      description: |-
-                        ExtraContainer is an additional container of the pods. It runs under the restricted Pod Security Standard: as the RabbitMQ user, with a
-                        read-only root file system and no capabilities.
+                      description: 'ExtraContainer is an additional container of the
+                        pods. It runs under the restricted Pod Security Standard:
+                        as the RabbitMQ user, with a read-only root file system and
+                        no capabilities.'
                       properties:
                         args:
                           items:
@@ -2270,21 +2330,22 @@ spec:
                               present in a Container.
                             properties:
                               name:
-                                description: |-
-                                  Name of the environment variable.
-                                  May consist of any printable ASCII characters except '='.
+                                description: Name of the environment variable. May
+                                  consist of any printable ASCII characters except
+                                  '='.
                                 type: string
                               value:
-                                description: |-
-                                  Variable references $(VAR_NAME) are expanded
-                                  using the previously defined environment variables in the container and
-                                  any service environment variables. If a variable cannot be resolved,
-                                  the reference in the input string will be unchanged. Double $$ are reduced
-                                  to a single $, which allows for escaping the $(VAR_NAME) syntax: i.e.
-                                  "$$(VAR_NAME)" will produce the string literal "$(VAR_NAME)".
-                                  Escaped references will never be expanded, regardless of whether the variable
-                                  exists or not.
-                                  Defaults to "".
+                                description: 'Variable references $(VAR_NAME) are
+                                  expanded using the previously defined environment
+                                  variables in the container and any service environment
+                                  variables. If a variable cannot be resolved, the
+                                  reference in the input string will be unchanged.
+                                  Double $$ are reduced to a single $, which allows
+                                  for escaping the $(VAR_NAME) syntax: i.e. "$$(VAR_NAME)"
+                                  will produce the string literal "$(VAR_NAME)". Escaped
+                                  references will never be expanded, regardless of
+                                  whether the variable exists or not. Defaults to
+                                  "".'
                                 type: string
                               valueFrom:
                                 description: Source for the environment variable's
@@ -2294,18 +2355,18 @@ spec:
                                     description: Selects a key of a ConfigMap.
                                     properties:
                                       key:
-                                        description: |-
-                                          The key to select from the ConfigMap's Data field.
-                                          Keys in the BinaryData field are not currently propagated to container env vars.
+                                        description: The key to select from the ConfigMap's
+                                          Data field. Keys in the BinaryData field
+                                          are not currently propagated to container
+                                          env vars.
                                         type: string
                                       name:
                                         default: ""
-                                        description: |-
-                                          Name of the referent.
-                                          This field is effectively required, but due to backwards compatibility is
-                                          allowed to be empty. Instances of this type with an empty value here are
-                                          almost certainly wrong.
-                                          More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
+                                        description: 'Name of the referent. This field
+                                          is effectively required, but due to backwards
+                                          compatibility is allowed to be empty. Instances
+                                          of this type with an empty value here are
+                                          almost certainly wrong. More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names'
                                         type: string
                                       optional:
                                         description: Specify whether the ConfigMap
@@ -2316,9 +2377,11 @@ spec:
                                     type: object
                                     x-kubernetes-map-type: atomic
                                   fieldRef:
-                                    description: |-
-                                      Selects a field of the pod: supports metadata.name, metadata.namespace, `metadata.labels['<KEY>']`, `metadata.annotations['<KEY>']`,
-                                      spec.nodeName, spec.serviceAccountName, status.hostIP, status.podIP, status.podIPs.
+                                    description: 'Selects a field of the pod: supports
+                                      metadata.name, metadata.namespace, `metadata.labels[''<KEY>'']`,
+                                      `metadata.annotations[''<KEY>'']`, spec.nodeName,
+                                      spec.serviceAccountName, status.hostIP, status.podIP,
+                                      status.podIPs.'
                                     properties:
                                       apiVersion:
                                         description: Version of the schema the FieldPath
@@ -2333,31 +2396,31 @@ spec:
                                     type: object
                                     x-kubernetes-map-type: atomic
                                   fileKeyRef:
-                                    description: |-
-                                      FileKeyRef selects a key of the env file.
-                                      Requires the EnvFiles feature gate to be enabled.
+                                    description: FileKeyRef selects a key of the env
+                                      file. Requires the EnvFiles feature gate to
+                                      be enabled.
                                     properties:
                                       key:
-                                        description: |-
-                                          The key within the env file. An invalid key will prevent the pod from starting.
-                                          The keys defined within a source may consist of any printable ASCII characters except '='.
-                                          During Alpha stage of the EnvFiles feature gate, the key size is limited to 128 characters.
+                                        description: The key within the env file.
+                                          An invalid key will prevent the pod from
+                                          starting. The keys defined within a source
+                                          may consist of any printable ASCII characters
+                                          except '='. During Alpha stage of the EnvFiles
+                                          feature gate, the key size is limited to
+                                          128 characters.
                                         type: string
                                       optional:
                                         default: false
                                         description: |-
-                                          Specify whether the file or its key must be defined. If the file or key
-                                          does not exist, then the env var is not published.
-                                          If optional is set to true and the specified key does not exist,
-                                          the environment variable will not be set in the Pod's containers.
+                                          Specify whether the file or its key must be defined. If the file or key does not exist, then the env var is not published. If optional is set to true and the specified key does not exist, the environment variable will not be set in the Pod's containers.
 
-                                          If optional is set to false and the specified key does not exist,
-                                          an error will be returned during Pod creation.
+                                          If optional is set to false and the specified key does not exist, an error will be returned during Pod creation. Default: false.
                                         type: boolean
                                       path:
-                                        description: |-
-                                          The path within the volume from which to select the file.
-                                          Must be relative and may not contain the '..' path or start with '..'.
+                                        description: The path within the volume from
+                                          which to select the file. Must be relative
+                                          and may not contain the '..' path or start
+                                          with '..'.
                                         type: string
                                       volumeName:
                                         description: The name of the volume mount
@@ -2370,9 +2433,11 @@ spec:
                                     type: object
                                     x-kubernetes-map-type: atomic
                                   resourceFieldRef:
-                                    description: |-
-                                      Selects a resource of the container: only resources limits and requests
-                                      (limits.cpu, limits.memory, limits.ephemeral-storage, requests.cpu, requests.memory and requests.ephemeral-storage) are currently supported.
+                                    description: 'Selects a resource of the container:
+                                      only resources limits and requests (limits.cpu,
+                                      limits.memory, limits.ephemeral-storage, requests.cpu,
+                                      requests.memory and requests.ephemeral-storage)
+                                      are currently supported.'
                                     properties:
                                       containerName:
                                         description: 'Container name: required for
@@ -2403,12 +2468,11 @@ spec:
                                         type: string
                                       name:
                                         default: ""
-                                        description: |-
-                                          Name of the referent.
-                                          This field is effectively required, but due to backwards compatibility is
-                                          allowed to be empty. Instances of this type with an empty value here are
-                                          almost certainly wrong.
-                                          More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
+                                        description: 'Name of the referent. This field
+                                          is effectively required, but due to backwards
+                                          compatibility is allowed to be empty. Instances
+                                          of this type with an empty value here are
+                                          almost certainly wrong. More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names'
                                         type: string
                                       optional:
                                         description: Specify whether the Secret or
@@ -2440,12 +2504,11 @@ spec:
                                 properties:
                                   name:
                                     default: ""
-                                    description: |-
-                                      Name of the referent.
-                                      This field is effectively required, but due to backwards compatibility is
-                                      allowed to be empty. Instances of this type with an empty value here are
-                                      almost certainly wrong.
-                                      More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
+                                    description: 'Name of the referent. This field
+                                      is effectively required, but due to backwards
+                                      compatibility is allowed to be empty. Instances
+                                      of this type with an empty value here are almost
+                                      certainly wrong. More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names'
                                     type: string
                                   optional:
                                     description: Specify whether the ConfigMap must
@@ -2454,21 +2517,20 @@ spec:
                                 type: object
                                 x-kubernetes-map-type: atomic
                               prefix:
-                                description: |-
-                                  Optional text to prepend to the name of each environment variable.
-                                  May consist of any printable ASCII characters except '='.
+                                description: Optional text to prepend to the name
+                                  of each environment variable. May consist of any
+                                  printable ASCII characters except '='.
                                 type: string
                               secretRef:
                                 description: The Secret to select from
                                 properties:
                                   name:
                                     default: ""
-                                    description: |-
-                                      Name of the referent.
-                                      This field is effectively required, but due to backwards compatibility is
-                                      allowed to be empty. Instances of this type with an empty value here are
-                                      almost certainly wrong.
-                                      More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
+                                    description: 'Name of the referent. This field
+                                      is effectively required, but due to backwards
+                                      compatibility is allowed to be empty. Instances
+                                      of this type with an empty value here are almost
+                                      certainly wrong. More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names'
                                     type: string
                                   optional:
                                     description: Specify whether the Secret must be
@@ -2612,9 +2674,9 @@ spec:
                               a single container.
                             properties:
                               containerPort:
-                                description: |-
-                                  Number of port to expose on the pod's IP address.
-                                  This must be a valid port number, 0 < x < 65536.
+                                description: Number of port to expose on the pod's
+                                  IP address. This must be a valid port number, 0
+                                  < x < 65536.
                                 format: int32
                                 maximum: 2147483647
                                 minimum: -2147483648
@@ -2624,26 +2686,25 @@ spec:
                                   to.
                                 type: string
                               hostPort:
-                                description: |-
-                                  Number of port to expose on the host.
-                                  If specified, this must be a valid port number, 0 < x < 65536.
-                                  If HostNetwork is specified, this must match ContainerPort.
-                                  Most containers do not need this.
+                                description: Number of port to expose on the host.
+                                  If specified, this must be a valid port number,
+                                  0 < x < 65536. If HostNetwork is specified, this
+                                  must match ContainerPort. Most containers do not
+                                  need this.
                                 format: int32
                                 maximum: 2147483647
                                 minimum: -2147483648
                                 type: integer
                               name:
-                                description: |-
-                                  If specified, this must be an IANA_SVC_NAME and unique within the pod. Each
-                                  named port in a pod must have a unique name. Name for the port that can be
-                                  referred to by services.
+                                description: If specified, this must be an IANA_SVC_NAME
+                                  and unique within the pod. Each named port in a
+                                  pod must have a unique name. Name for the port that
+                                  can be referred to by services.
                                 type: string
                               protocol:
                                 default: TCP
-                                description: |-
-                                  Protocol for port. Must be UDP, TCP, or SCTP.
-                                  Defaults to "TCP".
+                                description: 'Protocol for port. Must be UDP, TCP,
+                                  or SCTP. Defaults to "TCP". Default: TCP.'
                                 type: string
                             required:
                             - containerPort
@@ -2772,11 +2833,9 @@ spec:
                           properties:
                             claims:
                               description: |-
-                                Claims lists the names of resources, defined in spec.resourceClaims,
-                                that are used by this container.
+                                Claims lists the names of resources, defined in spec.resourceClaims, that are used by this container.
 
-                                This field depends on the
-                                DynamicResourceAllocation feature gate.
+                                This field depends on the DynamicResourceAllocation feature gate.
 
                                 This field is immutable. It can only be set for containers.
                               items:
@@ -2784,15 +2843,15 @@ spec:
                                   PodSpec.ResourceClaims.
                                 properties:
                                   name:
-                                    description: |-
-                                      Name must match the name of one entry in pod.spec.resourceClaims of
-                                      the Pod where this field is used. It makes that resource available
+                                    description: Name must match the name of one entry
+                                      in pod.spec.resourceClaims of the Pod where
+                                      this field is used. It makes that resource available
                                       inside a container.
                                     type: string
                                   request:
-                                    description: |-
-                                      Request is the name chosen for a request in the referenced claim.
-                                      If empty, everything from the claim is made available, otherwise
+                                    description: Request is the name chosen for a
+                                      request in the referenced claim. If empty, everything
+                                      from the claim is made available, otherwise
                                       only the result of this request.
                                     type: string
                                 required:
@@ -2809,9 +2868,8 @@ spec:
                                 - type: string
                                 pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                                 x-kubernetes-int-or-string: true
-                              description: |-
-                                Limits describes the maximum amount of compute resources allowed.
-                                More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                              description: 'Limits describes the maximum amount of
+                                compute resources allowed. More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/'
                               type: object
                             requests:
                               additionalProperties:
@@ -2820,11 +2878,11 @@ spec:
                                 - type: string
                                 pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                                 x-kubernetes-int-or-string: true
-                              description: |-
-                                Requests describes the minimum amount of compute resources required.
-                                If Requests is omitted for a container, it defaults to Limits if that is explicitly specified,
-                                otherwise to an implementation-defined value. Requests cannot exceed Limits.
-                                More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                              description: 'Requests describes the minimum amount
+                                of compute resources required. If Requests is omitted
+                                for a container, it defaults to Limits if that is
+                                explicitly specified, otherwise to an implementation-defined
+                                value. Requests cannot exceed Limits. More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/'
                               type: object
                           type: object
                         securityContext:
@@ -3014,17 +3072,18 @@ spec:
                     maxProperties: 32
                     type: object
                   runAs:
-                    description: |-
-                      RunAs selects the user and group IDs of broker pods, Jobs and Benchmark pods. Default is 999 for RabbitMQ. Platform sets none, for
-                      OpenShift and others that assign them at admission; elsewhere the pods would not start.
+                    description: RunAs selects the user and group IDs of broker pods,
+                      Jobs and Benchmark pods. Default is 999 for RabbitMQ. Platform
+                      sets none, for OpenShift and others that assign them at admission;
+                      elsewhere the pods would not start.
                     enum:
                     - Default
                     - Platform
                     type: string
                   terminationGracePeriod:
-                    description: |-
-                      TerminationGracePeriod is how long a node may take to stop before it is killed. Defaults to 10m. For all but the last 2m, the node may
-                      wait until no queue depends on it.
+                    description: TerminationGracePeriod is how long a node may take
+                      to stop before it is killed. Defaults to 10m. For all but the
+                      last 2m, the node may wait until no queue depends on it.
                     type: string
                     x-kubernetes-validations:
                     - message: 'pod.terminationGracePeriod must be between 3m and
@@ -3075,40 +3134,42 @@ spec:
                           description: |-
                             Adapts a ConfigMap into a volume.
 
-                            The contents of the target ConfigMap's Data field will be presented in a
-                            volume as files using the keys in the Data field as the file names, unless
-                            the items element is populated with specific mappings of keys to paths.
-                            ConfigMap volumes support ownership management and SELinux relabeling.
+                            The contents of the target ConfigMap's Data field will be presented in a volume as files using the keys in the Data field as the file names, unless the items element is populated with specific mappings of keys to paths. ConfigMap volumes support ownership management and SELinux relabeling.
                           properties:
                             defaultMode:
-                              description: |-
-                                defaultMode is optional: mode bits used to set permissions on created files by default.
-                                Must be an octal value between 0000 and 0777 or a decimal value between 0 and 511.
-                                YAML accepts both octal and decimal values, JSON requires decimal values for mode bits.
-                                Defaults to 0644.
-                                Directories within the path are not affected by this setting.
-                                This might be in conflict with other options that affect the file
-                                mode, like fsGroup, and the result can be other mode bits set.
+                              description: 'defaultMode is optional: mode bits used
+                                to set permissions on created files by default. Must
+                                be an octal value between 0000 and 0777 or a decimal
+                                value between 0 and 511. YAML accepts both octal and
+                                decimal values, JSON requires decimal values for mode
+                                bits. Defaults to 0644. Directories within the path
+                                are not affected by this setting. This might be in
+                                conflict with other options that affect the file mode,
+                                like fsGroup, and the result can be other mode bits
+                                set.'
                               format: int32
                               maximum: 2147483647
                               minimum: -2147483648
                               type: integer
                             defaultUser:
-                              description: |-
-                                defaultUser is Optional: The owner UID of the created files by default.
-                                The defaultUser field is only used as a fallback when the item-level user field is unset.
-                                (Alpha) This field requires the AtomicWriteVolumeUserFields feature gate to be enabled.
+                              description: 'defaultUser is Optional: The owner UID
+                                of the created files by default. The defaultUser field
+                                is only used as a fallback when the item-level user
+                                field is unset. (Alpha) This field requires the AtomicWriteVolumeUserFields
+                                feature gate to be enabled.'
                               format: int64
                               type: integer
                             items:
-                              description: |-
-                                items if unspecified, each key-value pair in the Data field of the referenced
-                                ConfigMap will be projected into the volume as a file whose name is the
-                                key and content is the value. If specified, the listed keys will be
-                                projected into the specified paths, and unlisted keys will not be
-                                present. If a key is specified which is not present in the ConfigMap,
-                                the volume setup will error unless it is marked optional. Paths must be
-                                relative and may not contain the '..' path or start with '..'.
+                              description: items if unspecified, each key-value pair
+                                in the Data field of the referenced ConfigMap will
+                                be projected into the volume as a file whose name
+                                is the key and content is the value. If specified,
+                                the listed keys will be projected into the specified
+                                paths, and unlisted keys will not be present. If a
+                                key is specified which is not present in the ConfigMap,
+                                the volume setup will error unless it is marked optional.
+                                Paths must be relative and may not contain the '..'
+                                path or start with '..'.
                               items:
                                 description: Maps a string key to a path within a
                                   volume.
@@ -3117,29 +3178,32 @@ spec:
                                     description: key is the key to project.
                                     type: string
                                   mode:
-                                    description: |-
-                                      mode is Optional: mode bits used to set permissions on this file.
-                                      Must be an octal value between 0000 and 0777 or a decimal value between 0 and 511.
-                                      YAML accepts both octal and decimal values, JSON requires decimal values for mode bits.
-                                      If not specified, the volume defaultMode will be used.
-                                      This might be in conflict with other options that affect the file
-                                      mode, like fsGroup, and the result can be other mode bits set.
+                                    description: 'mode is Optional: mode bits used
+                                      to set permissions on this file. Must be an
+                                      octal value between 0000 and 0777 or a decimal
+                                      value between 0 and 511. YAML accepts both octal
+                                      and decimal values, JSON requires decimal values
+                                      for mode bits. If not specified, the volume
+                                      defaultMode will be used. This might be in conflict
+                                      with other options that affect the file mode,
+                                      like fsGroup, and the result can be other mode
+                                      bits set.'
                                     format: int32
                                     maximum: 2147483647
                                     minimum: -2147483648
                                     type: integer
                                   path:
-                                    description: |-
-                                      path is the relative path of the file to map the key to.
-                                      May not be an absolute path.
-                                      May not contain the path element '..'.
+                                    description: path is the relative path of the
+                                      file to map the key to. May not be an absolute
+                                      path. May not contain the path element '..'.
                                       May not start with the string '..'.
                                     type: string
                                   user:
-                                    description: |-
-                                      user is Optional: The owner UID of the created file.
-                                      If specified, the item-level user field takes precedence over defaultUser.
-                                      (Alpha) This field requires the AtomicWriteVolumeUserFields feature gate to be enabled.
+                                    description: 'user is Optional: The owner UID
+                                      of the created file. If specified, the item-level
+                                      user field takes precedence over defaultUser.
+                                      (Alpha) This field requires the AtomicWriteVolumeUserFields
+                                      feature gate to be enabled.'
                                     format: int64
                                     type: integer
                                 required:
@@ -3150,12 +3214,11 @@ spec:
                               x-kubernetes-list-type: atomic
                             name:
                               default: ""
-                              description: |-
-                                Name of the referent.
-                                This field is effectively required, but due to backwards compatibility is
-                                allowed to be empty. Instances of this type with an empty value here are
-                                almost certainly wrong.
-                                More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
+                              description: 'Name of the referent. This field is effectively
+                                required, but due to backwards compatibility is allowed
+                                to be empty. Instances of this type with an empty
+                                value here are almost certainly wrong. More info:
+                                https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names'
                               type: string
                             optional:
                               description: optional specify whether the ConfigMap
@@ -3168,72 +3231,72 @@ spec:
                             as a secrets store driver.
                           properties:
                             driver:
-                              description: |-
-                                driver is the name of the CSI driver that handles this volume.
-                                Consult with your admin for the correct name as registered in the cluster.
+                              description: driver is the name of the CSI driver that
+                                handles this volume. Consult with your admin for the
+                                correct name as registered in the cluster.
                               type: string
                             fsType:
-                              description: |-
-                                fsType to mount. Ex. "ext4", "xfs", "ntfs".
-                                If not provided, the empty value is passed to the associated CSI driver
-                                which will determine the default filesystem to apply.
+                              description: fsType to mount. Ex. "ext4", "xfs", "ntfs".
+                                If not provided, the empty value is passed to the
+                                associated CSI driver which will determine the default
+                                filesystem to apply.
                               type: string
                             nodePublishSecretRef:
-                              description: |-
-                                nodePublishSecretRef is a reference to the secret object containing
-                                sensitive information to pass to the CSI driver to complete the CSI
-                                NodePublishVolume and NodeUnpublishVolume calls.
-                                This field is optional, and  may be empty if no secret is required. If the
-                                secret object contains more than one secret, all secret references are passed.
+                              description: nodePublishSecretRef is a reference to
+                                the secret object containing sensitive information
+                                to pass to the CSI driver to complete the CSI NodePublishVolume
+                                and NodeUnpublishVolume calls. This field is optional,
+                                and  may be empty if no secret is required. If the
+                                secret object contains more than one secret, all secret
+                                references are passed.
                               properties:
                                 name:
                                   default: ""
-                                  description: |-
-                                    Name of the referent.
-                                    This field is effectively required, but due to backwards compatibility is
-                                    allowed to be empty. Instances of this type with an empty value here are
-                                    almost certainly wrong.
-                                    More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
+                                  description: 'Name of the referent. This field is
+                                    effectively required, but due to backwards compatibility
+                                    is allowed to be empty. Instances of this type
+                                    with an empty value here are almost certainly
+                                    wrong. More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names'
                                   type: string
                               type: object
                               x-kubernetes-map-type: atomic
                             readOnly:
-                              description: |-
-                                readOnly specifies a read-only configuration for the volume.
-                                Defaults to false (read/write).
+                              description: readOnly specifies a read-only configuration
+                                for the volume. Defaults to false (read/write).
                               type: boolean
                             volumeAttributes:
                               additionalProperties:
                                 type: string
-                              description: |-
-                                volumeAttributes stores driver-specific properties that are passed to the CSI
-                                driver. Consult your driver's documentation for supported values.
+                              description: volumeAttributes stores driver-specific
+                                properties that are passed to the CSI driver. Consult
+                                your driver's documentation for supported values.
                               type: object
                           required:
                           - driver
                           type: object
                         emptyDir:
-                          description: |-
-                            Represents an empty directory for a pod.
-                            Empty directory volumes support ownership management and SELinux relabeling.
+                          description: Represents an empty directory for a pod. Empty
+                            directory volumes support ownership management and SELinux
+                            relabeling.
                           properties:
                             medium:
-                              description: |-
-                                medium represents what type of storage medium should back this directory.
-                                The default is "" which means to use the node's default medium.
-                                Must be an empty string (default) or Memory.
-                                More info: https://kubernetes.io/docs/concepts/storage/volumes#emptydir
+                              description: 'medium represents what type of storage
+                                medium should back this directory. The default is
+                                "" which means to use the node''s default medium.
+                                Must be an empty string (default) or Memory. More
+                                info: https://kubernetes.io/docs/concepts/storage/volumes#emptydir'
                               type: string
                             mode:
-                              description: |-
-                                mode specifies the permission bits for the emptyDir directory, in numeric
-                                notation (e.g., 0755, 01777). Must be a value between 0000 and 01777.
-                                If not specified, defaults to 0777.
-                                This might be in conflict with other options that affect the file
-                                mode, like fsGroup. If fsGroup is specified, the fsGroup permissions
-                                will override the mode specified here.
-                                This field has no effect on Windows.
-                                This field is alpha and requires EmptyDirVolumeMode featuregate to be enabled.
+                              description: mode specifies the permission bits for
+                                the emptyDir directory, in numeric notation (e.g.,
+                                0755, 01777). Must be a value between 0000 and 01777.
+                                If not specified, defaults to 0777. This might be
+                                in conflict with other options that affect the file
+                                mode, like fsGroup. If fsGroup is specified, the fsGroup
+                                permissions will override the mode specified here.
+                                This field has no effect on Windows. This field is
+                                alpha and requires EmptyDirVolumeMode featuregate
+                                to be enabled.
                               format: int32
                               maximum: 2147483647
                               minimum: -2147483648
@@ -3242,13 +3305,14 @@ spec:
                               anyOf:
                               - type: integer
                               - type: string
-                              description: |-
-                                sizeLimit is the total amount of local storage required for this EmptyDir volume.
-                                The size limit is also applicable for memory medium.
-                                The maximum usage on memory medium EmptyDir would be the minimum value between
-                                the SizeLimit specified here and the sum of memory limits of all containers in a pod.
-                                The default is nil which means that the limit is undefined.
-                                More info: https://kubernetes.io/docs/concepts/storage/volumes#emptydir
+                              description: 'sizeLimit is the total amount of local
+                                storage required for this EmptyDir volume. The size
+                                limit is also applicable for memory medium. The maximum
+                                usage on memory medium EmptyDir would be the minimum
+                                value between the SizeLimit specified here and the
+                                sum of memory limits of all containers in a pod. The
+                                default is nil which means that the limit is undefined.
+                                More info: https://kubernetes.io/docs/concepts/storage/volumes#emptydir'
                               pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                               x-kubernetes-int-or-string: true
                           type: object
@@ -3258,21 +3322,20 @@ spec:
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                           type: string
                         persistentVolumeClaim:
-                          description: |-
-                            PersistentVolumeClaimVolumeSource references the user's PVC in the same namespace.
-                            This volume finds the bound PV and mounts that volume for the pod. A
-                            PersistentVolumeClaimVolumeSource is, essentially, a wrapper around another
-                            type of volume that is owned by someone else (the system).
+                          description: PersistentVolumeClaimVolumeSource references
+                            the user's PVC in the same namespace. This volume finds
+                            the bound PV and mounts that volume for the pod. A PersistentVolumeClaimVolumeSource
+                            is, essentially, a wrapper around another type of volume
+                            that is owned by someone else (the system).
                           properties:
                             claimName:
-                              description: |-
-                                claimName is the name of a PersistentVolumeClaim in the same namespace as the pod using this volume.
-                                More info: https://kubernetes.io/docs/concepts/storage/persistent-volumes#persistentvolumeclaims
+                              description: 'claimName is the name of a PersistentVolumeClaim
+                                in the same namespace as the pod using this volume.
+                                More info: https://kubernetes.io/docs/concepts/storage/persistent-volumes#persistentvolumeclaims'
                               type: string
                             readOnly:
-                              description: |-
-                                readOnly Will force the ReadOnly setting in VolumeMounts.
-                                Default false.
+                              description: readOnly Will force the ReadOnly setting
+                                in VolumeMounts. Default false.
                               type: boolean
                           required:
                           - claimName
@@ -3281,39 +3344,42 @@ spec:
                           description: |-
                             Adapts a Secret into a volume.
 
-                            The contents of the target Secret's Data field will be presented in a volume
-                            as files using the keys in the Data field as the file names.
-                            Secret volumes support ownership management and SELinux relabeling.
+                            The contents of the target Secret's Data field will be presented in a volume as files using the keys in the Data field as the file names. Secret volumes support ownership management and SELinux relabeling.
                           properties:
                             defaultMode:
-                              description: |-
-                                defaultMode is Optional: mode bits used to set permissions on created files by default.
-                                Must be an octal value between 0000 and 0777 or a decimal value between 0 and 511.
-                                YAML accepts both octal and decimal values, JSON requires decimal values
-                                for mode bits. Defaults to 0644.
-                                Directories within the path are not affected by this setting.
-                                This might be in conflict with other options that affect the file
-                                mode, like fsGroup, and the result can be other mode bits set.
+                              description: 'defaultMode is Optional: mode bits used
+                                to set permissions on created files by default. Must
+                                be an octal value between 0000 and 0777 or a decimal
+                                value between 0 and 511. YAML accepts both octal and
+                                decimal values, JSON requires decimal values for mode
+                                bits. Defaults to 0644. Directories within the path
+                                are not affected by this setting. This might be in
+                                conflict with other options that affect the file mode,
+                                like fsGroup, and the result can be other mode bits
+                                set.'
                               format: int32
                               maximum: 2147483647
                               minimum: -2147483648
                               type: integer
                             defaultUser:
-                              description: |-
-                                defaultUser is Optional: The owner UID of the created files by default.
-                                The defaultUser field is only used as a fallback when the item-level user field is unset.
-                                (Alpha) This field requires the AtomicWriteVolumeUserFields feature gate to be enabled.
+                              description: 'defaultUser is Optional: The owner UID
+                                of the created files by default. The defaultUser field
+                                is only used as a fallback when the item-level user
+                                field is unset. (Alpha) This field requires the AtomicWriteVolumeUserFields
+                                feature gate to be enabled.'
                               format: int64
                               type: integer
                             items:
-                              description: |-
-                                items If unspecified, each key-value pair in the Data field of the referenced
-                                Secret will be projected into the volume as a file whose name is the
-                                key and content is the value. If specified, the listed keys will be
-                                projected into the specified paths, and unlisted keys will not be
-                                present. If a key is specified which is not present in the Secret,
-                                the volume setup will error unless it is marked optional. Paths must be
-                                relative and may not contain the '..' path or start with '..'.
+                              description: items If unspecified, each key-value pair
+                                in the Data field of the referenced Secret will be
+                                projected into the volume as a file whose name is
+                                the key and content is the value. If specified, the
+                                listed keys will be projected into the specified paths,
+                                and unlisted keys will not be present. If a key is
+                                specified which is not present in the Secret, the
+                                volume setup will error unless it is marked optional.
+                                Paths must be relative and may not contain the '..'
+                                path or start with '..'.
                               items:
                                 description: Maps a string key to a path within a
                                   volume.
@@ -3322,29 +3388,32 @@ spec:
                                     description: key is the key to project.
                                     type: string
                                   mode:
-                                    description: |-
-                                      mode is Optional: mode bits used to set permissions on this file.
-                                      Must be an octal value between 0000 and 0777 or a decimal value between 0 and 511.
-                                      YAML accepts both octal and decimal values, JSON requires decimal values for mode bits.
-                                      If not specified, the volume defaultMode will be used.
-                                      This might be in conflict with other options that affect the file
-                                      mode, like fsGroup, and the result can be other mode bits set.
+                                    description: 'mode is Optional: mode bits used
+                                      to set permissions on this file. Must be an
+                                      octal value between 0000 and 0777 or a decimal
+                                      value between 0 and 511. YAML accepts both octal
+                                      and decimal values, JSON requires decimal values
+                                      for mode bits. If not specified, the volume
+                                      defaultMode will be used. This might be in conflict
+                                      with other options that affect the file mode,
+                                      like fsGroup, and the result can be other mode
+                                      bits set.'
                                     format: int32
                                     maximum: 2147483647
                                     minimum: -2147483648
                                     type: integer
                                   path:
-                                    description: |-
-                                      path is the relative path of the file to map the key to.
-                                      May not be an absolute path.
-                                      May not contain the path element '..'.
+                                    description: path is the relative path of the
+                                      file to map the key to. May not be an absolute
+                                      path. May not contain the path element '..'.
                                       May not start with the string '..'.
                                     type: string
                                   user:
-                                    description: |-
-                                      user is Optional: The owner UID of the created file.
-                                      If specified, the item-level user field takes precedence over defaultUser.
-                                      (Alpha) This field requires the AtomicWriteVolumeUserFields feature gate to be enabled.
+                                    description: 'user is Optional: The owner UID
+                                      of the created file. If specified, the item-level
+                                      user field takes precedence over defaultUser.
+                                      (Alpha) This field requires the AtomicWriteVolumeUserFields
+                                      feature gate to be enabled.'
                                     format: int64
                                     type: integer
                                 required:
@@ -3358,9 +3427,8 @@ spec:
                                 or its keys must be defined
                               type: boolean
                             secretName:
-                              description: |-
-                                secretName is the name of the secret in the pod's namespace to use.
-                                More info: https://kubernetes.io/docs/concepts/storage/volumes#secret
+                              description: 'secretName is the name of the secret in
+                                the pod''s namespace to use. More info: https://kubernetes.io/docs/concepts/storage/volumes#secret'
                               type: string
                           type: object
                         serviceAccountToken:
@@ -3369,32 +3437,33 @@ spec:
                             services.
                           properties:
                             audience:
-                              description: |-
-                                audience is the intended audience of the token. A recipient of a token
-                                must identify itself with an identifier specified in the audience of the
-                                token, and otherwise should reject the token. The audience defaults to the
-                                identifier of the apiserver.
+                              description: audience is the intended audience of the
+                                token. A recipient of a token must identify itself
+                                with an identifier specified in the audience of the
+                                token, and otherwise should reject the token. The
+                                audience defaults to the identifier of the apiserver.
                               type: string
                             expirationSeconds:
-                              description: |-
-                                expirationSeconds is the requested duration of validity of the service
-                                account token. As the token approaches expiration, the kubelet volume
-                                plugin will proactively rotate the service account token. The kubelet will
-                                start trying to rotate the token if the token is older than 80 percent of
-                                its time to live or if the token is older than 24 hours.Defaults to 1 hour
-                                and must be at least 10 minutes.
+                              description: expirationSeconds is the requested duration
+                                of validity of the service account token. As the token
+                                approaches expiration, the kubelet volume plugin will
+                                proactively rotate the service account token. The
+                                kubelet will start trying to rotate the token if the
+                                token is older than 80 percent of its time to live
+                                or if the token is older than 24 hours.Defaults to
+                                1 hour and must be at least 10 minutes.
                               format: int64
                               type: integer
                             path:
-                              description: |-
-                                path is the path relative to the mount point of the file to project the
-                                token into.
+                              description: path is the path relative to the mount
+                                point of the file to project the token into.
                               type: string
                             user:
-                              description: |-
-                                user is Optional: The owner UID of the created file.
-                                If specified, the item-level user field takes precedence over defaultUser.
-                                (Alpha) This field requires the AtomicWriteVolumeUserFields feature gate to be enabled.
+                              description: 'user is Optional: The owner UID of the
+                                created file. If specified, the item-level user field
+                                takes precedence over defaultUser. (Alpha) This field
+                                requires the AtomicWriteVolumeUserFields feature gate
+                                to be enabled.'
                               format: int64
                               type: integer
                           required:
@@ -3430,9 +3499,10 @@ spec:
                   rule: '!has(self.initContainers) || self.initContainers.all(c, !has(c.startupProbe)
                     && !has(c.livenessProbe) && !has(c.readinessProbe))'
               policyNamespaces:
-                description: |-
-                  PolicyNamespaces is deprecated: use access. It grants both access.policyNamespaces and access.migrationNamespaces, so a listed namespace
-                  can move the messages of any queue out of the cluster. "*" means all.
+                description: 'PolicyNamespaces is deprecated: use access. It grants
+                  both access.policyNamespaces and access.migrationNamespaces, so
+                  a listed namespace can move the messages of any queue out of the
+                  cluster. "*" means all.'
                 items:
                   maxLength: 63
                   minLength: 1
@@ -3442,9 +3512,11 @@ spec:
                 x-kubernetes-list-type: set
               replicas:
                 default: 3
-                description: |-
-                  Replicas is the number of RabbitMQ nodes. Use an odd number to keep a majority when one node is lost. 0 stops all nodes: volumes and
-                  Secrets are kept, and the cluster resumes with its data when you scale it up again. Above 9 nodes, consider a ClusterSplit instead.
+                description: 'Replicas is the number of RabbitMQ nodes. Use an odd
+                  number to keep a majority when one node is lost. 0 stops all nodes:
+                  volumes and Secrets are kept, and the cluster resumes with its data
+                  when you scale it up again. Above 9 nodes, consider a ClusterSplit
+                  instead. Default: 3.'
                 format: int32
                 maximum: 32
                 minimum: 0
@@ -3464,8 +3536,9 @@ spec:
                         - type: integer
                         - type: string
                         default: "2"
-                        description: CPU limit of each node. Erlang gets one scheduler
+                        description: 'CPU limit of each node. Erlang gets one scheduler
                           per whole CPU, unless erlang.schedulers overrides that.
+                          Default: 2.'
                         pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                         x-kubernetes-int-or-string: true
                       memory:
@@ -3473,8 +3546,8 @@ spec:
                         - type: integer
                         - type: string
                         default: 4Gi
-                        description: Memory limit of each node. The memory alarm threshold
-                          is derived from it.
+                        description: 'Memory limit of each node. The memory alarm
+                          threshold is derived from it. Default: 4Gi.'
                         pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                         x-kubernetes-int-or-string: true
                     type: object
@@ -3514,9 +3587,10 @@ spec:
                       rule: '!has(self.memory) || quantity(self.memory).compareTo(quantity(''0''))
                         >= 0'
                   unlimited:
-                    description: |-
-                      Unlimited removes the CPU or Memory limit. Without a CPU limit, Erlang starts one scheduler per CPU of the Kubernetes node. Without a
-                      memory limit, the memory alarm is based on the memory of the Kubernetes node. Warren warns about both.
+                    description: Unlimited removes the CPU or Memory limit. Without
+                      a CPU limit, Erlang starts one scheduler per CPU of the Kubernetes
+                      node. Without a memory limit, the memory alarm is based on the
+                      memory of the Kubernetes node. Warren warns about both.
                     items:
                       description: LimitedResource is a resource whose limit can be
                         removed.
@@ -3544,26 +3618,28 @@ spec:
                 properties:
                   emptyClassicQueues:
                     default: Refuse
-                    description: |-
-                      EmptyClassicQueues specifies how to handle empty classic queues without a replica on a remaining node. Refuse blocks the removal of the
-                      node. Delete deletes the queues, with their bindings.
+                    description: 'EmptyClassicQueues specifies how to handle empty
+                      classic queues without a replica on a remaining node. Refuse
+                      blocks the removal of the node. Delete deletes the queues, with
+                      their bindings. Default: Refuse.'
                     enum:
                     - Refuse
                     - Delete
                     type: string
                   mode:
                     default: Run
-                    description: Mode is Run to remove nodes when replicas is decreased,
-                      or DryRun to only report what would be lost.
+                    description: 'Mode is Run to remove nodes when replicas is decreased,
+                      or DryRun to only report what would be lost. Default: Run.'
                     enum:
                     - Run
                     - DryRun
                     type: string
                   volumes:
                     default: Retain
-                    description: |-
-                      Volumes specifies what happens to the PersistentVolumeClaim of a removed node. Retain keeps it until you delete it; a node cannot rejoin
-                      with it. Delete deletes it once the node has left the cluster.
+                    description: 'Volumes specifies what happens to the PersistentVolumeClaim
+                      of a removed node. Retain keeps it until you delete it; a node
+                      cannot rejoin with it. Delete deletes it once the node has left
+                      the cluster. Default: Retain.'
                     enum:
                     - Retain
                     - Delete
@@ -3576,9 +3652,11 @@ spec:
                 properties:
                   quorumQueues:
                     default: Spread
-                    description: |-
-                      QuorumQueues is Spread, Grow or Keep. Spread adds members to queues that have fewer than three, then moves members and leaders to nodes
-                      that have fewer. Grow does the same, but moves no members. Keep does nothing. A queue never gets more members than its policy specifies.
+                    description: 'QuorumQueues is Spread, Grow or Keep. Spread adds
+                      members to queues that have fewer than three, then moves members
+                      and leaders to nodes that have fewer. Grow does the same, but
+                      moves no members. Keep does nothing. A queue never gets more
+                      members than its policy specifies. Default: Spread.'
                     enum:
                     - Spread
                     - Grow
@@ -3599,20 +3677,22 @@ spec:
                           the pod.
                         properties:
                           preferredDuringSchedulingIgnoredDuringExecution:
-                            description: |-
-                              The scheduler will prefer to schedule pods to nodes that satisfy
-                              the affinity expressions specified by this field, but it may choose
-                              a node that violates one or more of the expressions. The node that is
-                              most preferred is the one with the greatest sum of weights, i.e.
-                              for each node that meets all of the scheduling requirements (resource
-                              request, requiredDuringScheduling affinity expressions, etc.),
-                              compute a sum by iterating through the elements of this field and adding
-                              "weight" to the sum if the node matches the corresponding matchExpressions; the
-                              node(s) with the highest sum are the most preferred.
+                            description: The scheduler will prefer to schedule pods
+                              to nodes that satisfy the affinity expressions specified
+                              by this field, but it may choose a node that violates
+                              one or more of the expressions. The node that is most
+                              preferred is the one with the greatest sum of weights,
+                              i.e. for each node that meets all of the scheduling
+                              requirements (resource request, requiredDuringScheduling
+                              affinity expressions, etc.), compute a sum by iterating
+                              through the elements of this field and adding "weight"
+                              to the sum if the node matches the corresponding matchExpressions;
+                              the node(s) with the highest sum are the most preferred.
                             items:
-                              description: |-
-                                An empty preferred scheduling term matches all objects with implicit weight 0
-                                (i.e. it's a no-op). A null preferred scheduling term matches no objects (i.e. is also a no-op).
+                              description: An empty preferred scheduling term matches
+                                all objects with implicit weight 0 (i.e. it's a no-op).
+                                A null preferred scheduling term matches no objects
+                                (i.e. is also a no-op).
                               properties:
                                 preference:
                                   description: A node selector term, associated with
@@ -3622,26 +3702,32 @@ spec:
                                       description: A list of node selector requirements
                                         by node's labels.
                                       items:
-                                        description: |-
-                                          A node selector requirement is a selector that contains values, a key, and an operator
-                                          that relates the key and values.
+                                        description: A node selector requirement is
+                                          a selector that contains values, a key,
+                                          and an operator that relates the key and
+                                          values.
                                         properties:
                                           key:
                                             description: The label key that the selector
                                               applies to.
                                             type: string
                                           operator:
-                                            description: |-
-                                              Represents a key's relationship to a set of values.
-                                              Valid operators are In, NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                            description: Represents a key's relationship
+                                              to a set of values. Valid operators
+                                              are In, NotIn, Exists, DoesNotExist.
+                                              Gt, and Lt.
                                             type: string
                                           values:
-                                            description: |-
-                                              An array of string values. If the operator is In or NotIn,
-                                              the values array must be non-empty. If the operator is Exists or DoesNotExist,
-                                              the values array must be empty. If the operator is Gt or Lt, the values
-                                              array must have a single element, which will be interpreted as an integer.
-                                              This array is replaced during a strategic merge patch.
+                                            description: An array of string values.
+                                              If the operator is In or NotIn, the
+                                              values array must be non-empty. If the
+                                              operator is Exists or DoesNotExist,
+                                              the values array must be empty. If the
+                                              operator is Gt or Lt, the values array
+                                              must have a single element, which will
+                                              be interpreted as an integer. This array
+                                              is replaced during a strategic merge
+                                              patch.
                                             items:
                                               type: string
                                             type: array
@@ -3656,26 +3742,32 @@ spec:
                                       description: A list of node selector requirements
                                         by node's fields.
                                       items:
-                                        description: |-
-                                          A node selector requirement is a selector that contains values, a key, and an operator
-                                          that relates the key and values.
+                                        description: A node selector requirement is
+                                          a selector that contains values, a key,
+                                          and an operator that relates the key and
+                                          values.
                                         properties:
                                           key:
                                             description: The label key that the selector
                                               applies to.
                                             type: string
                                           operator:
-                                            description: |-
-                                              Represents a key's relationship to a set of values.
-                                              Valid operators are In, NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                            description: Represents a key's relationship
+                                              to a set of values. Valid operators
+                                              are In, NotIn, Exists, DoesNotExist.
+                                              Gt, and Lt.
                                             type: string
                                           values:
-                                            description: |-
-                                              An array of string values. If the operator is In or NotIn,
-                                              the values array must be non-empty. If the operator is Exists or DoesNotExist,
-                                              the values array must be empty. If the operator is Gt or Lt, the values
-                                              array must have a single element, which will be interpreted as an integer.
-                                              This array is replaced during a strategic merge patch.
+                                            description: An array of string values.
+                                              If the operator is In or NotIn, the
+                                              values array must be non-empty. If the
+                                              operator is Exists or DoesNotExist,
+                                              the values array must be empty. If the
+                                              operator is Gt or Lt, the values array
+                                              must have a single element, which will
+                                              be interpreted as an integer. This array
+                                              is replaced during a strategic merge
+                                              patch.
                                             items:
                                               type: string
                                             type: array
@@ -3702,46 +3794,53 @@ spec:
                             type: array
                             x-kubernetes-list-type: atomic
                           requiredDuringSchedulingIgnoredDuringExecution:
-                            description: |-
-                              If the affinity requirements specified by this field are not met at
-                              scheduling time, the pod will not be scheduled onto the node.
-                              If the affinity requirements specified by this field cease to be met
-                              at some point during pod execution (e.g. due to an update), the system
-                              may or may not try to eventually evict the pod from its node.
+                            description: If the affinity requirements specified by
+                              this field are not met at scheduling time, the pod will
+                              not be scheduled onto the node. If the affinity requirements
+                              specified by this field cease to be met at some point
+                              during pod execution (e.g. due to an update), the system
+                              may or may not try to eventually evict the pod from
+                              its node.
                             properties:
                               nodeSelectorTerms:
                                 description: Required. A list of node selector terms.
                                   The terms are ORed.
                                 items:
-                                  description: |-
-                                    A null or empty node selector term matches no objects. The requirements of
-                                    them are ANDed.
-                                    The TopologySelectorTerm type implements a subset of the NodeSelectorTerm.
+                                  description: A null or empty node selector term
+                                    matches no objects. The requirements of them are
+                                    ANDed. The TopologySelectorTerm type implements
+                                    a subset of the NodeSelectorTerm.
                                   properties:
                                     matchExpressions:
                                       description: A list of node selector requirements
                                         by node's labels.
                                       items:
-                                        description: |-
-                                          A node selector requirement is a selector that contains values, a key, and an operator
-                                          that relates the key and values.
+                                        description: A node selector requirement is
+                                          a selector that contains values, a key,
+                                          and an operator that relates the key and
+                                          values.
                                         properties:
                                           key:
                                             description: The label key that the selector
                                               applies to.
                                             type: string
                                           operator:
-                                            description: |-
-                                              Represents a key's relationship to a set of values.
-                                              Valid operators are In, NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                            description: Represents a key's relationship
+                                              to a set of values. Valid operators
+                                              are In, NotIn, Exists, DoesNotExist.
+                                              Gt, and Lt.
                                             type: string
                                           values:
-                                            description: |-
-                                              An array of string values. If the operator is In or NotIn,
-                                              the values array must be non-empty. If the operator is Exists or DoesNotExist,
-                                              the values array must be empty. If the operator is Gt or Lt, the values
-                                              array must have a single element, which will be interpreted as an integer.
-                                              This array is replaced during a strategic merge patch.
+                                            description: An array of string values.
+                                              If the operator is In or NotIn, the
+                                              values array must be non-empty. If the
+                                              operator is Exists or DoesNotExist,
+                                              the values array must be empty. If the
+                                              operator is Gt or Lt, the values array
+                                              must have a single element, which will
+                                              be interpreted as an integer. This array
+                                              is replaced during a strategic merge
+                                              patch.
                                             items:
                                               type: string
                                             type: array
@@ -3756,26 +3855,32 @@ spec:
                                       description: A list of node selector requirements
                                         by node's fields.
                                       items:
-                                        description: |-
-                                          A node selector requirement is a selector that contains values, a key, and an operator
-                                          that relates the key and values.
+                                        description: A node selector requirement is
+                                          a selector that contains values, a key,
+                                          and an operator that relates the key and
+                                          values.
                                         properties:
                                           key:
                                             description: The label key that the selector
                                               applies to.
                                             type: string
                                           operator:
-                                            description: |-
-                                              Represents a key's relationship to a set of values.
-                                              Valid operators are In, NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                            description: Represents a key's relationship
+                                              to a set of values. Valid operators
+                                              are In, NotIn, Exists, DoesNotExist.
+                                              Gt, and Lt.
                                             type: string
                                           values:
-                                            description: |-
-                                              An array of string values. If the operator is In or NotIn,
-                                              the values array must be non-empty. If the operator is Exists or DoesNotExist,
-                                              the values array must be empty. If the operator is Gt or Lt, the values
-                                              array must have a single element, which will be interpreted as an integer.
-                                              This array is replaced during a strategic merge patch.
+                                            description: An array of string values.
+                                              If the operator is In or NotIn, the
+                                              values array must be non-empty. If the
+                                              operator is Exists or DoesNotExist,
+                                              the values array must be empty. If the
+                                              operator is Gt or Lt, the values array
+                                              must have a single element, which will
+                                              be interpreted as an integer. This array
+                                              is replaced during a strategic merge
+                                              patch.
                                             items:
                                               type: string
                                             type: array
@@ -3801,16 +3906,18 @@ spec:
                           other pod(s)).
                         properties:
                           preferredDuringSchedulingIgnoredDuringExecution:
-                            description: |-
-                              The scheduler will prefer to schedule pods to nodes that satisfy
-                              the affinity expressions specified by this field, but it may choose
-                              a node that violates one or more of the expressions. The node that is
-                              most preferred is the one with the greatest sum of weights, i.e.
-                              for each node that meets all of the scheduling requirements (resource
-                              request, requiredDuringScheduling affinity expressions, etc.),
-                              compute a sum by iterating through the elements of this field and adding
-                              "weight" to the sum if the node has pods which matches the corresponding podAffinityTerm; the
-                              node(s) with the highest sum are the most preferred.
+                            description: The scheduler will prefer to schedule pods
+                              to nodes that satisfy the affinity expressions specified
+                              by this field, but it may choose a node that violates
+                              one or more of the expressions. The node that is most
+                              preferred is the one with the greatest sum of weights,
+                              i.e. for each node that meets all of the scheduling
+                              requirements (resource request, requiredDuringScheduling
+                              affinity expressions, etc.), compute a sum by iterating
+                              through the elements of this field and adding "weight"
+                              to the sum if the node has pods which matches the corresponding
+                              podAffinityTerm; the node(s) with the highest sum are
+                              the most preferred.
                             items:
                               description: The weights of all of the matched WeightedPodAffinityTerm
                                 fields are added per-node to find the most preferred
@@ -3821,34 +3928,39 @@ spec:
                                     with the corresponding weight.
                                   properties:
                                     labelSelector:
-                                      description: |-
-                                        A label query over a set of resources, in this case pods.
-                                        If it's null, this PodAffinityTerm matches with no Pods.
+                                      description: A label query over a set of resources,
+                                        in this case pods. If it's null, this PodAffinityTerm
+                                        matches with no Pods.
                                       properties:
                                         matchExpressions:
                                           description: matchExpressions is a list
                                             of label selector requirements. The requirements
                                             are ANDed.
                                           items:
-                                            description: |-
-                                              A label selector requirement is a selector that contains values, a key, and an operator that
-                                              relates the key and values.
+                                            description: A label selector requirement
+                                              is a selector that contains values,
+                                              a key, and an operator that relates
+                                              the key and values.
                                             properties:
                                               key:
                                                 description: key is the label key
                                                   that the selector applies to.
                                                 type: string
                                               operator:
-                                                description: |-
-                                                  operator represents a key's relationship to a set of values.
-                                                  Valid operators are In, NotIn, Exists and DoesNotExist.
+                                                description: operator represents a
+                                                  key's relationship to a set of values.
+                                                  Valid operators are In, NotIn, Exists
+                                                  and DoesNotExist.
                                                 type: string
                                               values:
-                                                description: |-
-                                                  values is an array of string values. If the operator is In or NotIn,
-                                                  the values array must be non-empty. If the operator is Exists or DoesNotExist,
-                                                  the values array must be empty. This array is replaced during a strategic
-                                                  merge patch.
+                                                description: values is an array of
+                                                  string values. If the operator is
+                                                  In or NotIn, the values array must
+                                                  be non-empty. If the operator is
+                                                  Exists or DoesNotExist, the values
+                                                  array must be empty. This array
+                                                  is replaced during a strategic merge
+                                                  patch.
                                                 items:
                                                   type: string
                                                 type: array
@@ -3862,73 +3974,91 @@ spec:
                                         matchLabels:
                                           additionalProperties:
                                             type: string
-                                          description: |-
-                                            matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
-                                            map is equivalent to an element of matchExpressions, whose key field is "key", the
-                                            operator is "In", and the values array contains only "value". The requirements are ANDed.
+                                          description: matchLabels is a map of {key,value}
+                                            pairs. A single {key,value} in the matchLabels
+                                            map is equivalent to an element of matchExpressions,
+                                            whose key field is "key", the operator
+                                            is "In", and the values array contains
+                                            only "value". The requirements are ANDed.
                                           type: object
                                       type: object
                                       x-kubernetes-map-type: atomic
                                     matchLabelKeys:
-                                      description: |-
-                                        MatchLabelKeys is a set of pod label keys to select which pods will
-                                        be taken into consideration. The keys are used to lookup values from the
-                                        incoming pod labels, those key-value labels are merged with `labelSelector` as `key in (value)`
-                                        to select the group of existing pods which pods will be taken into consideration
-                                        for the incoming pod's pod (anti) affinity. Keys that don't exist in the incoming
-                                        pod labels will be ignored. The default value is empty.
-                                        The same key is forbidden to exist in both matchLabelKeys and labelSelector.
-                                        Also, matchLabelKeys cannot be set when labelSelector isn't set.
+                                      description: MatchLabelKeys is a set of pod
+                                        label keys to select which pods will be taken
+                                        into consideration. The keys are used to lookup
+                                        values from the incoming pod labels, those
+                                        key-value labels are merged with `labelSelector`
+                                        as `key in (value)` to select the group of
+                                        existing pods which pods will be taken into
+                                        consideration for the incoming pod's pod (anti)
+                                        affinity. Keys that don't exist in the incoming
+                                        pod labels will be ignored. The default value
+                                        is empty. The same key is forbidden to exist
+                                        in both matchLabelKeys and labelSelector.
+                                        Also, matchLabelKeys cannot be set when labelSelector
+                                        isn't set.
                                       items:
                                         type: string
                                       type: array
                                       x-kubernetes-list-type: atomic
                                     mismatchLabelKeys:
-                                      description: |-
-                                        MismatchLabelKeys is a set of pod label keys to select which pods will
-                                        be taken into consideration. The keys are used to lookup values from the
-                                        incoming pod labels, those key-value labels are merged with `labelSelector` as `key notin (value)`
-                                        to select the group of existing pods which pods will be taken into consideration
-                                        for the incoming pod's pod (anti) affinity. Keys that don't exist in the incoming
-                                        pod labels will be ignored. The default value is empty.
-                                        The same key is forbidden to exist in both mismatchLabelKeys and labelSelector.
-                                        Also, mismatchLabelKeys cannot be set when labelSelector isn't set.
+                                      description: MismatchLabelKeys is a set of pod
+                                        label keys to select which pods will be taken
+                                        into consideration. The keys are used to lookup
+                                        values from the incoming pod labels, those
+                                        key-value labels are merged with `labelSelector`
+                                        as `key notin (value)` to select the group
+                                        of existing pods which pods will be taken
+                                        into consideration for the incoming pod's
+                                        pod (anti) affinity. Keys that don't exist
+                                        in the incoming pod labels will be ignored.
+                                        The default value is empty. The same key is
+                                        forbidden to exist in both mismatchLabelKeys
+                                        and labelSelector. Also, mismatchLabelKeys
+                                        cannot be set when labelSelector isn't set.
                                       items:
                                         type: string
                                       type: array
                                       x-kubernetes-list-type: atomic
                                     namespaceSelector:
-                                      description: |-
-                                        A label query over the set of namespaces that the term applies to.
-                                        The term is applied to the union of the namespaces selected by this field
-                                        and the ones listed in the namespaces field.
-                                        null selector and null or empty namespaces list means "this pod's namespace".
-                                        An empty selector ({}) matches all namespaces.
+                                      description: A label query over the set of namespaces
+                                        that the term applies to. The term is applied
+                                        to the union of the namespaces selected by
+                                        this field and the ones listed in the namespaces
+                                        field. null selector and null or empty namespaces
+                                        list means "this pod's namespace". An empty
+                                        selector ({}) matches all namespaces.
                                       properties:
                                         matchExpressions:
                                           description: matchExpressions is a list
                                             of label selector requirements. The requirements
                                             are ANDed.
                                           items:
-                                            description: |-
-                                              A label selector requirement is a selector that contains values, a key, and an operator that
-                                              relates the key and values.
+                                            description: A label selector requirement
+                                              is a selector that contains values,
+                                              a key, and an operator that relates
+                                              the key and values.
                                             properties:
                                               key:
                                                 description: key is the label key
                                                   that the selector applies to.
                                                 type: string
                                               operator:
-                                                description: |-
-                                                  operator represents a key's relationship to a set of values.
-                                                  Valid operators are In, NotIn, Exists and DoesNotExist.
+                                                description: operator represents a
+                                                  key's relationship to a set of values.
+                                                  Valid operators are In, NotIn, Exists
+                                                  and DoesNotExist.
                                                 type: string
                                               values:
-                                                description: |-
-                                                  values is an array of string values. If the operator is In or NotIn,
-                                                  the values array must be non-empty. If the operator is Exists or DoesNotExist,
-                                                  the values array must be empty. This array is replaced during a strategic
-                                                  merge patch.
+                                                description: values is an array of
+                                                  string values. If the operator is
+                                                  In or NotIn, the values array must
+                                                  be non-empty. If the operator is
+                                                  Exists or DoesNotExist, the values
+                                                  array must be empty. This array
+                                                  is replaced during a strategic merge
+                                                  patch.
                                                 items:
                                                   type: string
                                                 type: array
@@ -3942,38 +4072,43 @@ spec:
                                         matchLabels:
                                           additionalProperties:
                                             type: string
-                                          description: |-
-                                            matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
-                                            map is equivalent to an element of matchExpressions, whose key field is "key", the
-                                            operator is "In", and the values array contains only "value". The requirements are ANDed.
+                                          description: matchLabels is a map of {key,value}
+                                            pairs. A single {key,value} in the matchLabels
+                                            map is equivalent to an element of matchExpressions,
+                                            whose key field is "key", the operator
+                                            is "In", and the values array contains
+                                            only "value". The requirements are ANDed.
                                           type: object
                                       type: object
                                       x-kubernetes-map-type: atomic
                                     namespaces:
-                                      description: |-
-                                        namespaces specifies a static list of namespace names that the term applies to.
-                                        The term is applied to the union of the namespaces listed in this field
-                                        and the ones selected by namespaceSelector.
-                                        null or empty namespaces list and null namespaceSelector means "this pod's namespace".
+                                      description: namespaces specifies a static list
+                                        of namespace names that the term applies to.
+                                        The term is applied to the union of the namespaces
+                                        listed in this field and the ones selected
+                                        by namespaceSelector. null or empty namespaces
+                                        list and null namespaceSelector means "this
+                                        pod's namespace".
                                       items:
                                         type: string
                                       type: array
                                       x-kubernetes-list-type: atomic
                                     topologyKey:
-                                      description: |-
-                                        This pod should be co-located (affinity) or not co-located (anti-affinity) with the pods matching
-                                        the labelSelector in the specified namespaces, where co-located is defined as running on a node
-                                        whose value of the label with key topologyKey matches that of any node on which any of the
-                                        selected pods is running.
+                                      description: This pod should be co-located (affinity)
+                                        or not co-located (anti-affinity) with the
+                                        pods matching the labelSelector in the specified
+                                        namespaces, where co-located is defined as
+                                        running on a node whose value of the label
+                                        with key topologyKey matches that of any node
+                                        on which any of the selected pods is running.
                                         Empty topologyKey is not allowed.
                                       type: string
                                   required:
                                   - topologyKey
                                   type: object
                                 weight:
-                                  description: |-
-                                    weight associated with matching the corresponding podAffinityTerm,
-                                    in the range 1-100.
+                                  description: weight associated with matching the
+                                    corresponding podAffinityTerm, in the range 1-100.
                                   format: int32
                                   maximum: 2147483647
                                   minimum: -2147483648
@@ -3985,51 +4120,56 @@ spec:
                             type: array
                             x-kubernetes-list-type: atomic
                           requiredDuringSchedulingIgnoredDuringExecution:
-                            description: |-
-                              If the affinity requirements specified by this field are not met at
-                              scheduling time, the pod will not be scheduled onto the node.
-                              If the affinity requirements specified by this field cease to be met
-                              at some point during pod execution (e.g. due to a pod label update), the
-                              system may or may not try to eventually evict the pod from its node.
-                              When there are multiple elements, the lists of nodes corresponding to each
-                              podAffinityTerm are intersected, i.e. all terms must be satisfied.
+                            description: If the affinity requirements specified by
+                              this field are not met at scheduling time, the pod will
+                              not be scheduled onto the node. If the affinity requirements
+                              specified by this field cease to be met at some point
+                              during pod execution (e.g. due to a pod label update),
+                              the system may or may not try to eventually evict the
+                              pod from its node. When there are multiple elements,
+                              the lists of nodes corresponding to each podAffinityTerm
+                              are intersected, i.e. all terms must be satisfied.
                             items:
-                              description: |-
-                                Defines a set of pods (namely those matching the labelSelector
-                                relative to the given namespace(s)) that this pod should be
-                                co-located (affinity) or not co-located (anti-affinity) with,
-                                where co-located is defined as running on a node whose value of
-                                the label with key <topologyKey> matches that of any node on which
-                                a pod of the set of pods is running
+                              description: Defines a set of pods (namely those matching
+                                the labelSelector relative to the given namespace(s))
+                                that this pod should be co-located (affinity) or not
+                                co-located (anti-affinity) with, where co-located
+                                is defined as running on a node whose value of the
+                                label with key <topologyKey> matches that of any node
+                                on which a pod of the set of pods is running
                               properties:
                                 labelSelector:
-                                  description: |-
-                                    A label query over a set of resources, in this case pods.
-                                    If it's null, this PodAffinityTerm matches with no Pods.
+                                  description: A label query over a set of resources,
+                                    in this case pods. If it's null, this PodAffinityTerm
+                                    matches with no Pods.
                                   properties:
                                     matchExpressions:
                                       description: matchExpressions is a list of label
                                         selector requirements. The requirements are
                                         ANDed.
                                       items:
-                                        description: |-
-                                          A label selector requirement is a selector that contains values, a key, and an operator that
-                                          relates the key and values.
+                                        description: A label selector requirement
+                                          is a selector that contains values, a key,
+                                          and an operator that relates the key and
+                                          values.
                                         properties:
                                           key:
                                             description: key is the label key that
                                               the selector applies to.
                                             type: string
                                           operator:
-                                            description: |-
-                                              operator represents a key's relationship to a set of values.
-                                              Valid operators are In, NotIn, Exists and DoesNotExist.
+                                            description: operator represents a key's
+                                              relationship to a set of values. Valid
+                                              operators are In, NotIn, Exists and
+                                              DoesNotExist.
                                             type: string
                                           values:
-                                            description: |-
-                                              values is an array of string values. If the operator is In or NotIn,
-                                              the values array must be non-empty. If the operator is Exists or DoesNotExist,
-                                              the values array must be empty. This array is replaced during a strategic
+                                            description: values is an array of string
+                                              values. If the operator is In or NotIn,
+                                              the values array must be non-empty.
+                                              If the operator is Exists or DoesNotExist,
+                                              the values array must be empty. This
+                                              array is replaced during a strategic
                                               merge patch.
                                             items:
                                               type: string
@@ -4044,72 +4184,87 @@ spec:
                                     matchLabels:
                                       additionalProperties:
                                         type: string
-                                      description: |-
-                                        matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
-                                        map is equivalent to an element of matchExpressions, whose key field is "key", the
-                                        operator is "In", and the values array contains only "value". The requirements are ANDed.
+                                      description: matchLabels is a map of {key,value}
+                                        pairs. A single {key,value} in the matchLabels
+                                        map is equivalent to an element of matchExpressions,
+                                        whose key field is "key", the operator is
+                                        "In", and the values array contains only "value".
+                                        The requirements are ANDed.
                                       type: object
                                   type: object
                                   x-kubernetes-map-type: atomic
                                 matchLabelKeys:
-                                  description: |-
-                                    MatchLabelKeys is a set of pod label keys to select which pods will
-                                    be taken into consideration. The keys are used to lookup values from the
-                                    incoming pod labels, those key-value labels are merged with `labelSelector` as `key in (value)`
-                                    to select the group of existing pods which pods will be taken into consideration
-                                    for the incoming pod's pod (anti) affinity. Keys that don't exist in the incoming
-                                    pod labels will be ignored. The default value is empty.
-                                    The same key is forbidden to exist in both matchLabelKeys and labelSelector.
-                                    Also, matchLabelKeys cannot be set when labelSelector isn't set.
+                                  description: MatchLabelKeys is a set of pod label
+                                    keys to select which pods will be taken into consideration.
+                                    The keys are used to lookup values from the incoming
+                                    pod labels, those key-value labels are merged
+                                    with `labelSelector` as `key in (value)` to select
+                                    the group of existing pods which pods will be
+                                    taken into consideration for the incoming pod's
+                                    pod (anti) affinity. Keys that don't exist in
+                                    the incoming pod labels will be ignored. The default
+                                    value is empty. The same key is forbidden to exist
+                                    in both matchLabelKeys and labelSelector. Also,
+                                    matchLabelKeys cannot be set when labelSelector
+                                    isn't set.
                                   items:
                                     type: string
                                   type: array
                                   x-kubernetes-list-type: atomic
                                 mismatchLabelKeys:
-                                  description: |-
-                                    MismatchLabelKeys is a set of pod label keys to select which pods will
-                                    be taken into consideration. The keys are used to lookup values from the
-                                    incoming pod labels, those key-value labels are merged with `labelSelector` as `key notin (value)`
-                                    to select the group of existing pods which pods will be taken into consideration
-                                    for the incoming pod's pod (anti) affinity. Keys that don't exist in the incoming
-                                    pod labels will be ignored. The default value is empty.
-                                    The same key is forbidden to exist in both mismatchLabelKeys and labelSelector.
-                                    Also, mismatchLabelKeys cannot be set when labelSelector isn't set.
+                                  description: MismatchLabelKeys is a set of pod label
+                                    keys to select which pods will be taken into consideration.
+                                    The keys are used to lookup values from the incoming
+                                    pod labels, those key-value labels are merged
+                                    with `labelSelector` as `key notin (value)` to
+                                    select the group of existing pods which pods will
+                                    be taken into consideration for the incoming pod's
+                                    pod (anti) affinity. Keys that don't exist in
+                                    the incoming pod labels will be ignored. The default
+                                    value is empty. The same key is forbidden to exist
+                                    in both mismatchLabelKeys and labelSelector. Also,
+                                    mismatchLabelKeys cannot be set when labelSelector
+                                    isn't set.
                                   items:
                                     type: string
                                   type: array
                                   x-kubernetes-list-type: atomic
                                 namespaceSelector:
-                                  description: |-
-                                    A label query over the set of namespaces that the term applies to.
-                                    The term is applied to the union of the namespaces selected by this field
-                                    and the ones listed in the namespaces field.
-                                    null selector and null or empty namespaces list means "this pod's namespace".
-                                    An empty selector ({}) matches all namespaces.
+                                  description: A label query over the set of namespaces
+                                    that the term applies to. The term is applied
+                                    to the union of the namespaces selected by this
+                                    field and the ones listed in the namespaces field.
+                                    null selector and null or empty namespaces list
+                                    means "this pod's namespace". An empty selector
+                                    ({}) matches all namespaces.
                                   properties:
                                     matchExpressions:
                                       description: matchExpressions is a list of label
                                         selector requirements. The requirements are
                                         ANDed.
                                       items:
-                                        description: |-
-                                          A label selector requirement is a selector that contains values, a key, and an operator that
-                                          relates the key and values.
+                                        description: A label selector requirement
+                                          is a selector that contains values, a key,
+                                          and an operator that relates the key and
+                                          values.
                                         properties:
                                           key:
                                             description: key is the label key that
                                               the selector applies to.
                                             type: string
                                           operator:
-                                            description: |-
-                                              operator represents a key's relationship to a set of values.
-                                              Valid operators are In, NotIn, Exists and DoesNotExist.
+                                            description: operator represents a key's
+                                              relationship to a set of values. Valid
+                                              operators are In, NotIn, Exists and
+                                              DoesNotExist.
                                             type: string
                                           values:
-                                            description: |-
-                                              values is an array of string values. If the operator is In or NotIn,
-                                              the values array must be non-empty. If the operator is Exists or DoesNotExist,
-                                              the values array must be empty. This array is replaced during a strategic
+                                            description: values is an array of string
+                                              values. If the operator is In or NotIn,
+                                              the values array must be non-empty.
+                                              If the operator is Exists or DoesNotExist,
+                                              the values array must be empty. This
+                                              array is replaced during a strategic
                                               merge patch.
                                             items:
                                               type: string
@@ -4124,30 +4279,34 @@ spec:
                                     matchLabels:
                                       additionalProperties:
                                         type: string
-                                      description: |-
-                                        matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
-                                        map is equivalent to an element of matchExpressions, whose key field is "key", the
-                                        operator is "In", and the values array contains only "value". The requirements are ANDed.
+                                      description: matchLabels is a map of {key,value}
+                                        pairs. A single {key,value} in the matchLabels
+                                        map is equivalent to an element of matchExpressions,
+                                        whose key field is "key", the operator is
+                                        "In", and the values array contains only "value".
+                                        The requirements are ANDed.
                                       type: object
                                   type: object
                                   x-kubernetes-map-type: atomic
                                 namespaces:
-                                  description: |-
-                                    namespaces specifies a static list of namespace names that the term applies to.
-                                    The term is applied to the union of the namespaces listed in this field
-                                    and the ones selected by namespaceSelector.
-                                    null or empty namespaces list and null namespaceSelector means "this pod's namespace".
+                                  description: namespaces specifies a static list
+                                    of namespace names that the term applies to. The
+                                    term is applied to the union of the namespaces
+                                    listed in this field and the ones selected by
+                                    namespaceSelector. null or empty namespaces list
+                                    and null namespaceSelector means "this pod's namespace".
                                   items:
                                     type: string
                                   type: array
                                   x-kubernetes-list-type: atomic
                                 topologyKey:
-                                  description: |-
-                                    This pod should be co-located (affinity) or not co-located (anti-affinity) with the pods matching
-                                    the labelSelector in the specified namespaces, where co-located is defined as running on a node
-                                    whose value of the label with key topologyKey matches that of any node on which any of the
-                                    selected pods is running.
-                                    Empty topologyKey is not allowed.
+                                  description: This pod should be co-located (affinity)
+                                    or not co-located (anti-affinity) with the pods
+                                    matching the labelSelector in the specified namespaces,
+                                    where co-located is defined as running on a node
+                                    whose value of the label with key topologyKey
+                                    matches that of any node on which any of the selected
+                                    pods is running. Empty topologyKey is not allowed.
                                   type: string
                               required:
                               - topologyKey
@@ -4161,16 +4320,18 @@ spec:
                           as some other pod(s)).
                         properties:
                           preferredDuringSchedulingIgnoredDuringExecution:
-                            description: |-
-                              The scheduler will prefer to schedule pods to nodes that satisfy
-                              the anti-affinity expressions specified by this field, but it may choose
-                              a node that violates one or more of the expressions. The node that is
-                              most preferred is the one with the greatest sum of weights, i.e.
-                              for each node that meets all of the scheduling requirements (resource
-                              request, requiredDuringScheduling anti-affinity expressions, etc.),
-                              compute a sum by iterating through the elements of this field and subtracting
-                              "weight" from the sum if the node has pods which matches the corresponding podAffinityTerm; the
-                              node(s) with the highest sum are the most preferred.
+                            description: The scheduler will prefer to schedule pods
+                              to nodes that satisfy the anti-affinity expressions
+                              specified by this field, but it may choose a node that
+                              violates one or more of the expressions. The node that
+                              is most preferred is the one with the greatest sum of
+                              weights, i.e. for each node that meets all of the scheduling
+                              requirements (resource request, requiredDuringScheduling
+                              anti-affinity expressions, etc.), compute a sum by iterating
+                              through the elements of this field and subtracting "weight"
+                              from the sum if the node has pods which matches the
+                              corresponding podAffinityTerm; the node(s) with the
+                              highest sum are the most preferred.
                             items:
                               description: The weights of all of the matched WeightedPodAffinityTerm
                                 fields are added per-node to find the most preferred
@@ -4181,34 +4342,39 @@ spec:
                                     with the corresponding weight.
                                   properties:
                                     labelSelector:
-                                      description: |-
-                                        A label query over a set of resources, in this case pods.
-                                        If it's null, this PodAffinityTerm matches with no Pods.
+                                      description: A label query over a set of resources,
+                                        in this case pods. If it's null, this PodAffinityTerm
+                                        matches with no Pods.
                                       properties:
                                         matchExpressions:
                                           description: matchExpressions is a list
                                             of label selector requirements. The requirements
                                             are ANDed.
                                           items:
-                                            description: |-
-                                              A label selector requirement is a selector that contains values, a key, and an operator that
-                                              relates the key and values.
+                                            description: A label selector requirement
+                                              is a selector that contains values,
+                                              a key, and an operator that relates
+                                              the key and values.
                                             properties:
                                               key:
                                                 description: key is the label key
                                                   that the selector applies to.
                                                 type: string
                                               operator:
-                                                description: |-
-                                                  operator represents a key's relationship to a set of values.
-                                                  Valid operators are In, NotIn, Exists and DoesNotExist.
+                                                description: operator represents a
+                                                  key's relationship to a set of values.
+                                                  Valid operators are In, NotIn, Exists
+                                                  and DoesNotExist.
                                                 type: string
                                               values:
-                                                description: |-
-                                                  values is an array of string values. If the operator is In or NotIn,
-                                                  the values array must be non-empty. If the operator is Exists or DoesNotExist,
-                                                  the values array must be empty. This array is replaced during a strategic
-                                                  merge patch.
+                                                description: values is an array of
+                                                  string values. If the operator is
+                                                  In or NotIn, the values array must
+                                                  be non-empty. If the operator is
+                                                  Exists or DoesNotExist, the values
+                                                  array must be empty. This array
+                                                  is replaced during a strategic merge
+                                                  patch.
                                                 items:
                                                   type: string
                                                 type: array
@@ -4222,73 +4388,91 @@ spec:
                                         matchLabels:
                                           additionalProperties:
                                             type: string
-                                          description: |-
-                                            matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
-                                            map is equivalent to an element of matchExpressions, whose key field is "key", the
-                                            operator is "In", and the values array contains only "value". The requirements are ANDed.
+                                          description: matchLabels is a map of {key,value}
+                                            pairs. A single {key,value} in the matchLabels
+                                            map is equivalent to an element of matchExpressions,
+                                            whose key field is "key", the operator
+                                            is "In", and the values array contains
+                                            only "value". The requirements are ANDed.
                                           type: object
                                       type: object
                                       x-kubernetes-map-type: atomic
                                     matchLabelKeys:
-                                      description: |-
-                                        MatchLabelKeys is a set of pod label keys to select which pods will
-                                        be taken into consideration. The keys are used to lookup values from the
-                                        incoming pod labels, those key-value labels are merged with `labelSelector` as `key in (value)`
-                                        to select the group of existing pods which pods will be taken into consideration
-                                        for the incoming pod's pod (anti) affinity. Keys that don't exist in the incoming
-                                        pod labels will be ignored. The default value is empty.
-                                        The same key is forbidden to exist in both matchLabelKeys and labelSelector.
-                                        Also, matchLabelKeys cannot be set when labelSelector isn't set.
+                                      description: MatchLabelKeys is a set of pod
+                                        label keys to select which pods will be taken
+                                        into consideration. The keys are used to lookup
+                                        values from the incoming pod labels, those
+                                        key-value labels are merged with `labelSelector`
+                                        as `key in (value)` to select the group of
+                                        existing pods which pods will be taken into
+                                        consideration for the incoming pod's pod (anti)
+                                        affinity. Keys that don't exist in the incoming
+                                        pod labels will be ignored. The default value
+                                        is empty. The same key is forbidden to exist
+                                        in both matchLabelKeys and labelSelector.
+                                        Also, matchLabelKeys cannot be set when labelSelector
+                                        isn't set.
                                       items:
                                         type: string
                                       type: array
                                       x-kubernetes-list-type: atomic
                                     mismatchLabelKeys:
-                                      description: |-
-                                        MismatchLabelKeys is a set of pod label keys to select which pods will
-                                        be taken into consideration. The keys are used to lookup values from the
-                                        incoming pod labels, those key-value labels are merged with `labelSelector` as `key notin (value)`
-                                        to select the group of existing pods which pods will be taken into consideration
-                                        for the incoming pod's pod (anti) affinity. Keys that don't exist in the incoming
-                                        pod labels will be ignored. The default value is empty.
-                                        The same key is forbidden to exist in both mismatchLabelKeys and labelSelector.
-                                        Also, mismatchLabelKeys cannot be set when labelSelector isn't set.
+                                      description: MismatchLabelKeys is a set of pod
+                                        label keys to select which pods will be taken
+                                        into consideration. The keys are used to lookup
+                                        values from the incoming pod labels, those
+                                        key-value labels are merged with `labelSelector`
+                                        as `key notin (value)` to select the group
+                                        of existing pods which pods will be taken
+                                        into consideration for the incoming pod's
+                                        pod (anti) affinity. Keys that don't exist
+                                        in the incoming pod labels will be ignored.
+                                        The default value is empty. The same key is
+                                        forbidden to exist in both mismatchLabelKeys
+                                        and labelSelector. Also, mismatchLabelKeys
+                                        cannot be set when labelSelector isn't set.
                                       items:
                                         type: string
                                       type: array
                                       x-kubernetes-list-type: atomic
                                     namespaceSelector:
-                                      description: |-
-                                        A label query over the set of namespaces that the term applies to.
-                                        The term is applied to the union of the namespaces selected by this field
-                                        and the ones listed in the namespaces field.
-                                        null selector and null or empty namespaces list means "this pod's namespace".
-                                        An empty selector ({}) matches all namespaces.
+                                      description: A label query over the set of namespaces
+                                        that the term applies to. The term is applied
+                                        to the union of the namespaces selected by
+                                        this field and the ones listed in the namespaces
+                                        field. null selector and null or empty namespaces
+                                        list means "this pod's namespace". An empty
+                                        selector ({}) matches all namespaces.
                                       properties:
                                         matchExpressions:
                                           description: matchExpressions is a list
                                             of label selector requirements. The requirements
                                             are ANDed.
                                           items:
-                                            description: |-
-                                              A label selector requirement is a selector that contains values, a key, and an operator that
-                                              relates the key and values.
+                                            description: A label selector requirement
+                                              is a selector that contains values,
+                                              a key, and an operator that relates
+                                              the key and values.
                                             properties:
                                               key:
                                                 description: key is the label key
                                                   that the selector applies to.
                                                 type: string
                                               operator:
-                                                description: |-
-                                                  operator represents a key's relationship to a set of values.
-                                                  Valid operators are In, NotIn, Exists and DoesNotExist.
+                                                description: operator represents a
+                                                  key's relationship to a set of values.
+                                                  Valid operators are In, NotIn, Exists
+                                                  and DoesNotExist.
                                                 type: string
                                               values:
-                                                description: |-
-                                                  values is an array of string values. If the operator is In or NotIn,
-                                                  the values array must be non-empty. If the operator is Exists or DoesNotExist,
-                                                  the values array must be empty. This array is replaced during a strategic
-                                                  merge patch.
+                                                description: values is an array of
+                                                  string values. If the operator is
+                                                  In or NotIn, the values array must
+                                                  be non-empty. If the operator is
+                                                  Exists or DoesNotExist, the values
+                                                  array must be empty. This array
+                                                  is replaced during a strategic merge
+                                                  patch.
                                                 items:
                                                   type: string
                                                 type: array
@@ -4302,38 +4486,43 @@ spec:
                                         matchLabels:
                                           additionalProperties:
                                             type: string
-                                          description: |-
-                                            matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
-                                            map is equivalent to an element of matchExpressions, whose key field is "key", the
-                                            operator is "In", and the values array contains only "value". The requirements are ANDed.
+                                          description: matchLabels is a map of {key,value}
+                                            pairs. A single {key,value} in the matchLabels
+                                            map is equivalent to an element of matchExpressions,
+                                            whose key field is "key", the operator
+                                            is "In", and the values array contains
+                                            only "value". The requirements are ANDed.
                                           type: object
                                       type: object
                                       x-kubernetes-map-type: atomic
                                     namespaces:
-                                      description: |-
-                                        namespaces specifies a static list of namespace names that the term applies to.
-                                        The term is applied to the union of the namespaces listed in this field
-                                        and the ones selected by namespaceSelector.
-                                        null or empty namespaces list and null namespaceSelector means "this pod's namespace".
+                                      description: namespaces specifies a static list
+                                        of namespace names that the term applies to.
+                                        The term is applied to the union of the namespaces
+                                        listed in this field and the ones selected
+                                        by namespaceSelector. null or empty namespaces
+                                        list and null namespaceSelector means "this
+                                        pod's namespace".
                                       items:
                                         type: string
                                       type: array
                                       x-kubernetes-list-type: atomic
                                     topologyKey:
-                                      description: |-
-                                        This pod should be co-located (affinity) or not co-located (anti-affinity) with the pods matching
-                                        the labelSelector in the specified namespaces, where co-located is defined as running on a node
-                                        whose value of the label with key topologyKey matches that of any node on which any of the
-                                        selected pods is running.
+                                      description: This pod should be co-located (affinity)
+                                        or not co-located (anti-affinity) with the
+                                        pods matching the labelSelector in the specified
+                                        namespaces, where co-located is defined as
+                                        running on a node whose value of the label
+                                        with key topologyKey matches that of any node
+                                        on which any of the selected pods is running.
                                         Empty topologyKey is not allowed.
                                       type: string
                                   required:
                                   - topologyKey
                                   type: object
                                 weight:
-                                  description: |-
-                                    weight associated with matching the corresponding podAffinityTerm,
-                                    in the range 1-100.
+                                  description: weight associated with matching the
+                                    corresponding podAffinityTerm, in the range 1-100.
                                   format: int32
                                   maximum: 2147483647
                                   minimum: -2147483648
@@ -4345,51 +4534,56 @@ spec:
                             type: array
                             x-kubernetes-list-type: atomic
                           requiredDuringSchedulingIgnoredDuringExecution:
-                            description: |-
-                              If the anti-affinity requirements specified by this field are not met at
-                              scheduling time, the pod will not be scheduled onto the node.
-                              If the anti-affinity requirements specified by this field cease to be met
-                              at some point during pod execution (e.g. due to a pod label update), the
-                              system may or may not try to eventually evict the pod from its node.
-                              When there are multiple elements, the lists of nodes corresponding to each
-                              podAffinityTerm are intersected, i.e. all terms must be satisfied.
+                            description: If the anti-affinity requirements specified
+                              by this field are not met at scheduling time, the pod
+                              will not be scheduled onto the node. If the anti-affinity
+                              requirements specified by this field cease to be met
+                              at some point during pod execution (e.g. due to a pod
+                              label update), the system may or may not try to eventually
+                              evict the pod from its node. When there are multiple
+                              elements, the lists of nodes corresponding to each podAffinityTerm
+                              are intersected, i.e. all terms must be satisfied.
                             items:
-                              description: |-
-                                Defines a set of pods (namely those matching the labelSelector
-                                relative to the given namespace(s)) that this pod should be
-                                co-located (affinity) or not co-located (anti-affinity) with,
-                                where co-located is defined as running on a node whose value of
-                                the label with key <topologyKey> matches that of any node on which
-                                a pod of the set of pods is running
+                              description: Defines a set of pods (namely those matching
+                                the labelSelector relative to the given namespace(s))
+                                that this pod should be co-located (affinity) or not
+                                co-located (anti-affinity) with, where co-located
+                                is defined as running on a node whose value of the
+                                label with key <topologyKey> matches that of any node
+                                on which a pod of the set of pods is running
                               properties:
                                 labelSelector:
-                                  description: |-
-                                    A label query over a set of resources, in this case pods.
-                                    If it's null, this PodAffinityTerm matches with no Pods.
+                                  description: A label query over a set of resources,
+                                    in this case pods. If it's null, this PodAffinityTerm
+                                    matches with no Pods.
                                   properties:
                                     matchExpressions:
                                       description: matchExpressions is a list of label
                                         selector requirements. The requirements are
                                         ANDed.
                                       items:
-                                        description: |-
-                                          A label selector requirement is a selector that contains values, a key, and an operator that
-                                          relates the key and values.
+                                        description: A label selector requirement
+                                          is a selector that contains values, a key,
+                                          and an operator that relates the key and
+                                          values.
                                         properties:
                                           key:
                                             description: key is the label key that
                                               the selector applies to.
                                             type: string
                                           operator:
-                                            description: |-
-                                              operator represents a key's relationship to a set of values.
-                                              Valid operators are In, NotIn, Exists and DoesNotExist.
+                                            description: operator represents a key's
+                                              relationship to a set of values. Valid
+                                              operators are In, NotIn, Exists and
+                                              DoesNotExist.
                                             type: string
                                           values:
-                                            description: |-
-                                              values is an array of string values. If the operator is In or NotIn,
-                                              the values array must be non-empty. If the operator is Exists or DoesNotExist,
-                                              the values array must be empty. This array is replaced during a strategic
+                                            description: values is an array of string
+                                              values. If the operator is In or NotIn,
+                                              the values array must be non-empty.
+                                              If the operator is Exists or DoesNotExist,
+                                              the values array must be empty. This
+                                              array is replaced during a strategic
                                               merge patch.
                                             items:
                                               type: string
@@ -4404,72 +4598,87 @@ spec:
                                     matchLabels:
                                       additionalProperties:
                                         type: string
-                                      description: |-
-                                        matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
-                                        map is equivalent to an element of matchExpressions, whose key field is "key", the
-                                        operator is "In", and the values array contains only "value". The requirements are ANDed.
+                                      description: matchLabels is a map of {key,value}
+                                        pairs. A single {key,value} in the matchLabels
+                                        map is equivalent to an element of matchExpressions,
+                                        whose key field is "key", the operator is
+                                        "In", and the values array contains only "value".
+                                        The requirements are ANDed.
                                       type: object
                                   type: object
                                   x-kubernetes-map-type: atomic
                                 matchLabelKeys:
-                                  description: |-
-                                    MatchLabelKeys is a set of pod label keys to select which pods will
-                                    be taken into consideration. The keys are used to lookup values from the
-                                    incoming pod labels, those key-value labels are merged with `labelSelector` as `key in (value)`
-                                    to select the group of existing pods which pods will be taken into consideration
-                                    for the incoming pod's pod (anti) affinity. Keys that don't exist in the incoming
-                                    pod labels will be ignored. The default value is empty.
-                                    The same key is forbidden to exist in both matchLabelKeys and labelSelector.
-                                    Also, matchLabelKeys cannot be set when labelSelector isn't set.
+                                  description: MatchLabelKeys is a set of pod label
+                                    keys to select which pods will be taken into consideration.
+                                    The keys are used to lookup values from the incoming
+                                    pod labels, those key-value labels are merged
+                                    with `labelSelector` as `key in (value)` to select
+                                    the group of existing pods which pods will be
+                                    taken into consideration for the incoming pod's
+                                    pod (anti) affinity. Keys that don't exist in
+                                    the incoming pod labels will be ignored. The default
+                                    value is empty. The same key is forbidden to exist
+                                    in both matchLabelKeys and labelSelector. Also,
+                                    matchLabelKeys cannot be set when labelSelector
+                                    isn't set.
                                   items:
                                     type: string
                                   type: array
                                   x-kubernetes-list-type: atomic
                                 mismatchLabelKeys:
-                                  description: |-
-                                    MismatchLabelKeys is a set of pod label keys to select which pods will
-                                    be taken into consideration. The keys are used to lookup values from the
-                                    incoming pod labels, those key-value labels are merged with `labelSelector` as `key notin (value)`
-                                    to select the group of existing pods which pods will be taken into consideration
-                                    for the incoming pod's pod (anti) affinity. Keys that don't exist in the incoming
-                                    pod labels will be ignored. The default value is empty.
-                                    The same key is forbidden to exist in both mismatchLabelKeys and labelSelector.
-                                    Also, mismatchLabelKeys cannot be set when labelSelector isn't set.
+                                  description: MismatchLabelKeys is a set of pod label
+                                    keys to select which pods will be taken into consideration.
+                                    The keys are used to lookup values from the incoming
+                                    pod labels, those key-value labels are merged
+                                    with `labelSelector` as `key notin (value)` to
+                                    select the group of existing pods which pods will
+                                    be taken into consideration for the incoming pod's
+                                    pod (anti) affinity. Keys that don't exist in
+                                    the incoming pod labels will be ignored. The default
+                                    value is empty. The same key is forbidden to exist
+                                    in both mismatchLabelKeys and labelSelector. Also,
+                                    mismatchLabelKeys cannot be set when labelSelector
+                                    isn't set.
                                   items:
                                     type: string
                                   type: array
                                   x-kubernetes-list-type: atomic
                                 namespaceSelector:
-                                  description: |-
-                                    A label query over the set of namespaces that the term applies to.
-                                    The term is applied to the union of the namespaces selected by this field
-                                    and the ones listed in the namespaces field.
-                                    null selector and null or empty namespaces list means "this pod's namespace".
-                                    An empty selector ({}) matches all namespaces.
+                                  description: A label query over the set of namespaces
+                                    that the term applies to. The term is applied
+                                    to the union of the namespaces selected by this
+                                    field and the ones listed in the namespaces field.
+                                    null selector and null or empty namespaces list
+                                    means "this pod's namespace". An empty selector
+                                    ({}) matches all namespaces.
                                   properties:
                                     matchExpressions:
                                       description: matchExpressions is a list of label
                                         selector requirements. The requirements are
                                         ANDed.
                                       items:
-                                        description: |-
-                                          A label selector requirement is a selector that contains values, a key, and an operator that
-                                          relates the key and values.
+                                        description: A label selector requirement
+                                          is a selector that contains values, a key,
+                                          and an operator that relates the key and
+                                          values.
                                         properties:
                                           key:
                                             description: key is the label key that
                                               the selector applies to.
                                             type: string
                                           operator:
-                                            description: |-
-                                              operator represents a key's relationship to a set of values.
-                                              Valid operators are In, NotIn, Exists and DoesNotExist.
+                                            description: operator represents a key's
+                                              relationship to a set of values. Valid
+                                              operators are In, NotIn, Exists and
+                                              DoesNotExist.
                                             type: string
                                           values:
-                                            description: |-
-                                              values is an array of string values. If the operator is In or NotIn,
-                                              the values array must be non-empty. If the operator is Exists or DoesNotExist,
-                                              the values array must be empty. This array is replaced during a strategic
+                                            description: values is an array of string
+                                              values. If the operator is In or NotIn,
+                                              the values array must be non-empty.
+                                              If the operator is Exists or DoesNotExist,
+                                              the values array must be empty. This
+                                              array is replaced during a strategic
                                               merge patch.
                                             items:
                                               type: string
@@ -4484,30 +4693,34 @@ spec:
                                     matchLabels:
                                       additionalProperties:
                                         type: string
-                                      description: |-
-                                        matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
-                                        map is equivalent to an element of matchExpressions, whose key field is "key", the
-                                        operator is "In", and the values array contains only "value". The requirements are ANDed.
+                                      description: matchLabels is a map of {key,value}
+                                        pairs. A single {key,value} in the matchLabels
+                                        map is equivalent to an element of matchExpressions,
+                                        whose key field is "key", the operator is
+                                        "In", and the values array contains only "value".
+                                        The requirements are ANDed.
                                       type: object
                                   type: object
                                   x-kubernetes-map-type: atomic
                                 namespaces:
-                                  description: |-
-                                    namespaces specifies a static list of namespace names that the term applies to.
-                                    The term is applied to the union of the namespaces listed in this field
-                                    and the ones selected by namespaceSelector.
-                                    null or empty namespaces list and null namespaceSelector means "this pod's namespace".
+                                  description: namespaces specifies a static list
+                                    of namespace names that the term applies to. The
+                                    term is applied to the union of the namespaces
+                                    listed in this field and the ones selected by
+                                    namespaceSelector. null or empty namespaces list
+                                    and null namespaceSelector means "this pod's namespace".
                                   items:
                                     type: string
                                   type: array
                                   x-kubernetes-list-type: atomic
                                 topologyKey:
-                                  description: |-
-                                    This pod should be co-located (affinity) or not co-located (anti-affinity) with the pods matching
-                                    the labelSelector in the specified namespaces, where co-located is defined as running on a node
-                                    whose value of the label with key topologyKey matches that of any node on which any of the
-                                    selected pods is running.
-                                    Empty topologyKey is not allowed.
+                                  description: This pod should be co-located (affinity)
+                                    or not co-located (anti-affinity) with the pods
+                                    matching the labelSelector in the specified namespaces,
+                                    where co-located is defined as running on a node
+                                    whose value of the label with key topologyKey
+                                    matches that of any node on which any of the selected
+                                    pods is running. Empty topologyKey is not allowed.
                                   type: string
                               required:
                               - topologyKey
@@ -4538,9 +4751,9 @@ spec:
                         type: object
                       mode:
                         default: Preferred
-                        description: Mode is Preferred, which schedules pods elsewhere
+                        description: 'Mode is Preferred, which schedules pods elsewhere
                           if the pool is full or missing, or Required, which leaves
-                          them Pending.
+                          them Pending. Default: Preferred.'
                         enum:
                         - Preferred
                         - Required
@@ -4550,8 +4763,8 @@ spec:
                     type: object
                   hostAntiAffinity:
                     default: Preferred
-                    description: HostAntiAffinity keeps two pods of this cluster off
-                      the same Kubernetes node.
+                    description: 'HostAntiAffinity keeps two pods of this cluster
+                      off the same Kubernetes node. Default: Preferred.'
                     enum:
                     - Preferred
                     - Required
@@ -4564,18 +4777,19 @@ spec:
                     maxProperties: 16
                     type: object
                   nodesOnDemand:
-                    description: |-
-                      NodesOnDemand is for a node pool that an autoscaler grows from zero: a rolling update evicts a pod although no Kubernetes node
-                      matches yet. If none appears, that pod stays Pending and the others keep running. A change restarts no pod.
+                    description: 'NodesOnDemand is for a node pool that an autoscaler
+                      grows from zero: a rolling update evicts a pod although no Kubernetes
+                      node matches yet. If none appears, that pod stays Pending and
+                      the others keep running. A change restarts no pod.'
                     type: boolean
                   priorityClassName:
                     description: PriorityClassName of the pods.
                     maxLength: 253
                     type: string
                   requiredSpreadAcross:
-                    description: |-
-                      RequiredSpreadAcross lists topology keys over which the pods must be spread evenly: a pod that would make the spread uneven stays
-                      Pending. A change restarts the pods.
+                    description: 'RequiredSpreadAcross lists topology keys over which
+                      the pods must be spread evenly: a pod that would make the spread
+                      uneven stays Pending. A change restarts the pods.'
                     items:
                       maxLength: 317
                       minLength: 1
@@ -4586,8 +4800,9 @@ spec:
                   spreadAcross:
                     default:
                     - topology.kubernetes.io/zone
-                    description: SpreadAcross lists the topology keys across which
-                      the pods are spread evenly, on a best-effort basis.
+                    description: 'SpreadAcross lists the topology keys across which
+                      the pods are spread evenly, on a best-effort basis. Default:
+                      ["topology.kubernetes.io/zone"].'
                     items:
                       maxLength: 317
                       minLength: 1
@@ -4599,40 +4814,42 @@ spec:
                     description: Tolerations of the pods, in addition to the one for
                       the dedicated pool's taint.
                     items:
-                      description: |-
-                        The pod this Toleration is attached to tolerates any taint that matches
-                        the triple <key,value,effect> using the matching operator <operator>.
+                      description: The pod this Toleration is attached to tolerates
+                        any taint that matches the triple <key,value,effect> using
+                        the matching operator <operator>.
                       properties:
                         effect:
-                          description: |-
-                            Effect indicates the taint effect to match. Empty means match all taint effects.
-                            When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
+                          description: Effect indicates the taint effect to match.
+                            Empty means match all taint effects. When specified, allowed
+                            values are NoSchedule, PreferNoSchedule and NoExecute.
                           type: string
                         key:
-                          description: |-
-                            Key is the taint key that the toleration applies to. Empty means match all taint keys.
-                            If the key is empty, operator must be Exists; this combination means to match all values and all keys.
+                          description: Key is the taint key that the toleration applies
+                            to. Empty means match all taint keys. If the key is empty,
+                            operator must be Exists; this combination means to match
+                            all values and all keys.
                           type: string
                         operator:
-                          description: |-
-                            Operator represents a key's relationship to the value.
-                            Valid operators are Exists, Equal, Lt, and Gt. Defaults to Equal.
-                            Exists is equivalent to wildcard for value, so that a pod can
-                            tolerate all taints of a particular category.
-                            Lt and Gt perform numeric comparisons (requires feature gate TaintTolerationComparisonOperators).
+                          description: Operator represents a key's relationship to
+                            the value. Valid operators are Exists, Equal, Lt, and
+                            Gt. Defaults to Equal. Exists is equivalent to wildcard
+                            for value, so that a pod can tolerate all taints of a
+                            particular category. Lt and Gt perform numeric comparisons
+                            (requires feature gate TaintTolerationComparisonOperators).
                           type: string
                         tolerationSeconds:
-                          description: |-
-                            TolerationSeconds represents the period of time the toleration (which must be
-                            of effect NoExecute, otherwise this field is ignored) tolerates the taint. By default,
-                            it is not set, which means tolerate the taint forever (do not evict). Zero and
-                            negative values will be treated as 0 (evict immediately) by the system.
+                          description: TolerationSeconds represents the period of
+                            time the toleration (which must be of effect NoExecute,
+                            otherwise this field is ignored) tolerates the taint.
+                            By default, it is not set, which means tolerate the taint
+                            forever (do not evict). Zero and negative values will
+                            be treated as 0 (evict immediately) by the system.
                           format: int64
                           type: integer
                         value:
-                          description: |-
-                            Value is the taint value the toleration matches to.
-                            If the operator is Exists, the value should be empty, otherwise just a regular string.
+                          description: Value is the taint value the toleration matches
+                            to. If the operator is Exists, the value should be empty,
+                            otherwise just a regular string.
                           type: string
                       type: object
                     maxItems: 16
@@ -4689,9 +4906,10 @@ spec:
                     maxProperties: 32
                     type: object
                   externalTrafficPolicy:
-                    description: |-
-                      ExternalTrafficPolicy is Cluster (the default), with which every Kubernetes node forwards client traffic, or Local, with which only
-                      those that run a RabbitMQ pod do. Local preserves the client's source address.
+                    description: ExternalTrafficPolicy is Cluster (the default), with
+                      which every Kubernetes node forwards client traffic, or Local,
+                      with which only those that run a RabbitMQ pod do. Local preserves
+                      the client's source address.
                     enum:
                     - Cluster
                     - Local
@@ -4751,7 +4969,7 @@ spec:
                       rule: self.all(p, self.exists_one(q, q.nodePort == p.nodePort))
                   type:
                     default: ClusterIP
-                    description: Type of the Service.
+                    description: 'Type of the Service. Default: ClusterIP.'
                     enum:
                     - ClusterIP
                     - NodePort
@@ -4786,40 +5004,44 @@ spec:
                 description: Storage configures the data volume of each RabbitMQ node.
                 properties:
                   className:
-                    description: |-
-                      ClassName is the StorageClass of the volumes. Defaults to the default StorageClass. After creation, it can only be set to the class that
-                      the volumes already have.
+                    description: ClassName is the StorageClass of the volumes. Defaults
+                      to the default StorageClass. After creation, it can only be
+                      set to the class that the volumes already have.
                     maxLength: 253
                     minLength: 1
                     type: string
                   deletionPolicy:
                     default: Retain
-                    description: |-
-                      DeletionPolicy specifies what happens to the PersistentVolumeClaims, and to the Secrets needed to use their data, when the
-                      WorkloadCluster is deleted.
+                    description: 'DeletionPolicy specifies what happens to the PersistentVolumeClaims,
+                      and to the Secrets needed to use their data, when the WorkloadCluster
+                      is deleted. Default: Retain.'
                     enum:
                     - Retain
                     - Delete
                     type: string
                   ephemeral:
-                    description: |-
-                      Ephemeral stores the data of each RabbitMQ node in its pod, on the disk of the Kubernetes node. The data is lost whenever the pod is
-                      replaced, and the node recovers only what other nodes have. Use it only for clusters that can lose everything. More than one node
-                      requires RabbitMQ 4.3. Immutable.
+                    description: Ephemeral stores the data of each RabbitMQ node in
+                      its pod, on the disk of the Kubernetes node. The data is lost
+                      whenever the pod is replaced, and the node recovers only what
+                      other nodes have. Use it only for clusters that can lose everything.
+                      More than one node requires RabbitMQ 4.3. Immutable.
                     type: boolean
                   ownership:
-                    description: |-
-                      Ownership selects how a volume becomes writable for RabbitMQ. With FSGroup, the default, Kubernetes does it. InitContainer is for
-                      storage that ignores fsGroup, such as NFS and hostPath: an init container runs as root and changes the owner of the files, so the
-                      namespace must admit the baseline Pod Security Standard. A change restarts the pods.
+                    description: 'Ownership selects how a volume becomes writable
+                      for RabbitMQ. With FSGroup, the default, Kubernetes does it.
+                      InitContainer is for storage that ignores fsGroup, such as NFS
+                      and hostPath: an init container runs as root and changes the
+                      owner of the files, so the namespace must admit the baseline
+                      Pod Security Standard. A change restarts the pods.'
                     enum:
                     - FSGroup
                     - InitContainer
                     type: string
                   restoreFrom:
-                    description: |-
-                      RestoreFrom creates the volumes of a new cluster from a backup. The cluster needs the name, namespace, version and replicas of the
-                      original, and no existing volumes. The field cannot be added or changed later; removing it restarts no pod.
+                    description: RestoreFrom creates the volumes of a new cluster
+                      from a backup. The cluster needs the name, namespace, version
+                      and replicas of the original, and no existing volumes. The field
+                      cannot be added or changed later; removing it restarts no pod.
                     properties:
                       name:
                         description: Name of a single WorkloadBackup in the same namespace.
@@ -4836,9 +5058,9 @@ spec:
                     - type: integer
                     - type: string
                     default: 10Gi
-                    description: Size of each node's volume. It can be increased if
-                      the StorageClass allows volume expansion, which restarts no
-                      pod.
+                    description: 'Size of each node''s volume. It can be increased
+                      if the StorageClass allows volume expansion, which restarts
+                      no pod. Default: 10Gi.'
                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                     x-kubernetes-int-or-string: true
                 type: object
@@ -4939,9 +5161,11 @@ spec:
                       serves the TLS ports. A change restarts the pods, one at a time.
                     type: boolean
                   secretRef:
-                    description: |-
-                      SecretRef names the Secret with the server certificate: tls.crt, tls.key and ca.crt, as created by kubectl or cert-manager. The
-                      certificate must be valid for the client Service and each RabbitMQ node. A renewed certificate takes effect without a restart.
+                    description: 'SecretRef names the Secret with the server certificate:
+                      tls.crt, tls.key and ca.crt, as created by kubectl or cert-manager.
+                      The certificate must be valid for the client Service and each
+                      RabbitMQ node. A renewed certificate takes effect without a
+                      restart.'
                     properties:
                       name:
                         maxLength: 253
@@ -4954,9 +5178,10 @@ spec:
                 - secretRef
                 type: object
               uncheckedPlugins:
-                description: |-
-                  UncheckedPlugins lists additional plugins that do not ship with RabbitMQ, such as rabbitmq_delayed_message_exchange. Your image must
-                  contain them. The rolling update stops at the first node that does not run one of them.
+                description: UncheckedPlugins lists additional plugins that do not
+                  ship with RabbitMQ, such as rabbitmq_delayed_message_exchange. Your
+                  image must contain them. The rolling update stops at the first node
+                  that does not run one of them.
                 items:
                   maxLength: 100
                   pattern: ^[a-z][a-z0-9_]*$
@@ -4971,19 +5196,23 @@ spec:
                 properties:
                   approval:
                     default: OnOperatorUpgrade
-                    description: |-
-                      Approval is OnOperatorUpgrade or Never. With OnOperatorUpgrade, a rolling update caused only by an operator upgrade waits for the
-                      window, or until the annotation rabbitmq.warren.dev/update.approve has the value shown in the UpdatePending condition. A spec change is
-                      applied immediately, together with the pending update. With Never, no approval is needed.
+                    description: 'Approval is OnOperatorUpgrade or Never. With OnOperatorUpgrade,
+                      a rolling update caused only by an operator upgrade waits for
+                      the window, or until the annotation rabbitmq.warren.dev/update.approve
+                      has the value shown in the UpdatePending condition. A spec change
+                      is applied immediately, together with the pending update. With
+                      Never, no approval is needed. Default: OnOperatorUpgrade.'
                     enum:
                     - OnOperatorUpgrade
                     - Never
                     type: string
                   featureFlags:
                     default: Enable
-                    description: |-
-                      FeatureFlags is Enable or Keep. With Enable, the stable feature flags of a version are enabled once all nodes run it, which is
-                      irreversible. With Keep they are left unchanged, and the next upgrade is blocked until you enable them.
+                    description: 'FeatureFlags is Enable or Keep. With Enable, the
+                      stable feature flags of a version are enabled once all nodes
+                      run it, which is irreversible. With Keep they are left unchanged,
+                      and the next upgrade is blocked until you enable them. Default:
+                      Enable.'
                     enum:
                     - Enable
                     - Keep
@@ -5015,17 +5244,18 @@ spec:
                     type: object
                 type: object
               version:
-                description: |-
-                  Version of RabbitMQ, from 3.10 to 4.3: a release series ("4.3") or an exact version ("4.3.6"). Required unless the image tag contains
-                  it. A change upgrades the cluster with a rolling update, along the upgrade paths that RabbitMQ supports. Downgrading to an older release
-                  series is not possible.
+                description: 'Version of RabbitMQ, from 3.10 to 4.3: a release series
+                  ("4.3") or an exact version ("4.3.6"). Required unless the image
+                  tag contains it. A change upgrades the cluster with a rolling update,
+                  along the upgrade paths that RabbitMQ supports. Downgrading to an
+                  older release series is not possible.'
                 maxLength: 10
                 pattern: ^[0-9]{1,2}\.[0-9]{1,2}(\.[0-9]{1,3})?$
                 type: string
               workloadClass:
-                description: |-
-                  WorkloadClass names the workload class that this cluster serves, such as "runtime" or "worker". It is set as a label on all of the
-                  cluster's objects. Immutable.
+                description: WorkloadClass names the workload class that this cluster
+                  serves, such as "runtime" or "worker". It is set as a label on all
+                  of the cluster's objects. Immutable.
                 maxLength: 40
                 minLength: 1
                 pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
@@ -5101,12 +5331,10 @@ spec:
                 properties:
                   name:
                     default: ""
-                    description: |-
-                      Name of the referent.
-                      This field is effectively required, but due to backwards compatibility is
-                      allowed to be empty. Instances of this type with an empty value here are
-                      almost certainly wrong.
-                      More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
+                    description: 'Name of the referent. This field is effectively
+                      required, but due to backwards compatibility is allowed to be
+                      empty. Instances of this type with an empty value here are almost
+                      certainly wrong. More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names'
                     type: string
                 type: object
                 x-kubernetes-map-type: atomic
@@ -5199,8 +5427,8 @@ spec:
                 - values
                 type: object
               changes:
-                description: |-
-                  Changes lists the last ten changes of CPU, memory, schedulers, replicas, version and replication policy, with their measured effect,
+                description: Changes lists the last ten changes of CPU, memory, schedulers,
+                  replicas, version and replication policy, with their measured effect,
                   newest first.
                 items:
                   description: 'TuningChange is a change of the running nodes: one
@@ -5441,9 +5669,11 @@ spec:
                           - start
                           type: object
                         outcome:
-                          description: |-
-                            Outcome is Measuring until the window after the change is complete. Then it is Compared; NotComparable if the load differed too
-                            much; Overlapped if another change affects the same windows; or NotMeasured if a window is missing.
+                          description: Outcome is Measuring until the window after
+                            the change is complete. Then it is Compared; NotComparable
+                            if the load differed too much; Overlapped if another change
+                            affects the same windows; or NotMeasured if a window is
+                            missing.
                           enum:
                           - Measuring
                           - Compared
@@ -5507,32 +5737,33 @@ spec:
                     state of this API Resource.
                   properties:
                     lastTransitionTime:
-                      description: |-
-                        lastTransitionTime is the last time the condition transitioned from one status to another.
-                        This should be when the underlying condition changed.  If that is not known, then using the time when the API field changed is acceptable.
+                      description: lastTransitionTime is the last time the condition
+                        transitioned from one status to another. This should be when
+                        the underlying condition changed.  If that is not known, then
+                        using the time when the API field changed is acceptable.
                       format: date-time
                       pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                       type: string
                     message:
-                      description: |-
-                        message is a human readable message indicating details about the transition.
-                        This may be an empty string.
+                      description: message is a human readable message indicating
+                        details about the transition. This may be an empty string.
                       maxLength: 32768
                       type: string
                     observedGeneration:
-                      description: |-
-                        observedGeneration represents the .metadata.generation that the condition was set based upon.
-                        For instance, if .metadata.generation is currently 12, but the .status.conditions[x].observedGeneration is 9, the condition is out of date
-                        with respect to the current state of the instance.
+                      description: observedGeneration represents the .metadata.generation
+                        that the condition was set based upon. For instance, if .metadata.generation
+                        is currently 12, but the .status.conditions[x].observedGeneration
+                        is 9, the condition is out of date with respect to the current
+                        state of the instance.
                       format: int64
                       minimum: 0
                       type: integer
                     reason:
-                      description: |-
-                        reason contains a programmatic identifier indicating the reason for the condition's last transition.
-                        Producers of specific condition types may define expected values and meanings for this field,
-                        and whether the values are considered a guaranteed API.
-                        The value should be a CamelCase string.
+                      description: reason contains a programmatic identifier indicating
+                        the reason for the condition's last transition. Producers
+                        of specific condition types may define expected values and
+                        meanings for this field, and whether the values are considered
+                        a guaranteed API. The value should be a CamelCase string.
                         This field may not be empty.
                       maxLength: 1024
                       minLength: 1
@@ -5578,9 +5809,9 @@ spec:
                       pod annotation rabbitmq.warren.dev/config.
                     type: string
                   takenBack:
-                    description: |-
-                      TakenBack is a revision that was rolled back because the first restarted node failed to boot. The nodes use lastGood until the spec
-                      changes.
+                    description: TakenBack is a revision that was rolled back because
+                      the first restarted node failed to boot. The nodes use lastGood
+                      until the spec changes.
                     properties:
                       generation:
                         description: Generation of the spec that produced the revision.
@@ -5681,9 +5912,9 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               findings:
-                description: |-
-                  Findings lists the most important problems that the cheap rules of warren advise find, which the operator runs every five minutes.
-                  They do not affect Ready.
+                description: Findings lists the most important problems that the cheap
+                  rules of warren advise find, which the operator runs every five
+                  minutes. They do not affect Ready.
                 items:
                   description: ClusterFinding is a problem that a rule of warren advise
                     found. That command prints its evidence and its remedy.
@@ -5715,9 +5946,9 @@ spec:
                 description: Image that the nodes run.
                 type: string
               keptConfig:
-                description: |-
-                  KeptConfig lists the lines that Warren adds to rabbitmq.conf to keep the defaults of that series. A key in spec.config or
-                  spec.configFrom replaces its line.
+                description: KeptConfig lists the lines that Warren adds to rabbitmq.conf
+                  to keep the defaults of that series. A key in spec.config or spec.configFrom
+                  replaces its line.
                 items:
                   description: ConfigLine is one line of rabbitmq.conf.
                   properties:
@@ -5728,14 +5959,17 @@ spec:
                       pattern: ^[^\s=#]+$
                       type: string
                     unchecked:
-                      description: |-
-                        Unchecked allows a key that Warren does not know, such as one of a plugin in a custom image. If RabbitMQ does not know it either, the
-                        node fails to boot and the rolling update stops there. Keys that Warren sets are still rejected.
+                      description: Unchecked allows a key that Warren does not know,
+                        such as one of a plugin in a custom image. If RabbitMQ does
+                        not know it either, the node fails to boot and the rolling
+                        update stops there. Keys that Warren sets are still rejected.
                       type: boolean
                     value:
-                      description: |-
-                        Value of the setting, on one line. A # would start a comment, so a value that contains one is single-quoted from RabbitMQ 3.13.7 and
-                        rejected for earlier versions. Anyone who can read the WorkloadCluster can see it, so put passwords in a Secret in configFrom.
+                      description: 'Value of the setting, on one line. A # would start
+                        a comment, so a value that contains one is single-quoted from
+                        RabbitMQ 3.13.7 and rejected for earlier versions. Anyone
+                        who can read the WorkloadCluster can see it, so put passwords
+                        in a Secret in configFrom.'
                       maxLength: 4096
                       minLength: 1
                       pattern: ^[^\r\n]+$
@@ -5748,9 +5982,9 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               limits:
-                description: |-
-                  Limits lists the limits that Warren has set in the broker, such as "vhost / max-connections". Warren clears them when they are removed
-                  from the spec.
+                description: Limits lists the limits that Warren has set in the broker,
+                  such as "vhost / max-connections". Warren clears them when they
+                  are removed from the spec.
                 items:
                   type: string
                 type: array
@@ -5769,9 +6003,10 @@ spec:
                       description: Name of the pod.
                       type: string
                     refillingSince:
-                      description: |-
-                        RefillingSince is when Warren noticed that the node has lost its data. It is removed when the node's members of quorum queues and
-                        streams have caught up. Until then the cluster is not Ready, and no pod can be evicted.
+                      description: RefillingSince is when Warren noticed that the
+                        node has lost its data. It is removed when the node's members
+                        of quorum queues and streams have caught up. Until then the
+                        cluster is not Ready, and no pod can be evicted.
                       format: date-time
                       pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                       type: string
@@ -5807,9 +6042,9 @@ spec:
                       description: Name of the pod.
                       type: string
                     quorumCritical:
-                      description: |-
-                        QuorumCritical is true if a quorum queue, a stream or the cluster would lose its majority without this node. Absent if the node did not
-                        report it.
+                      description: QuorumCritical is true if a quorum queue, a stream
+                        or the cluster would lose its majority without this node.
+                        Absent if the node did not report it.
                       type: boolean
                     ready:
                       description: Ready is the readiness of the pod.
@@ -5847,20 +6082,22 @@ spec:
                 format: int64
                 type: integer
               ownsData:
-                description: |-
-                  OwnsData is true if the PersistentVolumeClaims and the Secrets that they need may be owned by the WorkloadCluster, so that Kubernetes
-                  deletes them with it even if the operator is not running. While it is true and the spec retains them, the API server rejects deleting
-                  the WorkloadCluster.
+                description: OwnsData is true if the PersistentVolumeClaims and the
+                  Secrets that they need may be owned by the WorkloadCluster, so that
+                  Kubernetes deletes them with it even if the operator is not running.
+                  While it is true and the spec retains them, the API server rejects
+                  deleting the WorkloadCluster.
                 type: boolean
               pendingUpdate:
-                description: |-
-                  PendingUpdate identifies an update that is waiting for approval. To approve it, set the annotation rabbitmq.warren.dev/update.approve to
-                  this value. Absent if no update is pending.
+                description: PendingUpdate identifies an update that is waiting for
+                  approval. To approve it, set the annotation rabbitmq.warren.dev/update.approve
+                  to this value. Absent if no update is pending.
                 type: string
               pinnedImage:
-                description: |-
-                  PinnedImage is the image, with its digest, that new pods get while the tag names no exact version. To upgrade to another patch
-                  release, set spec.version to it. It is empty for an exact version, and if the container runtime reports no pullable digest.
+                description: PinnedImage is the image, with its digest, that new pods
+                  get while the tag names no exact version. To upgrade to another
+                  patch release, set spec.version to it. It is empty for an exact
+                  version, and if the container runtime reports no pullable digest.
                 type: string
               readyNodes:
                 description: ReadyNodes is the number of ready nodes out of the desired
@@ -5900,9 +6137,10 @@ spec:
                     - Completed
                     type: string
                   removed:
-                    description: |-
-                      Removed names the users and policies that the restore deleted before clients could connect, because their WorkloadUser or QueuePolicy
-                      was deleted, or left the cluster, after the backup. After 20 entries, the last one counts the rest.
+                    description: Removed names the users and policies that the restore
+                      deleted before clients could connect, because their WorkloadUser
+                      or QueuePolicy was deleted, or left the cluster, after the backup.
+                      After 20 entries, the last one counts the rest.
                     items:
                       type: string
                     maxItems: 21
@@ -5956,9 +6194,9 @@ spec:
                     description: Node that is being removed.
                     type: string
                   queuesLeft:
-                    description: |-
-                      QueuesLeft is the number of queues still to move: those with a member on the node that is being removed, or whose members or leaders are
-                      to be rebalanced.
+                    description: 'QueuesLeft is the number of queues still to move:
+                      those with a member on the node that is being removed, or whose
+                      members or leaders are to be rebalanced.'
                     format: int32
                     maximum: 2147483647
                     minimum: -2147483648

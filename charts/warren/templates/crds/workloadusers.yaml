@@ -46,19 +46,14 @@ spec:
         description: WorkloadUser is an application's login on one or more WorkloadClusters.
         properties:
           apiVersion:
-            description: |-
-              APIVersion defines the versioned schema of this representation of an object.
-              Servers should convert recognized schemas to the latest internal value, and
-              may reject unrecognized values.
-              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources
+            description: 'APIVersion defines the versioned schema of this representation
+              of an object. Servers should convert recognized schemas to the latest
+              internal value, and may reject unrecognized values. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources'
             type: string
           kind:
-            description: |-
-              Kind is a string value representing the REST resource this object represents.
-              Servers may infer this from the endpoint the client submits requests to.
-              Cannot be updated.
-              In CamelCase.
-              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds
+            description: 'Kind is a string value representing the REST resource this
+              object represents. Servers may infer this from the endpoint the client
+              submits requests to. Cannot be updated. In CamelCase. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds'
             type: string
           metadata:
             type: object
@@ -67,9 +62,10 @@ spec:
               that have it.
             properties:
               adopt:
-                description: |-
-                  Adopt takes over an existing user of this name that differs from the spec, and overwrites it. On a cluster in another namespace
-                  the password must match, and the user must not be an administrator. A user that equals the spec is always adopted.
+                description: Adopt takes over an existing user of this name that differs
+                  from the spec, and overwrites it. On a cluster in another namespace
+                  the password must match, and the user must not be an administrator.
+                  A user that equals the spec is always adopted.
                 type: boolean
               allVHosts:
                 description: AllVHosts gives access to every vhost that vhosts does
@@ -115,9 +111,9 @@ spec:
                 - name
                 type: object
               clusterSelector:
-                description: |-
-                  ClusterSelector selects up to 100 WorkloadClusters, which all get the same login. A cluster that no longer matches loses the user,
-                  unless deletionPolicy is Retain.
+                description: ClusterSelector selects up to 100 WorkloadClusters, which
+                  all get the same login. A cluster that no longer matches loses the
+                  user, unless deletionPolicy is Retain.
                 properties:
                   matchLabels:
                     additionalProperties:
@@ -127,9 +123,10 @@ spec:
                     minProperties: 1
                     type: object
                   namespaces:
-                    description: |-
-                      Namespaces to select clusters in. Defaults to the namespace of the QueuePolicy. A cluster in another namespace is selected only if it
-                      lists the QueuePolicy's namespace in access.policyNamespaces.
+                    description: Namespaces to select clusters in. Defaults to the
+                      namespace of the QueuePolicy. A cluster in another namespace
+                      is selected only if it lists the QueuePolicy's namespace in
+                      access.policyNamespaces.
                     items:
                       maxLength: 63
                       type: string
@@ -147,8 +144,9 @@ spec:
                   rule: has(self.workloadClass) || has(self.matchLabels)
               deletionPolicy:
                 default: Delete
-                description: DeletionPolicy Retain keeps the user and its Secrets
-                  when this object is deleted. Vhosts are never deleted.
+                description: 'DeletionPolicy Retain keeps the user and its Secrets
+                  when this object is deleted. Vhosts are never deleted. Default:
+                  Delete.'
                 enum:
                 - Retain
                 - Delete
@@ -176,13 +174,14 @@ spec:
                   the operator generates one.
                 properties:
                   hashSecretRef:
-                    description: |-
-                      HashSecretRef names a Secret in this namespace that holds RabbitMQ's salted hash of the password, in base64 as in a definitions
-                      export: SHA-256, SHA-512 or MD5. The published Secrets then have no password.
+                    description: 'HashSecretRef names a Secret in this namespace that
+                      holds RabbitMQ''s salted hash of the password, in base64 as
+                      in a definitions export: SHA-256, SHA-512 or MD5. The published
+                      Secrets then have no password.'
                     properties:
                       key:
                         default: passwordHash
-                        description: Key that holds the hash.
+                        description: 'Key that holds the hash. Default: passwordHash.'
                         maxLength: 253
                         minLength: 1
                         type: string
@@ -206,13 +205,14 @@ spec:
                     minLength: 1
                     type: string
                   secretRef:
-                    description: |-
-                      SecretRef names a Secret in this namespace that holds the password, of at most 1024 bytes. A change is applied within one poll
-                      interval. If you remove the field, the current password is kept.
+                    description: SecretRef names a Secret in this namespace that holds
+                      the password, of at most 1024 bytes. A change is applied within
+                      one poll interval. If you remove the field, the current password
+                      is kept.
                     properties:
                       key:
                         default: password
-                        description: Key that holds the password.
+                        description: 'Key that holds the password. Default: password.'
                         maxLength: 253
                         minLength: 1
                         type: string
@@ -241,9 +241,10 @@ spec:
                   does not block a deletion.
                 type: boolean
               tags:
-                description: |-
-                  Tags of the user: management, policymaker, monitoring, administrator, impersonator, or custom ones. On a cluster in another
-                  namespace, administrator and impersonator are rejected, and policymaker also needs access.policyNamespaces.
+                description: 'Tags of the user: management, policymaker, monitoring,
+                  administrator, impersonator, or custom ones. On a cluster in another
+                  namespace, administrator and impersonator are rejected, and policymaker
+                  also needs access.policyNamespaces.'
                 items:
                   description: 'UserTag is a RabbitMQ user tag: printable ASCII without
                     spaces, commas, quotes and backslashes.'
@@ -257,9 +258,9 @@ spec:
                 type: array
                 x-kubernetes-list-type: set
               topologyOperatorSecret:
-                description: |-
-                  TopologyOperatorSecret publishes this login as a connection Secret for the Messaging Topology Operator: NAME-topology, or one
-                  Secret per cluster with clusterSelector.
+                description: 'TopologyOperatorSecret publishes this login as a connection
+                  Secret for the Messaging Topology Operator: NAME-topology, or one
+                  Secret per cluster with clusterSelector.'
                 type: boolean
               username:
                 description: Username in RabbitMQ. Defaults to the name of this object.
@@ -272,9 +273,9 @@ spec:
                 - message: the management API cannot address this name
                   rule: self != '.' && self != '..'
               vhosts:
-                description: |-
-                  VHosts that the user can access. Permissions in other vhosts are removed, unless allVHosts is set. Removing or
-                  narrowing access closes the connections that had it.
+                description: VHosts that the user can access. Permissions in other
+                  vhosts are removed, unless allVHosts is set. Removing or narrowing
+                  access closes the connections that had it.
                 items:
                   description: UserVHost is a user's access to one vhost.
                   properties:
@@ -325,9 +326,9 @@ spec:
                               missing. It is never deleted.
                             type: boolean
                           exchange:
-                            description: |-
-                              Exchange is the name of the topic exchange. RabbitMQ 4.3 requires that it exists; until then the permissions in this vhost are
-                              not applied.
+                            description: Exchange is the name of the topic exchange.
+                              RabbitMQ 4.3 requires that it exists; until then the
+                              permissions in this vhost are not applied.
                             maxLength: 255
                             minLength: 1
                             type: string
@@ -435,32 +436,33 @@ spec:
                     state of this API Resource.
                   properties:
                     lastTransitionTime:
-                      description: |-
-                        lastTransitionTime is the last time the condition transitioned from one status to another.
-                        This should be when the underlying condition changed.  If that is not known, then using the time when the API field changed is acceptable.
+                      description: lastTransitionTime is the last time the condition
+                        transitioned from one status to another. This should be when
+                        the underlying condition changed.  If that is not known, then
+                        using the time when the API field changed is acceptable.
                       format: date-time
                       pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                       type: string
                     message:
-                      description: |-
-                        message is a human readable message indicating details about the transition.
-                        This may be an empty string.
+                      description: message is a human readable message indicating
+                        details about the transition. This may be an empty string.
                       maxLength: 32768
                       type: string
                     observedGeneration:
-                      description: |-
-                        observedGeneration represents the .metadata.generation that the condition was set based upon.
-                        For instance, if .metadata.generation is currently 12, but the .status.conditions[x].observedGeneration is 9, the condition is out of date
-                        with respect to the current state of the instance.
+                      description: observedGeneration represents the .metadata.generation
+                        that the condition was set based upon. For instance, if .metadata.generation
+                        is currently 12, but the .status.conditions[x].observedGeneration
+                        is 9, the condition is out of date with respect to the current
+                        state of the instance.
                       format: int64
                       minimum: 0
                       type: integer
                     reason:
-                      description: |-
-                        reason contains a programmatic identifier indicating the reason for the condition's last transition.
-                        Producers of specific condition types may define expected values and meanings for this field,
-                        and whether the values are considered a guaranteed API.
-                        The value should be a CamelCase string.
+                      description: reason contains a programmatic identifier indicating
+                        the reason for the condition's last transition. Producers
+                        of specific condition types may define expected values and
+                        meanings for this field, and whether the values are considered
+                        a guaranteed API. The value should be a CamelCase string.
                         This field may not be empty.
                       maxLength: 1024
                       minLength: 1
