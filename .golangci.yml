@@ -189,7 +189,7 @@ linters:
         pure-split-report:
           files: ["${base-path}/internal/split/report/**", "!$test"]
           allow:
-            [bytes, embed, fmt, html/template, io$, math, slices, strconv, strings, text/tabwriter, time, github.com/warren-mq/warren/internal/split$,
+            [bytes, cmp, embed, fmt, html/template, io$, math, slices, strconv, strings, text/tabwriter, time, github.com/warren-mq/warren/internal/split$,
              github.com/warren-mq/warren/internal/numbers, github.com/warren-mq/warren/internal/printable]
           deny:
             - {pkg: math/rand, desc: "chance is an argument here"}

@@ -173,6 +173,7 @@ func (e *editor) withoutSource() {
 	plan.Relays.Source = e.approved.Relays.Source
 	delete(e.base.found, FromExport)
 	delete(e.base.found, UsesRelays)
+	delete(e.base.found, RepliesDoNotCross)
 	for i := range plan.Targets {
 		plan.Targets[i].From = nil
 		for _, name := range e.vhosts {

@@ -49,3 +49,14 @@ func (v *vhost) exchangeType(i int, e broker.Exchange) {
 		v.holdBehind(e.Name, 1<<i, Reason{ExchangeTypeMissing, "exchange " + e.Name})
 	}
 }
+
+// PluginsFor returns the plugins that the types of these exchanges need.
+func PluginsFor(exchanges []broker.Exchange) (plugins []string) {
+	for _, e := range exchanges {
+		if name := pluginOf[e.Type]; name != "" {
+			plugins = append(plugins, name)
+		}
+	}
+	slices.Sort(plugins)
+	return slices.Compact(plugins)
+}

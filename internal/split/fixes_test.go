@@ -66,6 +66,10 @@ func TestAPlanSaysWhatItsEngineDoesNotDo(t *testing.T) {
 	}
 	in := crossing(t, definitions.Document{})
 	in.Source.Has.Queues[0].Arguments["x-single-active-consumer"] = true
+	if got := finding(Make(in), SettingsIgnored); got != "" {
+		t.Errorf("with the default settings, these are ignored: %s", got)
+	}
+	in.Options.MaxInFlight, in.Options.Shovel = 2, true
 	relayed := Make(in)
 	if finding(relayed, SettingsIgnored) != "migration.maxInFlight, migration.strategy" || finding(relayed, OnlyOnTheirTarget) != "" ||
 		finding(relayed, ConsumersLeaveFirst) != "runtime.a" || !relayed.Executable {

@@ -30,3 +30,12 @@ func compareFindings(a, b Finding) int {
 	rank := func(f Finding) int { return slices.Index(noteOrder, f.Code) } // -1 for a blocker
 	return cmp.Or(rank(a)-rank(b), b.Count-a.Count, cmp.Compare(a.Code, b.Code))
 }
+
+// Findings returns every finding that a plan can have, without counts: the blockers by name, and then the notes by importance.
+func Findings() (all []Finding) {
+	for code, m := range meanings {
+		all = append(all, Finding{Code: code, Weight: m.weight, About: m.about, Message: m.text})
+	}
+	slices.SortFunc(all, compareFindings)
+	return all
+}

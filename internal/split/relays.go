@@ -25,6 +25,9 @@ const (
 // MostLinks is the number of relays that a split may have.
 const MostLinks = 10_000
 
+// usualInFlight is the default of migration.maxInFlight.
+const usualInFlight = 10
+
 // Reach specifies which clusters have a copy of a queue, and which copies are relays.
 type Reach string
 
@@ -243,9 +246,15 @@ func (p *planner) beginRelays() {
 	if p.in.Options.Throttled {
 		p.find(RelaysUnsupported, "migration.messagesPerSecond")
 	}
-	p.find(RepliesDoNotCross, "direct reply-to")
-	p.find(SettingsIgnored, "migration.maxInFlight")
-	p.find(SettingsIgnored, "migration.strategy")
+	if clients := p.in.Source.Clients; clients == nil || clients.Unknown != "" { // otherwise the plan names each caller
+		p.find(RepliesDoNotCross, "direct reply-to")
+	}
+	if n := p.in.Options.MaxInFlight; n != 0 && n != usualInFlight {
+		p.find(SettingsIgnored, "migration.maxInFlight")
+	}
+	if p.in.Options.Shovel {
+		p.find(SettingsIgnored, "migration.strategy")
+	}
 }
 
 // relays decides the reach of each queue, and gives every target all exchanges.

@@ -3,6 +3,7 @@ package report
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"io"
 	"strconv"
@@ -109,7 +110,12 @@ func Headline(p *split.Plan) string {
 	case n > 1:
 		state = fmt.Sprintf("%d blockers", n)
 	}
-	return fmt.Sprintf("Plan %s for %s: %d of %d queues move, %s.", p.Hash, p.Source, p.Totals.Move, p.Totals.Queues, state)
+	engine := "QueueMigrations"
+	if p.Relays != nil {
+		engine = "relays"
+	}
+	return fmt.Sprintf("Plan %s for %s: %d of %d queues move with %s, %s.", p.Hash, cmp.Or(p.Source, "a split without a source"),
+		p.Totals.Move, p.Totals.Queues, engine, state)
 }
 
 func findings(out io.Writer, title string, p *split.Plan, weight split.Weight) {

@@ -34,13 +34,32 @@ spec:
 		list(out, "      ", "vhosts", c.VHosts, strconv.Quote)
 		list(out, "      ", "queues", c.Patterns, singleQuoted)
 		fmt.Fprintf(out, "      service: true # point its applications at the Service split-%s\n", c.Name)
-		fmt.Fprintf(out, "      target:\n        template:\n          spec: {replicas: 3, version: %q}\n", broker.NewestLine)
+		fmt.Fprintf(out, "      target:\n        template:\n%s", s.template())
 	}
 	if len(s.SharedQueues) > 0 {
 		fmt.Fprintln(out, "  # Several classes dead-letter to these queues, so every cluster gets a copy.")
 	}
 	list(out, "  ", "sharedQueues", s.SharedQueues, singleQuoted)
 	return out.Bytes()
+}
+
+// template has the plugins that ship with RabbitMQ, and a comment for the others.
+func (s Suggestion) template() string {
+	const indent = "          "
+	var shipped []string
+	comments, newest := "", split.Target{}.Suppose().Capabilities
+	for _, name := range s.Plugins {
+		if newest.PluginFault(name) == "" {
+			shipped = append(shipped, name)
+		} else {
+			comments += fmt.Sprintf("%s# Add an image that contains %s, and uncheckedPlugins: [%[2]s].\n", indent, name)
+		}
+	}
+	plugins := ""
+	if shipped != nil {
+		plugins = ", plugins: [" + strings.Join(shipped, ", ") + "]"
+	}
+	return fmt.Sprintf("%s%sspec: {replicas: 3, version: %q%s}\n", comments, indent, broker.NewestLine, plugins)
 }
 
 func list(out *bytes.Buffer, indent, key string, items []string, quoted func(string) string) {

@@ -25,6 +25,8 @@ type Input struct {
 type Suggestion struct {
 	Classes      []Class
 	SharedQueues []string
+	// Plugins are those that the types of the exchanges need.
+	Plugins []string
 }
 
 // Class is one suggested class.
@@ -55,6 +57,7 @@ func Make(in Input) (Suggestion, error) {
 		}
 	}
 	s.add(t.temporary, 0, in.MaxClasses)
+	s.Plugins = split.PluginsFor(in.Source.Has.Exchanges)
 	return s, nil
 }
 
