@@ -41,7 +41,8 @@ It works with RabbitMQ 3.10 or later, without Kubernetes.
 
 Credentials come from the same places as for warren bench. The user needs the administrator tag, or the monitoring tag and access
 to every vhost.
-  WARREN_BENCH_USERNAME, WARREN_BENCH_PASSWORD   or --username and --password-file
+  WARREN_USERNAME, WARREN_PASSWORD               or --username and --password-file
+  WARREN_BENCH_USERNAME, WARREN_BENCH_PASSWORD   the same, with precedence
   WARREN_BENCH_URI                               an AMQP address that holds both`,
 		Example: `  warren advise --management http://rabbit:15672 --username admin --password-file password.txt
   warren advise --management http://rabbit-0:15672 --prometheus http://rabbit-0:15692,http://rabbit-1:15692 --cpus 8 --html advice.html`,

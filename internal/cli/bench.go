@@ -82,8 +82,8 @@ the password from a file:
 func (p *place) flags(command *cobra.Command) {
 	flags := command.Flags()
 	flags.StringVar(&p.management, "management", "", "URL of the management API, such as http://HOST:15672")
-	flags.StringVar(&p.username, "username", "", "management API user (default: WARREN_BENCH_USERNAME, or the user in WARREN_BENCH_URI)")
-	flags.StringVar(&p.passwordFile, "password-file", "", "file with the user's password (default: WARREN_BENCH_PASSWORD)")
+	flags.StringVar(&p.username, "username", "", "management API user (default: WARREN_BENCH_USERNAME, the user in WARREN_BENCH_URI, or WARREN_USERNAME)")
+	flags.StringVar(&p.passwordFile, "password-file", "", "file with the user's password (default: WARREN_BENCH_PASSWORD or WARREN_PASSWORD)")
 	flags.StringVar(&p.caFile, "ca-file", "", "PEM file with the CA certificates that verify the servers (default: the system's)")
 }
 
@@ -102,8 +102,8 @@ func readCredentialFile(path string) ([]byte, error) {
 
 // credentials from flags, files and the environment.
 func (p *place) credentials(endpoint load.Endpoint) (username, password string, err error) {
-	username = cmp.Or(p.username, os.Getenv("WARREN_BENCH_USERNAME"), endpoint.Username)
-	password = cmp.Or(os.Getenv("WARREN_BENCH_PASSWORD"), endpoint.Password)
+	username = cmp.Or(p.username, os.Getenv("WARREN_BENCH_USERNAME"), endpoint.Username, os.Getenv("WARREN_USERNAME"))
+	password = cmp.Or(os.Getenv("WARREN_BENCH_PASSWORD"), endpoint.Password, os.Getenv("WARREN_PASSWORD"))
 	if p.passwordFile != "" {
 		text, err := readCredentialFile(p.passwordFile)
 		if err != nil {
@@ -112,7 +112,7 @@ func (p *place) credentials(endpoint load.Endpoint) (username, password string, 
 		password = strings.TrimRight(string(text), "\r\n")
 	}
 	if username == "" || password == "" {
-		return "", "", errors.New("no credentials: set WARREN_BENCH_USERNAME, and WARREN_BENCH_PASSWORD or --password-file, or include both in WARREN_BENCH_URI")
+		return "", "", errors.New("no credentials: set WARREN_USERNAME, and WARREN_PASSWORD or --password-file, or include both in WARREN_BENCH_URI")
 	}
 	return username, password, nil
 }

@@ -156,7 +156,7 @@ func TestBenchSweepFlags(t *testing.T) {
 		t.Errorf("%d, %s", code, out)
 	}
 	t.Setenv("WARREN_BENCH_URI", "")
-	if out, code := benched("sweep", "--management", server.URL()); code != 1 || !strings.Contains(out, "WARREN_BENCH_USERNAME") {
+	if out, code := benched("sweep", "--management", server.URL()); code != 1 || !strings.Contains(out, "WARREN_USERNAME") {
 		t.Errorf("%d, %s", code, out)
 	}
 }

@@ -63,6 +63,9 @@ Installed as kubectl-warren, this binary is a kubectl plugin for managing cluste
 		Version:       programVersion(),
 	}
 	root.AddCommand(managerCommand(), benchCommand(), adviseCommand(), planCommand(), convertCommand(), detachCommand())
+	root.AddCommand(&cobra.Command{Use: "version", Short: "Print the version", Args: cobra.NoArgs, Run: func(command *cobra.Command, _ []string) {
+		fmt.Fprintln(command.OutOrStdout(), "warren version", programVersion())
+	}})
 	return root
 }
 

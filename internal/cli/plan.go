@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/warren-mq/warren/internal/definitions"
+	"github.com/warren-mq/warren/internal/output"
 	"github.com/warren-mq/warren/internal/printable"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/report"
@@ -45,7 +46,7 @@ With --suggest instead, the command prints a first ClusterSplit for you to edit.
 
 Files may be UTF-8 or UTF-16, and compressed with gzip. The limits are %d MiB for an export and %d MiB for manifests.
 
-For --management, set WARREN_BENCH_USERNAME and WARREN_BENCH_PASSWORD, or use --username and --password-file, as for "warren bench".
+For --management, set WARREN_USERNAME and WARREN_PASSWORD, or use --username and --password-file.
 A password is never an argument, because other users of the machine could read it.
 
 Exit codes: 0 the plan has no blockers, or a suggestion was written; 1 the plan has blockers; 2 invalid arguments or files, or the broker
@@ -77,13 +78,13 @@ func planCommand() *cobra.Command {
 	flags.StringVar(&f.split, "split", "", "file with a ClusterSplit; - reads standard input")
 	flags.BoolVar(&f.suggest, "suggest", false, "print a ClusterSplit based on queue names, bindings and, with --management, consumers")
 	flags.IntVar(&f.maxClasses, "max-classes", 4, "maximum number of classes for --suggest")
-	flags.StringVarP(&f.output, "output", "o", "table", "table or json; json has every queue")
+	flags.StringVarP(&f.output, "output", "o", output.Text, "text, json or yaml; json and yaml have every queue")
 	flags.StringVar(&f.html, "html", "", "also write the plan as one page of HTML to this file")
 	command.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return exitError{2, err.Error()} })
 	return command
 }
 
-func (f planFlags) checkSource() error {
+func (f *planFlags) checkSource() error {
 	switch live := f.live.management != ""; {
 	case live == (f.definitions != ""):
 		return errors.New("specify the source with either --definitions or --management")
@@ -97,13 +98,14 @@ func (f planFlags) checkSource() error {
 	return nil
 }
 
-func (f planFlags) check() error {
+func (f *planFlags) check() (err error) {
+	if f.output, err = output.Parse(f.output); err != nil {
+		return err
+	}
 	switch {
 	case f.suggest == (f.split != ""):
 		return errors.New("specify either --split with a ClusterSplit, or --suggest to get a first one")
-	case f.output != "table" && f.output != "json":
-		return fmt.Errorf("--output %q is neither table nor json", f.output)
-	case f.suggest && f.output != "table":
+	case f.suggest && f.output == output.JSON:
 		return errors.New("--suggest prints YAML and takes no --output")
 	case f.suggest && (f.maxClasses < 2 || f.maxClasses > split.MostClasses):
 		return fmt.Errorf("--max-classes must be 2 to %d", split.MostClasses)
@@ -197,12 +199,15 @@ func printSuggestion(streams planStreams, plan *split.Plan, manifest []byte) err
 }
 
 func printPlan(out io.Writer, plan *split.Plan, format string) error {
-	if format != "json" {
+	if format == output.Text {
 		return report.Text(out, plan)
 	}
 	text, err := json.MarshalIndent(plan, "", " ")
 	if err == nil {
-		_, err = out.Write(append(printable.JSON(text), '\n'))
+		text, err = output.As(format, append(printable.JSON(text), '\n'))
+	}
+	if err == nil {
+		_, err = out.Write(text)
 	}
 	return err
 }

@@ -101,7 +101,7 @@ func TestPlanExitCodes(t *testing.T) {
 		{name: "no split", export: anExport, split: "kind: WorkloadCluster\n", code: 2, says: "exactly one ClusterSplit, but has 0"},
 		{name: "no kind", export: anExport, split: "spec: {}\n", code: 2, says: "it has no kind"},
 		{name: "a misspelt field", export: anExport, split: strings.Replace(aSplit, "queues:", "queue:", 1), code: 2, says: "document 1: the ClusterSplit is invalid:\n  unknown field \"spec.classes[0].queue\""},
-		{name: "another output", export: anExport, split: aSplit, output: "xml", code: 2, says: "neither table nor json"},
+		{name: "another output", export: anExport, split: aSplit, output: "xml", code: 2, says: "is unknown: use text, json or yaml"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			f := files(t, c.export, c.split)

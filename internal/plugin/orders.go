@@ -7,8 +7,6 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/plugin/page"
@@ -20,8 +18,8 @@ const restartedAt = "kubectl.kubernetes.io/restartedAt"
 func (s session) pauseCommand() *cobra.Command {
 	return s.orderCommand(cobra.Command{
 		Use:   "pause CLUSTER",
-		Short: "Pause reconciliation of a cluster",
-		Long:  "Pause reconciliation of a cluster. Its nodes keep running, and Warren still updates its status.",
+		Short: "Pause reconciliation of a cluster, or a split",
+		Long:  "Pause reconciliation of a cluster. Its nodes keep running, and Warren still updates its status.\nA paused split holds each queue and class at its step.",
 	}, func(c *v1alpha1.WorkloadCluster) (fields map[string]any, said string, err error) {
 		return map[string]any{"paused": true}, "paused " + c.Name + "; to resume: " + call("resume", c), nil
 	})
@@ -30,7 +28,7 @@ func (s session) pauseCommand() *cobra.Command {
 func (s session) resumeCommand() *cobra.Command {
 	return s.orderCommand(cobra.Command{
 		Use:   "resume CLUSTER",
-		Short: "Resume reconciliation of a paused cluster",
+		Short: "Resume reconciliation of a paused cluster or split",
 		Long:  "Resume reconciliation of a paused cluster: Warren applies its spec again.",
 	}, func(c *v1alpha1.WorkloadCluster) (fields map[string]any, said string, err error) {
 		return map[string]any{"paused": nil}, "resumed " + c.Name, nil
@@ -89,7 +87,8 @@ and changes nothing.`,
 		Args:              cobra.RangeArgs(1, 2),
 		ValidArgsFunction: s.complete,
 		RunE: func(command *cobra.Command, args []string) error {
-			kind, name, typed := strings.Cut(args[0], "/")
+			kind, _, typed := strings.Cut(args[0], "/")
+			name, isSplit := splitName(args[0])
 			var said string
 			var err error
 			switch {
@@ -97,7 +96,7 @@ and changes nothing.`,
 				said, err = s.approveUpdate(command.Context(), args[0])
 			case !typed:
 				err = fmt.Errorf("a cluster update has no plan: omit %s, or specify csplit/%s", args[1], args[0])
-			case kind == "csplit" || kind == "clustersplit" || kind == "clustersplits":
+			case isSplit:
 				said, err = s.approvePlan(command.Context(), name, strings.Join(args[1:], ""))
 			default:
 				err = fmt.Errorf("cannot approve a %s: specify a WorkloadCluster, or csplit/NAME", kind)
@@ -129,25 +128,24 @@ func (s session) approvePlan(ctx context.Context, name, read string) (string, er
 	if err != nil {
 		return "", err
 	}
-	split := &v1alpha1.ClusterSplit{}
-	if err := a.Get(ctx, client.ObjectKey{Namespace: a.namespace, Name: name}, split); err != nil {
-		if apierrors.IsNotFound(err) {
-			return "", fmt.Errorf("namespace %s has no ClusterSplit %s: kubectl get csplit -A lists them all", a.namespace, name)
-		}
+	split, err := a.split(ctx, name)
+	if err != nil {
 		return "", err
 	}
+	review := page.Call("plan", a.namespace, "csplit/"+name)
 	plan := split.Status.Plan
 	switch {
 	case plan == nil:
-		return "", fmt.Errorf("ClusterSplit %s has no plan yet: check kubectl describe csplit -n %s %s", name, a.namespace, name)
+		return "", fmt.Errorf("ClusterSplit %s has no plan yet: check %s", name, page.Call("status", a.namespace, "csplit/"+name))
 	case plan.Hash == split.Spec.ApprovedPlan:
 		return fmt.Sprintf("plan %s of %s is already approved, and %s queues have moved", plan.Hash, name, split.Status.Moved), nil
 	case read == "":
-		return fmt.Sprintf("plan %s: of %d queues, %d move, %d stay and %d are blocked. Review it (kubectl describe csplit -n %s %s), then approve it: %s %s",
-			plan.Hash, plan.Queues, plan.Move, plan.Stay, plan.Blocked, a.namespace, name, page.Call("approve", a.namespace, "csplit/"+name), plan.Hash), nil
+		return fmt.Sprintf("plan %s: of %d queues, %d move, %d stay and %d are blocked. Review it (%s), then approve it: %s %s",
+			plan.Hash, plan.Queues, plan.Move, plan.Stay, plan.Blocked, review, page.Call("approve", a.namespace, "csplit/"+name), plan.Hash), nil
 	case read != plan.Hash:
-		return "", fmt.Errorf("the plan of %s is now %s, not %s: review it again (kubectl describe csplit -n %s %s)", name, plan.Hash, read, a.namespace, name)
+		return "", fmt.Errorf("the plan of %s is now %s, not %s: review it again (%s)", name, plan.Hash, read, review)
 	}
 	err = a.order(ctx, split, map[string]any{"spec": map[string]any{"approvedPlan": read}})
-	return fmt.Sprintf("approved: %d queues will move according to plan %s: kubectl get csplit,qmig -n %s --watch", plan.Move, read, a.namespace), err
+	return fmt.Sprintf("approved: %d queues will move according to plan %s: %s", plan.Move, read,
+		page.Call("status --watch", a.namespace, "csplit/"+name)), err
 }

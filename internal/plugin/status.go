@@ -1,6 +1,7 @@
 package plugin
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -11,9 +12,9 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/yaml"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/output"
 	"github.com/warren-mq/warren/internal/plugin/page"
 	"github.com/warren-mq/warren/internal/printable"
 )
@@ -22,50 +23,71 @@ import (
 const watchEvery = 3 * time.Second
 
 func (s session) statusCommand() *cobra.Command {
-	var output string
+	var format string
 	var watch bool
 	command := &cobra.Command{
-		Use:   "status CLUSTER",
-		Short: "Show the status of a cluster and what it is waiting for",
+		Use:   "status CLUSTER | csplit/NAME",
+		Short: "Show the status of a cluster or a split, and what it is waiting for",
 		Example: `  kubectl warren status runtime
   kubectl warren status runtime -n messaging --watch
-  kubectl warren status runtime -o yaml`,
+  kubectl warren status runtime -o yaml
+  kubectl warren status csplit/shop --watch`,
 		Args:              oneCluster,
 		ValidArgsFunction: s.complete,
-		RunE: func(command *cobra.Command, args []string) error {
-			if output != "" && output != "json" && output != "yaml" {
-				return fmt.Errorf("--output %q is neither json nor yaml", output)
-			}
-			a, c, err := s.find(command.Context(), args[0])
-			if err != nil {
+		RunE: func(command *cobra.Command, args []string) (err error) {
+			if format, err = output.Parse(format); err != nil {
 				return err
 			}
-			for {
-				p, err := a.page(command.Context(), c)
-				if err != nil {
-					return err
-				}
+			a, err := s.open()
+			for err == nil {
+				var text bytes.Buffer
 				if watch {
-					fmt.Fprint(command.OutOrStdout(), "\x1b[H\x1b[2J") // a terminal goes to its first line, and is empty
+					text.WriteString("\x1b[H\x1b[2J") // a terminal goes to its first line, and is empty
 				}
-				if err := write(command.OutOrStdout(), p, output, s.Now()); err != nil || !watch {
-					return err
+				if err = a.status(command.Context(), &text, args[0], format, s.Now()); err == nil {
+					_, err = text.WriteTo(command.OutOrStdout())
+				}
+				if err != nil || !watch {
+					break
 				}
 				select {
 				case <-command.Context().Done():
 					return nil
 				case <-time.After(watchEvery):
 				}
-				if c, err = a.cluster(command.Context(), args[0]); err != nil {
-					return err
-				}
 			}
+			return err
 		},
 	}
-	command.Flags().StringVarP(&output, "output", "o", "", "json or yaml: print the cluster with its policies and migrations as Kubernetes objects")
+	command.Flags().StringVarP(&format, "output", "o", "", "text, json or yaml; json and yaml print the Kubernetes objects")
 	command.Flags().BoolVarP(&watch, "watch", "w", false, "refresh every few seconds")
 	command.MarkFlagsMutuallyExclusive("output", "watch")
 	return command
+}
+
+// status writes the page of a cluster or a split.
+func (a access) status(ctx context.Context, out io.Writer, subject, format string, now time.Time) error {
+	if name, is := splitName(subject); is {
+		s, err := a.split(ctx, name)
+		switch {
+		case err != nil:
+			return err
+		case format == output.Text:
+			return page.Split(out, s, now)
+		}
+		s.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("ClusterSplit"))
+		s.ManagedFields = nil
+		return encode(out, s, format)
+	}
+	c, err := a.cluster(ctx, subject)
+	if err != nil {
+		return err
+	}
+	p, err := a.page(ctx, c)
+	if err != nil {
+		return err
+	}
+	return write(out, p, format, now)
 }
 
 // page reads what there is about a cluster. Who may not read other namespaces sees what is in the cluster's own.
@@ -100,13 +122,16 @@ func (a access) page(ctx context.Context, c *v1alpha1.WorkloadCluster) (page.Pag
 }
 
 func write(out io.Writer, p page.Page, format string, now time.Time) error {
-	if format == "" {
+	if format == "" || format == output.Text {
 		return page.Text(out, p, now)
 	}
-	text, err := json.MarshalIndent(p, "", "  ")
-	text = printable.JSON(text)
-	if err == nil && format == "yaml" {
-		text, err = yaml.JSONToYAML(text)
+	return encode(out, p, format)
+}
+
+func encode[T any](out io.Writer, document T, format string) error {
+	text, err := json.MarshalIndent(document, "", "  ")
+	if err == nil {
+		text, err = output.As(format, printable.JSON(text))
 	}
 	if err == nil {
 		_, err = fmt.Fprintln(out, string(text))

@@ -14,6 +14,7 @@ import (
 	"github.com/warren-mq/warren/internal/advise"
 	"github.com/warren-mq/warren/internal/advise/report"
 	"github.com/warren-mq/warren/internal/advise/sample"
+	"github.com/warren-mq/warren/internal/output"
 )
 
 // The exit codes other than 0.
@@ -71,7 +72,7 @@ type Flags struct {
 func (f *Flags) Add(command *cobra.Command) {
 	flags := command.Flags()
 	flags.DurationVar(&f.sample, "sample", 30*time.Second, "time between the first and the last reading, from 10s to 10m")
-	flags.StringVarP(&f.output, "output", "o", "text", "text or json")
+	flags.StringVarP(&f.output, "output", "o", output.Text, "text, json or yaml")
 	flags.StringVar(&f.html, "html", "", "also write the report to this file, as one HTML page")
 	flags.StringVar(&f.failOn, "fail-on", string(advise.Warning),
 		"least severity that gives exit code 1: critical, warning, notice or never")
@@ -86,12 +87,13 @@ func (f *Flags) Add(command *cobra.Command) {
 	command.RunE = func(command *cobra.Command, given []string) error { return WithCode(CodeFailed, run(command, given)) }
 }
 
-func (f *Flags) validate() error {
+func (f *Flags) validate() (err error) {
+	if f.output, err = output.Parse(f.output); err != nil {
+		return err
+	}
 	switch {
 	case f.sample < minSample || f.sample > maxSample:
 		return fmt.Errorf("--sample %s is out of range: use %s to %s", f.sample, minSample, maxSample)
-	case f.output != "text" && f.output != "json":
-		return fmt.Errorf("--output %q is neither text nor json", f.output)
 	case f.failOn != never && !slices.Contains(advise.Severities, advise.Severity(f.failOn)):
 		return fmt.Errorf("--fail-on %q is unknown: use critical, warning, notice or never", f.failOn)
 	case f.html == "":
@@ -125,8 +127,11 @@ func (f *Flags) Run(command *cobra.Command, sampler sample.Sampler, target advis
 
 func (f *Flags) write(command *cobra.Command, result advise.Report) (err error) {
 	text := report.Text(result)
-	if f.output == "json" {
-		if text, err = report.JSON(result); err != nil {
+	if f.output != output.Text {
+		if text, err = report.JSON(result); err == nil {
+			text, err = output.As(f.output, text)
+		}
+		if err != nil {
 			return err
 		}
 	}

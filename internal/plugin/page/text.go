@@ -43,7 +43,11 @@ func Text(into io.Writer, p Page, now time.Time) error {
 	for _, note := range p.Notes {
 		fmt.Fprintf(out, "\nNot checked: %s\n", note)
 	}
-	for line := range strings.Lines(out.String()) { // tables fill up their last column too
+	return trimmed(into, out.String())
+}
+
+func trimmed(into io.Writer, text string) error {
+	for line := range strings.Lines(text) { // tables fill up their last column too
 		if _, err := fmt.Fprintln(into, strings.TrimRight(line, " \n")); err != nil {
 			return err
 		}

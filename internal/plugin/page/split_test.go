@@ -1,0 +1,49 @@
+package page
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+)
+
+func TestThePageOfASplitNamesTheNextStep(t *testing.T) {
+	at := metav1.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+	s := &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Namespace: "n", Name: "shop", CreationTimestamp: at}}
+	s.Spec.Source.ClusterRef = &v1alpha1.PolicyClusterReference{Name: "old"}
+	only := func(name string, status metav1.ConditionStatus, reason, message string) {
+		s.Status.Conditions = []metav1.Condition{{Type: name, Status: status, Reason: reason, Message: message, LastTransitionTime: at}}
+	}
+	shows := func(texts ...string) {
+		t.Helper()
+		var out strings.Builder
+		if err := Split(&out, s, at.Add(time.Minute)); err != nil {
+			t.Fatal(err)
+		}
+		for _, text := range texts {
+			if !strings.Contains(strings.Join(strings.Fields(out.String()), " "), text) {
+				t.Errorf("%q is not in\n%s", text, &out)
+			}
+		}
+	}
+	s.Status.Plan = &v1alpha1.SplitPlan{Hash: "b41f9c02", Classes: []v1alpha1.SplitClassPlan{{Name: "orders", Target: "orders", Queues: 3}},
+		Findings: []v1alpha1.SplitFinding{{Reason: "Unassigned", InTheWay: true, Count: 1, Examples: []string{"mail\x1b"}, Message: "Add a class."}}}
+	only(v1alpha1.ConditionExecutable, metav1.ConditionFalse, v1alpha1.ReasonInTheWay, "blocked")
+	shows(`Blocker Unassigned (1): mail\x1b Add a class.`, "Next: fix")
+
+	only(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady, "")
+	shows("kubectl warren approve -n n csplit/shop b41f9c02")
+
+	s.Spec.ApprovedPlan = s.Status.Plan.Hash
+	s.Status.Classes = []v1alpha1.SplitClassStatus{{Name: "orders", Home: v1alpha1.HomeTarget, Phase: v1alpha1.CutoverDraining, Since: at, WaitsFor: "clients"}}
+	s.Status.Relays = &v1alpha1.SplitRelayStatus{Budgets: []v1alpha1.RelayBudget{{Cluster: "old", Bytes: new(int64(1 << 30))}}}
+	only(v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonClientsMissing, "user shop has not reconnected")
+	shows("orders orders 3 Target Draining 60s clients", "old 1Gi ?", "user shop has not reconnected", "Next: restart")
+
+	s.Status.Clusters = []v1alpha1.SplitClusterStatus{{Name: "n/earlier", Deletable: true}}
+	only(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady, "")
+	shows("n/earlier can be deleted", `"sourceRetention": "168h"`)
+}
