@@ -150,10 +150,8 @@ func TestTheLayoutStartsWithoutASource(t *testing.T) {
 
 func haveVersions(t *testing.T, versions ...string) {
 	t.Helper()
-	for _, version := range versions {
-		if err := k.HaveRabbitMQ(t.Context(), version); err != nil {
-			t.Fatal(err)
-		}
+	if err := k.HaveRabbitMQ(t.Context(), versions...); err != nil {
+		t.Fatal(err)
 	}
 }
 
