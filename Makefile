@@ -315,9 +315,9 @@ schedulers-long: ## Load a node whose schedulers are in mode Auto, until the sea
 	@PURPOSE=schedulers go test -v -tags e2e -timeout 30m -count 1 ./test/e2e -long -run TestSchedulersAreSearchedUnderLoad $(ARGS) 2>&1 | tee $(OUT)/schedulers-long.log
 
 .PHONY: split-long
-split-long: ## Split clusters under stock frameworks of five protocols, through faults, with TLS, and as in docs/migration/splitting-a-cluster.md (about 30 minutes)
+split-long: ## Split clusters under stock frameworks of five protocols, through faults, with TLS, as the guides do, and with changes of the layout (about 45 minutes)
 	@mkdir -p $(OUT)
-	@PURPOSE=split go test -v -tags e2e -timeout 90m -parallel 2 -count 1 ./test/e2e -long -run 'TestStockApplications|TestWholeApplications|TestFrameworks|TestAClassService|TestARehearsal|TestOneClusterBecomesFour|TestTheLayout' $(ARGS) 2>&1 | tee $(OUT)/split-long.log
+	@PURPOSE=split go test -v -tags e2e -timeout 90m -parallel 2 -count 1 ./test/e2e -long -run 'TestStockApplications|TestWholeApplications|TestFrameworks|TestAClassService|TestARehearsal|TestOneClusterBecomesFour|TestTheLayout|TestTheGuide' $(ARGS) 2>&1 | tee $(OUT)/split-long.log
 
 .PHONY: upgrade-long
 upgrade-long: ## Upgrade a cluster under traffic from 3.12 to 4.3, one release series at a time, and check that the behaviour of 3.13 is kept; needs micromamba or conda (about 15 minutes)

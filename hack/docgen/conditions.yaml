@@ -71,11 +71,14 @@ conditions:
   Moved:
     - "all queues are on their targets; a ClusterSplit has it from its first approval"
     - "QueueMigration, ClusterSplit"
+  FencedUsersReleased:
+    - "a grant was revoked, so the `fencedUsers` can connect to the source again; the operator leaves their limits alone until the grant returns"
+    - "QueueMigration"
   NodesReady:
     - "all pods are ready and at the current revision"
     - "WorkloadCluster"
   OldQueuesRemoved:
-    - "with `sourceRetention`: the source queues are deleted, and the source of a split [has nothing left](../migration/relays.md#removing-relays); *informational*"
+    - "with `sourceRetention`: the source queues are deleted, and the source of a split [has nothing left](../migration/living-with-a-split.md#removing-relays); *informational*"
     - "QueueMigration, ClusterSplit"
   Planned:
     - "the plan reflects the current source and targets"
@@ -177,10 +180,10 @@ reasons:
     - "Two PodDisruptionBudgets select the pods, so none can be evicted."
     - "Delete your own budget."
   CallersSeparated:
-    - "An RPC caller is on another cluster than its server, and [gets no replies](../migration/relays.md#rpc-callers)."
+    - "An RPC caller is on another cluster than its server, and [gets no replies](../design/cutover.md#rpc-callers)."
     - "Connect it to the server's cluster, or set `allowSeparating: [Callers]` on the class."
   ClientsMissing:
-    - "Clients [have not returned](../migration/relays.md#the-census) two minutes after their class changed its home. No other class moves."
+    - "Clients [have not returned](../design/cutover.md#the-census) two minutes after their class changed its home. No other class moves."
     - "Follow the cause that the message gives for each, or roll the class back. List clients that you stopped on purpose in the annotation `accept-missing-clients`."
   Cancelled:
     - "`cancel` stopped the migration; unstarted queues stay on the source."
@@ -289,7 +292,7 @@ reasons:
     - "None."
   InTheWay:
     - "The plan or some queues are blocked."
-    - "Resolve the [plan's blockers](../migration/splitting-a-cluster.md#2-resolve-the-blockers) or [`status.blocked`](../migration/moving-queues.md#blocked-queues)."
+    - "Resolve the [plan's blockers](plan-findings.md) or [`status.blocked`](../migration/moving-queues.md#blocked-queues)."
   InvalidSpec:
     - "The spec is invalid and was not applied."
     - "Correct the field that the message names."

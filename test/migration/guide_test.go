@@ -3,6 +3,7 @@
 package migration
 
 import (
+	"bytes"
 	"fmt"
 	"os"
 	"os/exec"
@@ -54,11 +55,14 @@ func (g *guide) run(contains string, replace ...string) string {
 	return string(out)
 }
 
-// TestTheSplitGuide runs every command and manifest of the guide, with only its addresses, logins and hash replaced.
+// TestTheSplitGuide runs every command and manifest of the guide to a split without relays, with only its addresses, logins and hash replaced.
 func TestTheSplitGuide(t *testing.T) {
 	const namespace, address = "guide", "https://rabbit.example.org:15671"
-	page, err := os.ReadFile("../../docs/migration/splitting-a-cluster.md")
+	page, err := os.ReadFile("../../docs/migration/split-without-relays.md")
 	must(t, err)
+	details, err := os.ReadFile("../../docs/migration/clustersplit.md")
+	must(t, err)
+	page = append(page, details[bytes.Index(details, []byte("## Moving selected queues")):]...)
 	m := newMesh(t, namespace, "3.10.8", nil, []v1alpha1.SplitClass{{Name: "runtime"}, {Name: "worker"}, {Name: "analytics"}, {Name: "admin"}}...)
 	m.object.Name = "one-to-four"
 	old := m.brokers[source]
@@ -74,15 +78,15 @@ func TestTheSplitGuide(t *testing.T) {
 	kubeconfig, program, err := lab.Terminal(namespace)
 	must(t, err)
 	g := &guide{mesh: m, blocks: codeBlock.FindAllStringSubmatch(string(page), -1), directory: t.TempDir(), shell: fmt.Sprintf(`
-		kubectl() { "$KUBEBUILDER_ASSETS/kubectl" --kubeconfig %q --namespace %s "$@"; }
+		kubectl() { PATH=$PWD:$PATH "$KUBEBUILDER_ASSETS/kubectl" "$@" --kubeconfig %q --namespace %s; }
 		warren() { %q "$@"; }
+		ln -sf %[3]q kubectl-warren
 		command -v jq >/dev/null || jq() { go run github.com/itchyny/gojq/cmd/gojq@v0.12.17 "$@"; }
 		export no_proxy=127.0.0.1
 		`, kubeconfig, namespace, program)}
 
-	g.run("curl", "-su admin", "-su "+old.Username+":"+old.Password, address, old.Management)
 	must(t, os.WriteFile(filepath.Join(g.directory, "split.yaml"), []byte(g.next("kind: ClusterSplit")), 0o600))
-	if out := g.run("warren plan"); !strings.Contains(out, "4 of 4") {
+	if out := g.run("warren plan", "-su admin", "-su "+old.Username+":"+old.Password, address, old.Management); !strings.Contains(out, "4 of 4") {
 		t.Fatal("the plan is another one")
 	}
 	g.run("kubectl apply", address, old.Management+" --from-literal=hosts="+desired.ClientHost(namespace, source)+":5672",

@@ -1,4 +1,4 @@
-# An application with the client library, as docs/migration/splitting-a-cluster.md tells.
+# An application with the client library, as docs/migration/split-without-relays.md tells.
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: "${CLASS}-app"}
