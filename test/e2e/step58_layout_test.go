@@ -73,7 +73,7 @@ func TestTheLayoutOfASplitChanges(t *testing.T) {
 	})
 	s.says(v1alpha1.ConditionExecutable, "True", "no blockers")
 	s.alias("celery", celeryTasks.class)
-	if plan := s.approve(2); !hasFinding(plan, split.ConsumersChangeService, "of user tasks") {
+	if plan := s.approve(2); !hasFinding(plan, split.ConsumersChangeService, celeryTasks.queue) {
 		t.Errorf("the plan does not name the consumer that changes its Service: %+v", plan.Findings)
 	}
 	step("a class is added", orders, notify, tasks)

@@ -62,7 +62,7 @@ func TestTheSplitGuide(t *testing.T) {
 	must(t, err)
 	details, err := os.ReadFile("../../docs/migration/clustersplit.md")
 	must(t, err)
-	page = append(page, details[bytes.Index(details, []byte("## Moving selected queues")):]...)
+	page = append(page, details[bytes.LastIndex(details, []byte("```sh")):]...) // the list of selected queues
 	m := newMesh(t, namespace, "3.10.8", nil, []v1alpha1.SplitClass{{Name: "runtime"}, {Name: "worker"}, {Name: "analytics"}, {Name: "admin"}}...)
 	m.object.Name = "one-to-four"
 	old := m.brokers[source]
