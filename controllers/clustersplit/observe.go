@@ -53,11 +53,29 @@ func (r *Reconciler) observeSplit(ctx context.Context, st *state) (in split.Inpu
 			in.Layout.Homes[key] = home
 		}
 	}
-	observeTargets(ctx, r.Reader, s, &in, clusters, b, notOlderThan)
 	if b.Client == nil {
+		observeTargets(ctx, r.Reader, s, &in, clusters, retiredSource(ctx, r.Reader, s, in.Layout, clusters), notOlderThan)
 		return in, nil
 	}
+	observeTargets(ctx, r.Reader, s, &in, clusters, b, notOlderThan)
 	return in, observeArrivals(ctx, b.Client, &in)
+}
+
+// retiredSource returns the source if it still responds, because an edit must not make it a target. Otherwise it has no Client.
+func retiredSource(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, l *split.Layout, clusters []*v1alpha1.WorkloadCluster) observe.Broker {
+	if !l.Edited || l.Sourceless {
+		return observe.Broker{}
+	}
+	if at := target.From(s.Namespace, s.Spec.Source, clusters); at.Reason == "" {
+		b, err := r.Open(ctx, s.Namespace, at, false)
+		if err == nil {
+			_, _, err = b.Facts(ctx)
+		}
+		if err == nil {
+			return b
+		}
+	}
+	return observe.Broker{}
 }
 
 // splitsIn returns the names of the splits in a namespace, by the prefix of their objects in brokers.
@@ -206,7 +224,7 @@ func observeTarget(ctx context.Context, r observe.Reader, namespace string, to t
 		if one, err := b.Is(ctx, from); err != nil {
 			return fail(err)
 		} else if one {
-			t.Identity = in.Source.Identity
+			t.Identity = from.UID
 		}
 	}
 	split.Room(&t, facts.Nodes)

@@ -86,15 +86,22 @@ func (e *editor) approvedClass(name string) *RelayClass { return e.approved.Rela
 // decideMoves begins a move for each class that is new, has another target, or takes queues from another cluster. The others keep theirs.
 func (e *editor) decideMoves() {
 	e.touched, e.moves = map[string]bool{}, map[string]Move{}
-	homes := map[string][]string{}
+	homes, present := map[string][]string{}, map[string]bool{}
 	for _, q := range e.queues {
 		if q.moves() {
 			homes[q.class.Name] = append(homes[q.class.Name], q.home)
+		} else if q.class != nil {
+			present[q.class.Name] = true
 		}
 		if q.moves() && q.changesClass() {
 			e.touched[q.class.Name] = true
 		}
 	}
+	e.beginMoves(homes, present)
+}
+
+// beginMoves takes the clusters that the queues of each class leave, and the classes that have a queue on their target already.
+func (e *editor) beginMoves(homes map[string][]string, present map[string]bool) {
 	for _, c := range e.rules.Classes {
 		was, move := e.approvedClass(c.Name), Move{From: c.Target}
 		switch {
@@ -105,7 +112,7 @@ func (e *editor) decideMoves() {
 			move.From = e.HomeOf(was)
 		case len(homes[c.Name]) > 0 && e.Approved != nil:
 			move.From = homes[c.Name][0]
-		case !e.NoSource:
+		case !e.NoSource && !present[c.Name]:
 			move.From = SourceKey
 		}
 		move.Origins = slices.DeleteFunc(append(homes[c.Name], move.From), func(key string) bool { return key == c.Target })
@@ -161,7 +168,7 @@ func (e *editor) reclassified(q *resident) bool {
 	case q.class == nil:
 		return false
 	case q.changesClass():
-		return q.moves() && (q.home != SourceKey || e.moves[q.class.Name].From != SourceKey)
+		return q.moves() && (q.home != SourceKey || e.moves[q.class.Name].From != SourceKey || (q.was != nil && q.was.Service))
 	}
 	return q.planned != nil && q.planned.Reclassified && !(e.touched[q.class.Name] && e.Arrived[q.class.Name])
 }
@@ -263,10 +270,27 @@ func (e *editor) kept(q *resident) *Queue {
 	return &out
 }
 
+// strangers are the queues of the clusters that an edit adds to the split. They belong to other applications, whatever class matches them.
+func (e *editor) strangers() (out []Object) {
+	for _, t := range e.base.plan.Targets {
+		has := e.in.Targets[t.Key].Has
+		if e.Approved == nil || has == nil || slices.Contains(e.Approved.Members(), t.Key) {
+			continue
+		}
+		for i := range has.Queues {
+			q := &has.Queues[i]
+			if at := (Object{q.VHost, q.Name}); definitions.Nature(q) == "" && !q.IsRelay() && e.copies[at] == nil {
+				out = append(out, at)
+			}
+		}
+	}
+	return out
+}
+
 // record adds to the plan what its relays have to know of earlier ones.
 func (e *editor) record() {
 	r := e.base.plan.Relays
-	r.RelayRules, r.Left, r.Previous, r.Foreign = e.rules, e.Left, slices.Clone(e.approved.Relays.Previous), e.foreign
+	r.RelayRules, r.Left, r.Previous, r.Foreign = e.rules, e.Left, slices.Clone(e.approved.Relays.Previous), append(e.foreign, e.strangers()...)
 	for name, move := range e.moves {
 		if move.Number > 0 {
 			if r.Moves == nil {

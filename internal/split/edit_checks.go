@@ -109,6 +109,7 @@ func (e *editor) judge() {
 	for _, key := range slices.Sorted(maps.Keys(e.Unreadable)) {
 		e.base.find(HomeUnreadable, RefOfKey(key).Name+": "+e.Unreadable[key])
 	}
+	e.judgeTargets()
 	all, changed := entries(e.base.plan), maps.Clone(e.touched)
 	for _, q := range e.queues {
 		if q.was != nil && (q.class == nil || q.changesClass()) {
@@ -122,6 +123,15 @@ func (e *editor) judge() {
 	for _, c := range e.approved.Relays.Classes {
 		if e.Busy[c.Name] && (changed[c.Name] || e.rules.Class(c.Name) == nil) {
 			e.base.find(CutoverInProgress, c.Name)
+		}
+	}
+}
+
+// judgeTargets reports a retired source that is listed as a target. It would be a member of the split twice.
+func (e *editor) judgeTargets() {
+	for _, t := range e.base.plan.Targets {
+		if e.NoSource && t.Identity != "" && t.Identity == e.approved.Relays.Source {
+			e.base.find(SourceIsTarget, t.Name)
 		}
 	}
 }

@@ -55,7 +55,7 @@ func LayoutOf(s *v1alpha1.ClusterSplit, approved *split.Plan, now time.Time) (l 
 	}
 	l.Approved, l.Edited, l.NoSource = approved, edited(s, approved), relay.Retiring(s, approved, now)[relay.Source]
 	if !l.Edited && !l.NoSource && len(approved.Relays.Moves)+len(approved.Relays.Previous) == 0 &&
-		!slices.ContainsFunc(approved.Queues, func(q split.Queue) bool { return q.From != relay.Source }) {
+		!slices.ContainsFunc(approved.Queues, func(q split.Queue) bool { return q.From != relay.Source || q.Reclassified }) {
 		return nil, nil
 	}
 	for _, key := range approved.Members() {
@@ -81,6 +81,9 @@ func homesOf(s *v1alpha1.ClusterSplit, l *split.Layout) []string {
 			needed = needed || move.Number > 0
 			for _, key := range move.Origins {
 				all[key] = true
+			}
+			if l.Edited { // a class without origins is on its target from the start
+				all[move.From] = true
 			}
 		}
 	}

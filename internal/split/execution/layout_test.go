@@ -241,6 +241,7 @@ func TestAnEditThatCannotBeExecutedIsBlocked(t *testing.T) {
 			r.s.Spec.Classes[1] = classOn("b", "c", "^b")
 			delete(r.clusters, "n/b")
 		},
+		split.SourceIsTarget: func(r *retired) { r.s.Spec.Classes[1] = classOn("b", "old", "^b") },
 		split.QueueTypeFixed: func(r *retired) {
 			r.s.Spec.Classes[0].QueueType, r.clusters["n/b"].Has.Queues[0].Type = v1alpha1.SplitToClassic, broker.Classic
 		},
@@ -255,6 +256,45 @@ func TestAnEditThatCannotBeExecutedIsBlocked(t *testing.T) {
 		if plan := r.plan(); plan.Executable || plan.Findings[0].Code != code {
 			t.Errorf("want %s: %+v", code, plan.Findings)
 		}
+	}
+}
+
+func TestANewTargetKeepsTheQueuesOfOtherApplications(t *testing.T) {
+	r := newRetired(t)
+	r.clusters["n/c"] = &split.Source{Identity: "c", Has: definitions.Document{Queues: []broker.Queue{{VHost: "/", Name: "billing", Durable: true}}}}
+	r.s.Spec.Classes[0] = classOn("a", "c", "^a")
+	for range 2 { // the second plan follows the approved one
+		if foreign := r.approve().Relays.Foreign; !slices.Equal(foreign, []Queue{{VHost: "/", Name: "billing"}}) {
+			t.Errorf("the foreign queues are %v", foreign)
+		}
+	}
+}
+
+func TestEditsBeforeTheRetirement(t *testing.T) {
+	r := newRetired(t)
+	r.s.Spec.SourceRetention, r.s.Spec.Classes[0].Name = nil, "renamed"
+	if move := r.approve().Relays.MoveOf("renamed"); move.From != "n/a" || len(move.Origins) > 0 {
+		t.Errorf("a class whose queues are on its target has the move %+v", move)
+	}
+
+	r = newRetired(t)
+	r.s.Spec.SourceRetention, r.s.Status.Classes = nil, nil
+	r.put(v1alpha1.HomeSource, v1alpha1.CutoverSettled)
+	r.clusters["n/old"].Consumers, r.s.Spec.Classes = r.clusters["n/a"].Consumers, edits["move a pattern"].classes
+	for range 2 {
+		if plan := r.approve(); !plan.Queues[0].Reclassified || found(plan, split.ConsumersChangeService) == "" {
+			t.Errorf("a.busy does not wait for its consumers: %+v, %+v", plan.Queues[0], plan.Findings)
+		}
+	}
+}
+
+func TestAnEditWaitsForATargetThatNeverStarted(t *testing.T) {
+	r := newRetired(t)
+	r.s.Spec.Classes = append(r.s.Spec.Classes, classOn("new", "x", "^new"))
+	r.approve()
+	r.s.Spec.Classes[2] = classOn("new", "y", "^new")
+	if plan := r.plan(); plan.Executable || found(plan, split.HomeUnreadable) != "x: it is stopped" {
+		t.Errorf("%+v", plan.Findings)
 	}
 }
 
