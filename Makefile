@@ -58,10 +58,11 @@ build: ## Build the static binary bin/warren
 	CGO_ENABLED=0 go build -trimpath -buildvcs=false -ldflags "-s -w -X main.version=$(VERSION)" -o bin/warren .
 
 .PHONY: install-plugin
-install-plugin: build ## Install the kubectl plugin into BIN
+install-plugin: build ## Install the kubectl plugin and the warren command into BIN
 	@mkdir -p $(BIN)
 	install -m 755 bin/warren $(BIN)/kubectl-warren
 	ln -sf kubectl-warren $(BIN)/kubectl_complete-warren
+	ln -sf kubectl-warren $(BIN)/warren
 
 .PHONY: image
 image: build ## Write the image of bin/warren to out/warren.tar (docker-archive)

@@ -4,7 +4,7 @@ import "github.com/warren-mq/warren/internal/split"
 
 const findingsIntro = `# Blockers and notes of a plan
 
-A blocker keeps a [split](../migration/splitting-a-cluster.md) from starting. A note needs no decision. The plan names up to three affected
+A blocker keeps a [split](../migration/splitting-a-cluster.md) from starting. A note does not, but can warn of lost messages or a restart. The plan names up to three affected
 objects for each, and its JSON has the reasons of every queue.
 `
 

@@ -93,7 +93,7 @@ func openGuide(t *testing.T, namespace, page string) *guide {
 		}
 		return string(out)
 	}
-	g.run(fmt.Sprintf("make -C %q install-plugin BIN=$PWD; ln -s kubectl-warren warren", k.Root))
+	g.run(fmt.Sprintf("make -C %q install-plugin BIN=$PWD", k.Root))
 	return g
 }
 
