@@ -25,7 +25,8 @@ const (
 )
 
 // MoveAgain is the way to move a queue of a split without relays once more.
-const MoveAgain = "To move a queue again, create a new ClusterSplit whose source is the cluster that the queue is on."
+const MoveAgain = "To move a queue again, retire the source and delete this ClusterSplit, which keeps the clusters and queues. Then " +
+	"create a new one whose source is the cluster that the queue is on."
 
 func init() {
 	meanings[AlreadyMoved] = meaning{queues, Blocks, "These queues have moved to the named cluster, and a split without relays moves " +

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/split"
@@ -31,9 +32,12 @@ func TestAQueueMovesAgainWithoutRelays(t *testing.T) {
 	second := m.object.DeepCopy()
 	m.edit(func(s *v1alpha1.ClusterSplit) { s.Spec.Classes[0].Target.ClusterRef.Name = "worker" })
 	m.awaitTrue(v1alpha1.ConditionReady)
+	m.remove()
+	must(t, lab.Kube.DeleteAllOf(t.Context(), &v1alpha1.QueueMigration{}, client.InNamespace(second.Namespace))) // as the garbage collector does
 
 	second.Name, second.Spec.ApprovedPlan, second.Spec.Classes = "second", "", second.Spec.Classes[:1]
 	second.Spec.Source = v1alpha1.SplitSource{ClusterRef: &v1alpha1.PolicyClusterReference{Name: "worker"}}
+	second.Spec.Classes[0].Service = true
 	m.object = second
 	m.apply()
 	m.approve()
