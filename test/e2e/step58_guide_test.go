@@ -57,6 +57,7 @@ func TestTheGuideSplitsACluster(t *testing.T) {
 	g.run(g.next(`"remove"`))
 	s.settles()
 	g.run(g.next("sourceRetention"), "168h", "0s", "169h", "10m")
+	s.settles()
 	if out := g.run("kubectl warren status csplit/split"); !strings.Contains(out, "the source can be deleted") || len(g.blocks) > 0 {
 		t.Errorf("the split has not ended, or %d blocks have not run", len(g.blocks))
 	}
