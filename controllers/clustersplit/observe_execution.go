@@ -147,7 +147,7 @@ func Wheres(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, pla
 }
 
 // Wanted is all that the queues of a split need on a target: what the plan says, and the users who may do something in their vhosts on the clusters that
-// they come from. What Warren looks after there by other objects is left out.
+// they come from. It omits those that other Warren objects manage there.
 func Wanted(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, c *v1alpha1.WorkloadCluster, api broker.Client, sent *split.Sent) (definitions.Document, error) {
 	needs, vhosts := sent.Needs, map[string]bool{}
 	for i := range needs.Queues {
