@@ -195,23 +195,35 @@ func (s *relayScene) address(cluster string, v *tenant) string {
 	return fmt.Sprintf("amqp://%s:%s@%s/%s", v.target.Username, v.target.Password, s.brokers[cluster].Target().Hosts, v.vhost)
 }
 
+// consumed are the queues that have consumers. The others only delay messages.
+func (p *pair) consumed() []string {
+	return slices.DeleteFunc(p.names(), func(name string) bool { return name == "retry" || name == "later" || name == "expiring" })
+}
+
 func (s *relayScene) consume(ctx context.Context) {
-	namespace := s.object.Namespace
 	for _, p := range s.pairs {
-		consumed := slices.DeleteFunc(p.names(), func(name string) bool { return name == "retry" || name == "later" || name == "expiring" })
-		s.apps.Go(func() { application(ctx, p.want, func() string { return s.address(source, p.untouched) }, consumed) })
+		s.consumeUntouched(ctx, p)
 		for class, pattern := range classPatterns {
-			own := slices.DeleteFunc(slices.Clone(consumed), func(name string) bool { return !regexp.MustCompile(pattern).MatchString(name) })
-			s.apps.Go(func() {
-				application(ctx, p.got, func() string {
-					if cluster := s.resolve(ctx, namespace, class); cluster != "" {
-						return s.address(cluster, p.split)
-					}
-					return ""
-				}, own)
-			})
+			s.follow(ctx, p, class, slices.DeleteFunc(p.consumed(), func(name string) bool { return !regexp.MustCompile(pattern).MatchString(name) }))
 		}
 	}
+}
+
+func (s *relayScene) consumeUntouched(ctx context.Context, p *pair) {
+	s.apps.Go(func() { application(ctx, p.want, func() string { return s.address(source, p.untouched) }, p.consumed()) })
+}
+
+// follow consumes queues wherever the Service of a class leads.
+func (s *relayScene) follow(ctx context.Context, p *pair, class string, queues []string) {
+	namespace := s.object.Namespace
+	s.apps.Go(func() {
+		application(ctx, p.got, func() string {
+			if cluster := s.resolve(ctx, namespace, class); cluster != "" {
+				return s.address(cluster, p.split)
+			}
+			return ""
+		}, queues)
+	})
 }
 
 func (s *relayScene) settles(homes string) {
@@ -255,11 +267,16 @@ func (s *relayScene) probe(stage string, clusters ...string) {
 // under publishes on all clusters during a change, and expects every message at least once.
 func (s *relayScene) under(stage string, change func()) {
 	s.t.Helper()
+	s.underOn(stage, []string{source, "a", "b"}, change)
+}
+
+func (s *relayScene) underOn(stage string, clusters []string, change func()) {
+	s.t.Helper()
 	ctx, stop := context.WithCancel(context.Background())
 	var publishing sync.WaitGroup
 	publishing.Go(func() {
 		for round := 0; sleep(ctx, time.Second); round++ {
-			s.publish(fmt.Sprint(stage, "-", round), 6, source, "a", "b")
+			s.publish(fmt.Sprint(stage, "-", round), 6, clusters...)
 		}
 	})
 	func() {
