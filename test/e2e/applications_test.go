@@ -52,7 +52,7 @@ func newApplications(t *testing.T, namespace string) *applications {
 	if err != nil {
 		t.Fatal(err)
 	}
-	makeNamespace(t, namespace)
+	ownNamespace(t, namespace)
 	explainFailure(t, namespace)
 	return &applications{t: t, namespace: namespace, image: image}
 }
