@@ -105,6 +105,7 @@ func real(t *testing.T, version, variable string) *subject {
 	}
 	s.more = append(proofs(at), part{"proof-a-node-starts-without-a-plugin-that-it-does-not-have", proveUnplugged})
 	s.more = append(s.more, part{"survey-of-traffic", func(t *testing.T, s *subject) { testSurveyOfTraffic(t, s, at) }})
+	s.more = append(s.more, part{"new-channels-with-confirms", func(t *testing.T, s *subject) { testNewChannelsWithConfirms(t, s, at) }})
 	if strings.HasPrefix(version, "4.") { // those before do not say it of a queue
 		s.more = append(s.more, part{"proof-a-queue-that-was-half-declared", func(t *testing.T, s *subject) { proveHalfDeclared(t, s, at) }})
 	}

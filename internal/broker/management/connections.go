@@ -127,7 +127,8 @@ func (r connectionReply) client(channels []channelReply, counted bool, now time.
 		s := channel.Stats
 		out.Published, out.Delivered, out.Dropped = out.Published+s.Published, out.Delivered+s.Delivered, out.Dropped+s.Dropped+s.Returned
 		out.Polls, out.PublishRate, out.DropRate = out.Polls+s.polls(), out.PublishRate+s.PublishRate.Rate, out.DropRate+s.DropRate.Rate
-		out.Unconfirmed = out.Unconfirmed || (s.Published > 0 && !channel.Confirm && !channel.Transactional)
+		// A new channel reports its mode only after the next interval of statistics, but its counters at once.
+		out.Unconfirmed = out.Unconfirmed || (s.Published > 0 && s.Confirmed == 0 && !channel.Confirm && !channel.Transactional)
 		confirms, messages = confirms+s.Confirmed, messages+channel.Consumers+s.Delivered+s.Returned+s.polls()
 	}
 	if messages == 0 && out.Published > 0 && r.Sent.Known { // other messages would hide the replies
