@@ -229,6 +229,18 @@ func TestRoutesFollowAnEdit(t *testing.T) {
 	}
 }
 
+func TestAnEditIsNotReportedAsAChangeOfTheTopology(t *testing.T) {
+	for name, edit := range edits {
+		r := newRetired(t)
+		r.s.Spec.Classes = edit.classes
+		now := r.plan()
+		want := "the classes or sharedQueues have changed since plan " + r.approved.Hash + " was approved: review the new plan and set approvedPlan: " + now.Hash
+		if got := Judge(r.s, r.approved, now, nil); got.Stands || got.Stale != want {
+			t.Errorf("%s: %+v", name, got)
+		}
+	}
+}
+
 func TestAnEditThatCannotBeExecutedIsBlocked(t *testing.T) {
 	for code, change := range map[split.Code]func(*retired){
 		split.Unassigned: func(r *retired) {

@@ -62,8 +62,11 @@ func Judge(s *v1alpha1.ClusterSplit, kept, now *split.Plan, migrations []*v1alph
 		return Approval{Stale: fmt.Sprintf("approvedPlan is %s, but the current plan is %s: review it and update approvedPlan", asked, now.Hash)}
 	}
 	changes := Changes(kept, now, begunOf(now, migrations))
-	if len(changes) == 0 {
+	switch {
+	case len(changes) == 0:
 		return Approval{Stands: true}
+	case changes[0] == classesEdited: // the other differences follow from the edit
+		return Approval{Stale: fmt.Sprintf("%s since plan %s was approved: review the new plan and set approvedPlan: %s", classesEdited, asked, now.Hash)}
 	}
 	what := strings.Join(changes[:min(len(changes), mostChanges)], "; ")
 	if more := len(changes) - mostChanges; more > 0 {

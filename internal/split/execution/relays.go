@@ -83,6 +83,8 @@ func Importable(s *v1alpha1.ClusterSplit, d definitions.Document) (definitions.D
 	return d.Without(func(o definitions.Object) string { return moved[o] })
 }
 
+const classesEdited = "the classes or sharedQueues have changed"
+
 // relayChanges are the changes that need an approval even if all queues have moved.
 func relayChanges(approved, now *split.Plan) []string {
 	switch {
@@ -93,7 +95,7 @@ func relayChanges(approved, now *split.Plan) []string {
 	case approved.Relays.Source != now.Relays.Source:
 		return []string{"the source is another cluster"}
 	case text(approved.Relays.RelayRules) != text(now.Relays.RelayRules):
-		return []string{"the classes or sharedQueues have changed"}
+		return []string{classesEdited}
 	}
 	local := map[Queue]bool{}
 	for _, q := range approved.Queues {
