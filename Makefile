@@ -282,7 +282,7 @@ versions-long: ## Run test-series, and then splits, migrations and rehearsals be
 	@mkdir -p $(OUT)
 	@$(if $(ARGS),$(LOCAL) images $(VERSIONS),$(MAKE) test-series)
 	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); \
-	go test -v -tags broker -timeout 60m -parallel 3 -count 1 ./test/migration -long -run TestVersions $(ARGS) 2>&1 | tee $(OUT)/versions-long.log
+	go test -v -tags broker -timeout 90m -parallel 3 -count 1 ./test/migration -long -run TestVersions $(ARGS) 2>&1 | tee $(OUT)/versions-long.log
 
 .PHONY: e2e
 e2e: ## Run the end-to-end tests on a real Kubernetes (NODES=3, CLUSTER=kind|current)

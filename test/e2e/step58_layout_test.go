@@ -65,6 +65,7 @@ func TestTheLayoutOfASplitChanges(t *testing.T) {
 	s.approve(7)
 	step("the split", orders, notify, notify)
 	s.isTrue(v1alpha1.ConditionOldQueuesRemoved)
+	s.rejectsAsTarget(legacy)
 	kubectlIn(t, namespace, "delete", "wlc/legacy", "secret/shop", "--timeout=3m")
 
 	untouched := slices.Concat(connectionsOf(t, orders, springOrders.class), connectionsOf(t, notify, nodeNotify.class))
@@ -198,6 +199,22 @@ func (s *serviceSplit) edit(change func([]v1alpha1.SplitClass) []v1alpha1.SplitC
 		is.Spec.Classes = change(is.Spec.Classes)
 		return "", k.Client.Update(ctx, &is)
 	})
+}
+
+// rejectsAsTarget checks that the retired source is recognised as a WorkloadCluster, although the split knows it only by a Secret.
+func (s *serviceSplit) rejectsAsTarget(source *cluster.Rabbit) {
+	s.t.Helper()
+	var before v1alpha1.SplitTarget
+	s.edit(func(classes []v1alpha1.SplitClass) []v1alpha1.SplitClass {
+		before, classes[0].Target = classes[0].Target, existing(source)
+		return classes
+	})
+	s.says(v1alpha1.ConditionExecutable, "False", string(split.SourceIsTarget))
+	s.edit(func(classes []v1alpha1.SplitClass) []v1alpha1.SplitClass {
+		classes[0].Target = before
+		return classes
+	})
+	s.settles()
 }
 
 // await waits for the status of the latest spec.

@@ -14,7 +14,6 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/split"
-	"github.com/warren-mq/warren/test/brokers"
 )
 
 // editScene has one consumer for each queue, so that each can change its Service.
@@ -58,10 +57,6 @@ func TestVersionsOfAnEditedLayout(t *testing.T) {
 
 	s.edit(func(o *v1alpha1.ClusterSplit) { o.Spec.SourceRetention = &metav1.Duration{} })
 	s.awaitCondition(v1alpha1.ConditionOldQueuesRemoved, metav1.ConditionFalse, v1alpha1.ReasonRemoving, "-untouched")
-	s.edit(func(o *v1alpha1.ClusterSplit) { o.Spec.Classes[b].Target = targetNamed("twin") })
-	s.awaitCondition(v1alpha1.ConditionExecutable, metav1.ConditionFalse, v1alpha1.ReasonInTheWay, string(split.SourceIsTarget))
-	s.edit(func(o *v1alpha1.ClusterSplit) { o.Spec.Classes[b].Target = targetNamed("b") })
-	s.awaitTrue(v1alpha1.ConditionReady)
 
 	s.stage("rebalanced", []string{"a", "b", "c"}, func() {
 		s.change(func(all []v1alpha1.SplitClass) {
@@ -93,25 +88,14 @@ func TestVersionsOfAnEditedLayout(t *testing.T) {
 	s.survivesATargetThatNeverStarts()
 }
 
-// newEditScene starts a split whose classes are held on the source. Its spare clusters are shared, and twin, which is the source.
+// newEditScene starts a split whose classes are held on the source. The cluster named shared is no target yet.
 func newEditScene(t *testing.T, classes ...v1alpha1.SplitClass) *editScene {
 	t.Helper()
 	for i := range classes {
 		classes[i].Service, classes[i].RollBack = true, true
 	}
-	var old *brokers.Broker
-	m := layout{source: "3.13.7", target: "4.1.3", plugins: allPlugins, sourcePlugins: allPlugins,
-		front: func(cluster string, b brokers.Broker) *brokers.Broker {
-			switch cluster {
-			case source:
-				old = &b
-			case "twin":
-				return old
-			}
-			return &b
-		},
-	}.start(t, "edits", append(classes, v1alpha1.SplitClass{Name: "shared"}, v1alpha1.SplitClass{Name: "twin"})...)
-	must(t, m.brokers["twin"].Kill())
+	m := layout{source: "3.13.7", target: "4.1.3", plugins: allPlugins, sourcePlugins: allPlugins}.start(t, "edits",
+		append(classes, v1alpha1.SplitClass{Name: "shared"})...)
 	m.object.Spec.Classes = m.object.Spec.Classes[:len(classes)]
 	s := &editScene{relayScene: &relayScene{mesh: m}, stops: map[string]context.CancelFunc{}}
 	t.Cleanup(s.apps.Wait)
@@ -122,10 +106,6 @@ func newEditScene(t *testing.T, classes ...v1alpha1.SplitClass) *editScene {
 	s.apply()
 	s.approve()
 	return s
-}
-
-func targetNamed(name string) v1alpha1.SplitTarget {
-	return v1alpha1.SplitTarget{ClusterRef: &v1alpha1.PolicyClusterReference{Name: name}}
 }
 
 // serve restarts the consumers of queues with the Service of a class.
@@ -170,12 +150,13 @@ func (s *editScene) approveNaming(reclassified ...string) {
 	s.approve()
 }
 
-// follows checks that a queue stays on its cluster until its consumers use the Service of a class.
+// follows checks that a queue stays on its cluster until its consumers use the Service of a class, which the status names.
 func (s *editScene) follows(queue, from, class, to string) {
 	s.t.Helper()
 	s.await("a class waits for the consumers of "+queue, func(now *v1alpha1.ClusterSplitStatus) bool {
 		return slices.ContainsFunc(now.Classes, func(c v1alpha1.SplitClassStatus) bool {
-			return c.Phase == v1alpha1.CutoverSwitching && strings.Contains(c.WaitsFor, queue)
+			return c.Phase == v1alpha1.CutoverSwitching && strings.Contains(c.WaitsFor, queue) &&
+				strings.Contains(c.WaitsFor, s.object.Name+"-"+class)
 		})
 	})
 	sleep(s.t.Context(), 2*s.settings.Poll)
@@ -211,7 +192,7 @@ func (s *editScene) joinsAnotherApplication(class int) {
 	other.queue("new.a", nil)
 	other.send(letters(5, "", "new.a", ""))
 	s.stage("joined", []string{"a"}, func() {
-		s.change(func(all []v1alpha1.SplitClass) { all[class].Target = targetNamed("shared") })
+		s.change(func(all []v1alpha1.SplitClass) { all[class].Target.ClusterRef.Name = "shared" })
 		s.awaitTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionReady)
 		s.isHome("shared", "dead.1")
 		s.deletable("b")

@@ -3,6 +3,8 @@ package relay
 import (
 	"fmt"
 	"slices"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
 )
 
 // The consumers of a queue that comes from another class may still use the Service of that class. A change of home would leave them with
@@ -33,9 +35,23 @@ func (p *pass) unfollowed(c *class) string {
 			slices.ContainsFunc(p.out.Record.Census[c.Name].Expected, func(one Client) bool { return one.VHost == q.vhost.name && one.Queue == name })
 		if len(q.home.applications(name)) > 0 || q.isPolledAtHome(q.queue) || returning {
 			p.close(c)
-			return fmt.Sprintf("the consumers of %s to connect to %s: point them at Service %s-%s. Until then the queue stays on %s",
-				q.named(name), to.Cluster.Name, p.in.Split.Name, c.Name, q.home.Cluster.Name)
+			return fmt.Sprintf("the consumers of %s to connect to %s: point them at %s. Until then the queue stays on %s",
+				q.named(name), to.Cluster.Name, p.addressOf(to, c), q.home.Cluster.Name)
 		}
 	}
 	return ""
+}
+
+// addressOf names a Service that leads to a site, by preference that of the given class. In a rollback, that one can lead elsewhere.
+func (p *pass) addressOf(s *site, preferred *class) string {
+	for _, c := range append([]*class{preferred}, p.classes...) {
+		leads := c.move.From
+		if Announced(c.status(c.Home, c.Phase, c.Since)) == v1alpha1.HomeTarget {
+			leads = c.Target
+		}
+		if c.Service && leads == s.Key {
+			return fmt.Sprintf("Service %s-%s", p.in.Split.Name, c.Name)
+		}
+	}
+	return "the address of " + s.Cluster.Name
 }

@@ -54,4 +54,8 @@ func TestAQueueFromAnotherClassMovesWithItsConsumers(t *testing.T) {
 	if slices.Contains(w.closed, "both") {
 		t.Error("a consumer of a queue that stays was closed")
 	}
+
+	w.Split.Spec.Classes[1].RollBack = true
+	w.pass(20 * time.Minute)
+	w.reports("point them at Service s-a")
 }
