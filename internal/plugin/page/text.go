@@ -220,8 +220,8 @@ func policies(out io.Writer, p Page) {
 		}
 		if r := share.Rollout; r != nil {
 			row[3] = fmt.Sprintf("%s %d/%d", r.Phase, r.Done, r.Total)
-			if r.WaitsFor != "" {
-				row[3] += ", waiting for " + r.WaitsFor
+			if !strings.Contains(share.Message, r.WaitsFor) { // it is a sentence, and usually the message
+				row[3] += ": " + r.WaitsFor
 			}
 		}
 		rows = append(rows, row)

@@ -43,7 +43,7 @@ policies:
           reason: Synchronising
           message: 190 queues have mirrors that are not synchronised yet
           queues: {matched: 310, inForce: 120}
-          rollout: {id: a1, phase: Batches, batch: 13, batches: 31, done: 120, total: 310, waitsFor: mirrors of 20 queues}
+          rollout: {id: a1, phase: Batches, batch: 13, batches: 31, done: 120, total: 310, waitsFor: 190 queues have mirrors that are not synchronised yet}
   - metadata: {name: elsewhere, namespace: messaging}
     spec: {pattern: .*, replication: {mode: Quorum}}
     status:
