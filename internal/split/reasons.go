@@ -187,8 +187,8 @@ var meanings = map[Code]meaning{
 	LosesMirrors: {queues, Notes, "These queues lose their mirrors, because the target's RabbitMQ version has no classic queue " +
 		"mirroring. They will be unavailable while their node is down. Set queueType: Quorum to keep them replicated."},
 	DeliveryLimit: {queues, Notes, "Quorum queues of RabbitMQ 4 drop a message after 20 deliveries by default, so Warren lifts that " +
-		"limit for these queues with an operator policy. To have a limit, set delivery-limit and a dead-letter exchange with a " +
-		"QueuePolicy."},
+		"limit with an operator policy, for every queue that would get it. The named queues have no dead-letter exchange: to have a " +
+		"limit, set one together with delivery-limit in a QueuePolicy."},
 	DeadLettersMayLeave: {queues, Notes, "Depending on the routing key, these queues may dead-letter to a queue on another cluster, " +
 		"and those messages would be dropped. To be safe, list that queue in sharedQueues."},
 	DeadLettersVanish: {queues, Notes, "The dead-letter exchange of these queues does not exist or routes to no queue. RabbitMQ drops " +
@@ -203,8 +203,8 @@ var meanings = map[Code]meaning{
 		"patterns are wrong."},
 	FederatedExchange: {exchanges, Notes, "These exchanges receive messages from other clusters through federation. Configure the same " +
 		"upstreams on the targets, and remove them from the source once its queues have moved."},
-	CapacityUnknown: {clusters, Notes, "Warren could not check the named capacities of these clusters. Check yourself that each " +
-		"cluster can take its load."},
+	CapacityUnknown: {clusters, Notes, "Warren could not check the named capacities of these clusters. Check that each cluster can " +
+		"take its load, for example with warren bench."},
 	FromExport: {clusters, Notes, "The plan is based on a definitions export, which has no exclusive queues, message counts or " +
 		"consumers. Sizes, durations and rates are therefore unknown."},
 

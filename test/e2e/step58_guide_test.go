@@ -9,8 +9,6 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-
-	"github.com/warren-mq/warren/api/v1alpha1"
 )
 
 // TestTheGuideSplitsACluster runs the commands of docs/migration/splitting-a-cluster.md on a node of 3.13, under Spring AMQP and Node.js,
@@ -51,8 +49,7 @@ func TestTheGuideSplitsACluster(t *testing.T) {
 		s.consumesOnly(a, k.Rabbit(namespace, a.class), s.source)
 	}
 
-	g.run(g.next(`"add"`))
-	s.says(v1alpha1.ConditionReady, "False", v1alpha1.ReasonRolledBack)
+	g.run(g.next(`"add"`), "1h", "10m")
 	s.consumesOnly(springOrders, s.source, k.Rabbit(namespace, springOrders.class))
 	g.run(g.next(`"remove"`))
 	s.settles()

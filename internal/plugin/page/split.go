@@ -35,6 +35,9 @@ func Split(into io.Writer, s *v1alpha1.ClusterSplit, now time.Time) error {
 	}
 	if r := s.Status.Relays; r != nil {
 		rows = append(rows, []string{"Links", fmt.Sprintf("%d/%d running", r.Running, r.Links)})
+		if r.SourceIdle && s.Spec.Source != (v1alpha1.SplitSource{}) {
+			rows = append(rows, []string{"Source", "no application uses it"})
+		}
 	}
 	table(out, rows...)
 	splitClasses(out, s, now)
@@ -147,7 +150,8 @@ func lastStep(s *v1alpha1.ClusterSplit, sourceEmpty bool) string {
 	case s.Spec.Source == v1alpha1.SplitSource{}:
 		return "nothing; keep this ClusterSplit"
 	case s.Spec.SourceRetention == nil:
-		return fmt.Sprintf(`to retire the source, run: kubectl patch csplit -n %s %s --type merge -p '{"spec": {"sourceRetention": "168h"}}'`,
+		return fmt.Sprintf("to have the source's queues deleted after a week, which is irreversible, run: "+
+			`kubectl patch csplit -n %s %s --type merge -p '{"spec": {"sourceRetention": "168h"}}'`,
 			s.Namespace, s.Name)
 	case !sourceEmpty:
 		return "wait for OldQueuesRemoved before you delete the source"

@@ -45,5 +45,6 @@ func TestThePageOfASplitNamesTheNextStep(t *testing.T) {
 
 	s.Status.Clusters = []v1alpha1.SplitClusterStatus{{Name: "n/earlier", Deletable: true}}
 	only(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady, "")
-	shows("n/earlier can be deleted", `"sourceRetention": "168h"`)
+	s.Status.Relays.SourceIdle = true
+	shows("n/earlier can be deleted", "Source no application uses it", "irreversible", `"sourceRetention": "168h"`)
 }

@@ -38,7 +38,11 @@ func ProgressOfClasses(s *v1alpha1.ClusterSplit, classes []v1alpha1.SplitClassSt
 		switch {
 		case c.Phase != v1alpha1.CutoverSettled:
 			out.Unsettled, out.WaitsFor = true, c.WaitsFor
-			out.Flying, out.Moving = out.Flying+queues[c.Name], append(out.Moving, c.Name)
+			moving := c.Name
+			if relay.Announced(c) != v1alpha1.HomeTarget {
+				moving += ", rolling back"
+			}
+			out.Flying, out.Moving = out.Flying+queues[c.Name], append(out.Moving, moving)
 			continue
 		case c.Home != wanted:
 			out.Unsettled, out.WaitsFor = true, cmp.Or(out.WaitsFor, c.WaitsFor)

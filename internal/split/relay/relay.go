@@ -266,10 +266,17 @@ func (p *pass) retires(c *Cluster) bool { return c.Former || p.retiring[c.Key] }
 // owns reports whether a policy, whose name may be unknown, is one of this split.
 func (p *pass) owns(name *string) bool { return name != nil && strings.HasPrefix(*name, p.owner) }
 
+var removals = []broker.ActionVerb{broker.DeletePolicy, broker.DeleteOperatorPolicy, broker.DeleteQueue, broker.DeleteExchange,
+	broker.Unbind, broker.DropExchange, broker.DropQueue}
+
 // act adds a write to a cluster.
 func (p *pass) act(at *site, a broker.Action) {
 	p.out.Actions[at.Key] = append(p.out.Actions[at.Key], a)
-	p.wait("the write of %s on %s", broker.Subject(a), at.Cluster.Name)
+	write := "write"
+	if slices.Contains(removals, a.Verb) {
+		write = "removal"
+	}
+	p.wait("the %s of %s on %s", write, broker.Subject(a), at.Cluster.Name)
 }
 
 func (p *pass) wait(format string, args ...any) {

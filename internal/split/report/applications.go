@@ -96,5 +96,6 @@ func applications(out io.Writer, p *split.Plan) error {
 	if v.More > 0 {
 		fmt.Fprintf(w, "and %d more; --output json and --html list up to %d\n", v.More, split.MostApplications)
 	}
+	fmt.Fprintln(w, `"?" is what the broker does not report, such as the exchanges that a connection publishes to.`)
 	return w.Flush()
 }

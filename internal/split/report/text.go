@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"math"
 	"strconv"
 	"strings"
 	"text/tabwriter"
@@ -218,7 +219,10 @@ func size(v float64) string {
 			return numbers.Three(v/unit.size) + unit.name
 		}
 	}
-	return numbers.Three(v)
+	if v == 0 {
+		return "0"
+	}
+	return fmt.Sprintf("%.0fB", math.Ceil(v))
 }
 
 // verdict of a check in words, with both figures.
