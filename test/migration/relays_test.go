@@ -210,7 +210,9 @@ func (s *relayScene) consume(ctx context.Context) {
 }
 
 func (s *relayScene) consumeUntouched(ctx context.Context, p *pair) {
-	s.apps.Go(func() { application(ctx, p.want, func() string { return s.address(source, p.untouched) }, p.consumed()) })
+	s.apps.Go(func() {
+		application(ctx, p.want, func() string { return s.address(source, p.untouched) }, p.consumed())
+	})
 }
 
 // follow consumes queues wherever the Service of a class leads.
