@@ -204,7 +204,7 @@ func (s *editScene) joinsAnotherApplication(class int) {
 	}
 }
 
-// survivesATargetThatNeverStarts adds a class with such a target, and then takes the edit back.
+// survivesATargetThatNeverStarts adds a class with such a target, and then reverts the edit.
 func (s *editScene) survivesATargetThatNeverStarts() {
 	before := slices.Clone(s.object.Spec.Classes)
 	late := before[1]
