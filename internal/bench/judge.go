@@ -225,11 +225,21 @@ func (g *signals) cpuFull() []Evidence {
 func (g *signals) cpuAwaited() []Evidence {
 	rows := some(
 		g.row("cpuPressure", g.cpuPressure, ">=", cpuPressureLimit, "ratio", "time that threads of the node waited for a core"),
-		g.row("runQueue", g.runQueuePerCore, ">", 1, "per scheduler", "Erlang processes waiting for a scheduler"),
+		g.longRunQueue(),
 		g.row("schedulerUtilisation", g.schedulerUse, ">=", schedulersLimit, "ratio", "scheduler utilisation of the busiest node"),
 	)
 	if len(rows) > 0 && len(g.cpuFull()) == 0 {
 		rows = some(rows, g.cpuLeft())
+	}
+	return rows
+}
+
+// longRunQueue holds when Erlang processes wait for a scheduler. The broker reports the run queue of one instant, at which it
+// is also busy with that report, so the figure is no evidence against a broker that sustained the scenario's rate.
+func (g *signals) longRunQueue() []Evidence {
+	rows := g.row("runQueue", g.runQueuePerCore, ">", 1, "per scheduler", "Erlang processes waiting for a scheduler")
+	if len(rows) == 0 || len(g.rate()) > 0 {
+		return nil
 	}
 	return rows
 }

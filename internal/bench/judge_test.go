@@ -58,6 +58,8 @@ func TestJudge(t *testing.T) {
 		{"the broker's CPU", "SmallConfirmed", func(l *benchtest.Load) { l.CPU, l.RunQueue = 3.6, 9 }, bench.BrokerCPUBound, []string{"cpu", "runQueue"}, nil},
 		{"a throttled broker", "SmallConfirmed", func(l *benchtest.Load) { l.CPU, l.Throttled = 3, 0.1 }, bench.BrokerCPUBound, []string{"cpuThrottled"}, nil},
 		{"a long run queue with CPU left", "SmallConfirmed", func(l *benchtest.Load) { l.RunQueue = 9 }, bench.BrokerCPUBound, []string{"runQueue", "cpu"}, nil},
+		{"a long run queue at a rate that is reached", "SteadyRate", func(l *benchtest.Load) { l.Intended, l.RunQueue = l.Published, 9 }, bench.RateBound, []string{"client.rate", "client.backlogGrowth"}, nil},
+		{"a long run queue at a rate that is missed", "SteadyRate", func(l *benchtest.Load) { l.Intended, l.RunQueue = 1.1*l.Published, 9 }, bench.BrokerCPUBound, []string{"runQueue", "cpu"}, nil},
 		{"fewer schedulers than CPUs", "SmallConfirmed", func(l *benchtest.Load) { l.SchedulerUse = 0.95 }, bench.BrokerCPUBound, []string{"schedulerUtilisation", "cpu"}, nil},
 		{"neighbours", "SmallConfirmed", func(l *benchtest.Load) { l.CPUPressure = 0.6 }, bench.BrokerCPUBound, []string{"cpuPressure", "cpu"}, nil},
 		{"a full CPU hides the disk", "Quorum", func(l *benchtest.Load) { l.CPU, l.DiskBusy = 3.9, 0.95 }, bench.BrokerCPUBound, []string{"cpu"}, nil},
