@@ -6,6 +6,7 @@ import (
 	"archive/tar"
 	"bytes"
 	"compress/gzip"
+	"context"
 	"errors"
 	"io"
 	"net/url"
@@ -14,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/spf13/cobra"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -45,15 +47,20 @@ func kubectlWarren(t *testing.T, namespace string, args ...string) (string, erro
 	return callPlugin(t, kubeconfigFor(t, namespace), args...)
 }
 
-// callPlugin sets --kubeconfig, because parallel tests share the environment.
-func callPlugin(t *testing.T, kubeconfig string, args ...string) (string, error) {
+// pluginCommand sets --kubeconfig, because parallel tests share the environment.
+func pluginCommand(t *testing.T, kubeconfig string, out io.Writer, args ...string) *cobra.Command {
 	t.Helper()
 	command := plugin.Command(plugin.Options{NewScheme: func() (*runtime.Scheme, error) { return kube.Scheme(), nil }, Now: time.Now})
 	must(t, command.PersistentFlags().Set("kubeconfig", kubeconfig))
-	var out bytes.Buffer
-	command.SetOut(&out)
+	command.SetOut(out)
 	command.SetArgs(args)
-	err := command.ExecuteContext(t.Context())
+	return command
+}
+
+func callPlugin(t *testing.T, kubeconfig string, args ...string) (string, error) {
+	t.Helper()
+	var out bytes.Buffer
+	err := pluginCommand(t, kubeconfig, &out, args...).ExecuteContext(t.Context())
 	return out.String(), err
 }
 
@@ -70,6 +77,38 @@ func pluginRefuses(t *testing.T, namespace, want string, args ...string) {
 	t.Helper()
 	if out, err := kubectlWarren(t, namespace, args...); err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("kubectl warren %s does not fail with %q: %v\n%s", strings.Join(args, " "), want, err, out)
+	}
+}
+
+// twoPages collects output, and interrupts the command after its second write.
+type twoPages struct {
+	pages     []string
+	interrupt context.CancelFunc
+}
+
+func (w *twoPages) Write(page []byte) (int, error) {
+	if w.pages = append(w.pages, string(page)); len(w.pages) == 2 {
+		w.interrupt()
+	}
+	return len(page), nil
+}
+
+func TestAWatchedStatusIsPlainTextInAPipe(t *testing.T) {
+	t.Parallel()
+	c := newCluster(newNamespace(t), "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) { c.Spec.Paused = true })
+	must(t, kube.Create(t.Context(), c))
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	out := &twoPages{interrupt: interrupt}
+	command := pluginCommand(t, kubeconfigFor(t, c.Namespace), out, "status", "runtime", "--watch")
+	must(t, command.ExecuteContext(ctx))
+	if len(out.pages) != 2 {
+		t.Fatalf("the command wrote %d pages, want 2", len(out.pages))
+	}
+	for _, page := range out.pages {
+		if !strings.Contains(page, "runtime") || strings.Contains(page, "\x1b") {
+			t.Errorf("a page lacks the cluster's name or has a control code: %q", page)
+		}
 	}
 }
 

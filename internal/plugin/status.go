@@ -6,9 +6,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"os"
 	"time"
 
 	"github.com/spf13/cobra"
+	"golang.org/x/term"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -42,7 +44,7 @@ func (s session) statusCommand() *cobra.Command {
 			for err == nil {
 				var text bytes.Buffer
 				if watch {
-					text.WriteString("\x1b[H\x1b[2J") // a terminal goes to its first line, and is empty
+					text.WriteString(pageBreak(command.OutOrStdout()))
 				}
 				if err = a.status(command.Context(), &text, args[0], format, s.Now()); err == nil {
 					_, err = text.WriteTo(command.OutOrStdout())
@@ -63,6 +65,14 @@ func (s session) statusCommand() *cobra.Command {
 	command.Flags().BoolVarP(&watch, "watch", "w", false, "refresh every few seconds")
 	command.MarkFlagsMutuallyExclusive("output", "watch")
 	return command
+}
+
+// pageBreak precedes each watched page. It clears a terminal, and is an empty line in a file or a pipe.
+func pageBreak(out io.Writer) string {
+	if file, ok := out.(*os.File); ok && term.IsTerminal(int(file.Fd())) {
+		return "\x1b[H\x1b[2J"
+	}
+	return "\n"
 }
 
 // status writes the page of a cluster or a split.
