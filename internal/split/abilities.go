@@ -66,11 +66,18 @@ func (p *planner) abilities() {
 		}
 	}
 	for _, v := range p.vhosts {
-		at := slices.IndexFunc(source.Permissions, func(may broker.Permission) bool { return may.VHost == v.has.Name })
-		if v.all != 0 && p.usesLinks() && at >= 0 && !v.permitsLinks(source.Permissions[at]) {
+		if v.all != 0 && p.usesLinks() && v.deniesLinks(source.Permissions) {
 			p.find(PermissionsRestricted, v.has.Name)
 		}
 	}
+}
+
+// deniesLinks reports whether the permissions of Warren's user are known to rule out links in the vhost. RabbitMQ 3.10 lets an administrator
+// read a vhost without a permission, but not write to it. A user without any permission may be authorised by LDAP or OAuth, so that case is
+// left to the rehearsal.
+func (v *vhost) deniesLinks(permissions []broker.Permission) bool {
+	at := slices.IndexFunc(permissions, func(may broker.Permission) bool { return may.VHost == v.has.Name })
+	return len(permissions) > 0 && (at < 0 || !v.permitsLinks(permissions[at]))
 }
 
 // ownName has the form of the names of Warren's objects.

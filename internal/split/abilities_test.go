@@ -54,6 +54,8 @@ func TestWhatBrokersAllow(t *testing.T) {
 		"all permissions":      {permit(".*"), PermissionsRestricted, ""},
 		"some permissions":     {permit("^runtime"), PermissionsRestricted, "/"},
 		"no permission":        {permit(""), PermissionsRestricted, "/"},
+		"only another vhost":   {func(in *Input) { permit(".*")(in); in.Source.Permissions[0].VHost = "other" }, PermissionsRestricted, "/"},
+		"authorised elsewhere": {func(in *Input) { in.Source.Permissions = []broker.Permission{} }, PermissionsRestricted, ""},
 		"no statistics":        {func(in *Input) { in.Source.StatisticsOff = true }, StatisticsDisabled, "old"},
 		"under way":            {func(in *Input) { in.Source.StatisticsOff, in.Relayed = true, true }, StatisticsDisabled, ""},
 		"a locked target": {func(in *Input) { target(in, func(t *Target) { t.Capabilities.OperatorPoliciesLocked = true }) },

@@ -18,6 +18,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/test/brokers"
 	"github.com/warren-mq/warren/test/operator"
 )
@@ -36,6 +37,13 @@ func TestASplitKeepsRetriesAndClients(t *testing.T) {
 	from.queue("later", table{"x-message-ttl": 60_000, "x-dead-letter-exchange": "work"}, "delay", "")
 	from.celery()
 	s := splitToTemplate(t, name, source, target)
+	// RabbitMQ 3.10 lets Warren's administrator read the tenant's vhost, in which it has no permission yet.
+	await(t, s.object, "the plan names the missing permission", func() bool {
+		return s.object.Status.Plan != nil && slices.ContainsFunc(s.object.Status.Plan.Findings, func(f v1alpha1.SplitFinding) bool {
+			return f.Reason == string(split.PermissionsRestricted) && f.InTheWay && slices.Equal(f.Examples, []string{name})
+		})
+	})
+	must(t, from.api.PermitAll(t.Context(), source.Username, from.vhost))
 	from.send(append(letters(300, "delay", "mail.send", ""), letters(20, "celery", "celery", "")...))
 	s.approve(3)
 
