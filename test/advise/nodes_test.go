@@ -22,9 +22,10 @@ import (
 	"github.com/warren-mq/warren/test/brokers"
 )
 
-// The remedies for one node. The values of a WorkloadCluster patch become the limits of the node's cgroup and configuration.
+// The remedies for one node. The values of a WorkloadCluster patch become the limits of the node's cgroup and configuration. Each node has
+// its own volume, because the fault of disk-headroom reserves space that the node of another version would miss.
 func TestRemediesForANode(t *testing.T) {
-	onEachVersion(t, "node", []string{"--cpus", "0.5"}, func(l *loop) {
+	onEachVersion(t, "node", []string{"--cpus", "0.5", "--disk-mib", "4096"}, func(l *loop) {
 		l.target.Cluster, l.target.CPUs, l.target.WALBytes = "runtime", 0.5, 512<<20
 		l.beforeSample = func() {
 			node := l.broker.Name + "@localhost"
@@ -149,7 +150,7 @@ var nodeRounds = [][]fault{
 		ofNode("disk-headroom", func(l *loop) cure {
 			l.setWatermark(l.target.MemoryBytes)
 			// The volume grows when the space that this file reserves is released.
-			free, reserved := l.number(`rabbit_disk_monitor:get_disk_free().`), filepath.Join(l.broker.Dir, "reserved")
+			free, reserved := l.number(`rabbit_disk_monitor:get_disk_free().`), filepath.Join(l.broker.Dir, "data", "reserved")
 			file, err := os.Create(reserved)
 			l.must(err)
 			defer file.Close()
