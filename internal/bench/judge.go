@@ -234,8 +234,8 @@ func (g *signals) cpuAwaited() []Evidence {
 	return rows
 }
 
-// longRunQueue holds when Erlang processes wait for a scheduler. The broker reports the run queue of one instant, at which it
-// is also busy with that report, so the figure is no evidence against a broker that sustained the scenario's rate.
+// longRunQueue holds when Erlang processes wait for a scheduler. A sample shows the run queue of one instant, which is often
+// above the threshold under a light load too. So it is no evidence against a broker that sustained the scenario's rate.
 func (g *signals) longRunQueue() []Evidence {
 	rows := g.row("runQueue", g.runQueuePerCore, ">", 1, "per scheduler", "Erlang processes waiting for a scheduler")
 	if len(rows) == 0 || len(g.rate()) > 0 {
