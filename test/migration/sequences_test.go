@@ -17,6 +17,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
@@ -62,7 +63,8 @@ type realSplit struct {
 	untouched *tenant
 	// unreadable are the clusters on which the operator's user has lost its tags.
 	unreadable map[string]bool
-	// disconnect closes the connection of the silent publisher; nil if it has none.
+	// publisher is the channel of the silent publisher, and disconnect closes its connection; nil if it has none.
+	publisher  *amqp.Channel
 	disconnect func()
 	probes     int
 }
@@ -104,8 +106,13 @@ func (w *realSplit) Do(e simulation.Event) error {
 		return w.restart(e)
 	case simulation.Unreadable, simulation.Remove:
 		return w.admit(e.Cluster, false)
-	case simulation.Connect, simulation.Disconnect:
-		w.connect(e.Verb == simulation.Connect)
+	case simulation.Connect:
+		w.connect(true)
+	case simulation.Disconnect: // The publisher stops on purpose, so a cutover that has counted it must not wait for it.
+		w.connect(false)
+		w.edit(func(s *v1alpha1.ClusterSplit) {
+			metav1.SetMetaDataAnnotation(&s.ObjectMeta, v1alpha1.AnnotationAcceptMissing, w.apps[source].target.Username)
+		})
 	case simulation.CutOver, simulation.RollBack, simulation.Retire:
 		w.edit(func(s *v1alpha1.ClusterSplit) { simulation.Edit(s, e) })
 	default:
@@ -144,7 +151,7 @@ func (w *realSplit) connect(connected bool) {
 		w.disconnect()
 	}
 	if w.disconnect = nil; connected {
-		_, w.disconnect = w.apps[source].channel()
+		w.publisher, w.disconnect = w.apps[source].channel()
 	}
 }
 
@@ -194,6 +201,9 @@ func (w *realSplit) Settle() (err error) {
 	}
 	began := time.Now()
 	for time.Since(began) < patience/2 && sleep(w.t.Context(), time.Second) {
+		if w.disconnect != nil && w.publisher.IsClosed() { // A cutover has closed the connection, and waits for the publisher to return.
+			w.connect(true)
+		}
 		if err = w.unsettled(began); err == nil {
 			w.t.Logf("%s settled", time.Now().Format(time.TimeOnly))
 			break
