@@ -321,7 +321,7 @@ split-long: ## Split clusters under stock frameworks of five protocols, through 
 	@PURPOSE=split go test -v -tags e2e -timeout 90m -parallel 2 -count 1 ./test/e2e -long -run 'TestStockApplications|TestWholeApplications|TestFrameworks|TestAClassService|TestARehearsal|TestOneClusterBecomesFour|TestTheLayout|TestTheGuide' $(ARGS) 2>&1 | tee $(OUT)/split-long.log
 
 .PHONY: upgrade-long
-upgrade-long: ## Upgrade a cluster under traffic from 3.12 to 4.3, one release series at a time, and check that the behaviour of 3.13 is kept; needs micromamba or conda (about 15 minutes)
+upgrade-long: ## Upgrade a cluster under traffic from 3.12 to 4.3, one release series at a time, and check that the behaviour of 3.13 is kept; needs micromamba or conda (14 to 22 minutes)
 	@mkdir -p $(OUT)
 	@PURPOSE=upgrade go test -v -tags e2e -timeout 90m -count 1 ./test/e2e -long -run TestUpgrades $(ARGS) 2>&1 | tee $(OUT)/upgrade-long.log
 
