@@ -27,9 +27,9 @@ RACE ?=
 DETECTOR := $(if $(shell command -v cc),-race)
 RACED := $(if $(RACE),,$(if $(DETECTOR),./internal/broker/...))
 # RELEASED is the commit that test-upgrade starts from.
-RELEASED := 4e9bd59c
+RELEASED := 67c5cd02
 # RELEASES are all released commits; test-releases and test-everything upgrade from each.
-RELEASES := a881408 c15f4b1 4e9bd59c
+RELEASES := a881408 c15f4b1 4e9bd59c 67c5cd02
 # VERSIONS has one release of each RabbitMQ series that can be installed.
 VERSIONS := 3.10.8 3.12.13 3.13.7 4.0.5 4.1.3 4.2.5 4.3.6
 # ARGS are further arguments of go test.
