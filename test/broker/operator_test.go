@@ -12,6 +12,7 @@ func testOperatorPolicies(t *testing.T, s *subject) {
 	t.Run("put-list-delete", func(t *testing.T) { testOperatorLife(t, s) })
 	t.Run("every-key", func(t *testing.T) { testOperatorKeys(t, s) })
 	t.Run("merge", func(t *testing.T) { testOperatorMerge(t, s) })
+	t.Run("without-a-policy", func(t *testing.T) { testOperatorAlone(t, s) })
 }
 
 func testOperatorLife(t *testing.T, s *subject) {
@@ -93,5 +94,34 @@ func testOperatorMerge(t *testing.T, s *subject) {
 			}
 		}
 		return len(queues) == len(cases), "queues are missing"
+	})
+}
+
+// testOperatorAlone checks that an operator policy leaves nothing unknown about queues without a policy, whether it matches them or not.
+func testOperatorAlone(t *testing.T, s *subject) {
+	client := s.client(t)
+	vhost := s.vhost(t, client, "")
+	limit := map[string]any{"max-length": 10}
+	operatorPolicies := map[string]string{"capped": "cap", "plain": ""}
+	definitions := map[string]map[string]any{"capped": limit, "plain": {}}
+
+	must(t, client.PutOperatorPolicy(t.Context(), broker.Policy{VHost: vhost, Name: "cap", Pattern: "^capped$", Definition: limit}))
+	for name := range definitions {
+		must(t, client.PutQueue(t.Context(), broker.Queue{VHost: vhost, Name: name, Durable: true, Type: broker.Quorum}))
+	}
+
+	eventually(t, func() (bool, string) {
+		queues, err := client.Queues(t.Context(), vhost, broker.WithoutCounts)
+		must(t, err)
+
+		for _, q := range queues {
+			if q.EffectiveDefinition == nil || q.OperatorPolicy == nil {
+				return false, "the policies of " + q.Name + " are unknown"
+			}
+			if *q.OperatorPolicy != operatorPolicies[q.Name] || !broker.EqualDefinitions(q.EffectiveDefinition, definitions[q.Name]) {
+				return false, fmt.Sprintf("%s has the operator policy %q and %v", q.Name, *q.OperatorPolicy, q.EffectiveDefinition)
+			}
+		}
+		return len(queues) == len(definitions), "queues are missing"
 	})
 }

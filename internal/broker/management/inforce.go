@@ -2,6 +2,7 @@ package management
 
 import (
 	"context"
+	"slices"
 
 	"github.com/warren-mq/warren/internal/broker"
 )
@@ -55,7 +56,9 @@ func needExplaining(queues []broker.Queue) bool {
 
 // nameFromSilence: the broker leaves the name out when there is no policy, but also for a queue whose node is down.
 func nameFromSilence(queue *broker.Queue) {
-	if queue.Policy == nil && queue.State != "down" {
+	// A replicated queue without its leader can also be in the state "minority".
+	leaderOffline := queue.Online != nil && queue.Node != "" && !slices.Contains(queue.Online, queue.Node)
+	if queue.Policy == nil && queue.State != "down" && !leaderOffline {
 		none := ""
 		queue.Policy = &none
 	}
@@ -78,10 +81,10 @@ func explainByDefinition(queue *broker.Queue, definitions map[string]map[string]
 
 // explainByStatistics believes the statistics only when they speak of the policy that is in force now.
 func explainByStatistics(queue *broker.Queue, reply queueReply) {
-	name := optionalName(reply.Policy)
+	name := reply.policyName(reply.Policy)
 	if queue.EffectiveDefinition != nil || queue.Policy == nil || name == nil || *name != *queue.Policy {
 		return
 	}
 	queue.EffectiveDefinition = optionalTable(reply.EffectiveDefinition)
-	queue.OperatorPolicy = optionalName(reply.OperatorPolicy)
+	queue.OperatorPolicy = reply.policyName(reply.OperatorPolicy)
 }

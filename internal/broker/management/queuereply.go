@@ -54,14 +54,23 @@ func (r queueReply) described() broker.Queue {
 		Arguments:           optionalTable(r.Arguments),
 		State:               r.state(),
 		Node:                r.node(),
-		Policy:              optionalName(r.Policy),
-		OperatorPolicy:      optionalName(r.OperatorPolicy),
+		Policy:              r.policyName(r.Policy),
+		OperatorPolicy:      r.policyName(r.OperatorPolicy),
 		EffectiveDefinition: optionalTable(r.EffectiveDefinition),
 		Mirrors:             optionalNames(r.Mirrors),
 		SynchronisedMirrors: optionalNames(r.SynchronisedMirrors),
 		Members:             optionalNames(r.Members),
 		Online:              optionalNames(r.Online),
 	}
+}
+
+// policyName decodes the name of the queue's policy or operator policy. A queue reports both together with its effective definition,
+// but from 3.13 the statistics omit empty values. Beside a definition, an absent name therefore means that there is no such policy.
+func (r queueReply) policyName(field json.RawMessage) *string {
+	if len(field) == 0 && said(r.EffectiveDefinition) {
+		return new("")
+	}
+	return optionalName(field)
 }
 
 // state: up to 4.1 the metadata store calls a queue live that is running.

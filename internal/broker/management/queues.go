@@ -144,7 +144,7 @@ func (c *client) Queue(ctx context.Context, vhost, name string) (broker.Queue, e
 		}
 		if queue.EffectiveDefinition == nil && query == nil {
 			queue.EffectiveDefinition = optionalTable(reply.EffectiveDefinition)
-			queue.Policy, queue.OperatorPolicy = optionalName(reply.Policy), optionalName(reply.OperatorPolicy)
+			queue.Policy, queue.OperatorPolicy = reply.policyName(reply.Policy), reply.policyName(reply.OperatorPolicy)
 		}
 	}
 	return queue, nil
