@@ -23,6 +23,8 @@ type world struct {
 	Input
 	last   Decision
 	closed []string
+	// servicesStuck: the Services of the classes cannot be updated.
+	servicesStuck bool
 }
 
 func durable(name string) broker.Queue {
@@ -160,7 +162,9 @@ func (w *world) step() {
 		in.Clusters = append(in.Clusters, &seen)
 	}
 	for _, c := range Current(w.Split, w.Plan).Status.Classes {
-		w.Services[c.Name] = Announced(c)
+		if !w.servicesStuck {
+			w.Services[c.Name] = Announced(c)
+		}
 	}
 	w.last = Next(in)
 	if w.Memory, w.Record = w.last.Memory, w.last.Record; w.last.Classes != nil {
