@@ -120,7 +120,8 @@ func (p *pass) unfitHere(i int) string {
 		return why
 	}
 	for _, key := range []string{"federation-upstream", "federation-upstream-set"} {
-		if _, federated := q.EffectiveDefinition[key]; federated {
+		federated := func(q *broker.Queue) bool { return q.EffectiveDefinition[key] != nil }
+		if p.may(q, federated) {
 			return "federation delivers messages to it even while the vhost is closed: first exclude it from the policy that sets " + key
 		}
 	}
@@ -273,16 +274,20 @@ func (p *pass) fed(name string) string {
 
 // feeders of a queue are others whose dead letters come to it by the default exchange. Without a routing key of their own, those keep the one that they were published with.
 func (p *pass) feeders(name string) (out []*broker.Queue) {
+	feeds := func(q *broker.Queue) bool {
+		all := broker.WithArguments(q.Type, q.Arguments, q.EffectiveDefinition)
+		exchange, dead := all["dead-letter-exchange"].(string)
+		key, keyed := all["dead-letter-routing-key"].(string)
+		return dead && exchange == "" && (!keyed || key == name)
+	}
+
 	own := p.shovelOf(name)
 	for i := range p.in.Source.Queues {
 		q := &p.in.Source.Queues[i]
 		if q.Name == name || q.Name == own {
 			continue
 		}
-		all := broker.WithArguments(q.Type, q.Arguments, q.EffectiveDefinition)
-		exchange, dead := all["dead-letter-exchange"].(string)
-		key, keyed := all["dead-letter-routing-key"].(string)
-		if dead && exchange == "" && (!keyed || key == name) {
+		if p.may(q, feeds) {
 			out = append(out, q)
 		}
 	}

@@ -46,6 +46,16 @@ func (p *pass) outlets(q *broker.Queue) (out []outlet) {
 		}
 		seen[e.Name] = true
 	}
+	for _, variant := range p.possibly(q) {
+		out = append(out, deadLetterOutlets(variant, keys)...)
+	}
+	return out
+}
+
+func deadLetters(q *broker.Queue) bool { return len(deadLettering(q)) > 0 }
+
+// deadLetterOutlets of a queue whose messages have these routing keys.
+func deadLetterOutlets(q *broker.Queue, keys []*string) (out []outlet) {
 	settings := deadLettering(q)
 	exchange, given := settings["x-dead-letter-exchange"].(string)
 	if key, fixed := settings["x-dead-letter-routing-key"].(string); fixed {
@@ -232,7 +242,7 @@ func (p *pass) feeder(old string) string {
 		p.fedBy = map[string]string{}
 		source, _ := p.routers()
 		for name, q := range p.source {
-			if (p.target[name] != nil && link.Empty(q)) || len(deadLettering(q)) == 0 {
+			if (p.target[name] != nil && link.Empty(q)) || !p.may(q, deadLetters) {
 				continue
 			}
 			for _, o := range p.outlets(q) {
