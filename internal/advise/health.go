@@ -51,6 +51,8 @@ func quorumMembers(c *check) {
 				strings.Join(q.Members, ", ")))
 		case len(offline) > 0:
 			subjects = append(subjects, q.subject(0, "its member on %s is not running", strings.Join(offline, ", ")))
+		case len(q.Online) == 0:
+			c.skip("the broker did not report which members of some quorum queues are running")
 		}
 	}
 	c.report(Finding{

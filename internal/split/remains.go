@@ -37,6 +37,8 @@ func Remains(clients broker.Clients, queues []broker.Queue, moved func(*broker.Q
 			filled = append(filled, fmt.Sprintf("messages in queue %s of vhost %s", q.Name, q.VHost))
 		case !moved(q) && definitions.Nature(q) == "":
 			stay[q.VHost]++
+		case lengthUnknown(q):
+			filled = append(filled, fmt.Sprintf("queue %s of vhost %s, which does not report its length", q.Name, q.VHost))
 		}
 	}
 	for _, vhost := range slices.Sorted(maps.Keys(stay)) {
@@ -44,4 +46,10 @@ func Remains(clients broker.Clients, queues []broker.Queue, moved func(*broker.Q
 	}
 	slices.Sort(filled)
 	return append(out, filled...)
+}
+
+// lengthUnknown reports whether a queue may hold messages although it shows none. One without a leader can report 0.
+func lengthUnknown(q *broker.Queue) bool {
+	unavailable := slices.Contains([]string{"down", "crashed", "stopped", "minority"}, q.State)
+	return unavailable || (q.Messages == nil && q.Ready == nil)
 }

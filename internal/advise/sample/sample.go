@@ -226,6 +226,7 @@ func (o *session) policies(ctx context.Context) {
 	for i := range o.After.Queues {
 		switch q := &o.After.Queues[i]; {
 		case q.Definition != nil || q.State == "down":
+		case q.Policy == "" && q.State == "minority": // the name is also omitted while the leader is down
 		case q.Policy == "":
 			q.Definition = broker.Table{}
 		default:

@@ -207,14 +207,14 @@ func (f *facts) groups() [][]temporary {
 // nextRelease records which batch goes next: as many as there are, and with it gone one less. The hard limits of before come last.
 func (f *facts) nextRelease(operator *broker.Policy) Decision {
 	left := len(f.groups())
+	behind := append(f.hardBehind(), f.hardUnreported()...)
 	switch {
 	case left > 0:
 	case !f.hardIsBack(operator) && f.state.Batch > 0:
 		return f.record(v1alpha1.RolloutRollingBack, 0, "the previous hard limits remain to be restored")
 	case !f.hardIsBack(operator):
 		return f.hardBack(operator)
-	case len(f.hardBehind()) > 0:
-		behind := f.hardBehind()
+	case len(behind) > 0:
 		return f.wait(v1alpha1.ReasonNotYetApplied, many(len(behind), "queue")+" do not report the previous hard limits yet: "+examples(behind), again)
 	default:
 		d := f.record(v1alpha1.RolloutRolledBack, 0, "")

@@ -139,3 +139,23 @@ func (f *facts) untold() []string {
 	slices.Sort(out)
 	return slices.Compact(out)
 }
+
+// hardUnreported are the queues that may have our operator policy, and do not report which one they have.
+func (f *facts) hardUnreported() []string {
+	if f.Rendered.Operator == nil {
+		return nil
+	}
+
+	var out []string
+	matcher := topology.NewMatcher(f.Rendered.Operator.Pattern)
+	for i := range f.Vhost.Queues {
+		q := &f.Vhost.Queues[i]
+		if q.OperatorPolicy != nil {
+			continue
+		}
+		if matches, known := matcher.Match(q.Name); matches || !known {
+			out = append(out, q.Name)
+		}
+	}
+	return out
+}
