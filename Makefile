@@ -310,6 +310,12 @@ scaling-long: ## Scale a cluster under traffic from 3 to 12 nodes and back; need
 	@mkdir -p $(OUT)
 	@PURPOSE=scaling go test -v -tags e2e -timeout 100m -count 1 ./test/e2e -long -run TestTwelveNodesUnderTraffic $(ARGS) 2>&1 | tee $(OUT)/scaling-long.log
 
+# 67c5cd02 is the last release that leaves queues with one member.
+.PHONY: scale-out-long
+scale-out-long: ## Scale 3.13, 4.0, 4.1 and 4.3 from one node to three with operator policies, repair missing members, stop a vhost; needs micromamba or conda
+	@mkdir -p $(OUT)
+	@RELEASED=67c5cd02 PURPOSE=scaleout go test -v -tags e2e -timeout 40m -parallel 4 -count 1 ./test/e2e -long -run TestScaleOut $(ARGS) 2>&1 | tee $(OUT)/scale-out-long.log
+
 .PHONY: schedulers-long
 schedulers-long: ## Load a node whose schedulers are in mode Auto, until the search has ended (about 10 minutes, on a quiet machine)
 	@mkdir -p $(OUT)

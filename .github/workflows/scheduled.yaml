@@ -36,6 +36,7 @@ jobs:
           - neighbours-long
           - policy-long
           - scaling-long
+          - scale-out-long
           - schedulers-long
           - split-long
           - upgrade-long

@@ -12,6 +12,8 @@ const (
 	ConditionNodesReady = "NodesReady"
 	// ConditionBrokerReachable: the management API answers, all nodes are in one cluster and run.
 	ConditionBrokerReachable = "BrokerReachable"
+	// ConditionVHostsRunning: no vhost is stopped on a running node.
+	ConditionVHostsRunning = "VHostsRunning"
 	// ConditionAlarmsClear: no node has a memory or disk alarm, so publishers are not blocked.
 	ConditionAlarmsClear = "AlarmsClear"
 	// ConditionConnectionsAvailable: no node has reached connections.maxPerNode. It is there only with that, and does not make the cluster
@@ -109,6 +111,8 @@ const (
 	ReasonVolumeInTheWay = "VolumeInTheWay"
 	// ReasonRefillingMembers: a node has returned without its data, and its members of quorum queues and streams have not caught up.
 	ReasonRefillingMembers = "RefillingMembers"
+	// ReasonVHostStopped: a vhost does not run on a node that does.
+	ReasonVHostStopped = "VHostStopped"
 	// ReasonLimitsOverridden: the pods have other resource limits than the spec, because of admission or an in-place resize.
 	ReasonLimitsOverridden = "LimitsOverridden"
 	// ReasonForeignData: a volume holds the data of a RabbitMQ node with another name.

@@ -72,6 +72,7 @@ var steps = []struct {
 	{(*Reconciler).definitions, "spec.definitionsFrom"},
 	{(*Reconciler).backups, "spec.definitionsBackup"},
 	{(*Reconciler).schedulers, "scheduler tuning"},
+	{(*Reconciler).vhosts, ""},
 	{(*Reconciler).diagnostics, ""},
 	{(*Reconciler).changes, ""},
 	{(*Reconciler).findings, ""},

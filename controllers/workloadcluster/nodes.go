@@ -53,6 +53,9 @@ func brokerAt(ctx context.Context, r observe.Reader, target broker.Target) Broke
 		out.Nodes, out.Err = api.Nodes(ctx)
 		slices.SortFunc(out.Nodes, func(a, b broker.Node) int { return numbers.CompareNames(a.Name, b.Name) })
 	}
+	if out.Err == nil {
+		out.readVHosts(ctx, api)
+	}
 	return out
 }
 

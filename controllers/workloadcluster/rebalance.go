@@ -44,6 +44,10 @@ func (r *Reconciler) rebalance(ctx context.Context, s *state) error {
 		if err != nil {
 			facts.QueuesSilent = err.Error()
 		}
+		if err != nil && !facts.Recorded { // there is no status.scaling to report it
+			r.Events.Eventf(c, nil, corev1.EventTypeWarning, "QueuesNotChecked", "ScaleOut", "%s", reconciler.Note(
+				"quorum queues may have too few members, because the broker does not list them; the check is repeated: "+err.Error()))
+		}
 		facts.Queues, facts.QueuesRead = queues, err == nil
 		next = gate.NextSpreading(facts)
 	}
@@ -122,6 +126,8 @@ func Spreading(ctx context.Context, r observe.Reader, s *state, now time.Time) (
 		GrowOnly: c.Spec.ScaleOut.QuorumQueues == v1alpha1.QuorumQueuesGrow || recorded != nil && recorded.From == recorded.To,
 		Node:     func(i int) string { return desired.NodeName(c.Namespace, c.Name, desired.PodAt(c, i)) },
 		Asked:    policy.MembersAsked(policies),
+
+		InitialSize: s.Configuration.InitialQuorumSize(c.Spec),
 	}
 	if version, err := broker.ParseVersion(s.Broker.Overview.RabbitMQVersion); err == nil {
 		if capabilities, err := broker.CapabilitiesOf(version); err == nil {

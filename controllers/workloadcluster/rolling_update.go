@@ -217,6 +217,9 @@ func Queues(ctx context.Context, r observe.Reader, s *state, counted bool) ([]br
 	var out []broker.Queue
 	for _, vhost := range vhosts {
 		queues, err := api.Queues(ctx, vhost, options...)
+		if err == nil {
+			err = inferDefinitions(ctx, api, s.Broker.Overview.RabbitMQVersion, queues)
+		}
 		if broker.IsNotFound(err) { // it went meanwhile
 			continue
 		}

@@ -85,6 +85,8 @@ type state struct {
 	Unconfirmed []string
 	// Uncompared are the ready pods whose nodes may have started without their data, because the Raft members could not be compared.
 	Uncompared []string
+	// StoppedVHosts are those to report, by node.
+	StoppedVHosts map[string][]string
 	// Joining describes the Job for the first of Strays.
 	Joining string
 	// Volumes are the records of the nodes' volumes. Refill describes the Job for the first one that needs it.

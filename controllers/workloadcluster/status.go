@@ -21,6 +21,8 @@ type Broker struct {
 	Err      error
 	Overview broker.Overview
 	Nodes    []broker.Node
+	// VHostsErr is why the state of the vhosts could not be read, although the nodes could.
+	VHostsErr error
 }
 
 // ForCluster is the status that follows from what a pass saw.
@@ -71,6 +73,7 @@ func ForCluster(in state, now time.Time) v1alpha1.WorkloadClusterStatus {
 	s.Set(v1alpha1.ConditionNodesReady, nodesReady(in))
 	s.Set(v1alpha1.ConditionBrokerReachable, brokerReachable(in, out.Nodes))
 	s.Set(v1alpha1.ConditionAlarmsClear, alarmsClear(in))
+	s.Set(v1alpha1.ConditionVHostsRunning, vhostsRunning(in))
 	s.Set(v1alpha1.ConditionTuned, tuned(in))
 	s.Set(v1alpha1.ConditionVolumesReady, volumesReady(in))
 	s.Set(v1alpha1.ConditionUpdatePending, updatePending(in))
@@ -85,7 +88,8 @@ func ForCluster(in state, now time.Time) v1alpha1.WorkloadClusterStatus {
 	counts := setDefinitions(s, in)
 	s.Summarize(ready(in, out), append([]string{
 		v1alpha1.ConditionReconciled, v1alpha1.ConditionSchedulable, v1alpha1.ConditionNodesReady,
-		v1alpha1.ConditionBrokerReachable, v1alpha1.ConditionAlarmsClear, v1alpha1.ConditionTuned, v1alpha1.ConditionVolumesReady,
+		v1alpha1.ConditionBrokerReachable, v1alpha1.ConditionAlarmsClear, v1alpha1.ConditionVHostsRunning,
+		v1alpha1.ConditionTuned, v1alpha1.ConditionVolumesReady,
 		v1alpha1.ConditionTLSReady, v1alpha1.ConditionDefaultsInForce, v1alpha1.ConditionCredentialsInForce, v1alpha1.ConditionLimitsInForce,
 		v1alpha1.ConditionAdopted,
 	}, counts...)...)

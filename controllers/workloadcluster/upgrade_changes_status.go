@@ -42,15 +42,18 @@ func upgradeChanges(changes []gate.FoundChange) (out []v1alpha1.UpgradeChange) {
 			Affected: change.Affected[:min(len(change.Affected), affectedMost)],
 		}
 		if change.Name == broker.ChangeDeliveryLimit {
-			one.Kept = one.Kept && len(change.Affected) > 0
+			one.Kept = one.Kept && len(change.Affected) > 0 && change.Unknown == ""
 			one.Message += " Warren prevents that only in the vhosts of the affected queues: in any other vhost, future queues get the limit."
 		}
 		if !one.Kept {
 			one.Message += " " + change.Remedy
 		}
-		if change.Unknown != "" {
+		switch {
+		case change.Unknown != "" && change.OfQueues():
+			one.Message += " The affected queues are unknown: " + status.Cut(change.Unknown, 256)
+		case change.Unknown != "":
 			one.Message += " The affected clients are unknown: " + status.Cut(change.Unknown, 256)
-		} else if change.OfQueues() || change.OfClients() {
+		case change.OfQueues() || change.OfClients():
 			one.AffectedCount = new(int32(len(change.Affected)))
 		}
 		out = append(out, one)

@@ -128,6 +128,9 @@ conditions:
   UpdatePending:
     - "a restart after an operator upgrade awaits approval; *informational*"
     - "WorkloadCluster"
+  VHostsRunning:
+    - "no vhost is stopped on a running node"
+    - "WorkloadCluster"
   VolumesReady:
     - "every volume has at least `storage.size`"
     - "WorkloadCluster"
@@ -496,7 +499,7 @@ reasons:
     - "Create it."
   SpreadingQueues:
     - "Quorum queue members and leaders are being rebalanced. The cluster stays Ready."
-    - "None."
+    - "Replace no volume until it ends. If it lasts, the message names the cause."
   StatsDisabled:
     - "The broker collects no statistics, so steps that depend on consumers or connections wait."
     - "Enable the management plugin's metrics collector."
@@ -542,6 +545,9 @@ reasons:
   VHostNotFound:
     - "The vhost does not exist."
     - "Create it, or correct its name. A WorkloadUser can create it."
+  VHostStopped:
+    - "A vhost has crashed or failed to start on a running node, which rejects its clients."
+    - "Correct the error in the pod's log, and [restart the vhost](../operations/troubleshooting.md#a-vhost-is-stopped)."
   VolumeInTheWay:
     - "A new node would get the volume of a node that has left the cluster."
     - "Delete the named PersistentVolumeClaim."

@@ -21,6 +21,8 @@ type Change struct {
 	// queue and client tell what the change affects. Both are nil if the broker does not report that.
 	queue  func(*Queue) bool
 	client func(Wire) bool
+	// policyKey is the key of the effective definition that queue reads; "" for none.
+	policyKey string
 }
 
 // Wire is what a connection has negotiated.
@@ -70,12 +72,12 @@ var changes = []Change{
 	{Name: "queue-listing-fields", Since: firstOf(3, 13),
 		Effect: "GET /api/queues omits rarely used fields, such as backing_queue_status.",
 		Remedy: "Check the scripts and monitoring that read it."},
-	{Name: ChangeDeliveryLimit, Since: firstOf(4, 0), Kept: true, Breaks: true, queue: lacksDeliveryLimit,
+	{Name: ChangeDeliveryLimit, Since: firstOf(4, 0), Kept: true, Breaks: true, queue: lacksDeliveryLimit, policyKey: "delivery-limit",
 		Effect: "A quorum queue without a delivery limit drops or dead-letters a message after 20 redeliveries.",
 		Remedy: "Set a delivery-limit in a policy of each queue."},
 	{Name: "max-message-size", Since: firstOf(4, 0), Kept: true, Config: ConfigLine{KeyMessageSize, "134217728"},
 		Effect: "The broker rejects messages above 16 MiB instead of 128 MiB."},
-	{Name: "x-death", Since: firstOf(4, 0), queue: deadLetters,
+	{Name: "x-death", Since: firstOf(4, 0), queue: deadLetters, policyKey: "dead-letter-exchange",
 		Effect: "The broker does not continue the count in the x-death header of a message that a client republishes.",
 		Remedy: "Count retries in a header of your own, or reject messages instead of republishing them."},
 	{Name: "quorum-priorities", Since: firstOf(4, 0), queue: isQuorum,
@@ -126,7 +128,7 @@ var changes = []Change{
 	{Name: "queue-version-1", Since: firstOf(4, 3), Breaks: true, queue: declaresVersionOne,
 		Effect: "The broker rejects a declaration with x-queue-version 1.",
 		Remedy: "Recreate each queue without that argument."},
-	{Name: "consumer-timeout", Since: firstOf(4, 3), queue: hasClassicConsumerTimeout,
+	{Name: "consumer-timeout", Since: firstOf(4, 3), queue: hasClassicConsumerTimeout, policyKey: "consumer-timeout",
 		Effect: "Classic queues and streams have no consumer timeout, so a hung consumer keeps its messages.",
 		Remedy: "Use quorum queues where you rely on the timeout."},
 	{Name: "quorum-returns", Since: firstOf(4, 3), queue: isQuorum,
@@ -153,6 +155,17 @@ func (c Change) OfClients() bool { return c.client != nil }
 
 // AffectsQueue needs the type, arguments and effective definition of a queue.
 func (c Change) AffectsQueue(q *Queue) bool { return c.queue != nil && c.queue(q) }
+
+// UnknownFor reports whether AffectsQueue depends on a definition that the broker did not report.
+func (c Change) UnknownFor(q *Queue) bool {
+	if c.policyKey == "" || q.EffectiveDefinition != nil {
+		return false
+	}
+
+	withKey := *q
+	withKey.EffectiveDefinition = map[string]any{c.policyKey: true}
+	return c.AffectsQueue(&withKey) != c.AffectsQueue(q)
+}
 
 // AffectsClient reports whether the change concerns a connection.
 func (c Change) AffectsClient(w Wire) bool { return c.client != nil && c.client(w) }

@@ -93,6 +93,11 @@ type Node struct {
 	Applications                   []string // that run, plugins among them; nil when not said
 	RabbitMQVersion, ErlangVersion string   // "" when not said (before 4.2.4)
 	Files, Sockets, Processes      Usage
+
+	// StoppedVHosts do not run on this node, and VHostsUnknown means that reading them failed. They take a request of their own, so
+	// the caller of NodeReader.StoppedVHosts sets them.
+	StoppedVHosts []string
+	VHostsUnknown bool
 }
 
 // Usage is how much a node uses of a limited resource. Limit is 0 if the node has none, or did not report both numbers.

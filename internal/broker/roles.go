@@ -40,6 +40,8 @@ type NodeReader interface {
 	Overview(ctx context.Context) (Overview, error)
 	// Nodes lists the cluster's nodes, sorted by name; a stopped node has Running false.
 	Nodes(ctx context.Context) ([]Node, error)
+	// StoppedVHosts lists, for each running node that has any, the vhosts that do not run there, sorted.
+	StoppedVHosts(ctx context.Context) (map[string][]string, error)
 	// QuorumCritical is the broker's own check: whether a queue, or what the cluster itself needs, would lose its majority with the node
 	// that answers under host, which takes the place of the target's own; "" is whoever answers there.
 	QuorumCritical(ctx context.Context, host string) (bool, error)

@@ -21,7 +21,7 @@ type FoundChange struct {
 	broker.Change
 	// Affected are queues or clients, sorted. Broken are those of them that would lose messages or stop working.
 	Affected, Broken []string
-	// Unknown is why the clients could not be listed; "" if they were, or do not matter.
+	// Unknown is why Affected may be wrong; "" if the broker has reported all that matters.
 	Unknown string
 	// Unlimited are the vhosts that still need the operator policy broker.UnlimitedPolicy.
 	Unlimited []string
@@ -45,8 +45,12 @@ func FindChanges(changes []broker.Change, u Usage) (out []FoundChange) {
 
 func (f *FoundChange) addQueues(u Usage) {
 	unlimited := map[string]bool{}
+	var unreported []string
 	for i := range u.Queues {
 		q := &u.Queues[i]
+		if f.UnknownFor(q) && !definitions.OfWarren(q.Name) {
+			unreported = append(unreported, Name(q))
+		}
 		if !f.AffectsQueue(q) || definitions.OfWarren(q.Name) { // a split manages the limits of its own queues
 			continue
 		}
@@ -60,6 +64,10 @@ func (f *FoundChange) addQueues(u Usage) {
 		}
 	}
 	f.Unlimited = slices.Sorted(maps.Keys(unlimited))
+
+	if len(unreported) > 0 {
+		f.Unknown = "the broker does not report the policies of " + List(unreported)
+	}
 }
 
 func (f *FoundChange) addClients(clients broker.Clients) {
@@ -86,6 +94,17 @@ func (f Upgrade) breaking() (reasons []string) {
 		if len(change.Broken) > 0 && !slices.Contains(f.Accepted, change.Name) {
 			reasons = append(reasons, fmt.Sprintf("%s %s To upgrade anyway, add %s to the annotation %s. This affects %s", change.Effect,
 				change.Remedy, change.Name, v1alpha1.AnnotationAcceptChanges, List(change.Broken)))
+		}
+	}
+	return reasons
+}
+
+// unchecked are the changes that may break something which the broker did not report, and that the user has not accepted.
+func (f Upgrade) unchecked() (reasons []string) {
+	for _, change := range f.Found.Changes {
+		if change.Breaks && change.Unknown != "" && !slices.Contains(f.Accepted, change.Name) {
+			reasons = append(reasons, fmt.Sprintf("%s Warren cannot check what this affects: %s. To upgrade anyway, add %s to the annotation %s",
+				change.Effect, change.Unknown, change.Name, v1alpha1.AnnotationAcceptChanges))
 		}
 	}
 	return reasons

@@ -13,11 +13,12 @@ func TestChangesThatBreakSomethingBlockAnUpgrade(t *testing.T) {
 	target, _ := broker.CapabilitiesOf(broker.Version{Major: 4, Minor: 2})
 	wire := broker.Wire{Protocol: "AMQP 0-9-1", FrameMax: broker.Known(4096)}
 	amqplib := broker.ClientConnection{User: "shop", Host: "10.0.0.7", Wire: wire}
+	none := map[string]any{}
 	found := FindChanges(broker.ChangesBetween(from, target.Version), Usage{
 		Queues: []broker.Queue{
-			{VHost: "/", Name: "jobs", Type: broker.Quorum, OperatorPolicy: new("")},
-			{VHost: "ready", Name: "jobs", Type: broker.Quorum, OperatorPolicy: new(broker.UnlimitedPolicy)},
-			{VHost: "other", Name: "capped", Type: broker.Quorum, OperatorPolicy: new("cap")},
+			{VHost: "/", Name: "jobs", Type: broker.Quorum, OperatorPolicy: new(""), EffectiveDefinition: none},
+			{VHost: "ready", Name: "jobs", Type: broker.Quorum, OperatorPolicy: new(broker.UnlimitedPolicy), EffectiveDefinition: none},
+			{VHost: "other", Name: "capped", Type: broker.Quorum, OperatorPolicy: new("cap"), EffectiveDefinition: none},
 			{VHost: "plain", Name: "mail", Type: broker.Classic},
 		},
 		Clients: broker.Clients{ByVHost: map[string][]broker.ClientConnection{"/": {amqplib, amqplib}}},

@@ -270,7 +270,7 @@ func (f Facts) brokerNotWell() string {
 			return fmt.Sprintf("node %s is in maintenance mode; end it with: %s", pod.Node, f.exec(pod, "rabbitmq-upgrade revive"))
 		}
 	}
-	return ""
+	return f.stoppedVHosts()
 }
 
 // unplugged is the first pod with the latest template whose node does not run all its plugins: the next one would not either.

@@ -37,7 +37,7 @@ func needs(node string, q *broker.Queue) string {
 func needsMember(node string, q *broker.Queue) string {
 	switch {
 	case q.Members == nil || q.Online == nil:
-		if q.Type == broker.Stream { // 3.10 does not say; the node itself asks before it stops
+		if q.Type == broker.Stream && q.State != "down" { // 3.10 does not say; the node itself asks before it stops
 			return ""
 		}
 		return Name(q) + " (members unknown)"

@@ -309,7 +309,7 @@ func (f ScaleIn) staying(d *ScaleDecision) string {
 			d.Through = f.Node(i)
 		}
 	}
-	return ""
+	return vhostFault(f.Nodes...) // also of a node that leaves, since what it holds is unknown
 }
 
 func (f ScaleIn) split() (leaving, staying []string) {
@@ -362,6 +362,8 @@ func noun(q *broker.Queue) string {
 
 func lostClassic(q *broker.Queue, leaving, staying []string, dropEmpty bool) string {
 	switch {
+	case q.Node == "" && !q.Exclusive:
+		return "classic queue " + Name(q) + ", whose node the broker does not report"
 	case q.Exclusive || !slices.Contains(leaving, q.Node) || among(staying, q.SynchronisedMirrors) > 0:
 		return "" // what is exclusive goes with its connection, which every restart ends
 	case q.Messages == nil:

@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -39,6 +40,8 @@ type Spreading struct {
 	// Asked is how many members a policy or an argument asks for; 0 if none does. Others: somebody else grows those queues.
 	Asked  func(q *broker.Queue) int
 	Others bool
+	// InitialSize is the number of members that the nodes are configured to give a new queue; 0 for RabbitMQ's default.
+	InitialSize int
 }
 
 // leadersAtOnce is how many queues get another leader in one step: their clients wait for an election.
@@ -74,13 +77,7 @@ func (f Spreading) nextStep() ScaleDecision {
 	load := broker.LoadOf(f.Queues)
 	missing := broker.Grow(f.Queues, nodes, load, f.missing(len(nodes)))
 	if !f.Recorded {
-		switch {
-		case len(missing) > 0:
-			return d.is(ScaleJudged, fmt.Sprintf("%d queues have too few members", len(missing)))
-		case f.piledUp():
-			return d.is(ScaleJudged, "queue leaders are concentrated on few nodes")
-		}
-		return d.is(ScaleRest, "")
+		return f.begin(d, len(missing))
 	}
 	moves := f.balance(nodes, load)
 	for _, m := range missing {
@@ -88,7 +85,10 @@ func (f Spreading) nextStep() ScaleDecision {
 	}
 	leaders := f.leaders()
 	d.Left = len(moves) + len(leaders)
+	unreported := f.unreported()
 	switch away := f.away(nodes); {
+	case d.Left == 0 && unreported != "":
+		return d.is(ScaleWait, unreported)
 	case len(moves)+len(leaders) == 0 && away == "":
 		return d.is(ScaleRest, "")
 	case away != "": // a member that was just added copies what the queue holds
@@ -101,6 +101,20 @@ func (f Spreading) nextStep() ScaleDecision {
 	}
 	d.Moves = leaders[:min(len(leaders), leadersAtOnce)]
 	return d.is(ScaleLead, f.rest(0, len(leaders)))
+}
+
+// begin decides whether there is something to record although no node has joined.
+func (f Spreading) begin(d ScaleDecision, short int) ScaleDecision {
+	unreported := f.unreported()
+	switch {
+	case short > 0:
+		return d.is(ScaleJudged, fmt.Sprintf("%d queues have too few members", short))
+	case unreported != "":
+		return d.is(ScaleJudged, unreported)
+	case f.piledUp():
+		return d.is(ScaleJudged, "queue leaders are concentrated on few nodes")
+	}
+	return d.is(ScaleRest, "")
 }
 
 func (f Spreading) rest(members, leaders int) string {
@@ -142,6 +156,8 @@ func unwell(nodes []broker.Node, names []string) string {
 			return fmt.Sprintf("node %s has an alarm", name)
 		case nodes[at].BeingDrained != nil && *nodes[at].BeingDrained:
 			return fmt.Sprintf("node %s is in maintenance mode", name)
+		case vhostFault(nodes[at]) != "":
+			return vhostFault(nodes[at])
 		}
 	}
 	return ""
@@ -153,18 +169,20 @@ func (f Spreading) missing(nodes int) func(q *broker.Queue) int {
 	return func(q *broker.Queue) int {
 		asked := f.Asked(q)
 		switch {
-		case q.EffectiveDefinition == nil: // what it has been given is unknown
+		case q.EffectiveDefinition == nil: // a policy may keep it small; unreported names it
 			return 0
 		case asked > 0 && f.Others:
 			return 0
 		case asked > 0:
 			return min(asked, nodes)
 		}
-		if n := declared(q); n > 0 {
-			return min(n, smallest, nodes)
-		}
-		return min(smallest, nodes)
+		return min(f.usualSize(q), nodes)
 	}
+}
+
+// usualSize is the number of members of a queue without a target size: three, unless it was meant to start with fewer.
+func (f Spreading) usualSize(q *broker.Queue) int {
+	return min(cmp.Or(declared(q), f.InitialSize, smallest), smallest)
 }
 
 // declared is how many members a queue was declared with; 0 if that was left to the broker.

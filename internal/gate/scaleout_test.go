@@ -192,7 +192,7 @@ func TestSpreadingLeavesAlone(t *testing.T) {
 			g.asked["short"] = 3
 			g.set = func(f *Spreading) { f.Others = false }
 		}, ScaleMove, "members of 1 queues"},
-		{"what is not known of its policy", func(g *growing) { short(g).EffectiveDefinition = nil }, ScaleRest, ""},
+		{"what is not known of its policy", func(g *growing) { short(g).EffectiveDefinition = nil }, ScaleWait, "policies: short"},
 		{"four members that a policy asks for", func(g *growing) { g.add("four", "n0", "n1", "n2", "n3"); g.asked["four"] = 4 }, ScaleRest, ""},
 		{"a member away", func(g *growing) { short(g); g.queues[0].Online = g.queues[0].Online[:2] }, ScaleWait, "q00 has an unavailable member"},
 		{"a classic queue", func(g *growing) { g.queues = append(g.queues, classicOn("old", "n0", 3)) }, ScaleRest, ""},

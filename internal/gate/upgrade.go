@@ -124,11 +124,17 @@ func (f Upgrade) judge(found []DataVersion) UpgradeDecision {
 		return UpgradeDecision{UpgradeWait, fmt.Sprintf("node %s is not running: all nodes must be running before the upgrade starts",
 			f.Nodes[n].Name) + repairFirst}
 	}
+	if why := vhostFault(f.Nodes...); why != "" {
+		return UpgradeDecision{UpgradeWait, why + "; all vhosts must be running before the upgrade starts" + repairFirst}
+	}
 	if reasons := f.refusals(line); len(reasons) > 0 {
 		return UpgradeDecision{UpgradeRefuse, strings.Join(reasons, "; ") + "; " + instead}
 	}
 	if why := f.flagsOff(line); why != "" {
 		return UpgradeDecision{UpgradeWait, why}
+	}
+	if reasons := f.unchecked(); len(reasons) > 0 {
+		return UpgradeDecision{UpgradeWait, strings.Join(reasons, "; ") + repairFirst}
 	}
 	return UpgradeDecision{Verb: UpgradeGo, Why: fmt.Sprintf("%s to %s: no blockers; see status.upgrade.changes", line, to)}
 }
@@ -145,7 +151,7 @@ func (f Upgrade) InTheWay(from broker.Version) (out []string) {
 	if why := f.flagsOff(from.Line()); why != "" {
 		out = append(out, why)
 	}
-	return out
+	return append(out, f.unchecked()...)
 }
 
 func (f Upgrade) emptyDisks(from broker.Version) string {

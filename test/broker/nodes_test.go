@@ -20,6 +20,17 @@ func testNodes(t *testing.T, s *subject) {
 			t.Errorf("got %+v", overview)
 		}
 	})
+	t.Run("the-default-vhost-runs", func(t *testing.T) {
+		eventually(t, func() (bool, string) { // other tests create and delete vhosts
+			stopped, err := client.StoppedVHosts(ctx)
+			for node, vhosts := range stopped {
+				if slices.Contains(vhosts, "/") {
+					return false, "it is stopped on " + node
+				}
+			}
+			return err == nil, fmt.Sprint(err)
+		})
+	})
 	t.Run("A3-memory-and-disk-limits", func(t *testing.T) {
 		eventually(t, func() (bool, string) {
 			nodes, err := client.Nodes(ctx)

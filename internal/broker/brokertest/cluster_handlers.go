@@ -85,7 +85,9 @@ func (s *Server) listVHosts(exchange) (reply, *refusal) {
 	slices.Sort(names)
 	replies := make([]map[string]any, 0, len(names))
 	for _, name := range names {
-		replies = append(replies, s.vhosts[name].reply(name))
+		vhost := s.vhosts[name].reply(name)
+		vhost["cluster_state"] = s.vhostStates(name)
+		replies = append(replies, vhost)
 	}
 	return reply{http.StatusOK, replies}, nil
 }

@@ -3,6 +3,7 @@ package brokertest
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/warren-mq/warren/internal/broker"
@@ -62,6 +63,21 @@ func (s *Server) runningNodes() []string {
 		}
 	}
 	return names
+}
+
+// vhostStates is the state of a vhost on each running node, by the StoppedVHosts that SetNodes was given.
+func (s *Server) vhostStates(vhost string) map[string]string {
+	states := map[string]string{}
+	for _, node := range s.nodes {
+		switch {
+		case !node.Running || node.VHostsUnknown:
+		case slices.Contains(node.StoppedVHosts, vhost):
+			states[node.Name] = "stopped"
+		default:
+			states[node.Name] = "running"
+		}
+	}
+	return states
 }
 
 // nodeReply is a node as the API writes it. A stopped node has a name and running=false only, and without

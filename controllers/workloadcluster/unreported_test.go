@@ -1,0 +1,84 @@
+package workloadcluster
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/broker/brokertest"
+	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/reconciler"
+)
+
+func TestAStoppedVHostIsNotReady(t *testing.T) {
+	server := brokertest.New(t, brokertest.V4)
+	reader := observe.Reader{Connector: server.Connector(), Snapshots: observe.NewSnapshots(time.Now, time.Minute)}
+	r := &Reconciler{Options: reconciler.Options{Reader: reader}}
+	s := healthy()
+	stopped := func(vhosts ...string) func(*broker.Node) { return func(n *broker.Node) { n.StoppedVHosts = vhosts } }
+
+	api, err := reader.Connector.Connect(server.Target(t.Name()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := api.PutVHost(t.Context(), "shop"); err != nil {
+		t.Fatal(err)
+	}
+
+	for _, step := range []struct {
+		name   string
+		change func(*broker.Node)
+		want   metav1.ConditionStatus
+		says   string
+	}{
+		{"stopped since the boot", stopped("/"), metav1.ConditionFalse, `"/" in pod runtime-0`},
+		{"restarted", stopped(), metav1.ConditionTrue, ""},
+		{"perhaps being created", stopped("shop"), metav1.ConditionTrue, ""},
+		{"still stopped", stopped("shop"), metav1.ConditionFalse, `"shop" in pod runtime-0`},
+		{"not reported", func(n *broker.Node) { n.VHostsUnknown = true }, metav1.ConditionUnknown, "whether its vhosts run"},
+	} {
+		nodes := healthy().Broker.Nodes
+		for i := range nodes {
+			step.change(&nodes[i])
+		}
+		server.SetNodes(nodes...)
+
+		s.Broker = brokerAt(t.Context(), reader, server.Target(t.Name()))
+		if err := r.vhosts(t.Context(), &s); err != nil {
+			t.Fatal(err)
+		}
+		s.Object.Status = ForCluster(s, noon)
+
+		got := meta.FindStatusCondition(s.Object.Status.Conditions, v1alpha1.ConditionReady)
+		if got.Status != step.want || !strings.Contains(got.Message, step.says) {
+			t.Errorf("%s: Ready is %s: %s", step.name, got.Status, got.Message)
+		}
+	}
+}
+
+func TestQueuesHaveDefinitionsWithoutStatistics(t *testing.T) {
+	server := brokertest.New(t, brokertest.V3)
+	server.SetStatistics(false)
+	server.AddQueue(broker.Queue{VHost: "/", Name: "orders", Type: broker.Quorum, Durable: true})
+	reader := observe.Reader{Connector: server.Connector()}
+	limit := broker.Policy{VHost: "/", Name: "cap", Pattern: ".*", Definition: map[string]any{"max-length": 5}}
+
+	api, err := reader.Connector.Connect(server.Target(t.Name()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := api.PutOperatorPolicy(t.Context(), limit); err != nil {
+		t.Fatal(err)
+	}
+
+	s := healthy(largest)
+	queues, err := Queues(t.Context(), reader, &s, false)
+	if err != nil || !limit.Defines(queues[0].EffectiveDefinition) {
+		t.Errorf("got %+v, %v", queues, err)
+	}
+}
