@@ -174,6 +174,9 @@ func balanceCases() (cases []ruleCase) {
 	add("link-down", "just stopped", "unchecked", links("running", "running", "terminated"))
 	add("maintenance-mode", "the only node", "critical", eachNode(func(n *advise.Node) { n.BeingDrained = new(true) }))
 	add("quorum-members", "one of three", "warning", members(3))
+	add("quorum-members", "unreported", "unchecked", inBoth("audit.log", func(q *advise.Queue) { q.Online = nil }))
+	add("vhost-down", "stopped", "critical", stoppedVHost("shop", "shop"))
+	add("vhost-down", "being created", "passed", stoppedVHost("shop", "mail"))
 	add("quorum-members", "offline", "warning", inBoth("audit.log", func(q *advise.Queue) { q.Members = append(q.Members, "b", "c") }))
 	add("stale-statistics", "standing still", "warning", standingStill)
 	add("stale-statistics", "an old first reading", "warning",
@@ -222,5 +225,15 @@ func TestTheErrorOfALinkHasNoPassword(t *testing.T) {
 	subjects := finding(advise.Evaluate(o, external), "link-down").Subjects
 	if !slices.ContainsFunc(subjects, func(s advise.Subject) bool { return s.Detail == `terminated: {bad_uri,"amqp://…"}` }) {
 		t.Errorf("got %+v", subjects)
+	}
+}
+
+// stoppedVHost stops one vhost in each reading.
+func stoppedVHost(before, after string) edit {
+	return func(o *advise.Observation, _ *advise.Target) {
+		node := o.After.Nodes[0].Name
+		o.Inputs[advise.VHosts] = advise.Coverage{Read: true}
+		o.Before.StoppedVHosts = map[string][]string{node: {before}}
+		o.After.StoppedVHosts = map[string][]string{node: {after}}
 	}
 }

@@ -33,6 +33,7 @@ type Input string
 // The inputs.
 const (
 	Nodes       Input = "nodes"
+	VHosts      Input = "vhosts"
 	Runtime     Input = "node metrics"
 	Queues      Input = "queues"
 	Rates       Input = "message rates"
@@ -70,6 +71,8 @@ type Reading struct {
 	Links       []Link
 	// Bindings is empty in the last reading: see Observation.Bindings.
 	Bindings []broker.Binding
+	// StoppedVHosts are by node.
+	StoppedVHosts map[string][]string
 }
 
 // Link is a shovel or a federation link. Its State is empty if it is declared, and no node reports it.

@@ -20,6 +20,7 @@ var rules = []rule{
 	// Outages.
 	{"partition", "nodes", []Input{Nodes}, nil, partition},
 	{"node-down", "nodes", []Input{Nodes}, []Input{Queues}, nodeDown},
+	{"vhost-down", "nodes", []Input{Nodes, VHosts}, nil, vhostDown},
 	{"queue-down", "queues", []Input{Nodes, Queues}, nil, queueDown},
 	{"stale-statistics", "nodes", []Input{Nodes, Midpoint}, nil, staleStatistics},
 	{"maintenance-mode", "nodes", []Input{Nodes}, nil, maintenanceMode},

@@ -109,6 +109,8 @@ func (o *session) reading(ctx context.Context, r *advise.Reading) error {
 		r.Channels, _ = paged(o, advise.Channels, MaxChannels, o.API.ChannelStatistics(ctx))
 	}
 	o.links(ctx, r)
+	r.StoppedVHosts, err = o.API.StoppedVHosts(ctx)
+	o.covered(advise.VHosts, err)
 	return ctx.Err()
 }
 
