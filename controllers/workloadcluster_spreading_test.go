@@ -137,3 +137,17 @@ func TestMissingMembersAreAdded(t *testing.T) {
 		return nil
 	})
 }
+
+func TestAFailedCheckForMissingMembersIsReported(t *testing.T) {
+	t.Parallel()
+	namespace, now := newNamespaceWithClock(t)
+	c := newCluster(namespace, "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) { c.Spec.Replicas = new(int32(3)) })
+	server := startCluster(t, c, brokertest.V4)
+
+	server.Forbid("/", true)
+
+	eventually(t, "an event says so", func() error {
+		now.advance(5 * time.Second)
+		return hasEvent(t, namespace, c.Name, "QueuesNotChecked")
+	})
+}

@@ -7,7 +7,7 @@ import (
 )
 
 // vhostFault names the first node on which a vhost is stopped, or may be; "" if there is none. The list of queues cannot be trusted
-// then: it shows every member on a running node as online, also one that its vhost never started.
+// then: it can lack queues of that vhost, and shows every member on a running node as online, also one that never started.
 func vhostFault(nodes ...broker.Node) string {
 	for _, node := range nodes {
 		if node.VHostsUnknown {

@@ -52,6 +52,8 @@ type brokerSnapshot struct {
 	logins loginSnapshot
 	// clients have details, and recentClients none.
 	clients, recentClients Cell[broker.Clients]
+	// stoppedVHosts are by node.
+	stoppedVHosts Cell[map[string][]string]
 	// unshared is held during a listing of QueuesNamed.
 	unshared *semaphore.Weighted
 
@@ -335,7 +337,7 @@ func (b Broker) Vhost(ctx context.Context, name string, parts Parts, notOlderTha
 	}
 	queues, begun, err := v.queues.Get(ctx, s, notOlderThan, func(l *listing) bool {
 		return (l.counted || !parts.Counts) && (l.sized || !parts.Bytes)
-	}, func(ctx context.Context) (*listing, error) { return b.list(ctx, name, parts) })
+	}, func(ctx context.Context) (*listing, error) { return b.list(ctx, name, parts, v.queues.last()) })
 	if err != nil {
 		return nil, err
 	}
@@ -371,7 +373,7 @@ func (b Broker) topology(ctx context.Context, v *vhostSnapshot, notOlderThan tim
 	return nil
 }
 
-func (b Broker) list(ctx context.Context, name string, parts Parts) (*listing, error) {
+func (b Broker) list(ctx context.Context, name string, parts Parts, previous *listing) (*listing, error) {
 	var options []broker.ListOption
 	if !parts.Counts && !parts.Bytes {
 		options = append(options, broker.WithoutCounts)
@@ -381,6 +383,9 @@ func (b Broker) list(ctx context.Context, name string, parts Parts) (*listing, e
 	}
 	queues, err := b.Queues(ctx, name, options...)
 	if err != nil {
+		return nil, err
+	}
+	if err := b.checkComplete(ctx, name, previous, queues); err != nil {
 		return nil, err
 	}
 	compact(queues)

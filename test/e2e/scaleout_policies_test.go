@@ -70,7 +70,7 @@ func TestScaleOutWithOperatorPolicies(t *testing.T) {
 
 			for _, index := range []int{1, 2} {
 				node := desired.NodeName(rabbit.Namespace, rabbit.Name, desired.PodName(rabbit.Name, index))
-				inFirstPod(t, rabbit, "rabbitmq-queues", "delete_member", "plain", node)
+				onFirstNode(t, rabbit, "rabbitmq-queues", "delete_member", "plain", node)
 			}
 			checkStoppedVHost(t, rabbit)
 			awaitRepair(t, rabbit)
@@ -166,12 +166,12 @@ func checkStoppedVHost(t *testing.T, rabbit *cluster.Rabbit) {
 	const directory = `Dir = rabbit_vhost:msg_store_dir_path(<<"shop">>), `
 	putOnBroker(t, rabbit, "vhosts/shop", map[string]any{})
 
-	inFirstPod(t, rabbit, "rabbitmqctl", "eval", directory+`ok = file:rename(Dir, Dir ++ ".kept"), ok = file:write_file(Dir, ""), `+
+	evalOnFirstNode(t, rabbit, directory+`ok = file:rename(Dir, Dir ++ ".kept"), ok = file:write_file(Dir, ""), `+
 		`{ok, Supervisor} = rabbit_vhost_sup_sup:get_vhost_sup(<<"shop">>), gen_server:stop(Supervisor).`)
 	waitSays(t, rabbit, v1alpha1.ConditionReady, "False "+v1alpha1.ReasonVHostStopped, "shop", desired.PodName(rabbit.Name, 0))
 
-	inFirstPod(t, rabbit, "rabbitmqctl", "eval", directory+`ok = file:delete(Dir), ok = file:rename(Dir ++ ".kept", Dir).`)
-	inFirstPod(t, rabbit, "rabbitmqctl", "restart_vhost", "-p", "shop")
+	evalOnFirstNode(t, rabbit, directory+`ok = file:delete(Dir), ok = file:rename(Dir ++ ".kept", Dir).`)
+	onFirstNode(t, rabbit, "rabbitmqctl", "restart_vhost", "-p", "shop")
 	waitCluster(t, rabbit.Namespace, rabbit.Name)
 }
 
@@ -179,12 +179,5 @@ func putOnBroker(t *testing.T, rabbit *cluster.Rabbit, path string, body map[str
 	t.Helper()
 	if err := rabbit.Call(t.Context(), http.MethodPut, path, body, nil); err != nil {
 		t.Fatal(err)
-	}
-}
-
-func inFirstPod(t *testing.T, rabbit *cluster.Rabbit, command ...string) {
-	t.Helper()
-	if out, err := k.Exec(t.Context(), rabbit.Namespace, desired.PodName(rabbit.Name, 0), desired.ContainerName, command...); err != nil {
-		t.Fatalf("%v: %s", err, out)
 	}
 }

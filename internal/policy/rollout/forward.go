@@ -184,6 +184,10 @@ func (f *facts) writeBatch(number int) Decision {
 	if gate := f.health(); !gate.open() {
 		return f.wait(gate.reason, gate.message, again)
 	}
+	if f.state.Backlog == nil && f.backlog() != nil {
+		// The counts were unknown when the batch was recorded, and no growth shows without them.
+		return f.record(v1alpha1.RolloutBatches, number, fmt.Sprintf("batch %d is next", number))
+	}
 	size, most := f.limits()
 	free, busy := f.budget()
 	if f.replicates() {

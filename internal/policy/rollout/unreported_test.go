@@ -27,3 +27,17 @@ func TestARollbackWaitsForQueuesThatDoNotReportTheirHardLimits(t *testing.T) {
 		}
 	}
 }
+
+func TestABatchRecordsABacklogThatWasUnknownAtItsStart(t *testing.T) {
+	f := &facts{state: &v1alpha1.RolloutStatus{Phase: v1alpha1.RolloutBatches, Batch: 1}, looked: true}
+	f.Object = mirrored(staged(10, 10))()
+	f.spec = f.Object.Spec.Rollout
+	f.spec.PauseOn = []v1alpha1.RolloutPause{v1alpha1.PauseOnBacklogGrowth}
+	f.Vhost = &topology.Vhost{Counted: true, AlarmsKnown: true, Queues: []broker.Queue{{Name: "orders.1", Messages: new(int64(7))}}}
+	f.reach = []*broker.Queue{&f.Vhost.Queues[0]}
+
+	d := f.writeBatch(1)
+	if d.State == nil || d.State.Backlog == nil || *d.State.Backlog != 7 {
+		t.Errorf("the state is %+v: %s", d.State, d.Message)
+	}
+}
