@@ -129,7 +129,7 @@ var clusterRounds = [][]fault{
 			return func(advise.Remedy) { l.on(2, "rabbitmqctl start_app"); l.setWatermark(2 << 30) }
 		}),
 	},
-	{{rule: "queue-down", provoke: func(a *application) cure { // the vhost has failed on a running node
+	{{rule: "vhost-down", provoke: func(a *application) cure {
 		a.leadingOn(2, "jobs.classic", nil)
 		a.eval(`rpc:multicall(application, set_env, [rabbit, vhost_process_reconciliation_enabled, false]).`) // 4.3 would restart it
 		_, err := a.loop.nodes[2].Run("rabbitmqctl", "eval", fmt.Sprintf(
