@@ -15,6 +15,8 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/test/applications/outage"
 	"github.com/warren-mq/warren/test/cluster"
 )
 
@@ -23,7 +25,12 @@ type flow struct {
 	name, title string
 	// transient messages go to a queue or an address that ends with its connection, so any reconnect can lose some.
 	transient bool
+	// newCallers: its caller keeps opening connections, so it reaches the next home migration.quiet before its server is closed.
+	newCallers bool
 }
+
+// returnsWithin is how long a closed subscriber may take to get messages again.
+const returnsWithin = 30 * time.Second
 
 // period of a test. A message belongs to the period in which it was sent.
 type period struct {
@@ -55,14 +62,15 @@ type sighting struct {
 type flowLog struct {
 	t     *testing.T
 	flows []flow
+	split *serviceSplit
 
 	mu sync.Mutex
 	// sent and received by flow, in the order of their times.
 	sent, received map[string][]sighting
 }
 
-func newFlowLog(t *testing.T, flows []flow) *flowLog {
-	return &flowLog{t: t, flows: flows, sent: map[string][]sighting{}, received: map[string][]sighting{}}
+func newFlowLog(split *serviceSplit, flows []flow) *flowLog {
+	return &flowLog{t: split.t, split: split, flows: flows, sent: map[string][]sighting{}, received: map[string][]sighting{}}
 }
 
 func (l *flowLog) read(out io.Reader) {
@@ -140,13 +148,64 @@ func (l *flowLog) steady(title string, atLeast time.Duration) period {
 // missing counts the messages of a period that must arrive, and have not.
 func (l *flowLog) missing(f flow, p period) int {
 	if f.transient && p.reconnects {
-		return 0
+		return l.lostWhileConnected(f, p)
 	}
 	got := l.tally(f, p)
 	return got.sent - got.received
 }
 
-// judge fails the test unless every message arrives once. With reconnects, transient messages can be lost and any can arrive twice.
+// lostWhileConnected counts the lost messages of a period that were not sent between the close of their subscriber and its return.
+func (l *flowLog) lostWhileConnected(f flow, p period) (n int) {
+	longest := returnsWithin
+	if f.newCallers {
+		longest += shortestQuiet.Duration
+	}
+
+	for _, m := range outage.Unexplained(l.messages(f), l.split.cutovers(), longest) {
+		if !m.Sent.Before(p.from) && m.Sent.Before(p.until) {
+			n++
+		}
+	}
+	return n
+}
+
+func (l *flowLog) messages(f flow) (all []outage.Message) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	received := map[int]bool{}
+	for _, s := range l.received[f.name] {
+		received[s.number] = true
+	}
+	for _, s := range l.sent[f.name] {
+		all = append(all, outage.Message{Sent: s.at, Received: received[s.number]})
+	}
+	return all
+}
+
+// cutovers returns those that have ended, of all classes.
+func (s *serviceSplit) cutovers() (all []outage.Cutover) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	for _, phases := range s.phases {
+		var began time.Time
+		for _, phase := range phases {
+			settled := phase.Phase == v1alpha1.CutoverSettled
+			switch {
+			case !settled && began.IsZero():
+				began = phase.Since.Time
+			case settled && !began.IsZero():
+				all = append(all, outage.Cutover{From: began, Until: phase.Since.Time})
+				began = time.Time{}
+			}
+		}
+	}
+	return all
+}
+
+// judge fails the test unless every message arrives once. With reconnects, any can arrive twice, and a transient one can be lost
+// while its subscriber is away.
 func (l *flowLog) judge(periods ...period) {
 	l.t.Helper()
 	awaitArrivals(l.t, func() (n int) {
@@ -160,7 +219,8 @@ func (l *flowLog) judge(periods ...period) {
 	for _, f := range l.flows {
 		for _, p := range periods {
 			if got := l.tally(f, p); l.missing(f, p) > 0 || (got.duplicates > 0 && !p.reconnects) {
-				l.t.Errorf("%s, %s: %d sent, %d received, %d duplicates", f.title, p.title, got.sent, got.received, got.duplicates)
+				l.t.Errorf("%s, %s: %d sent, %d received, %d duplicates, %d lost without a reconnect",
+					f.title, p.title, got.sent, got.received, got.duplicates, l.missing(f, p))
 			}
 		}
 	}

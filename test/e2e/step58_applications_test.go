@@ -70,7 +70,7 @@ func TestWholeApplicationsFollowASplit(t *testing.T) {
 	devices.Queues, devices.QueueType = []string{"^mqtt-subscription-device"}, "Classic"
 	s.create(map[string]string{"managementUri": fmt.Sprintf("http://legacy.%s.svc:15672", namespace)},
 		classWithService("celery", existing(first)), classWithService("quotes", existing(first)), jobs, devices)
-	log := newFlowLog(t, wholeFlows)
+	log := newFlowLog(s, wholeFlows)
 	for _, a := range wholeApplications {
 		host := fmt.Sprintf("legacy.%s.svc", namespace)
 		if a.class != "" {

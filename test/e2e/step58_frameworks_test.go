@@ -39,7 +39,7 @@ var frameworkFlows = []flow{
 	{name: "remote", title: "Symfony Messenger: delays from the source"},
 	{name: "frames", title: "stomp.py"},
 	{name: "sessions", title: "rhea"},
-	{name: "procedures", title: "aio-pika: calls", transient: true},
+	{name: "procedures", title: "aio-pika: calls", transient: true, newCallers: true},
 	{name: "topics", title: "oslo.messaging: calls", transient: true},
 	{name: "records", title: "rstream"},
 }
@@ -95,8 +95,8 @@ func newFrameworkSplit(t *testing.T, namespace string, all []framework, flows []
 	source.Spec.Plugins = slices.Concat([]string{"rabbitmq_stomp", "rabbitmq_amqp1_0", "rabbitmq_stream"}, split.ShovelPlugins, split.FederationPlugins)
 	createAll(t, source)
 	installStock(t)
-	s := &frameworkSplit{serviceSplit: newServiceSplit(t, k.Rabbit(namespace, source.Name)), log: newFlowLog(t, flows),
-		running: map[string][]deployment{}}
+	s := &frameworkSplit{serviceSplit: newServiceSplit(t, k.Rabbit(namespace, source.Name)), running: map[string][]deployment{}}
+	s.log = newFlowLog(s.serviceSplit, flows)
 	s.create(map[string]string{"managementUri": fmt.Sprintf("http://legacy.%s.svc:15672", namespace)}, s.declare(all)...)
 	for _, f := range all {
 		host, key := serviceHost(namespace, f.class), f.name
