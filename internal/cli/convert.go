@@ -148,8 +148,6 @@ func readDocuments(path string, stdin io.Reader, chart bool) ([]convert.Document
 		return nil, fmt.Errorf("%s: %w", name, err)
 	case err != nil && bytes.HasPrefix(bytes.TrimSpace(text), []byte("```")):
 		return nil, fmt.Errorf("%s: invalid YAML: remove the lines of the Markdown code fence", name)
-	case err != nil && bytes.Contains(text, []byte("{{")):
-		return nil, fmt.Errorf("%s: invalid YAML: if it is a template, render it first, as with helm template", name)
 	case err != nil:
 		return nil, fmt.Errorf("%s: invalid YAML: quote the values that begin with *, &, ! or a bracket", name)
 	case len(manifests) == 0 && chart:

@@ -32,6 +32,7 @@ func TestConvertCommand(t *testing.T) {
 		{"Flux", "", "../convert/testdata/kinds/flux.yaml", 0, "size: 25Gi", ""},
 		{"values key", "{replicaCount: 3, rabbitmq: {replicaCount: 5}}", "- --chart bitnami --values-key .", 0, "replicas: 3", ""},
 		{"absent values key", "replicaCount: 3", "- --values-key broker", 2, "", "no map of values"},
+		{"template that begins with an action", "{{- if .Values.on }}\nkind: RabbitmqCluster\n{{- end }}\n", "-", 2, "", "it is a template"},
 		{"template", "password: {{ hunter2 }}\n", "-", 2, "", "render it first"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

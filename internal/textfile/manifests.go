@@ -2,6 +2,7 @@ package textfile
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -30,7 +31,7 @@ type Manifest struct {
 func Manifests(text []byte) ([]Manifest, error) {
 	documents, err := documents(text)
 	if err != nil {
-		return nil, err
+		return nil, cmp.Or(templateError(text), err)
 	}
 	var all []Manifest
 	for i, document := range documents {

@@ -132,6 +132,24 @@ func TestManifests(t *testing.T) {
 	}
 }
 
+func TestTemplatesAreNamed(t *testing.T) {
+	for text, want := range map[string]string{
+		"{{- if .Values.on }}\nkind: A\n{{- end }}\n":            "it is a template, with {{ in line 1",
+		"{{/*\nA comment\n*/}}\nkind: A\n":                       "it is a template, with {{ in line 1",
+		"kind: A\n{{- with .Values.b }}\nb: 1\n":                 "it is a template, with {{ in line 2",
+		"kind: A\n\"name\": {{ .Release.Name }}\n":               "it is a template, with {{ in line 2",
+		"kind: A\nname: \"{{ include \"name\" . }}\"\n":          "it is a template, with {{ in line 2",
+		"conf: |\n  a = 1\n{{ .Values.more | indent 2 }}\n":      "it is a template, with {{ in line 3",
+		"# {{ a }}\nb: '{{ c }}'\nd: |-\n\n  {{ e }}\nf: g: h\n": "invalid YAML: line 6",
+		`{"a": "{{ b }}" "c": 1}`:                                "invalid JSON",
+	} {
+		_, err := Manifests([]byte(text))
+		if err == nil || !strings.HasPrefix(err.Error(), want) {
+			t.Errorf("%q: got %v, want %q", text, err, want)
+		}
+	}
+}
+
 func TestManifestsKeepTypes(t *testing.T) {
 	all, err := Manifests([]byte("a: &x {v: \"3.10\", b: yes, s: \"no\"}\nc: {<<: *x, b: 9007199254740993}\nd: 2026-01-02\n"))
 	const want = `{"a":{"b":true,"s":"no","v":"3.10"},"c":{"b":9007199254740993,"s":"no","v":"3.10"},"d":"2026-01-02"}`
