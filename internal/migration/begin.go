@@ -7,6 +7,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/definitions"
+	"github.com/warren-mq/warren/internal/link"
 	"github.com/warren-mq/warren/internal/topology"
 )
 
@@ -75,9 +76,9 @@ func (p *pass) obstacle(i int) string {
 	if !p.strict() && definitions.SingleActive(has) {
 		return "it has a single active consumer, and during the move each cluster would have one: set ordering to Strict"
 	}
-	if p.shovels() && has.Type == broker.Quorum && limited(has, p.in.Source.Capabilities) {
+	if remedy, limited := link.DeliveryLimit(has, p.in.Source); limited && p.shovels() {
 		return "it is a quorum queue with a delivery limit: each broken shovel connection counts as a delivery attempt, and a message over the limit " +
-			"is dropped. Set hardLimits.deliveryLimit to -1 in a QueuePolicy during the move, or use strategy Drain"
+			"is dropped. Set strategy Drain in the ClusterSplit, or in a new QueueMigration. With Shovel, " + remedy
 	}
 	return cmp.Or(p.changes(i), p.unguarded(&want), p.oversized(has))
 }
@@ -122,19 +123,4 @@ func (p *pass) changes(i int) string {
 func (p *pass) before(there *broker.Queue, i int) bool {
 	spec := p.in.Object.Spec
 	return spec.UndoneSplit != "" && spec.Queues[i].Type == "" && there.Type == broker.Classic && p.source[there.Name].Type == broker.Quorum
-}
-
-// limited tells whether a quorum queue may drop a message that is returned too often. What the broker does not say counts as that.
-func limited(q *broker.Queue, source broker.Capabilities) bool {
-	if q.EffectiveDefinition == nil {
-		return true
-	}
-	limit, set := q.EffectiveDefinition[deliveryLimit].(int64)
-	if argument, given := q.Arguments["x-"+deliveryLimit].(int64); given && (!set || limit < 0) {
-		limit, set = argument, true
-	}
-	if !set {
-		return source.DefaultDeliveryLimit != nil
-	}
-	return !source.UnlimitedDelivery || limit >= 0
 }

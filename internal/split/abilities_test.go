@@ -40,10 +40,16 @@ func TestWhatBrokersAllow(t *testing.T) {
 		"without plugins": {func(in *Input) { mirroredTo41(in); in.Source.Plugins = []string{} }, MirrorsMoveSlowly, "runtime.a"},
 		"without relays": {func(in *Input) { mirroredTo41(in); in.Source.Has.Bindings, in.Options.Shovel = nil, true },
 			MirrorsMoveSlowly, "runtime.a"},
-		"drained":        {func(in *Input) { mirroredTo41(in); in.Source.Has.Bindings = nil }, MirrorsMoveSlowly, ""},
-		"a lock":         {lockedWith(map[string]any{"queue-version": 2}), OperatorPoliciesLocked, ""},
+		"drained": {func(in *Input) { mirroredTo41(in); in.Source.Has.Bindings = nil }, MirrorsMoveSlowly, ""},
+		"a lock": {func(in *Input) {
+			lockedWith(map[string]any{"queue-version": 2})(in)
+			in.Classes[0].QueueType = broker.Classic
+		}, OperatorPoliciesLocked, ""},
 		"a locked limit": {lockedWith(map[string]any{"max-length": 5}), OperatorPoliciesLocked, "runtime.a (max-length of operator policy p on old)"},
-		"a limit":        {func(in *Input) { in.Source.Has.OperatorPolicies = onQueues(map[string]any{"max-length": 5}) }, OperatorPoliciesLocked, ""},
+		"a limit": {func(in *Input) {
+			in.Source.Has.OperatorPolicies = onQueues(map[string]any{"max-length": 5})
+			in.Classes[0].QueueType = broker.Classic
+		}, OperatorPoliciesLocked, ""},
 		"a locked limit on the outbox": {func(in *Input) {
 			mirroredTo41(in)
 			lockedWith(map[string]any{"max-length": 5})(in)

@@ -29,6 +29,7 @@ func (v *vhost) judge() {
 		}
 		v.deadLetters(q, has)
 		v.policies(q, has)
+		v.judgeShovel(q, has)
 		v.declarations(q)
 		v.elsewhere(q, has)
 	}
@@ -113,6 +114,8 @@ func (v *vhost) policies(q *Queue, has *broker.Queue) {
 	case q.TargetType != broker.Quorum || target.Capabilities.DefaultDeliveryLimit == nil || !isNew || limited || argument:
 	case target.Capabilities.OperatorPoliciesLocked:
 		v.block(q, OperatorPoliciesLocked, "the default delivery-limit on "+v.plan.Targets[q.target].Name)
+	case operator != nil && v.awaitsApproval(q):
+		v.block(q, GainsDeliveryLimit, "operator policy "+operator.Name)
 	case !dead:
 		v.note(q, DeliveryLimit, "")
 	}

@@ -344,6 +344,7 @@ func (v *vhost) complete() {
 			continue
 		}
 		q.Policy = nameOf(user)
+		q.OperatorPolicy = nameOf(operator)
 		both := [2]*broker.Policy{user, operator}
 		if merged[both] == nil {
 			merged[both] = broker.MergeOperator(definitionOf(user), definitionOf(operator))

@@ -146,7 +146,7 @@ func TestFates(t *testing.T) {
 		}},
 		{name: "a limit on the target that is far off", queues: []broker.Queue{queue("runtime.a"), queue("worker.a")}, change: func(in *Input) {
 			t := in.Targets["runtime"]
-			t.Has = &definitions.Document{OperatorPolicies: []broker.Policy{policy("cap", ".*", "max-length", int64(500))}}
+			t.Has = &definitions.Document{OperatorPolicies: []broker.Policy{policy("cap", ".*", "max-length", int64(500), "delivery-limit", int64(-1))}}
 			in.Targets["runtime"] = t
 		}},
 		{name: "a limit of both", queues: []broker.Queue{queue("runtime.a"), queue("worker.a")},
