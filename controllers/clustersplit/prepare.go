@@ -74,6 +74,17 @@ func (r *Reconciler) prepareTarget(ctx context.Context, s *v1alpha1.ClusterSplit
 	if i.Want, err = Wanted(ctx, r.Reader, s, c, i.API, sent); err != nil {
 		return "", err
 	}
+	return r.fill(ctx, s, plan, sent, &i)
+}
+
+// fill gives a running target what the plan sends it. It answers what is still waited for.
+func (r *Reconciler) fill(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, sent *split.Sent, i *importer.Importer) (waits string, err error) {
+	claimed, err := r.claimedPolicies(ctx, i.Cluster, sent)
+	if err != nil {
+		return "", err
+	}
+	i.Want.Policies = slices.Concat(i.Want.Policies, claimed.Copied)
+
 	// The relays record their copies, and would take these for an application's. They also write their policies before the queues, since
 	// the broker matches every queue against every pattern whenever a policy changes.
 	if plan.Relays != nil {
@@ -82,10 +93,18 @@ func (r *Reconciler) prepareTarget(ctx context.Context, s *v1alpha1.ClusterSplit
 	if len(s.Status.Classes) > 0 {
 		i.Want.Queues, i.Want.Bindings, i.Want.Exchanges = nil, nil, nil
 	}
-	if waits, err = r.give(ctx, s, &i); err != nil || waits != "" {
+	if waits, err = r.give(ctx, s, i); err != nil || waits != "" {
 		return waits, err
 	}
-	return "", configureVHosts(ctx, &i, sent.Limits)
+
+	// A QueueMigration compares the settings of each queue before it moves it. Relays rely on the plan's policies being there.
+	if plan.Relays != nil && len(s.Status.Classes) == 0 {
+		waits, err = awaitPolicies(ctx, i.API, i.Cluster.Name, claimed.Awaited)
+		if err != nil || waits != "" {
+			return waits, err
+		}
+	}
+	return "", configureVHosts(ctx, i, sent.Limits)
 }
 
 // configureVHosts sets what an import leaves out.
