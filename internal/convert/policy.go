@@ -3,12 +3,14 @@ package convert
 import (
 	"cmp"
 	"encoding/json"
+	"maps"
 	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/topology"
 )
@@ -85,6 +87,7 @@ func (c *conversion) acceptPolicy(p *v1alpha1.QueuePolicy, definition *node) {
 		c.note(Blocker, definition, "%v", err)
 		return
 	}
+	c.checkBehaviour(p, rendered, definition)
 	for _, refusal := range policy.DangersOf(p, rendered, topology.Vhost{Name: p.Spec.VHost, Capabilities: c.can, Counted: true}).Refusals {
 		switch {
 		case refusal.Reason == v1alpha1.ReasonNeedsAcceptDataLoss && !p.Spec.AcceptDataLoss:
@@ -95,5 +98,29 @@ func (c *conversion) acceptPolicy(p *v1alpha1.QueuePolicy, definition *node) {
 			p.Spec.Rollout = &v1alpha1.RolloutSpec{}
 			c.note(Changed, definition, "spec.rollout is set, which Warren requires for a limit on every queue of a vhost")
 		}
+	}
+}
+
+// checkBehaviour reports what keeps a converted policy, or the move of its queues, from working as the user expects.
+func (c *conversion) checkBehaviour(p *v1alpha1.QueuePolicy, rendered policy.Rendered, definition *node) {
+	for _, key := range slices.Sorted(maps.Keys(rendered.Policy.Definition)) {
+		if definition.field(key) == nil {
+			c.note(Blocker, definition, "Warren would add %s: %v, which changes what the queues do. Add that key to the Policy, "+
+				"or leave the Policy out of the input, so that it stays as it is", key, rendered.Policy.Definition[key])
+		}
+	}
+
+	// The new cluster is empty until the split is approved.
+	empty := topology.Vhost{Name: p.Spec.VHost, Capabilities: c.can, Exchanges: []broker.Exchange{}}
+	refusals := policy.PlanDeadLetters(p, rendered, empty).Refusals
+	if len(refusals) > 0 && !c.options.Adopt {
+		c.remark(Action, "QueuePolicy "+p.Name, "it reports %s until you approve the ClusterSplit, which copies the policy together with "+
+			"its exchanges and queues", refusals[0].Reason)
+	}
+
+	limit, limited := rendered.Policy.Definition["delivery-limit"].(int64)
+	if limited && limit >= 0 && !c.options.Adopt {
+		c.remark(Action, "queues of QueuePolicy "+p.Name, "their delivery limit blocks the plan of the ClusterSplit, because a shovel "+
+			"could drop their messages: set relayEverywhere: true on its class, or migration.strategy: Drain")
 	}
 }

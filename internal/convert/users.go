@@ -18,11 +18,7 @@ func (c *conversion) convertUsers() (out []Manifest) {
 			out = append(out, u)
 		}
 	}
-	for _, object := range slices.Concat(c.ofKind("Permission"), c.ofKind("TopicPermission")) {
-		if !object.has(func(n *node) bool { return n.noted }) {
-			c.note(NotCarried, object, noUser)
-		}
-	}
+	c.unassignedPermissions()
 	for _, object := range c.ofKind("Vhost") {
 		if !object.get("spec.name").has(func(n *node) bool { return n.noted }) {
 			c.note(NotCarried, object, "no WorkloadUser has permissions in it, so none creates it. The ClusterSplit copies the vhosts that have queues")
@@ -51,9 +47,8 @@ func (c *conversion) reference(object *node) (string, *v1alpha1.PolicyClusterRef
 
 func (c *conversion) workloadUser(object *node) *v1alpha1.WorkloadUser {
 	spec, name := object.get("spec"), object.get("metadata.name").text()
-	secretName := cmp.Or(spec.get("importCredentialsSecret.name").text(), name+"-user-credentials")
-	secret := c.inputSecret(secretName, object.get("metadata.namespace").text())
-	username := cmp.Or(object.get("status.username").text(), secretValue(secret, "username"))
+	secretName, secret := c.credentialsOf(object)
+	username := c.usernameOf(object)
 	switch {
 	case users.Reserved(cmp.Or(username, name)):
 		c.note(NotCarried, object, "Warren reserves the usernames warren and warren-*: write a WorkloadUser with another name")
@@ -79,7 +74,7 @@ func (c *conversion) workloadUser(object *node) *v1alpha1.WorkloadUser {
 	}
 	c.userVHosts(u, func(permission *node) bool {
 		if ref := permission.get("spec.userReference.name").text(); ref != "" {
-			return ref == name && permission.get("metadata.namespace").text() == object.get("metadata.namespace").text()
+			return ref == name && c.namespaceOf(permission) == c.namespaceOf(object)
 		}
 		return permission.get("spec.user").text() == cmp.Or(username, name)
 	})
@@ -94,7 +89,7 @@ func (c *conversion) workloadUser(object *node) *v1alpha1.WorkloadUser {
 // inputSecret is the Secret of that name among the documents, or nil.
 func (c *conversion) inputSecret(name, namespace string) *node {
 	for _, object := range c.others {
-		if object.get("kind").text() == "Secret" && object.get("metadata.name").text() == name && object.get("metadata.namespace").text() == namespace {
+		if object.get("kind").text() == "Secret" && object.get("metadata.name").text() == name && c.namespaceOf(object) == namespace {
 			return object
 		}
 	}
