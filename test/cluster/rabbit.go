@@ -174,6 +174,7 @@ func (r *Rabbit) Call(ctx context.Context, method, path string, body, answer any
 		return err
 	}
 	request.SetBasicAuth(user, password)
+	request.Header.Set("Content-Type", "application/json")
 	r.once.Do(func() {
 		r.http = &http.Client{Timeout: 20 * time.Second, Transport: &http.Transport{
 			DialContext:       func(ctx context.Context, _, _ string) (net.Conn, error) { return r.dial(ctx, portManagement) },
