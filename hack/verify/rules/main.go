@@ -77,6 +77,8 @@ func plants() []plant {
 		{"internal/observe", imports("github.com/michaelklishin/rabbit-hole/v2"), "needs the transport of the management adapter"},
 		{"internal/split", imports(module + "/internal/migration"), "do not know one another"},
 		{"internal/split/relay", imports(module + "/internal/migration"), "is in link and routes"},
+		{"internal/split/relay/cutover", imports("context"), "list 'pure'"},
+		{"internal/split/relay/cutover", fmt.Sprintf(usesTime, "Now"), "pure packages have no clock"},
 		{"internal/bench", imports(module + "/internal/status"), "list 'pure-bench'"},
 		{"internal/bench/load", imports(module + "/internal/broker/management"), "knows bench and broker and the client library"},
 		{"internal/bench/load", imports("net/http"), "spoken to through package broker"},

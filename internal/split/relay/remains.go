@@ -8,8 +8,12 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/split/relay/snapshot"
 	"github.com/warren-mq/warren/internal/status"
 )
+
+// mostRemains is how many of the things that are left on a cluster its status names.
+const mostRemains = 20
 
 // NamesUse reports whether the status names the connections and messages that are left on a cluster that the classes have left. If
 // it keeps queues with relays they come and go, so they are named only if sourceRetention asks for its end.
@@ -17,53 +21,49 @@ func NamesUse(s *v1alpha1.ClusterSplit, plan *split.Plan, key string) bool {
 	return s.Spec.SourceRetention != nil || Vacated(s, plan, key)
 }
 
-// remain counts a relay or an outbox that is yet to be removed.
-func (p *pass) remain(s *site) {
-	p.out.Left++
-	p.out.LeftOn[s.Key]++
-}
-
-// reportClusters lists the members other than the source, and what keeps those that are no targets from being deleted.
-func (p *pass) reportClusters() {
-	for _, c := range p.in.Clusters[1:] {
+// clusterStatuses lists the members other than the source, and what keeps those that are no targets from being deleted.
+func clusterStatuses(snap *snapshot.Snapshot, relaysLeft map[string]int) (all []v1alpha1.SplitClusterStatus) {
+	for _, c := range snap.Clusters[1:] {
 		switch {
-		case p.in.Plan.Relays.IsTarget(c.Key):
-			p.out.Clusters = append(p.out.Clusters, v1alpha1.SplitClusterStatus{Name: c.Key})
+		case snap.Plan.Relays.IsTarget(c.Key):
+			all = append(all, v1alpha1.SplitClusterStatus{Name: c.Key})
 		case !c.Gone:
-			waits := status.Cut(p.needed(c), status.MessageMost)
-			p.out.Clusters = append(p.out.Clusters, v1alpha1.SplitClusterStatus{Name: c.Key, Deletable: waits == "", WaitsFor: waits})
+			waitsFor := status.Cut(deletionWaitsFor(snap, c, relaysLeft[c.Key]), status.MessageMost)
+			all = append(all, v1alpha1.SplitClusterStatus{Name: c.Key, Deletable: waitsFor == "", WaitsFor: waitsFor})
 		}
 	}
+	return all
 }
 
-// needed returns what the deletion of a cluster that is no target waits for.
-func (p *pass) needed(c *Cluster) string {
-	switch remains := p.remains(c); {
-	case !Vacated(p.in.Split, p.in.Plan, c.Key):
+func deletionWaitsFor(snap *snapshot.Snapshot, c *Cluster, relaysLeft int) string {
+	inUse := remains(snap, c)
+	switch {
+	case !Vacated(snap.Split, snap.Plan, c.Key):
 		return "its queues to move"
 	case c.Unreadable != "":
 		return "it to respond"
-	case len(remains) > 0:
-		return "the end of its use: it still has " + strings.Join(remains[:min(len(remains), mostNamed)], "; ")
-	case p.in.Split.Spec.SourceRetention == nil && !p.retires(c):
+	case len(inUse) > 0:
+		return "the end of its use: it still has " + strings.Join(inUse[:min(len(inUse), mostRemains)], "; ")
+	case !snap.Retires(c) && snap.Split.Spec.SourceRetention == nil:
 		return "spec.sourceRetention to be set; until then the cluster keeps its relays for a rollback"
-	case !p.retires(c):
+	case !snap.Retires(c):
 		return "spec.sourceRetention to pass"
-	case p.out.LeftOn[c.Key] > 0:
+	case relaysLeft > 0:
 		return "its relays to be empty and unused"
 	}
 	return ""
 }
 
 // remains names what is left on a cluster once the classes have left it.
-func (p *pass) remains(c *Cluster) []string {
-	if _, left := Left(p.in.Split, p.in.Plan, c.Key); c.Unreadable != "" || !left {
+func remains(snap *snapshot.Snapshot, c *Cluster) []string {
+	if _, left := Left(snap.Split, snap.Plan, c.Key); !left || c.Unreadable != "" {
 		return nil
 	}
+
 	var queues []broker.Queue
 	var unread []string
-	for _, v := range p.vhosts {
-		if s := v.at(c.Key); s.readable() {
+	for _, v := range snap.VHosts {
+		if s := v.Site(c.Key); s.Readable() {
 			queues = append(queues, s.Queues...)
 		}
 	}
@@ -74,15 +74,18 @@ func (p *pass) remains(c *Cluster) []string {
 			unread = append(unread, "vhost "+name+", which Warren cannot read")
 		}
 	}
-	if !NamesUse(p.in.Split, p.in.Plan, c.Key) {
+
+	if !NamesUse(snap.Split, snap.Plan, c.Key) {
 		for i := range queues {
 			queues[i].Messages = nil
 		}
 	}
-	return append(split.Remains(clientsOf(c.Connections), queues, func(q *broker.Queue) bool {
-		v := p.vhost(q.VHost)
-		return v != nil && v.byName[q.Name] != nil && v.byName[q.Name].class != nil
-	}), unread...)
+
+	moved := func(q *broker.Queue) bool {
+		v := snap.VHost(q.VHost)
+		return v != nil && v.Queue(q.Name) != nil && v.Queue(q.Name).Class != nil
+	}
+	return append(split.Remains(clientsOf(c.Connections), queues, moved), unread...)
 }
 
 func clientsOf(connections []broker.Connection) broker.Clients {
