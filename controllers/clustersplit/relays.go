@@ -27,7 +27,8 @@ func (r relayEngine) Accept(st *state) bool {
 	if !st.Plan.Executable || !st.Execution.Approval.Adopt || st.relays == nil {
 		return st.Plan.Executable
 	}
-	if st.Plan.Succeed(st.relays.Plan); r.Targets(st) == nil && !noSource(st) { // no target would get a new vhost
+	st.Plan.Succeed(st.relays.Plan)
+	if r.Targets(st) == nil && !noSource(st) { // no target would get a new vhost
 		st.Plan.WithoutQueues = st.relays.Plan.WithoutQueues
 	}
 	return true
@@ -55,14 +56,16 @@ func noSource(st *state) bool { return st.input.Layout != nil && st.input.Layout
 func (r relayEngine) Execute(ctx context.Context, st *state) (*execution.Progress, error) {
 	progress, err := r.steer(ctx, st, true)
 	if err == nil && st.failure == nil && st.Plan != nil {
-		if err = r.takeOver(ctx, st); err == nil {
+		err = r.takeOver(ctx, st)
+		if err == nil {
 			err = r.followVHosts(ctx, st)
 		}
 	}
 	var failure error
 	switch {
 	case st.relays != nil:
-		if st.Relayed, failure = r.relay(ctx, st.Object, st.relays); failure != nil {
+		st.Relayed, failure = r.relay(ctx, st.Object, st.relays)
+		if failure != nil {
 			return nil, cmp.Or(err, failure)
 		}
 	case len(st.Object.Status.Classes) > 0:
@@ -109,16 +112,20 @@ func (r relayEngine) followVHosts(ctx context.Context, st *state) error {
 func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approved *execution.Course) (*Relayed, error) {
 	retiring := relay.Retiring(s, approved.Plan, r.Now())
 	out := &Relayed{Retiring: retiring[relay.Source], Unplanned: !execution.NeedsPlan(s, approved.Plan, r.Now())}
-	if revoked, err := r.revoke(ctx, s, approved.Plan); revoked != "" {
+
+	revoked, err := r.revoke(ctx, s, approved.Plan)
+	if revoked != "" {
 		out.Problems = []string{"the links were removed, and messages stay in their relays: " + errors.Join(errors.New(revoked), err).Error()}
 		r.Metrics.forget(s)
 		if err == nil {
 			r.abandonRehearsal(s)
 		}
 		return out, nil
-	} else if err != nil {
+	}
+	if err != nil {
 		out.Failure = err.Error()
 	}
+
 	began := r.Now()
 	all, err := r.observeMembers(ctx, s, approved.Plan)
 	if err != nil {
@@ -127,32 +134,56 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 	if s.DeletionTimestamp.IsZero() {
 		r.followers.follow(s, all.followed(retiring), approved.Plan.VHosts(), r.Now().Sub(began))
 	}
-	is, err := r.recallRelays(ctx, s)
+	previous, err := r.recallRelays(ctx, s)
 	if err != nil {
 		return nil, err
 	}
-	in := relay.Input{Split: s, Plan: approved.Plan, Prepared: approved.Prepared, Hold: approved.Hold, Memory: is.memory, Record: is.record,
-		Rehearsal: &is.rehearsal}
-	for _, m := range all {
-		in.Clusters = append(in.Clusters, m.seen)
-	}
-	if in.Departed, err = r.departed(ctx, s, approved.Plan); err != nil {
+	in, err := r.relayInput(ctx, s, approved, all, previous)
+	if err != nil {
 		return nil, err
 	}
-	if in.Hold, err = r.holdForBackups(ctx, all, in.Hold); err != nil {
-		return nil, err
-	}
-	var failure error
-	in.Services, failure = r.switchServices(ctx, relay.Current(s, approved.Plan), approved.Plan, all[0].Where.Hosts)
+
+	// The Services follow the recorded status, and the decision needs to know where they lead afterwards.
+	services, servicesErr := r.switchServices(ctx, relay.Current(s, approved.Plan), approved.Plan, all[0].Where.Hosts)
+	in.Services = services
 	in.Now = r.Now()
 	out.Decision = relay.Next(in)
-	failure = cmp.Or(failure, r.rememberRelays(ctx, s, is, &out.Decision))
-	if failure = cmp.Or(r.applyRelays(ctx, s, all, out.Decision), failure, r.narrowUsers(ctx, s, all), r.rehearse(ctx, s, all, out)); failure != nil {
+
+	// The record announces the writes, so it is stored first. No step is skipped after a failure: the relays need their
+	// maintenance, whatever else fails.
+	recordErr := r.rememberRelays(ctx, s, previous, &out.Decision)
+	brokersErr := r.applyRelays(ctx, s, all, out.Decision)
+	usersErr := r.narrowUsers(ctx, s, all)
+	rehearsalErr := r.rehearse(ctx, s, all, out)
+
+	// The status names one failure, by preference that of a broker.
+	if failure := cmp.Or(brokersErr, servicesErr, recordErr, usersErr, rehearsalErr); failure != nil {
 		out.Failure = failure.Error()
 	}
 	checkLimits(ctx, all, retiring, out)
 	r.Metrics.show(s, out.Links, out.Budgets...)
 	return out, nil
+}
+
+// relayInput reads what a decision needs, except the Services and the time.
+func (r *Reconciler) relayInput(ctx context.Context, s *v1alpha1.ClusterSplit, approved *execution.Course, all members,
+	previous remembered,
+) (relay.Input, error) {
+	departed, err := r.departed(ctx, s, approved.Plan)
+	if err != nil {
+		return relay.Input{}, err
+	}
+	hold, err := r.holdForBackups(ctx, all, approved.Hold)
+	if err != nil {
+		return relay.Input{}, err
+	}
+
+	in := relay.Input{Split: s, Plan: approved.Plan, Prepared: approved.Prepared, Hold: hold, Departed: departed,
+		Memory: previous.memory, Record: previous.record, Rehearsal: &previous.rehearsal}
+	for _, m := range all {
+		in.Clusters = append(in.Clusters, m.seen)
+	}
+	return in, nil
 }
 
 // holdForBackups returns what the next cutover waits for: hold, or else a backup of one of the clusters.

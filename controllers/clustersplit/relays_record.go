@@ -51,9 +51,12 @@ func (r *Reconciler) recallRelays(ctx context.Context, s *v1alpha1.ClusterSplit)
 // rememberRelays keeps what a decision has learned. If the record cannot be stored, the relays continue with the one in memory,
 // but no cutover begins.
 func (r *Reconciler) rememberRelays(ctx context.Context, s *v1alpha1.ClusterSplit, is remembered, d *relay.Decision) (err error) {
-	is.memory, is.record = d.Memory, d.Record
+	is.memory = d.Memory
+	is.record = d.Record
+
 	if d.Record.Len()+len(d.Record.Census) > 0 || is.stored != nil {
-		if is.stored, err = r.storeRecord(ctx, s, is); is.stored == nil {
+		is.stored, err = r.storeRecord(ctx, s, is)
+		if is.stored == nil {
 			d.Postpone(s)
 		}
 	}

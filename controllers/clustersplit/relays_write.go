@@ -72,36 +72,61 @@ func (w *writes) send(ctx context.Context, m *member, actions []broker.Action) {
 // applyRelays returns the first failure.
 func (r *Reconciler) applyRelays(ctx context.Context, s *v1alpha1.ClusterSplit, all members, d relay.Decision) error {
 	w := &writes{now: r.Now, until: r.Now().Add(writeFor), failed: map[string]bool{}}
+
 	for _, m := range all {
 		w.send(ctx, m, d.Actions[m.seen.Key])
-		for _, a := range d.Subscriptions[m.seen.Key] {
-			w.do(func() error { return unlessRejected(broker.Send(writelog.WithReason(ctx, a.Why), m.Client, a)) }, m.seen.Key)
+		w.sendSubscriptions(ctx, m, d.Subscriptions[m.seen.Key])
+	}
+	stillLinked := w.removeLinks(ctx, all, d.Unlink)
+	w.createLinks(ctx, all, d.Link, stillLinked)
+	w.closeConnections(ctx, s, all, d.Close)
+
+	return w.failure
+}
+
+func (w *writes) sendSubscriptions(ctx context.Context, m *member, actions []broker.Action) {
+	for _, a := range actions {
+		w.do(func() error { return unlessRejected(broker.Send(writelog.WithReason(ctx, a.Why), m.Client, a)) }, m.seen.Key)
+	}
+}
+
+// removeLinks returns the queues of which a link could not be removed.
+func (w *writes) removeLinks(ctx context.Context, all members, links []relay.Link) (stillLinked map[split.Object]bool) {
+	ctx = writelog.WithReason(ctx, "the link is no longer needed")
+	removed := make([]bool, len(links))
+	workqueue.ParallelizeUntil(ctx, linksAtOnce, len(links), func(i int) {
+		runner, _ := links[i].Ends()
+		removed[i] = w.do(func() error { return all.unlink(ctx, links[i]) }, runner)
+	})
+
+	stillLinked = map[split.Object]bool{}
+	for i, l := range links {
+		if !removed[i] {
+			stillLinked[split.Object{VHost: l.VHost, Name: l.Queue}] = true
 		}
 	}
-	blocked, unlinked := map[split.Object]bool{}, make([]bool, len(d.Unlink))
-	workqueue.ParallelizeUntil(ctx, linksAtOnce, len(d.Unlink), func(i int) {
-		runner, _ := d.Unlink[i].Ends()
-		unlinked[i] = w.do(func() error { return all.unlink(writelog.WithReason(ctx, "the link is no longer needed"), d.Unlink[i]) }, runner)
-	})
-	for i, l := range d.Unlink {
-		if !unlinked[i] {
-			blocked[split.Object{VHost: l.VHost, Name: l.Queue}] = true
-		}
-	}
-	linking := writelog.WithReason(ctx, "a link is missing or down")
-	workqueue.ParallelizeUntil(ctx, linksAtOnce, len(d.Link), func(i int) {
-		if l := d.Link[i]; !blocked[split.Object{VHost: l.VHost, Name: l.Queue}] {
-			w.do(func() error { return all.link(linking, l) }, l.From, l.To)
+	return stillLinked
+}
+
+// createLinks skips the queues that still have an unwanted link: two in opposite directions would pass messages back and forth.
+func (w *writes) createLinks(ctx context.Context, all members, links []relay.Link, stillLinked map[split.Object]bool) {
+	ctx = writelog.WithReason(ctx, "a link is missing or down")
+	workqueue.ParallelizeUntil(ctx, linksAtOnce, len(links), func(i int) {
+		l := links[i]
+		if !stillLinked[split.Object{VHost: l.VHost, Name: l.Queue}] {
+			w.do(func() error { return all.link(ctx, l) }, l.From, l.To)
 		}
 	})
+}
+
+func (w *writes) closeConnections(ctx context.Context, s *v1alpha1.ClusterSplit, all members, byCluster map[string][]string) {
 	closing := writelog.WithReason(ctx, "the class has another home")
 	reason := fmt.Sprintf("Warren is moving queues to another cluster, please reconnect (ClusterSplit %s/%s)", s.Namespace, s.Name)
-	for key, names := range d.Close {
+	for key, names := range byCluster {
 		for _, name := range names {
 			w.do(func() error { return broker.UnlessGone(all.at(key).CloseConnectionWithReason(closing, name, reason)) }, key)
 		}
 	}
-	return w.failure
 }
 
 // unlessRejected ignores the answer to a write about a subscriber that has left since the reading.
