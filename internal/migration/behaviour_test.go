@@ -100,7 +100,7 @@ func TestAPatternThatOnlyTheBrokerKnows(t *testing.T) {
 	for _, reported := range []string{"", "caps"} {
 		in := aboutToBegin(t, "q")
 		in.Object.Spec.Target, in.Object.Spec.Approved, in.Target = v1alpha1.SplitSource{}, true, in.Source
-		in.Source.Policies = []broker.Policy{{Name: "caps", Pattern: `^(?!amq\.).*`, Definition: table{"max-length": int64(5)}}}
+		in.Source.Policies = []broker.Policy{{Name: "caps", Pattern: `^q(?!\.old)`, Definition: table{"max-length": int64(5)}}}
 		in.Source.Queues[0].Policy = &reported
 		if got := prepared(t, in); got != "" {
 			t.Errorf("with policy %q: %s", reported, got)

@@ -1,6 +1,7 @@
 package topology
 
 import (
+	"regexp"
 	"strings"
 	"unicode/utf8"
 )
@@ -94,6 +95,14 @@ const (
 // Sparing is a pattern that matches what pattern does, but not the queue called name.
 func Sparing(pattern, name string) string {
 	return sparingHead + quote(name) + sparingBody + pattern + sparingTail
+}
+
+// notNestable finds what means something else within a group: verbs, recursion, and comments or quotations that could swallow its end.
+var notNestable = regexp.MustCompile(`\(\*|\(\?[R0]|\\g|\\Q|#`)
+
+// CanSpare reports whether Sparing is safe for a pattern that only the broker can evaluate.
+func CanSpare(pattern, name string) bool {
+	return !notNestable.MatchString(pattern) && len(Sparing(pattern, name)) <= MaxPattern
 }
 
 // Spared reads back what Sparing was given; ok is false for every other pattern.

@@ -13,6 +13,7 @@ type Matcher struct {
 	classes    bool           // has classes that the broker extends to Latin-1
 	exact      map[string]bool
 	spared     string // the one name that does not match; "" for none
+	exclusion  *exclusion
 }
 
 // NewMatcher prepares a pattern. The broker alone is the judge of patterns; where Go's engine would not surely give
@@ -29,6 +30,9 @@ func NewMatcher(pattern string) Matcher {
 		m := NewMatcher(inner)
 		m.spared = name
 		return m
+	}
+	if exclusion := exclusionOf(pattern); exclusion != nil {
+		return Matcher{exclusion: exclusion}
 	}
 	if unportable.MatchString(pattern) {
 		return Matcher{}
@@ -53,6 +57,8 @@ func (m Matcher) Match(name string) (matched, known bool) {
 		return false, true
 	case m.exact != nil:
 		return m.exact[name], true
+	case m.exclusion != nil:
+		return m.exclusion.match(name)
 	case m.expression == nil:
 		return false, false
 	}
