@@ -477,7 +477,7 @@ func (m *mortal) live(chance *rand.Rand) error {
 	for range 4 {
 		m.tell("spec: %s", describeSpec(p))
 		over := m.rolloutOver(p)
-		before := append(m.server.Policies("/"), m.server.OperatorPolicies("/")...)
+		before := m.rolledOutPolicies()
 		if err := m.rest(chance, p); err != nil {
 			return err
 		}
@@ -548,6 +548,12 @@ func (m *mortal) limitOf(name string) int64 {
 	return limit
 }
 
+// rolledOutPolicies are the policies of both kinds, except those of dead-letter queues: a rollback keeps these queues.
+func (m *mortal) rolledOutPolicies() []broker.Policy {
+	all := append(m.server.Policies("/"), m.server.OperatorPolicies("/")...)
+	return slices.DeleteFunc(all, func(p broker.Policy) bool { return strings.HasPrefix(p.Name, "warren-dead-letters-") })
+}
+
 // rollBack takes back what the spec asked for. If it was there whole, the broker has what it had before, or nothing changes since messages would be lost.
 func (m *mortal) rollBack(chance *rand.Rand, p *v1alpha1.QueuePolicy, over bool, before []broker.Policy) error {
 	p = m.read(p)
@@ -563,7 +569,7 @@ func (m *mortal) rollBack(chance *rand.Rand, p *v1alpha1.QueuePolicy, over bool,
 		return err
 	}
 	rollout := m.read(p).Status.Clusters[0]
-	now := append(m.server.Policies("/"), m.server.OperatorPolicies("/")...)
+	now := m.rolledOutPolicies()
 	same := slices.EqualFunc(now, before, func(a, b broker.Policy) bool { return policy.Same(a, &b) && a.Name == b.Name })
 	if rollout.Reason != v1alpha1.ReasonNeedsAcceptDataLoss && (!same || rollout.Rollout.Phase != v1alpha1.RolloutRolledBack) {
 		return fmt.Errorf("rolled back (%s, %s) to %+v, and before there was %+v", rollout.Rollout.Phase, rollout.Message, now, before)

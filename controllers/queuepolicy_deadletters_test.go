@@ -72,7 +72,7 @@ func TestDeadLettersOfBeforeGo(t *testing.T) {
 	p := newPolicy(c, "orders", quorum, deadLetters("dlx.a", "dead.a"))
 	must(t, kube.Create(t.Context(), p))
 	readyPolicy(t, p)
-	waysAre(t, server, "dlx.a dead.a dlx.a>dead.a")
+	waysAre(t, server, "dlx.a dlx.a.to.dead.a dead.a dlx.a>dead.a dlx.a.to.dead.a>dead.a")
 	server.Publish("/", "dead.a", 3)
 
 	edit(t, p, func() { deadLetters("dlx.b", "dead.b")(p) })
@@ -94,14 +94,14 @@ func TestDeadLettersOfBeforeGo(t *testing.T) {
 
 	must(t, api.DeleteQueue(t.Context(), "/", "dead.a")) // somebody has looked at them
 	now.advance(time.Minute)
-	waysAre(t, server, "dlx.b dead.b dlx.b>dead.b")
+	waysAre(t, server, "dlx.b dlx.b.to.dead.b dead.b dlx.b>dead.b dlx.b.to.dead.b>dead.b")
 	recordIs(t, p, "dlx.b>dead.b")
 
 	server.AddQueue(broker.Queue{VHost: "/", Name: "dead.theirs", Durable: true})
 	edit(t, p, func() { deadLetters("dlx.b", "dead.theirs")(p) })
 	recordIs(t, p, "dlx.b>dead.b dlx.b>dead.theirs")
 	now.advance(time.Minute)
-	waysAre(t, server, "dlx.b dead.theirs dlx.b>dead.theirs")
+	waysAre(t, server, "dlx.b dlx.b.to.dead.theirs dead.theirs dlx.b>dead.theirs dlx.b.to.dead.theirs>dead.theirs")
 	edit(t, p, func() { p.Spec.DeadLetter = nil })
 	recordIs(t, p, "dlx.b>dead.theirs")
 	now.advance(time.Minute)
@@ -133,9 +133,10 @@ func TestDeletionTakesDeadLettersOfBefore(t *testing.T) {
 	readyPolicy(t, p)
 	server.Publish("/", "dead.a", 1)
 	edit(t, p, func() { deadLetters("dlx", "dead.b")(p) })
-	waysAre(t, server, "dlx dead.a dead.b dlx>dead.a dlx>dead.b")
+	waysAre(t, server, "dlx dlx.to.dead.a dlx.to.dead.b dead.a dead.b dlx>dead.a dlx.to.dead.a>dead.a dlx>dead.b dlx.to.dead.b>dead.b")
 	edit(t, p, func() { deadLetters("dlx.c", "dead.c")(p) })
-	waysAre(t, server, "dlx dlx.c dead.a dead.b dead.c dlx>dead.a dlx>dead.b dlx.c>dead.c")
+	waysAre(t, server, "dlx dlx.c dlx.c.to.dead.c dlx.to.dead.a dlx.to.dead.b dead.a dead.b dead.c "+
+		"dlx>dead.a dlx.to.dead.a>dead.a dlx>dead.b dlx.to.dead.b>dead.b dlx.c>dead.c dlx.c.to.dead.c>dead.c")
 	must(t, kube.Delete(t.Context(), p))
 	gonePolicy(t, p)
 	waysAre(t, server, "dlx dead.a dlx>dead.a")

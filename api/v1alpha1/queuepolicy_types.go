@@ -199,8 +199,8 @@ type DeadLetterSpec struct {
 	// +optional
 	Queue string `json:"queue,omitempty"`
 
-	// RoutingKey of dead-lettered messages. Defaults to the name of the dead-letter queue if queue is set; otherwise messages keep their
-	// routing key.
+	// RoutingKey of dead-lettered messages. If unset, messages keep their routing key and, if queue is set, go wherever the exchange routes
+	// the name of that queue. RabbitMQ also applies this key to queues that declare their own x-dead-letter-exchange.
 	// +kubebuilder:validation:MaxLength=255
 	// +optional
 	RoutingKey string `json:"routingKey,omitempty"`
@@ -265,7 +265,8 @@ type QueueLimits struct {
 	MaxLengthBytes *resource.Quantity `json:"maxLengthBytes,omitempty"`
 
 	// Overflow is the behaviour at the limit. RejectPublish (the default) rejects new messages. RejectPublishDeadLetter, for classic queues,
-	// also dead-letters them. DropHead drops the oldest messages and requires acceptDataLoss.
+	// also dead-letters them. DropHead drops the oldest messages and requires acceptDataLoss. If unset, a queue that was declared to drop its
+	// oldest messages at its own length limit keeps that limit in place of the policy's.
 	// +optional
 	Overflow OverflowMode `json:"overflow,omitempty"`
 

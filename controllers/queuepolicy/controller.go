@@ -201,7 +201,7 @@ func (r *Reconciler) comeBack(c PolicyOn) time.Duration {
 		return settleInterval
 	case !c.Done && !c.Standing.Owner:
 		return soon
-	case c.Effect != nil && !c.Effect.All() && c.Effect.Matched != nil:
+	case c.Effect != nil && len(c.Effect.Faults()) > 0 && c.Effect.Matched != nil:
 		return soon
 	}
 	return max(c.ReadAt.Add(r.PollInterval).Sub(r.Now()), r.PollInterval/10)

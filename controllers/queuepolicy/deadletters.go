@@ -20,7 +20,7 @@ import (
 const eventDeadLettersKept = "DeadLettersKept"
 
 // topologyAndCounts are what decides whether something that was made for dead messages may go.
-var topologyAndCounts = observe.Parts{Needs: topology.Needs{Counts: true, Topology: true}}
+var topologyAndCounts = observe.Parts{Operators: true, Needs: topology.Needs{Counts: true, Topology: true}}
 
 // tidy takes away what was made for dead messages of a spec of before, once the queues have the policy of now. What cannot go
 // stays in the record, with the reason.

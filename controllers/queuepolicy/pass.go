@@ -1,6 +1,7 @@
 package queuepolicy
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"reflect"
@@ -33,6 +34,12 @@ type visit struct {
 	rivals []policy.Claim
 	owned  v1alpha1.OwnedPolicy
 	out    *PolicyOn
+
+	capabilities broker.Capabilities
+	// reported is the vhost with its exemptions, which are folded in seen.
+	reported *topology.Vhost
+	// neighbours are the other QueuePolicies of the vhost.
+	neighbours []*v1alpha1.QueuePolicy
 }
 
 // visit does the pass over one cluster. What goes wrong there is said there: the others go on.
@@ -74,9 +81,7 @@ func (v *visit) pass(ctx context.Context) error {
 	if !v.stands() {
 		return nil
 	}
-	if err := v.overlaps(ctx); err != nil {
-		return err
-	}
+	v.overlaps()
 	decision, before, err := v.decide(ctx)
 	switch {
 	case err != nil:
@@ -89,7 +94,9 @@ func (v *visit) pass(ctx context.Context) error {
 	v.out.Rollout = decision.State
 	v.out.LookAgain = decision.LookAgain
 	v.out.Why, v.out.WhyReason = decision.Message, decision.Reason
-	v.out.Actions = slices.Concat(before, decision.Actions, v.question(decision))
+	exemptions := v.exemptions(v.owned.Operator, decision.Actions)
+	v.out.Warnings = append(v.out.Warnings, exemptions.Warnings()...)
+	v.out.Actions = slices.Concat(before, exemptions.Before, decision.Actions, exemptions.After, v.question(decision))
 	if v.object.Spec.Paused {
 		v.out.Actions = nil
 	}
@@ -114,6 +121,7 @@ func (v *visit) render(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	v.capabilities = capabilities
 	if v.want, err = policy.Render(v.object, capabilities); err != nil {
 		v.out.Refused = problemOf(err, v.object)
 		return nil
@@ -127,6 +135,9 @@ func (v *visit) render(ctx context.Context) error {
 
 // observe reads everything that the pass decides on.
 func (v *visit) observe(ctx context.Context) (err error) {
+	if v.neighbours, err = v.r.Reader.Neighbours(ctx, v.object, v.target); err != nil {
+		return err
+	}
 	if err := v.look(ctx); err != nil {
 		return err
 	}
@@ -142,17 +153,18 @@ func (v *visit) observe(ctx context.Context) (err error) {
 // the vhost share; before a write everything is read that the decision depends on, and lately.
 func (v *visit) look(ctx context.Context) error {
 	owned := policy.Owned(v.object, v.target.Key)
-	parts := observe.Parts{Operators: v.want.Operator != nil || owned != nil && owned.Operator || policy.BringsHardLimitsBack(v.object, v.out.Rollout)}
+	ownsOperator := owned != nil && owned.Operator
+	hardLimits := v.want.Operator != nil || ownsOperator || policy.BringsHardLimitsBack(v.object, v.out.Rollout)
+	parts := observe.Parts{Operators: hardLimits || v.want.NeedsOperatorPolicies(v.capabilities)}
 	parts.Topology = policy.NeedsOf(v.want).Topology // what was made before is looked at when all else is done
 	notOlderThan, lately := v.r.notOlderThan(v.object, v.api.UID), v.r.Now().Add(-min(decisionAge, v.r.PollInterval))
 	if owned == nil && notOlderThan.Before(lately) {
 		notOlderThan = lately // whether it is there already decides whether it is written
 	}
-	var err error
-	if v.seen, err = v.api.Vhost(ctx, v.object.Spec.VHost, parts, notOlderThan); err != nil {
+	if err := v.read(ctx, parts, notOlderThan); err != nil {
 		return err
 	}
-	if v.want.In(v.seen, owned != nil && owned.Operator) && (v.out.Rollout == nil || policy.RolloutOver(v.out.Rollout)) {
+	if v.want.In(v.seen, ownsOperator) && policy.RolloutOver(v.out.Rollout) && !v.exemptions(ownsOperator, nil).Pending() {
 		return nil
 	}
 	if notOlderThan.Before(lately) {
@@ -169,15 +181,18 @@ func (v *visit) lookCloser(ctx context.Context, parts observe.Parts, notOlderTha
 	}
 	if !parts.Operators { // hard limits of somebody else may count for queues that change
 		parts.Operators = true
-		if v.seen, err = v.api.Vhost(ctx, vhost, parts, notOlderThan); err != nil {
+		if err := v.read(ctx, parts, notOlderThan); err != nil {
 			return err
 		}
 	}
 	parts.Needs = policy.NeedsToWrite(v.object, v.want, v.seen)
 	parts.Counts = parts.Counts || rollout.NeedsCounts(v.object, v.out.Rollout)
 	parts.Bytes = parts.Bytes || rollout.NeedsTaken(v.want, v.out.Rollout)
-	v.seen, err = v.api.Vhost(ctx, vhost, parts, notOlderThan)
-	return err
+	if v.hasExemptions() {
+		parts.Counts = true
+		parts.Bytes = true
+	}
+	return v.read(ctx, parts, notOlderThan)
 }
 
 // staging: a rollout is on its way. Those of one vhost take turns, and see what the others wrote: together they bring no more
@@ -204,7 +219,8 @@ func (v *visit) stands() bool {
 	v.out.Standing = policy.Judge(v.mine, v.rivals)
 	owned := policy.Owned(v.object, v.target.Key)
 	if v.out.Standing.Owner && !v.mine.Owns && len(v.want.Policy.Definition) > 0 {
-		if s := policy.Foreign("policy", v.rivals, &v.want.Policy, topology.Find(v.seen.Policies, name), v.object.Spec.Adopt); s != nil {
+		have := topology.Find(v.seen.Policies, name)
+		if s := policy.Foreign("policy", v.rivals, &v.want.Policy, have, v.object.Spec.Adopt); s != nil && !v.want.Adopts(v.object, have) {
 			v.out.Standing = *s
 		}
 	}
@@ -230,7 +246,8 @@ func (v *visit) stands() bool {
 func (v *visit) recordable(owned *v1alpha1.OwnedPolicy) v1alpha1.OwnedPolicy {
 	name := v.object.BrokerPolicyName()
 	there := topology.Find(v.seen.OperatorPolicies, name) != nil
-	mineToo := v.mine.Owns && owned != nil && owned.Operator && there
+	remains := there || len(policy.ExemptionsOf(name, v.reported.OperatorPolicies)) > 0
+	mineToo := v.mine.Owns && owned != nil && owned.Operator && remains
 	comesBack := !there && policy.BringsHardLimitsBack(v.object, v.out.Rollout)
 	out := v1alpha1.OwnedPolicy{
 		ClusterUID: v.api.UID, VHost: v.object.Spec.VHost, Name: name, Operator: v.want.Operator != nil || mineToo || comesBack,
@@ -291,22 +308,17 @@ func (v *visit) recordFirst(before []broker.Action) bool {
 }
 
 // overlaps looks for other policies of the same priority on the same queues.
-func (v *visit) overlaps(ctx context.Context) error {
-	neighbours, err := v.r.Reader.Neighbours(ctx, v.object, v.target)
-	if err != nil {
-		return err
-	}
+func (v *visit) overlaps() {
 	var contenders []policy.Contender
-	for _, other := range neighbours {
+	for _, other := range v.neighbours {
 		if other.Spec.Priority == v.object.Spec.Priority {
 			contenders = append(contenders, policy.ContenderOf(other, v.api.UID, v.seen.Capabilities))
 		}
 	}
 	rolledOut := func(name string) bool {
-		return slices.ContainsFunc(neighbours, func(other *v1alpha1.QueuePolicy) bool { return other.BrokerPolicyName() == name })
+		return slices.ContainsFunc(v.neighbours, func(other *v1alpha1.QueuePolicy) bool { return other.BrokerPolicyName() == name })
 	}
 	v.out.Overlap = policy.Contest{Mine: v.mine, Again: v.owned.Written != "", Contenders: contenders, RolledOut: rolledOut}.Overlap(v.want, v.seen)
-	return nil
 }
 
 // decide what to write; before are the objects that the policy points at. What is dangerous refuses it, unless the broker has
@@ -328,12 +340,14 @@ func (v *visit) decide(ctx context.Context) (decision rollout.Decision, before [
 	})
 	v.out.Warnings = append(v.out.Warnings, decision.Warnings()...)
 	v.out.Warnings = append(v.out.Warnings, dangers.Warnings...)
+	v.out.Loss = dangers.Ongoing
 	refusals := dangers.Refusals
 	if v.seen.Exchanges != nil {
 		dead := policy.PlanDeadLetters(v.object, v.want, *v.seen)
 		v.out.Warnings = append(v.out.Warnings, dead.Warnings...)
 		refusals = append(dead.Refusals, refusals...)
 		before = dead.Actions
+		v.out.Loss = cmp.Or(dead.Ongoing, v.out.Loss)
 		if has {
 			for _, r := range dead.Refusals {
 				v.out.Warnings = append(v.out.Warnings, r.Message)
@@ -383,8 +397,13 @@ const settleInterval = time.Second
 
 // carryOut does what was decided, in its order. What the broker refuses ends it.
 func (v *visit) carryOut(ctx context.Context) (done bool, err error) {
-	for i, action := range v.out.Actions {
+	for i, action := range slices.Clone(v.out.Actions) {
 		err := v.r.act(ctx, v.api, v.object, action)
+		if err != nil && policy.Optional(action) {
+			v.out.Warnings = append(v.out.Warnings, policy.Skipped(action, err))
+			v.out.Actions = slices.DeleteFunc(v.out.Actions, policy.Optional)
+			continue
+		}
 		v.r.wrote(v.object, v.api.UID)
 		if broker.IsInvalid(err) {
 			v.out.Refused = problemOf(err, v.object)

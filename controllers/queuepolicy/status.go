@@ -53,6 +53,8 @@ type PolicyOn struct {
 	LookAgain time.Duration
 	// Effect on the queues; nil when they were not read.
 	Effect *policy.Effect
+	// Loss names the queues that lose messages to the policy as the broker has it; nil for none.
+	Loss *status.Problem
 	// Warnings about what is accepted and still dangerous.
 	Warnings []string
 	// Rollout is how far it is; nil when nothing is staged.
@@ -103,10 +105,18 @@ func ForPolicy(in Policy, now time.Time) v1alpha1.QueuePolicyStatus {
 		// Nobody outside the broker can ever tell, so that alone does not make the policy unready.
 		s.Summarize(status.Yes(inForce.Reason, inForce.Message), v1alpha1.ConditionAccepted, v1alpha1.ConditionInSync)
 	default:
-		s.Summarize(status.Yes(v1alpha1.ReasonReady, "the policy is in effect on every matching queue"),
+		s.Summarize(status.Yes(v1alpha1.ReasonReady, readyMessage(in.Clusters)),
 			v1alpha1.ConditionAccepted, v1alpha1.ConditionInSync, v1alpha1.ConditionInForce)
 	}
 	return out
+}
+
+func readyMessage(clusters []PolicyOn) string {
+	hasExceptions := func(c PolicyOn) bool { return c.Effect != nil && len(c.Effect.NotInForce) > 0 }
+	if slices.ContainsFunc(clusters, hasExceptions) {
+		return "the policy is in effect, except where a policy of higher priority or a queue's own arguments take precedence"
+	}
+	return "the policy is in effect on every matching queue"
 }
 
 // worst is the verdict of the cluster that is furthest from well; bad is the value of the condition that is the worst.
@@ -272,13 +282,18 @@ func inForce(c PolicyOn) status.Verdict {
 		return status.Unknown(c.Unasked.Reason, c.Unasked.Message)
 	case c.Effect == nil:
 		return status.Unknown(v1alpha1.ReasonPending, "the queues have not been checked since the last change")
+	case c.Loss != nil:
+		return status.No(c.Loss.Reason, c.Loss.Message)
 	case c.Effect.Matched != nil && *c.Effect.Matched == 0:
 		return status.Yes(v1alpha1.ReasonMatchesNothing, "no queue matches the pattern yet")
-	case len(c.Effect.NotInForce) > 0:
-		return notInForce(c.Effect.NotInForce)
+	case len(c.Effect.Faults()) > 0:
+		return notInForce(c.Effect.Faults())
 	case c.Effect.Matched == nil:
 		return status.Unknown(v1alpha1.ReasonCannotEvaluate, fmt.Sprintf(
 			"in effect on %d queues; only the broker can evaluate which other queues the pattern matches", c.Effect.InForce))
+	case !c.Effect.All():
+		return status.Yes(v1alpha1.ReasonAsExpected, fmt.Sprintf("in effect on %d of %d matching queues; on the others, a policy of higher priority or "+
+			"the queue's own arguments take precedence", c.Effect.InForce, *c.Effect.Matched))
 	}
 	return status.Yes(v1alpha1.ReasonAsExpected, fmt.Sprintf("in effect on all %d matching queues", c.Effect.InForce))
 }

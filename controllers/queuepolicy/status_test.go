@@ -97,8 +97,16 @@ func TestConditionsOfAPolicy(t *testing.T) {
 			yes(expectedReason), no(v1alpha1.ReasonNoConflict), no(v1alpha1.ReasonPending), unknown(v1alpha1.ReasonPending), no(v1alpha1.ReasonPending)},
 		{"some queues have it not yet", groups(group(v1alpha1.ReasonSynchronising, "orders.1")),
 			yes(expectedReason), no(v1alpha1.ReasonNoConflict), yes(expectedReason), no(v1alpha1.ReasonSynchronising), no(v1alpha1.ReasonSynchronising)},
-		{"the largest group speaks", groups(group(v1alpha1.ReasonBelowTargetSize, "orders.1"), group(v1alpha1.ReasonMaskedByPriority, "orders.2", "orders.3")),
-			yes(expectedReason), no(v1alpha1.ReasonNoConflict), yes(expectedReason), no(v1alpha1.ReasonMaskedByPriority), no(v1alpha1.ReasonMaskedByPriority)},
+		{"a default with exceptions", groups(group(v1alpha1.ReasonMaskedByPriority, "orders.1"), group(v1alpha1.ReasonOverriddenByArgument, "orders.2")),
+			yes(expectedReason), no(v1alpha1.ReasonNoConflict), yes(expectedReason), yes(expectedReason), yes(v1alpha1.ReasonReady)},
+		{"in effect nowhere", func(in *Policy) {
+			groups(group(v1alpha1.ReasonMaskedByPriority, "orders.1"))(in)
+			in.on().Effect.InForce = 0
+		}, yes(expectedReason), no(v1alpha1.ReasonNoConflict), yes(expectedReason), no(v1alpha1.ReasonMaskedByPriority), no(v1alpha1.ReasonMaskedByPriority)},
+		{"a queue loses messages", func(in *Policy) { in.on().Loss = &status.Problem{Reason: v1alpha1.ReasonDeadLetterMissing, Message: "no exchange"} },
+			yes(expectedReason), no(v1alpha1.ReasonNoConflict), yes(expectedReason), no(v1alpha1.ReasonDeadLetterMissing), no(v1alpha1.ReasonDeadLetterMissing)},
+		{"the largest group speaks", groups(group(v1alpha1.ReasonBelowTargetSize, "orders.1"), group(v1alpha1.ReasonNeedsMigration, "orders.2", "orders.3")),
+			yes(expectedReason), no(v1alpha1.ReasonNoConflict), yes(expectedReason), no(v1alpha1.ReasonNeedsMigration), no(v1alpha1.ReasonNeedsMigration)},
 		{"G2: what is not known speaks last", groups(group(v1alpha1.ReasonSynchronising, "orders.1"), group(v1alpha1.ReasonUnknown, "orders.2", "orders.3")),
 			yes(expectedReason), no(v1alpha1.ReasonNoConflict), yes(expectedReason), no(v1alpha1.ReasonSynchronising), no(v1alpha1.ReasonSynchronising)},
 		{"G2: not known is neither in force nor not", groups(group(v1alpha1.ReasonUnknown, "orders.2")),

@@ -55,8 +55,14 @@ func (r *Reconciler) tryDefaults(ctx context.Context, s *state) (policy.Defaults
 	if s.holds.Spec {
 		return plan, nil
 	}
-	for _, action := range plan.Actions {
-		if err := broker.Send(writelog.WithReason(ctx, action.Why), api, action); err != nil {
+	for _, action := range slices.Clone(plan.Actions) {
+		err := broker.Send(writelog.WithReason(ctx, action.Why), api, action)
+		if err != nil && policy.Optional(action) {
+			plan.Warnings = append(plan.Warnings, policy.Skipped(action, err))
+			plan.Actions = slices.DeleteFunc(plan.Actions, policy.Optional)
+			continue
+		}
+		if err != nil {
 			return plan, err
 		}
 		r.Events.Eventf(c, nil, corev1.EventTypeNormal, "DefaultsWritten", string(action.Verb), "%s", reconciler.Note(fmt.Sprintf("%s: %s", broker.Subject(action), action.Why)))
@@ -97,17 +103,36 @@ func observeDefaults(ctx context.Context, r observe.Reader, c *v1alpha1.Workload
 	if dead == nil || !out.Complete {
 		return out, nil
 	}
-	switch queue, err := api.Queue(ctx, vhost, dead.Queue.Name); {
-	case err == nil:
-		out.Vhost.Queues = []broker.Queue{queue}
-	case !broker.IsNotFound(err):
-		return out, err
-	}
-	if out.Vhost.Exchanges, err = api.Exchanges(ctx, vhost); err != nil {
-		return out, err
-	}
-	out.Vhost.Bindings, err = api.Bindings(ctx, vhost)
+	out.Vhost, err = observeDeadLetters(ctx, api, out.Vhost, dead.Queue.Name)
 	return out, err
+}
+
+// observeDeadLetters adds to a vhost what the plan of its default dead-letter queue depends on.
+func observeDeadLetters(ctx context.Context, api broker.Client, vhost topology.Vhost, name string) (topology.Vhost, error) {
+	queue, err := api.Queue(ctx, vhost.Name, name)
+	switch {
+	case err == nil:
+		vhost.Queues = []broker.Queue{queue}
+	case !broker.IsNotFound(err):
+		return vhost, err
+	}
+
+	if vhost.Exchanges, err = api.Exchanges(ctx, vhost.Name); err != nil {
+		return vhost, err
+	}
+	if vhost.Bindings, err = api.Bindings(ctx, vhost.Name); err != nil {
+		return vhost, err
+	}
+
+	// Policies matter only where one has to remove the default delivery limit.
+	if vhost.Capabilities.DefaultDeliveryLimit == nil {
+		return vhost, nil
+	}
+	if vhost.Policies, err = api.Policies(ctx, vhost.Name); err != nil {
+		return vhost, err
+	}
+	vhost.OperatorPolicies, err = api.OperatorPolicies(ctx, vhost.Name)
+	return vhost, err
 }
 
 // defaultQueues are the queues of the vhost, from a listing that QueuePolicies share.

@@ -246,8 +246,8 @@ reasons:
     - "The dead-letter exchange or queue in `definition` does not exist."
     - "Create it, or use `deadLetter`."
   DeadLetterUnusable:
-    - "The dead-letter exchange or queue has a reserved name or an unusable type."
-    - "Choose another name."
+    - "The dead-letter exchange or queue has a reserved name or an unusable type, or a later exchange depends on the routing key."
+    - "Choose another name, or set `deadLetter.routingKey`."
   DepthUnknown:
     - "The broker does not report the depth of a queue that would get a limit."
     - "Wait, or set `acceptDataLoss`."
@@ -306,7 +306,7 @@ reasons:
     - "A cluster was restored without the links of its splits and migrations, which no longer use it."
     - "[Resume the links](../clusters/backup-and-restore.md#clusters-in-a-split-or-a-migration)."
   MaskedByPriority:
-    - "Another policy has a higher or equal priority on some queues."
+    - "Another policy has a higher or equal priority on some queues. This makes `Ready` False only if the policy is in effect on no queue."
     - "Raise `priority`, or narrow a pattern."
   MatchesNothing:
     - "The pattern matches no queue. This is not a fault."
@@ -396,7 +396,7 @@ reasons:
     - "A length limit waits until the queues [report `overflow`](../policies/limits-and-dead-letters.md#length-limits-and-existing-backlogs)."
     - "Wait. The check needs broker statistics."
   OverriddenByArgument:
-    - "A queue argument overrides a key of the policy."
+    - "A queue argument overrides a key of the policy. This makes `Ready` False only if the policy is in effect on no queue."
     - "Recreate the queue without the argument."
   OverriddenByOperatorPolicy:
     - "An operator policy sets a lower value."

@@ -206,6 +206,10 @@ func deadLettersUnroutable(c *check) {
 		if r.exchange != "" && (!r.hasKey || r.key != "") {
 			to := v1alpha1.DeadLetterSpec{Exchange: r.exchange, RoutingKey: r.key, QueueType: kind,
 				Queue: strings.TrimPrefix(r.exchange, "amq.") + "." + deadLetterName}
+			if q.Arguments["x-"+deadLetterExchange] != nil {
+				// A policy cannot replace the exchange of an argument, so only a routing key leads to the new queue.
+				to.RoutingKey = cmp.Or(r.key, to.Queue)
+			}
 			changes = append(changes, deadLetterTo(q, to))
 		}
 	}

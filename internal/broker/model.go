@@ -52,6 +52,8 @@ type Queue struct {
 	Policy, OperatorPolicy *string
 	// EffectiveDefinition is the merged definition in force: empty when the broker says none, nil when it did not say.
 	EffectiveDefinition map[string]any
+	// Exempt lists the keys of its policies from which Warren exempts the queue. It is set by policy.FoldExemptions, not by the broker.
+	Exempt []string `json:"-"`
 
 	// Taken is the definition that the queue's own process says it works by, from the broker's statistics and so seconds late; nil
 	// when not said. EffectiveDefinition is what the broker stored: a busy process comes to it later, and then to all changes

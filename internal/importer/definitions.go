@@ -23,6 +23,10 @@ func unmanaged(c *v1alpha1.WorkloadCluster, administrators []string, policies []
 	}
 	d = withoutLimits(c.Spec.Limits, d)
 	return Unmarked(d).Without(func(o definitions.Object) string {
+		if o.Kind == definitions.KindPolicy || o.Kind == definitions.KindOperatorPolicy {
+			// An exemption is imported only if its original is.
+			o.Name, _ = policy.OriginalOf(o.Name)
+		}
 		_, _, _, _, temporary := policy.ReadTemporaryName(o.Name)
 		switch {
 		case o.User != "" && slices.Contains(administrators, o.User):

@@ -24,6 +24,8 @@ type Dangers struct {
 	Masked []Masked
 	// Waits says which limits cannot come yet when all else is put back; nil for none.
 	Waits *status.Problem
+	// Ongoing names the queues that lose messages to a key that they have already; nil for none.
+	Ongoing *status.Problem
 }
 
 // Masked is the keys that one queue has from a policy of lower priority and would have no longer.
@@ -71,6 +73,7 @@ func (a *assessment) dangers() Dangers {
 		out.Refusals = append(out.Refusals, a.losses()...)
 		out.Refusals = append(out.Refusals, a.unknownDepths()...)
 	}
+	a.addConflicts(&out)
 	if r := a.uncovers(); r != nil {
 		out.Refusals = append(out.Refusals, *r)
 	}
@@ -98,6 +101,7 @@ type assessment struct {
 	// policy and operator reach of want.
 	policy, operator Reach
 	queues           []outlook
+	guard            argumentGuard
 }
 
 // outlook is what is in force on a queue and what would be.
@@ -110,7 +114,7 @@ type outlook struct {
 }
 
 func assess(p *v1alpha1.QueuePolicy, want Rendered, v topology.Vhost) *assessment {
-	a := &assessment{p: p, want: want, v: v}
+	a := &assessment{p: p, want: want, v: v, guard: newArgumentGuard(p, want, &v, nil)}
 	if len(want.Policy.Definition) > 0 {
 		a.policy = ReachOf(want.Policy, v, v.Policies, policyInForce)
 	}
@@ -137,14 +141,20 @@ func assess(p *v1alpha1.QueuePolicy, want Rendered, v topology.Vhost) *assessmen
 	merged := map[[2]string]map[string]any{} // by the names of both
 	for _, q := range order {
 		t := touched[q]
-		names := [2]string{nameOf(q.Policy, t.policy), nameOf(q.OperatorPolicy, t.operator)}
+		names := [2]string{toBeSent, toBeSent}
+		if !t.policy {
+			names[0] = nameOf(policyOn(q, q.Policy, v.Policies, v.Capabilities))
+		}
+		if !t.operator {
+			names[1] = nameOf(policyOn(q, q.OperatorPolicy, v.OperatorPolicies, v.Capabilities))
+		}
 		effective, known := merged[names]
 		if !known {
 			policy, operator := inForceNow(names[0], want.Policy.Definition, v.Policies), inForceNow(names[1], want.operator(), v.OperatorPolicies)
 			effective = broker.MergeOperator(policy, operator)
 			merged[names] = effective
 		}
-		o := outlook{queue: q, sure: t.sure, then: broker.WithArguments(q.Type, q.Arguments, effective)}
+		o := outlook{queue: q, sure: t.sure, then: a.withoutOwnLimit(q, broker.WithArguments(q.Type, q.Arguments, effective))}
 		if q.EffectiveDefinition != nil {
 			o.now = broker.WithArguments(q.Type, q.Arguments, q.EffectiveDefinition)
 		}
@@ -156,12 +166,9 @@ func assess(p *v1alpha1.QueuePolicy, want Rendered, v topology.Vhost) *assessmen
 // toBeSent stands for the name of the policy that is to be sent.
 const toBeSent = "\x00"
 
-// nameOf is the policy that will be in force; "" for none, and when the broker did not say.
-func nameOf(name *string, willBe bool) string {
-	switch {
-	case willBe:
-		return toBeSent
-	case name == nil:
+// nameOf is the policy that is in force; "" for none, and when the broker did not say.
+func nameOf(name *string) string {
+	if name == nil {
 		return ""
 	}
 	return *name
@@ -396,9 +403,9 @@ func (a *assessment) masked() ([]Masked, *status.Problem) {
 			switch name := inForce(q); {
 			case name == nil && len(policies) > 0:
 				unknown++
-			case name == nil, *name == "", *name == want.Name:
+			case name == nil, *name == "", *name == want.Name, isKeeper(*name):
 			default:
-				if lost := lostKeys(topology.Find(policies, *name), want, q, a.v.Capabilities); len(lost) > 0 {
+				if lost := lostKeys(topology.Find(policies, *name), a.withImpliedKeys(want), q, a.v.Capabilities); len(lost) > 0 {
 					out = append(out, Masked{Queue: q.Name, Policy: *name, Keys: lost})
 				}
 			}

@@ -25,7 +25,7 @@ func RecordDeadLetters(recorded []v1alpha1.OwnedDeadLetter, dead *DeadLetter, ac
 	}
 	var key *string
 	for _, a := range actions {
-		if a.Verb == broker.Bind {
+		if a.Verb == broker.Bind && a.Binding.Source == dead.Exchange.Name {
 			key = &a.Binding.RoutingKey
 		}
 	}
@@ -85,8 +85,19 @@ func DepartDeadLetters(o v1alpha1.OwnedDeadLetter, v topology.Vhost, living, sha
 		}
 	}
 	d.senders = sendersOf(v, living)
+	unreported := slices.IndexFunc(v.Queues, func(q broker.Queue) bool { return q.EffectiveDefinition == nil && q.Name != o.Queue })
+	if living && unreported >= 0 && d.exchange != nil {
+		d.keep("the dead-letter exchange %q is kept, because the broker does not report whether queue %q still uses it", o.Exchange, v.Queues[unreported].Name)
+		return d.out
+	}
+	if !d.leaveCollector() {
+		return d.out
+	}
 	goes := d.leaveQueue()
 	unbound := goes || d.unbind()
+	if len(d.out.Kept) == 0 && d.sendsTo(o.Queue) == "" {
+		d.leaveKeeper()
+	}
 	if !shared {
 		d.leaveExchange(unbound)
 	}
@@ -264,7 +275,7 @@ func TidyDeadLetters(o v1alpha1.OwnedDeadLetter, v topology.Vhost, shared bool, 
 	switch {
 	case departure.Gone():
 		return nil, nil
-	case rollBack["dead-letter-exchange"] == o.Exchange:
+	case rollBack["dead-letter-exchange"] == o.Exchange, rollBack["dead-letter-exchange"] == CollectorName(o.Exchange, o.Queue):
 		o.Stays = "it is kept for rollout.rollBack, and is deleted after the next rollout or when spec.rollout is removed"
 		return &o, nil
 	case now.Sub(o.UnusedSince.Time) < deadLetterGrace:

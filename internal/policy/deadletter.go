@@ -17,9 +17,13 @@ func deadLetterKeys(spec *v1alpha1.QueuePolicySpec, c broker.Capabilities) ([]se
 	if dead == nil {
 		return nil, nil
 	}
-	keys := []setting{{"dead-letter-exchange", dead.Exchange, "deadLetter.exchange"}}
-	if key := deadRoutingKey(dead); key != "" {
-		keys = append(keys, setting{"dead-letter-routing-key", key, "deadLetter"})
+	exchange := dead.Exchange
+	if usesCollector(dead) {
+		exchange = CollectorName(dead.Exchange, dead.Queue)
+	}
+	keys := []setting{{"dead-letter-exchange", exchange, "deadLetter.exchange"}}
+	if dead.RoutingKey != "" {
+		keys = append(keys, setting{"dead-letter-routing-key", dead.RoutingKey, "deadLetter"})
 	}
 	switch dead.Strategy {
 	case v1alpha1.AtLeastOnce:
@@ -40,7 +44,7 @@ func quorumOnly(spec *v1alpha1.QueuePolicySpec) bool {
 	return spec.Replication.Mode == v1alpha1.ReplicationQuorum || spec.ApplyTo == v1alpha1.TargetQuorumQueues
 }
 
-// deadRoutingKey is that of dead messages; "" leaves each its own.
+// deadRoutingKey is the key with which the dead-letter queue is bound to the exchange.
 func deadRoutingKey(dead *v1alpha1.DeadLetterSpec) string {
 	if dead.RoutingKey != "" {
 		return dead.RoutingKey
@@ -63,6 +67,9 @@ func DeadLetterOf(p *v1alpha1.QueuePolicy) (*DeadLetter, error) {
 	if strings.ContainsAny(dead.Queue, "\r\n") || strings.HasPrefix(dead.Queue, "amq.") {
 		return nil, invalid("deadLetter.queue %q is not a queue name that RabbitMQ allows clients to declare", dead.Queue)
 	}
+	if specifies(p, keyRoutingKey) {
+		return nil, invalid("definition must not set %q together with deadLetter.queue: use deadLetter.routingKey", keyRoutingKey)
+	}
 	arguments, err := deadLetterArguments(dead.Limits)
 	if err != nil {
 		return nil, err
@@ -74,6 +81,10 @@ func DeadLetterOf(p *v1alpha1.QueuePolicy) (*DeadLetter, error) {
 	}
 	out.Queue = &broker.Queue{VHost: vhost, Name: dead.Queue, Type: kind, Durable: true, Arguments: arguments}
 	out.Binding = &broker.Binding{VHost: vhost, Source: dead.Exchange, Destination: dead.Queue, RoutingKey: deadRoutingKey(dead)}
+	if usesCollector(dead) {
+		out.Collector = &broker.Exchange{VHost: vhost, Name: CollectorName(dead.Exchange, dead.Queue), Type: "fanout", Durable: true,
+			Arguments: map[string]any{MadeFor: made}}
+	}
 	return out, nil
 }
 

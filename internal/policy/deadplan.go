@@ -18,6 +18,8 @@ type DeadPlan struct {
 	// Refusals say why the policy must not be sent.
 	Refusals []status.Problem
 	Warnings []string
+	// Ongoing is the refusal that costs messages if the broker has the policy already; nil for none.
+	Ongoing *status.Problem
 }
 
 func (d *DeadPlan) refuse(reason, format string, args ...any) {
@@ -43,6 +45,11 @@ func PlanDeadLetters(p *v1alpha1.QueuePolicy, want Rendered, v topology.Vhost) D
 	if key, given := want.Policy.Definition["dead-letter-routing-key"].(string); given {
 		d.key = &key
 	}
+	if want.collects() {
+		// The collector routes as deadLetter.exchange does with this key.
+		exchange = want.DeadLetter.Exchange.Name
+		d.key = &want.DeadLetter.Binding.RoutingKey
+	}
 	present := topology.FindExchange(v.Exchanges, exchange)
 	switch {
 	case want.DeadLetter != nil:
@@ -50,7 +57,7 @@ func PlanDeadLetters(p *v1alpha1.QueuePolicy, want Rendered, v topology.Vhost) D
 	case exchange == "":
 		d.defaultExchange()
 	case present == nil:
-		out.refuse(v1alpha1.ReasonDeadLetterMissing, "exchange %q of dead-letter-exchange does not exist, so RabbitMQ would silently drop "+
+		d.missing("exchange %q of dead-letter-exchange does not exist, so RabbitMQ would silently drop "+
 			"dead-lettered messages: create it, or use deadLetter instead of the definition", exchange)
 	default:
 		d.unbound(exchange)
@@ -86,6 +93,10 @@ func (d deadPlanner) typed(present *broker.Exchange) {
 	d.queue()
 	d.bind(present)
 	d.loops(dead.Exchange.Name)
+	if dead.Collector != nil {
+		d.planCollector()
+	}
+	d.planKeeper()
 }
 
 // exchange plans the dead-letter exchange; false says that there can be none.
@@ -234,11 +245,42 @@ func (d deadPlanner) defaultExchange() {
 		return
 	}
 	if !slices.ContainsFunc(d.v.Queues, func(q broker.Queue) bool { return q.Name == *d.key }) {
-		d.plan.refuse(v1alpha1.ReasonDeadLetterMissing, "dead-lettered messages would go to the queue %q, which does not exist, so RabbitMQ would "+
+		d.missing("dead-lettered messages would go to the queue %q, which does not exist, so RabbitMQ would "+
 			"silently drop them: create it, or use deadLetter instead of the definition", *d.key)
 		return
 	}
 	d.loops("")
+}
+
+// discardsUnasked reports whether the policy itself expires or evicts messages, and the user has not accepted their loss.
+func (d deadPlanner) discardsUnasked() bool {
+	return costs(broker.MergeOperator(d.want.Policy.Definition, d.want.operator())) && !d.p.Spec.AcceptDataLoss
+}
+
+// missing reports a destination that does not exist. On a new cluster the policy comes first, and applications declare the rest.
+func (d deadPlanner) missing(format string, args ...any) {
+	reach := ReachOf(d.want.Policy, d.v, d.v.Policies, policyInForce)
+	if len(reach.Queues)+len(reach.Unknown) == 0 && !d.discardsUnasked() {
+		d.plan.warn(format, args...)
+		return
+	}
+
+	d.plan.refuse(v1alpha1.ReasonDeadLetterMissing, format, args...)
+	if len(reach.Queues) > 0 {
+		d.plan.Ongoing = &d.plan.Refusals[len(d.plan.Refusals)-1]
+	}
+}
+
+// looping reports an exchange that routes back to a queue of the policy. A raw definition may match the dead-letter queue of its other
+// queues, because RabbitMQ keeps a message that is rejected there. It drops one that expires or overflows in a loop.
+func (d deadPlanner) looping(destinations []string, format string, args ...any) {
+	reach := ReachOf(d.want.Policy, d.v, d.v.Policies, policyInForce)
+	servesOthers := slices.ContainsFunc(reach.Queues, func(q *broker.Queue) bool { return !slices.Contains(destinations, q.Name) })
+	if d.want.DeadLetter == nil && servesOthers && !d.discardsUnasked() {
+		d.plan.warn(format, args...)
+		return
+	}
+	d.plan.refuse(v1alpha1.ReasonDeadLetterLoop, format, args...)
 }
 
 // unbound warns of an exchange that leads nowhere.
@@ -256,7 +298,7 @@ func (d deadPlanner) loops(exchange string) {
 			continue // self
 		}
 		if reached, _ := d.reaches(name); reached {
-			d.plan.refuse(v1alpha1.ReasonDeadLetterLoop, "exchange %q routes back to queue %q, which the policy matches, so dead-lettered messages "+
+			d.looping(sure, "exchange %q routes back to queue %q, which the policy matches, so dead-lettered messages "+
 				"would loop: unbind it, or choose another exchange", exchange, name)
 			return
 		}
@@ -281,7 +323,7 @@ func (d deadPlanner) circles(from []string) {
 		}
 		seen[from[0]] = true
 		q := &d.v.Queues[i]
-		settings := broker.WithArguments(q.Type, q.Arguments, q.EffectiveDefinition)
+		settings := broker.WithArguments(q.Type, q.Arguments, definitionOn(q, &d.v))
 		exchange, dead := settings["dead-letter-exchange"].(string)
 		if !dead {
 			continue

@@ -123,11 +123,12 @@ func TestDeadLettersHaveAWayBeforeThePolicy(t *testing.T) {
 			[]string{"DeclareExchange dlx", "DeclareQueue orders.dead", `Bind dlx -> orders.dead by "orders.dead"`}, "", ""},
 		{"the operator policy leaves it out too", queuePolicy(none, inner, hardLimits(v1alpha1.HardLimits{MaxLength: ptr(int64(5))})),
 			withRouting(vhostOf(t, "4.3.6", order), broker.Policy{Name: "dead", Pattern: "dead$", ApplyTo: broker.ApplyToQueues, Priority: 99, Definition: map[string]any{"max-length": int64(9)}}), []string{"DeclareExchange dlx", "DeclareQueue orders.dead", `Bind dlx -> orders.dead by "orders.dead"`}, "", ""},
-		{"C3: only the broker could tell", queuePolicy(none, inner, pattern("^(?=orders).*")), withRouting(vhostOf(t, "4.3.6", order)), nil, loss, "only the broker can evaluate"},
-		{"C3: and has told", queuePolicy(none, inner, pattern("^(?=orders).*")),
+		{"C3: the queue is excluded where only the broker could tell", queuePolicy(none, dlq, pattern("^(?=orders).*")), withRouting(vhostOf(t, "4.3.6", order)), all, "", ""},
+		{"C3: only the broker could tell", queuePolicy(none, inner, pattern("(*UTF8)^orders")), withRouting(vhostOf(t, "4.3.6", order)), nil, loss, "only the broker can evaluate"},
+		{"C3: and has told", queuePolicy(none, inner, pattern("(*UTF8)^orders")),
 			withRouting(vhostOf(t, "4.3.6", held("orders.dead", broker.Quorum, 0)), exchangeOf("dlx", "direct"), bound("dlx", "orders.dead", "orders.dead"),
-				broker.Policy{Name: "orders", Pattern: "^(?=orders).*", ApplyTo: broker.ApplyToQueues, Priority: 7}), nil, "", ""},
-		{"C3: accepted", queuePolicy(none, dlq, pattern("^(?=orders).*"), accept("loss")), withRouting(vhostOf(t, "4.3.6", order)), all, "", ""},
+				broker.Policy{Name: "orders", Pattern: "(*UTF8)^orders", ApplyTo: broker.ApplyToQueues, Priority: 7}), nil, "", ""},
+		{"C3: accepted", queuePolicy(none, dlq, pattern("(*UTF8)^orders"), accept("loss")), withRouting(vhostOf(t, "4.3.6", order)), all, "", ""},
 
 		{"a way back to the queues", queuePolicy(none, alone), withRouting(vhostOf(t, "4.3.6", order), exchangeOf("dlx", "fanout"), bound("dlx", "orders.1", "")), nil, loop, `"dlx" routes back to queue "orders.1"`},
 		{"a way back through another exchange", queuePolicy(none, dlq), withRouting(vhostOf(t, "4.3.6", order, dead), exchangeOf("dlx", "topic"), exchangeOf("more", "fanout"),
@@ -158,6 +159,7 @@ func TestDeadLettersHaveAWayBeforeThePolicy(t *testing.T) {
 				t.Fatal(err)
 			}
 			got := PlanDeadLetters(c.policy, want, c.vhost)
+			got.Actions = slices.DeleteFunc(got.Actions, ofCollectorOrKeeper) // see collector_test.go
 			if actions := actionsOf(got.Actions); !slices.Equal(actions, c.actions) {
 				t.Errorf("actions %q, want %q", actions, c.actions)
 			}

@@ -21,7 +21,7 @@ type DefaultsSeen struct {
 	QueueType broker.QueueType
 	// Queues of the vhost; nil unless new ones are to be quorum queues and are.
 	Queues []broker.Queue
-	// Vhost with the dead-letter queue, if it exists, and with all exchanges and bindings.
+	// Vhost with the dead-letter queue, if it exists, and with all exchanges and bindings; from RabbitMQ 4.0 also with all policies.
 	Vhost topology.Vhost
 	// Complete: all nodes run in one cluster.
 	Complete bool
@@ -177,6 +177,7 @@ func planDefaultDeadLetters(want DefaultDeadLetters, v topology.Vhost, plan *Dea
 	d.exchange(rest)
 	d.queue()
 	d.bind(rest)
+	d.planKeeper()
 	if present == nil {
 		d.want.DeadLetter = &DeadLetter{Exchange: want.Exchange}
 	}

@@ -2,6 +2,7 @@ package policy
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -28,6 +29,17 @@ type Group struct {
 
 // All tells whether every queue that the policy is meant for has it; false also when that is not known.
 func (e Effect) All() bool { return e.Matched != nil && len(e.NotInForce) == 0 }
+
+// Faults are the groups that need attention. A policy of higher priority and a queue's own arguments are the usual ways to make an
+// exception from a policy, so they are faults only if the policy is in effect nowhere.
+func (e Effect) Faults() []Group {
+	if e.InForce == 0 {
+		return e.NotInForce
+	}
+	return slices.DeleteFunc(slices.Clone(e.NotInForce), func(g Group) bool {
+		return g.Reason == v1alpha1.ReasonMaskedByPriority || g.Reason == v1alpha1.ReasonOverriddenByArgument
+	})
+}
 
 // Pending tells whether a queue may still do what the policy said before.
 func (e Effect) Pending() bool {
@@ -89,7 +101,7 @@ func judges(p *v1alpha1.QueuePolicy, want Rendered, v *topology.Vhost) (j judge,
 	j = judge{
 		want: want.Policy, operator: want.Operator, policies: v.Policies, capabilities: v.Capabilities, nodes: v.RunningNodes,
 		copies: copies(p.Spec.Replication), manualSync: p.Spec.Replication.Sync == v1alpha1.SyncManual,
-		migrates: p.Spec.Replication.Mode == v1alpha1.ReplicationQuorum,
+		migrates: p.Spec.Replication.Mode == v1alpha1.ReplicationQuorum, deadLetters: p.Spec.DeadLetter,
 	}
 	if want.Operator == nil {
 		return j, nil
@@ -108,6 +120,7 @@ type judge struct {
 	hard         bool           // want is an operator policy itself
 	policies     []broker.Policy
 	capabilities broker.Capabilities
+	deadLetters  *v1alpha1.DeadLetterSpec
 	copies       int
 	nodes        int
 	manualSync   bool
@@ -182,17 +195,34 @@ func (j judge) fault(q *broker.Queue) (reason, message string) {
 		}
 		return v1alpha1.ReasonNotYetApplied, "the broker has not applied the latest definition to the queue yet"
 	}
-	if key, argument, is := broker.Overriding(q.Type, q.Arguments, j.overridable()); is {
+	if reason, message := j.replicas(q); reason != "" {
+		return reason, message
+	}
+	return j.overridden(q)
+}
+
+// overridden reports a queue whose own arguments apply in place of a key of the policy.
+func (j judge) overridden(q *broker.Queue) (reason, message string) {
+	if key, argument, is := broker.Overriding(q.Type, q.Arguments, j.overridable(q)); is {
 		return v1alpha1.ReasonOverriddenByArgument, fmt.Sprintf("the queue was declared with %s, which overrides %s of the policy: recreate the queue "+
 			"without that argument", argument, key)
 	}
-	return j.replicas(q)
+	if !j.hard && limitsLength(j.want.Definition) && slices.Contains(q.Exempt, keyOverflow) {
+		return v1alpha1.ReasonOverriddenByArgument, "the queue was declared with a length limit that keeps the newest messages, which applies in place " +
+			"of the policy's limits: set limits.overflow to apply those too"
+	}
+	return "", ""
 }
 
 // overridable are the keys that an argument of the queue may keep out of force. A lower limit of an argument keeps to a hard one.
-func (j judge) overridable() map[string]any {
+func (j judge) overridable(q *broker.Queue) map[string]any {
 	overflow, given := j.want.Definition["overflow"]
 	switch {
+	case !j.hard && j.deadLetters != nil && ownArgument(q, keyExchange) == j.deadLetters.Exchange:
+		// The queue names the same exchange as the spec, for which the policy may name a collector.
+		keys := maps.Clone(j.want.Definition)
+		delete(keys, keyExchange)
+		return keys
 	case !j.hard:
 		return j.want.Definition
 	case given:
@@ -209,6 +239,9 @@ func (j judge) differs(q *broker.Queue) string {
 	}
 	differing := ""
 	for key := range j.want.Definition {
+		if slices.Contains(q.Exempt, key) {
+			continue
+		}
 		got, ok := q.EffectiveDefinition[key]
 		if same := ok && broker.EqualValues(expected[key], got); same || j.hard && ok && lowerOf(got, expected[key]) {
 			continue
@@ -228,15 +261,18 @@ func lowerOf(got, want any) bool {
 }
 
 func (j judge) absent(q *broker.Queue) (reason, message string) {
-	if supported, key := j.capabilities.SupportsDefinition(q.Type, j.want.Definition); !supported || j.migrates && q.Type == broker.Classic {
+	other := topology.Find(j.policies, *j.inForce(q))
+	outranked := other != nil && other.Priority > j.want.Priority
+	supported, key := j.capabilities.SupportsDefinition(q.Type, j.want.Definition)
+	wrongType := !supported || j.migrates && q.Type == broker.Classic
+	if wrongType && !outranked {
 		if j.migrates {
 			return v1alpha1.ReasonNeedsMigration, "a policy cannot convert classic queues to quorum queues: convert them with a QueueMigration"
 		}
 		return v1alpha1.ReasonUnsupportedForType, fmt.Sprintf("queues of type %s do not support %q, and RabbitMQ then skips the whole policy", q.Type, key)
 	}
 	if name := *j.inForce(q); name != "" {
-		other := topology.Find(j.policies, name)
-		if other == nil || other.Priority >= j.want.Priority {
+		if other != nil && other.Priority >= j.want.Priority {
 			if j.hard {
 				return v1alpha1.ReasonMaskedByPriority, fmt.Sprintf("operator policy %q is in effect instead of hardLimits: only the one with the "+
 					"highest priority applies, and they are never merged", name)

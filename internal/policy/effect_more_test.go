@@ -44,7 +44,7 @@ func TestWhatCountsInsteadOfThePolicy(t *testing.T) {
 		{"G2: a stopped queue", want, queue(func(q *broker.Queue) { q.State = "stopped" }), v1alpha1.ReasonUnknown},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			v := &topology.Vhost{Capabilities: capabilities(t, "4.3"), Queues: []broker.Queue{c.queue}}
+			v := &topology.Vhost{Capabilities: capabilities(t, "4.3"), Queues: []broker.Queue{c.queue}, OperatorPolicies: []broker.Policy{{Name: operator, Priority: 1}}}
 			got := EffectIn(queuePolicy(v1alpha1.ReplicationNone), c.want, v)
 			reason := ""
 			if len(got.NotInForce) > 0 {

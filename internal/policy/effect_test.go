@@ -93,7 +93,7 @@ func TestEffectOnOneQueue(t *testing.T) {
 
 		{"C5: masked by a higher priority", limits, "4.3.6", broker.Classic, []func(*broker.Queue){has("high")}, v1alpha1.ReasonMaskedByPriority},
 		{"C4: masked by an equal priority", limits, "4.3.6", broker.Classic, []func(*broker.Queue){has("equal")}, v1alpha1.ReasonMaskedByPriority},
-		{"C5: masked by a policy that the listing does not have", limits, "4.3.6", broker.Classic, []func(*broker.Queue){has("vanished")}, v1alpha1.ReasonMaskedByPriority},
+		{"C5: a policy that the listing does not have is no exception", limits, "4.3.6", broker.Classic, []func(*broker.Queue){has("vanished")}, v1alpha1.ReasonNotYetApplied},
 		{"a lower priority is about to be replaced", limits, "4.3.6", broker.Classic, []func(*broker.Queue){has("low")}, v1alpha1.ReasonNotYetApplied},
 		{"no policy yet", limits, "4.3.6", broker.Classic, []func(*broker.Queue){has("")}, v1alpha1.ReasonNotYetApplied},
 		{"the definition before", limits, "4.3.6", broker.Classic, []func(*broker.Queue){effective(map[string]any{"max-length": int64(4)})}, v1alpha1.ReasonNotYetApplied},

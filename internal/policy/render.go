@@ -284,14 +284,16 @@ func Describe(definition map[string]any) string {
 	return strings.Join(words, ", ")
 }
 
-// patternOf is the pattern that the broker gets: where it surely matches the dead-letter queue of the same QueuePolicy, that
+// patternOf is the pattern that the broker gets: where it may match the dead-letter queue of the same QueuePolicy, that
 // is left out, since limits and dead-lettering would hit dead messages too.
 func patternOf(p *v1alpha1.QueuePolicy) string {
 	dead := p.Spec.DeadLetter
 	if dead == nil || dead.Queue == "" {
 		return p.Spec.Pattern
 	}
-	if matches, known := topology.NewMatcher(p.Spec.Pattern).Match(dead.Queue); !matches || !known {
+	matches, known := topology.NewMatcher(p.Spec.Pattern).Match(dead.Queue)
+	mayMatch := !known && topology.CanSpare(p.Spec.Pattern, dead.Queue)
+	if !matches && !mayMatch {
 		return p.Spec.Pattern
 	}
 	return topology.Sparing(p.Spec.Pattern, dead.Queue)

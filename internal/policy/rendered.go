@@ -20,4 +20,6 @@ type DeadLetter struct {
 	// Queue and Binding; nil when somebody else binds a queue.
 	Queue   *broker.Queue
 	Binding *broker.Binding
+	// Collector is the exchange that the policy names in place of Exchange; nil if the user has set a routing key or binds the queue.
+	Collector *broker.Exchange
 }

@@ -35,7 +35,7 @@ type Uncovered struct {
 
 // Uncovers finds what a removal would do to the queues that it takes policies from.
 func Uncovers(v *topology.Vhost, r Removal) []Uncovered {
-	policies, operators := r.side(v.Policies, r.Leaves, r.Next), r.side(v.OperatorPolicies, func(name string) bool { return name == r.Operator }, r.NextOperator)
+	policies, operators := r.side(v.Policies, r.Leaves, r.Next), r.side(v.OperatorPolicies, func(name string) bool { return rootName(name) == r.Operator }, r.NextOperator)
 	mayCost := func(p broker.Policy) bool { return costs(p.Definition) }
 	if len(policies.leaving)+len(operators.leaving) == 0 && !r.Back || !slices.ContainsFunc(policies.then, mayCost) && !slices.ContainsFunc(operators.then, mayCost) {
 		return nil
@@ -251,7 +251,7 @@ func OthersLimit(p *v1alpha1.QueuePolicy, v *topology.Vhost) bool {
 // NeedsToWrite is NeedsOf, and what has to be read since the policy may leave queues.
 func NeedsToWrite(p *v1alpha1.QueuePolicy, want Rendered, v *topology.Vhost) topology.Needs {
 	out := NeedsOf(want)
-	if OthersLimit(p, v) {
+	if OthersLimit(p, v) || changesOwnOverflow(want, v) {
 		out.Counts, out.Bytes = true, true
 	}
 	return out

@@ -213,6 +213,10 @@ func (s *stage) render(remedy advise.Remedy) {
 			s.must(s.admin.PutExchange(s.Context(), dead.Exchange))
 			s.must(s.admin.PutQueue(s.Context(), *dead.Queue))
 			s.must(s.admin.PutBinding(s.Context(), *dead.Binding))
+			if dead.Collector != nil {
+				s.must(s.admin.PutExchange(s.Context(), *dead.Collector))
+				s.must(s.admin.PutBinding(s.Context(), broker.Binding{VHost: dead.Queue.VHost, Source: dead.Collector.Name, Destination: dead.Queue.Name}))
+			}
 		}
 		s.must(s.admin.PutPolicy(s.Context(), rendered.Policy))
 	}

@@ -135,18 +135,7 @@ func (w world) bring(t *testing.T, p *v1alpha1.QueuePolicy) policy.Rendered {
 		t.Fatalf("refused: %+v", plan.Refusals)
 	}
 	ctx := context.Background()
-	for _, action := range plan.Actions {
-		switch action.Verb {
-		case broker.DeclareExchange:
-			must(t, w.client.PutExchange(ctx, action.Exchange))
-		case broker.DeclareQueue:
-			must(t, w.client.PutQueue(ctx, action.Queue))
-		case broker.Bind:
-			must(t, w.client.PutBinding(ctx, action.Binding))
-		default:
-			t.Fatalf("unexpected action %+v", action)
-		}
-	}
+	must(t, broker.SendAll(ctx, w.client, plan.Actions))
 	steps := []broker.Policy{want.Policy}
 	if first, needed := policy.BeforeLimits(want.Policy); needed {
 		steps = []broker.Policy{first, want.Policy}
@@ -402,8 +391,9 @@ func proveDeadLetters(t *testing.T, w world) {
 	wantReady(t, w.client, w.vhost, map[string]int64{"q": 100, "dead": 400})
 
 	must(t, w.client.DeletePolicy(ctx, w.vhost, want.Policy.Name))
+	deletesQueue := func(a broker.Action) bool { return a.Verb == broker.DeleteQueue }
 	record := policy.RecordDeadLetters(nil, want.DeadLetter, nil)[0]
-	if leaves := policy.DepartDeadLetters(record, w.snapshot(t), true, false); len(leaves.Actions) > 0 || len(leaves.Kept) != 2 {
+	if leaves := policy.DepartDeadLetters(record, w.snapshot(t), true, false); slices.ContainsFunc(leaves.Actions, deletesQueue) || len(leaves.Kept) != 2 {
 		t.Errorf("with 400 dead letters: %+v", leaves)
 	}
 	if got := len(w.drain(t, "dead")); got != 400 {
@@ -413,13 +403,15 @@ func proveDeadLetters(t *testing.T, w world) {
 	eventually(t, func() (bool, string) {
 		leaves := policy.DepartDeadLetters(record, w.snapshot(t), true, false)
 		actions = leaves.Actions
-		return len(actions) == 2, fmt.Sprintf("kept %q", leaves.Kept)
+		return slices.ContainsFunc(actions, deletesQueue) && len(leaves.Kept) == 0, fmt.Sprintf("kept %q", leaves.Kept)
 	})
 	eventually(t, func() (bool, string) { // until the statistics say so too
-		err := w.client.DeleteEmptyQueue(ctx, w.vhost, actions[0].Queue.Name)
+		err := broker.SendAll(ctx, w.client, actions)
 		return err == nil, fmt.Sprint(err)
 	})
-	must(t, w.client.DeleteUnusedExchange(ctx, w.vhost, actions[1].Exchange.Name))
+	if left := policy.DepartDeadLetters(record, w.snapshot(t), true, false); !left.Gone() {
+		t.Errorf("left behind: %+v", left)
+	}
 }
 
 // proveDefaultDeadLetters: what nothing else takes gets to the default queue whatever its routing key is, and what has a queue of
@@ -436,18 +428,7 @@ func proveDefaultDeadLetters(t *testing.T, w world) {
 		}
 		return got.Actions
 	}
-	for _, a := range plan() {
-		switch a.Verb {
-		case broker.DeclareExchange:
-			must(t, w.client.PutExchange(ctx, a.Exchange))
-		case broker.DeclareQueue:
-			must(t, w.client.PutQueue(ctx, a.Queue))
-		case broker.Bind:
-			must(t, w.client.PutBinding(ctx, a.Binding))
-		default:
-			t.Errorf("not expected: %+v", a)
-		}
-	}
+	must(t, broker.SendAll(ctx, w.client, plan()))
 	if again := plan(); len(again) > 0 {
 		t.Errorf("there is still something to do: %+v", again)
 	}

@@ -41,7 +41,7 @@ type facts struct {
 
 func look(in Input) *facts {
 	f := &facts{Input: in, spec: in.Object.Spec.Rollout, state: in.State.DeepCopy(), want: in.Rendered.Policy}
-	f.id = idOf(in.Rendered)
+	f.id = currentID(in)
 	f.stored = topology.Find(in.Vhost.Policies, f.want.Name)
 	f.operator = topology.Find(in.Vhost.OperatorPolicies, f.want.Name)
 	f.temps = ownTemporaries(f.want.Name, f.current(), f.known(), in.Vhost.Policies)

@@ -200,6 +200,9 @@ func (f *facts) trulyMasked(name string, want broker.Policy) bool {
 func (f *facts) unprotected(queues []broker.Queue) []string {
 	var out []string
 	for _, q := range queues {
+		if f.exemptFromLimits(q) {
+			continue
+		}
 		// What it says may be from before the last change: then it is not what is stored.
 		taken := refusesAtLimit(q.Taken) && broker.EqualDefinitions(q.Taken, q.EffectiveDefinition) || q.Taken == nil && f.Object.Spec.AcceptDataLoss
 		if (q.Type == broker.Classic || q.Type == "") && !(taken && refusesAtLimit(q.EffectiveDefinition)) {
@@ -207,6 +210,11 @@ func (f *facts) unprotected(queues []broker.Queue) []string {
 		}
 	}
 	return out
+}
+
+// exemptFromLimits reports whether a queue keeps its own length limit and overflow, so that no step has to wait for the policy's.
+func (f *facts) exemptFromLimits(q broker.Queue) bool {
+	return policy.ExemptFrom(&q, f.want.Name, "overflow")
 }
 
 // fresh are the queues among these to which a limit would be new: what they do at it has to be in force first, and for a
@@ -283,7 +291,9 @@ func (f *facts) unassured(queues []broker.Queue) []string {
 	}
 	var out []string
 	for _, q := range queues {
-		if q.Type != broker.Classic && !sameWay(q.EffectiveDefinition, f.want.Definition) {
+		// An exemption sets the routing key only where the queue names its exchange itself.
+		ownWay := policy.ExemptFrom(&q, f.want.Name, "dead-letter-routing-key")
+		if q.Type != broker.Classic && !ownWay && !sameWay(q.EffectiveDefinition, f.want.Definition) {
 			out = append(out, q.Name)
 		}
 	}
@@ -297,7 +307,8 @@ func sameWay(a, b map[string]any) bool {
 
 // needFirst are the queues among these that must have the first step before the policy.
 func (f *facts) needFirst(queues []broker.Queue) []string {
-	return append(fresh(queues), f.unassured(queues)...)
+	limited := slices.DeleteFunc(slices.Clone(queues), f.exemptFromLimits)
+	return append(fresh(limited), f.unassured(queues)...)
 }
 
 // unready are the queues among these that do not have the first step yet. A broker that does not say what is in force on a

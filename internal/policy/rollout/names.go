@@ -32,6 +32,22 @@ func idOf(want policy.Rendered) string {
 	return ID(want.Policy)[:idPart] + digest(want.Policy.Pattern, want.Policy.Priority, broker.NormalizeDefinition(want.Operator.Definition))
 }
 
+// currentID is the ID of what is wanted. It stays the recorded one if the same spec is rendered differently, as after an upgrade of
+// Warren: a new ID would start the rollout again, even one that was rolled back.
+func currentID(in Input) string {
+	id := idOf(in.Rendered)
+	if in.State == nil || in.State.ID == id {
+		return id
+	}
+
+	for _, equivalent := range in.Rendered.Equivalents(in.Object) {
+		if idOf(policy.Rendered{Policy: equivalent, Operator: in.Rendered.Operator}) == in.State.ID {
+			return in.State.ID
+		}
+	}
+	return id
+}
+
 func contentID(vhost, name string, applyTo broker.ApplyTo, definition map[string]any) string {
 	return digest(vhost, name, applyTo, broker.NormalizeDefinition(definition))
 }

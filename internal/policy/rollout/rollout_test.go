@@ -49,11 +49,11 @@ var (
 	none    = map[string]any{}
 	// at-least-once, and what comes before it.
 	exchangeOnly = map[string]any{
-		"overflow": "reject-publish", "dead-letter-exchange": "dlx", "dead-letter-routing-key": "dead", "queue-leader-locator": "balanced", "target-group-size": int64(3),
+		"overflow": "reject-publish", "dead-letter-exchange": "dlx.to.dead", "queue-leader-locator": "balanced", "target-group-size": int64(3),
 		"delivery-limit": int64(20),
 	}
 	atLeastOnce = map[string]any{
-		"overflow": "reject-publish", "dead-letter-exchange": "dlx", "dead-letter-routing-key": "dead", "queue-leader-locator": "balanced", "target-group-size": int64(3),
+		"overflow": "reject-publish", "dead-letter-exchange": "dlx.to.dead", "queue-leader-locator": "balanced", "target-group-size": int64(3),
 		"dead-letter-strategy": "at-least-once", "max-length": int64(100), "delivery-limit": int64(20),
 	}
 )
@@ -213,12 +213,12 @@ var stories = []story{
 	{
 		name: "at-least-once-to-another-exchange", version: "4.3.6", object: letters(nil), writes: 4,
 		before:      orders(broker.Quorum, 9, 50),
-		definitions: []map[string]any{none, exchangeOnly, atLeastOnce, with(renewedLetters, "dead-letter-exchange", "dlx2"), with(atLeastOnce, "dead-letter-exchange", "dlx2")},
+		definitions: []map[string]any{none, exchangeOnly, atLeastOnce, with(renewedLetters, "dead-letter-exchange", "dlx2.to.dead"), with(atLeastOnce, "dead-letter-exchange", "dlx2.to.dead")},
 		events: func(w *world) {
 			w.once("edit: another exchange", w.last.Written, func() { w.object.Spec.DeadLetter.Exchange, w.last = "dlx2", Decision{} })
 		},
 		rests: func(w *world) bool { return w.state == nil && w.last.Written },
-		end:   func(w *world) { w.every("orders", with(atLeastOnce, "dead-letter-exchange", "dlx2"), "letters") },
+		end:   func(w *world) { w.every("orders", with(atLeastOnce, "dead-letter-exchange", "dlx2.to.dead"), "letters") },
 	},
 	{
 		name: "at-least-once-by-a-wider-pattern", version: "4.3.6", writes: 4,

@@ -120,6 +120,7 @@ func Leave(in Input, keep bool) Departure {
 	for _, t := range ownTemporaries(f.want.Name, f.id, f.known(), in.Vhost.Policies) {
 		leaving = append(leaving, t.policy)
 	}
+	leaving = append(leaving, f.leavingExemptions(in.Vhost.Policies, keep)...)
 	removal := policy.Removal{Leaves: leaves(leaving)}
 	if operator != nil {
 		removal.Operator = operator.Name
@@ -133,8 +134,19 @@ func Leave(in Input, keep bool) Departure {
 	if operator != nil { // limits go before what happens at them
 		remove(broker.DeleteOperatorPolicy, *operator)
 	}
+	for _, p := range f.leavingExemptions(in.Vhost.OperatorPolicies, keep) {
+		remove(broker.DeleteOperatorPolicy, p)
+	}
 	for _, p := range leaving {
 		remove(broker.DeletePolicy, p)
 	}
 	return out
+}
+
+// leavingExemptions are the exemptions that are deleted with the QueuePolicy. A policy that is kept also keeps its exemptions.
+func (f *facts) leavingExemptions(policies []broker.Policy, keep bool) []broker.Policy {
+	return slices.DeleteFunc(policy.ExemptionsOf(f.want.Name, policies), func(exemption broker.Policy) bool {
+		original, _ := policy.OriginalOf(exemption.Name)
+		return keep && original == f.want.Name
+	})
 }

@@ -220,9 +220,10 @@ spec:
                     - Classic
                     type: string
                   routingKey:
-                    description: RoutingKey of dead-lettered messages. Defaults to
-                      the name of the dead-letter queue if queue is set; otherwise
-                      messages keep their routing key.
+                    description: RoutingKey of dead-lettered messages. If unset, messages
+                      keep their routing key and, if queue is set, go wherever the
+                      exchange routes the name of that queue. RabbitMQ also applies
+                      this key to queues that declare their own x-dead-letter-exchange.
                     maxLength: 255
                     type: string
                   strategy:
@@ -378,7 +379,9 @@ spec:
                     description: Overflow is the behaviour at the limit. RejectPublish
                       (the default) rejects new messages. RejectPublishDeadLetter,
                       for classic queues, also dead-letters them. DropHead drops the
-                      oldest messages and requires acceptDataLoss.
+                      oldest messages and requires acceptDataLoss. If unset, a queue
+                      that was declared to drop its oldest messages at its own length
+                      limit keeps that limit in place of the policy's.
                     enum:
                     - DropHead
                     - RejectPublish

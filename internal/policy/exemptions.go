@@ -1,0 +1,273 @@
+package policy
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/topology"
+)
+
+// An exemption is a copy of a policy, one priority above it, for the queues whose arguments a key of Warren's would change. It lists these
+// queues by name, because RabbitMQ cannot match arguments. Exemptions follow from the broker's policies and queues, and need no record.
+
+// ExemptionInput is what the exemptions of one QueuePolicy depend on.
+type ExemptionInput struct {
+	Object *v1alpha1.QueuePolicy
+	Want   Rendered
+	// Vhost is as the broker reported it, not folded.
+	Vhost *topology.Vhost
+	// Neighbours are the other QueuePolicies of the vhost.
+	Neighbours []*v1alpha1.QueuePolicy
+	// OwnsOperator is true if the operator policy of the same name belongs to the QueuePolicy.
+	OwnsOperator bool
+	// Writes are the changes of policies that this reconcile is about to make.
+	Writes []broker.Action
+}
+
+// ExemptionPlan surrounds the Writes, so that an exempt queue never has the original policy in between.
+type ExemptionPlan struct {
+	Before, After []broker.Action
+	// Held are the queues that keep an exemption that they no longer need, because a length limit could drop their messages.
+	Held []string
+}
+
+// Pending reports whether an exemption is not yet as it should be.
+func (p ExemptionPlan) Pending() bool { return len(p.Before)+len(p.After)+len(p.Held) > 0 }
+
+// Warnings explain the held queues.
+func (p ExemptionPlan) Warnings() []string {
+	if len(p.Held) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("a length limit could drop messages of %s, so the previous settings stay in effect there: drain the queues, or raise the limit",
+		queuesOf(len(p.Held), p.Held[:min(len(p.Held), 3)]))}
+}
+
+// PlanExemptions decides which exemptions the broker needs once it has the Writes.
+func PlanExemptions(in ExemptionInput) ExemptionPlan {
+	var plan ExemptionPlan
+	if !slices.ContainsFunc(in.Vhost.Policies, isExemption) && !in.addsKeys() {
+		return plan
+	}
+
+	folded := FoldExemptions(in.Vhost)
+	guard := newArgumentGuard(in.Object, in.Want, folded, in.Neighbours)
+
+	policies := exempter{
+		name: in.Want.Policy.Name, vhost: folded, stored: in.Vhost.Policies, reported: policyInForce,
+		put: broker.PutPolicy, remove: broker.DeletePolicy, definitionFor: guard.definitionFor,
+	}
+	policies.addTo(&plan, in.Writes)
+
+	if in.OwnsOperator {
+		operators := exempter{
+			name: in.Want.Policy.Name, vhost: folded, stored: in.Vhost.OperatorPolicies, reported: operatorInForce,
+			put: broker.PutOperatorPolicy, remove: broker.DeleteOperatorPolicy, definitionFor: guard.operatorDefinitionFor,
+		}
+		operators.addTo(&plan, in.Writes)
+	}
+	return plan
+}
+
+// addsKeys reports whether the policies can have a key that the user did not write.
+func (in ExemptionInput) addsKeys() bool {
+	return in.OwnsOperator || in.Want.DeadLetter != nil || in.Want.Policy.Definition[keyOverflow] != nil
+}
+
+// exempter plans the exemptions among either the policies or the operator policies.
+type exempter struct {
+	name          string
+	vhost         *topology.Vhost
+	stored        []broker.Policy
+	reported      func(*broker.Queue) *string
+	put, remove   broker.ActionVerb
+	definitionFor func(*broker.Queue, map[string]any) map[string]any
+}
+
+// exemptGroup is the queues that need the same exemption.
+type exemptGroup struct {
+	// template has the name of the original policy.
+	template broker.Policy
+	queues   map[string]bool
+}
+
+func (e exempter) addTo(plan *ExemptionPlan, writes []broker.Action) {
+	existing := ExemptionsOf(e.name, e.stored)
+	groups, held := e.groups(e.policiesAfter(writes), existing)
+	plan.Held = append(plan.Held, held...)
+
+	wanted := map[string]bool{}
+	for _, key := range slices.Sorted(maps.Keys(groups)) {
+		for _, exemption := range groups[key].policies(existing) {
+			wanted[exemption.Name] = true
+			stored := topology.Find(existing, exemption.Name)
+			if !Same(exemption, stored) {
+				plan.Before = append(plan.Before, broker.Action{Verb: e.put, Policy: exemption, Absent: stored == nil,
+					Why: "these queues must keep the behaviour of their own arguments"})
+			}
+		}
+	}
+
+	for _, exemption := range existing {
+		if !wanted[exemption.Name] {
+			plan.After = append(plan.After, broker.Action{Verb: e.remove, Policy: exemption, Why: "its queues no longer need it"})
+		}
+	}
+}
+
+// policiesAfter returns the policies after the writes, without exemptions, and the highest priority first.
+func (e exempter) policiesAfter(writes []broker.Action) []broker.Policy {
+	policies := slices.DeleteFunc(slices.Clone(e.stored), isExemption)
+	for _, write := range writes {
+		if write.Verb == e.put || write.Verb == e.remove {
+			policies = slices.DeleteFunc(policies, func(p broker.Policy) bool { return p.Name == write.Policy.Name })
+		}
+		if write.Verb == e.put {
+			policies = append(policies, write.Policy)
+		}
+	}
+
+	slices.SortFunc(policies, func(a, b broker.Policy) int {
+		return cmp.Or(cmp.Compare(b.Priority, a.Priority), cmp.Compare(a.Name, b.Name))
+	})
+	return policies
+}
+
+// groups sorts the queues that need an exemption by its content, and names those that are held.
+func (e exempter) groups(policies, existing []broker.Policy) (groups map[string]exemptGroup, held []string) {
+	current := templatesByQueue(existing)
+	groups = map[string]exemptGroup{}
+
+	for i := range e.vhost.Queues {
+		queue := &e.vhost.Queues[i]
+		previous := current[queue.Name]
+		if queue.IsRelay() || (previous == nil && !mayNeedExemption(queue)) {
+			continue
+		}
+
+		next, exempt := e.templateFor(queue, e.winner(policies, i))
+		switch {
+		case previous != nil && !reportsSettings(queue):
+			next = *previous
+		case previous != nil && dropsOnChange(queue, next.Definition):
+			next = *previous
+			held = append(held, queue.Name)
+		case !exempt:
+			continue
+		}
+
+		key := fmt.Sprint(next.Name, next.Priority, next.ApplyTo, Describe(next.Definition))
+		if groups[key].queues == nil {
+			groups[key] = exemptGroup{template: next, queues: map[string]bool{}}
+		}
+		groups[key].queues[queue.Name] = true
+	}
+	return groups, held
+}
+
+// templatesByQueue returns the template of the exemption that names each queue.
+func templatesByQueue(exemptions []broker.Policy) map[string]*broker.Policy {
+	templates := map[string]*broker.Policy{}
+	for _, exemption := range exemptions {
+		exemption.Name, _ = OriginalOf(exemption.Name)
+		exemption.Definition = exemption.Written()
+		names, _ := topology.ExactNames(exemption.Pattern)
+		for _, name := range names {
+			templates[name] = &exemption
+		}
+	}
+	return templates
+}
+
+func mayNeedExemption(queue *broker.Queue) bool {
+	combines := dropsAtOwnLimit(queue) || ownArgument(queue, keyExchange) != nil || ownArgument(queue, keyDeliveryLimit) != nil
+	return combines && topology.Nameable(queue.Name)
+}
+
+func reportsSettings(queue *broker.Queue) bool {
+	return queue.Type != "" && queue.EffectiveDefinition != nil
+}
+
+// winner is the policy that RabbitMQ will apply to the queue at index i; the zero value if there is none.
+func (e exempter) winner(policies []broker.Policy, i int) broker.Policy {
+	queue := &e.vhost.Queues[i]
+	for _, p := range policies {
+		matches, known := e.vhost.Matches(p.Pattern).At(i)
+		if !known {
+			// Only the broker can evaluate this pattern, and its answer holds while the pattern stays the same.
+			stored := topology.Find(e.stored, p.Name)
+			matches = stored != nil && stored.Pattern == p.Pattern && nameOf(e.reported(queue)) == p.Name
+		}
+		if matches && topology.TakesPart(p, e.vhost.Capabilities, queue) {
+			return p
+		}
+	}
+	return broker.Policy{}
+}
+
+// templateFor returns what the queue gets in place of the winning policy, and whether that is an exemption.
+func (e exempter) templateFor(queue *broker.Queue, winner broker.Policy) (template broker.Policy, exempt bool) {
+	if !OfPolicy(e.name, winner.Name) {
+		return winner, false
+	}
+
+	template = winner
+	template.Priority++
+	template.Definition = e.definitionFor(queue, winner.Written())
+	return template, !winner.Defines(template.Definition)
+}
+
+// dropsOnChange reports whether a queue that is exempt from a length limit could drop messages when it gets the definition. A classic
+// queue applies a new limit before the overflow that comes with it.
+func dropsOnChange(queue *broker.Queue, definition map[string]any) bool {
+	rejects := definition[keyOverflow] != nil && definition[keyOverflow] != dropHead
+	if queue.Type != broker.Classic || !rejects || !slices.Contains(queue.Exempt, keyOverflow) {
+		return false
+	}
+
+	change := outlook{
+		queue: queue,
+		now:   broker.WithArguments(queue.Type, queue.Arguments, queue.EffectiveDefinition),
+		then:  broker.WithArguments(queue.Type, queue.Arguments, definition),
+	}
+	return slices.ContainsFunc(lengthKeys, func(key string) bool {
+		limit, tighter := change.tighter(key)
+		depth := depthOf(queue, key)
+		return tighter && (depth == nil || *depth > limit)
+	})
+}
+
+// policies divides the queues of a group among exemptions. Those that are at least half full stay as they are, so that a new queue costs
+// two writes however many queues are exempt.
+func (g exemptGroup) policies(existing []broker.Policy) []broker.Policy {
+	unplaced := maps.Clone(g.queues)
+	var patterns []string
+
+	for _, exemption := range existing {
+		names, exact := topology.ExactNames(exemption.Pattern)
+		outdated := !exact || slices.ContainsFunc(names, func(name string) bool { return !unplaced[name] })
+		if outdated || len(exemption.Pattern) < topology.MaxPattern/2 {
+			continue
+		}
+
+		patterns = append(patterns, exemption.Pattern)
+		for _, name := range names {
+			delete(unplaced, name)
+		}
+	}
+	patterns = append(patterns, topology.ExactPatterns(slices.Sorted(maps.Keys(unplaced)))...)
+
+	exemptions := make([]broker.Policy, 0, len(patterns))
+	for _, pattern := range patterns {
+		exemption := g.template
+		exemption.Name += exemptionInfix + shortHash(pattern)
+		exemption.Pattern = pattern
+		exemption.Added = nil
+		exemptions = append(exemptions, exemption)
+	}
+	return exemptions
+}
