@@ -58,7 +58,7 @@ func (w *World) Disconnect(key, name string) {
 	all := w.Cluster(key).Clients.ByVHost
 	all["/"] = slices.DeleteFunc(all["/"], func(c broker.ClientConnection) bool { return c.Name == name })
 	for queue, list := range w.On(key).Consumers {
-		w.On(key).Consumers[queue] = slices.DeleteFunc(list, func(c broker.Consumer) bool { return c.Connection == name })
+		w.On(key).Consumers[queue] = slices.DeleteFunc(slices.Clone(list), func(c broker.Consumer) bool { return c.Connection == name })
 	}
 }
 
@@ -82,4 +82,33 @@ func Speaking(name, protocol string) broker.ClientConnection {
 func (w *World) Fill(key, queue string, messages, size int64) {
 	q := w.Queue(key, queue)
 	q.Messages, q.Ready, q.MessageBytes = new(messages), new(messages), new(messages*size)
+}
+
+// Declare adds a classic queue to a cluster, and returns it.
+func (w *World) Declare(key, name string) *broker.Queue {
+	w.send(key, broker.Action{Verb: broker.DeclareQueue, Queue: Durable(name)})
+	return w.Queue(key, name)
+}
+
+// DeclareExchange adds an exchange to a cluster, or replaces it.
+func (w *World) DeclareExchange(key string, e broker.Exchange) {
+	e.VHost = "/"
+	w.DropExchange(key, e.Name)
+	w.send(key, broker.Action{Verb: broker.DeclareExchange, Exchange: e})
+}
+
+func (w *World) DropExchange(key, name string) {
+	w.send(key, broker.Action{Verb: broker.DropExchange, Exchange: broker.Exchange{Name: name}})
+}
+
+func (w *World) Bind(key, exchange, queue, routingKey string) {
+	w.send(key, broker.Action{Verb: broker.Bind, Binding: broker.Binding{VHost: "/", Source: exchange, Destination: queue, RoutingKey: routingKey}})
+}
+
+// Redeclare turns all copies of a queue into classic queues with these arguments.
+func (w *World) Redeclare(queue string, arguments map[string]any) {
+	for _, c := range w.Clusters {
+		w.Queue(c.Key, queue).Type = broker.Classic
+		w.Queue(c.Key, queue).Arguments = arguments
+	}
 }

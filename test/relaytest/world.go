@@ -14,6 +14,8 @@ import (
 	"github.com/warren-mq/warren/internal/definitions"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/relay"
+	"github.com/warren-mq/warren/internal/split/relay/cutover"
+	"github.com/warren-mq/warren/internal/split/relay/effects"
 	"github.com/warren-mq/warren/internal/split/relay/snapshot"
 	"github.com/warren-mq/warren/internal/topology"
 )
@@ -26,6 +28,8 @@ type World struct {
 	Closed []string
 	// ServicesStuck: the Services of the classes cannot be updated.
 	ServicesStuck bool
+	// written describes the actions since New returned.
+	written []string
 }
 
 func NewCluster(t *testing.T, key, version string) *relay.Cluster {
@@ -60,6 +64,7 @@ func New(t *testing.T, service bool) *World {
 	}
 	w.Plan = split.Make(in)
 	w.Settle()
+	w.written = nil
 	return w
 }
 
@@ -79,15 +84,7 @@ func (w *World) Queue(key, name string) *broker.Queue {
 // Step is one reconcile, five seconds after the last.
 func (w *World) Step() {
 	w.Now = w.Now.Add(5 * time.Second)
-	in := w.Input
-	in.Clusters = nil
-	for _, c := range w.Clusters {
-		seen := *c
-		if w.match(c.VHosts["/"]); c.Unreadable != "" {
-			seen.VHosts = nil
-		}
-		in.Clusters = append(in.Clusters, &seen)
-	}
+	in := w.read()
 	for _, c := range relay.Current(w.Split, w.Plan).Status.Classes {
 		if !w.ServicesStuck {
 			w.Services[c.Name] = relay.Announced(c)
@@ -99,6 +96,7 @@ func (w *World) Step() {
 	}
 	for _, c := range w.Clusters {
 		for _, a := range slices.Concat(w.Last.Actions[c.Key], w.Last.Subscriptions[c.Key]) {
+			w.written = append(w.written, describe(a)+" on "+c.Name)
 			w.send(c.Key, a)
 		}
 	}
@@ -199,4 +197,26 @@ func (w *World) Keep(fault func(*World)) {
 // Names gives the names of what the split creates.
 func (w *World) Names() snapshot.Names {
 	return snapshot.Names{Owner: relay.Owner(w.Split), VHost: "/"}
+}
+
+// read returns what the controller would read now.
+func (w *World) read() relay.Input {
+	in := w.Input
+	in.Clusters = nil
+	for _, c := range w.Clusters {
+		seen := *c
+		w.match(c.VHosts["/"])
+		if c.Unreadable != "" {
+			seen.VHosts = nil
+		}
+		in.Clusters = append(in.Clusters, &seen)
+	}
+	return in
+}
+
+// Snapshot returns a snapshot with the classes and their queues, for a test that calls one part by itself.
+func (w *World) Snapshot() *snapshot.Snapshot {
+	builder := snapshot.Read(snapshot.Input{Split: w.Split, Plan: w.Plan, Clusters: w.read().Clusters, Record: w.Record, Now: w.Now})
+	builder.PlaceQueues(cutover.Resume(builder.Snapshot, cutover.Signs{}, effects.New()).Classes)
+	return builder.Snapshot
 }

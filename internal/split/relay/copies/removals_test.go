@@ -1,0 +1,103 @@
+package copies_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/split/relay"
+	"github.com/warren-mq/warren/test/relaytest"
+)
+
+func TestWhetherTheOtherClustersFollowTheLossOfAnExchange(t *testing.T) {
+	const followed, restored = "DropExchange x on b", "DeclareExchange x on a"
+	// lose declares an exchange with a binding everywhere, and then takes it from cluster a.
+	lose := func(e broker.Exchange, meanwhile func(*relaytest.World)) func(*relaytest.World) {
+		return func(w *relaytest.World) {
+			e.Name = "x"
+			e.Type = "topic"
+			for _, c := range w.Clusters {
+				w.DeclareExchange(c.Key, e)
+				w.Bind(c.Key, "x", "a.q", "k")
+			}
+			w.Step()
+
+			w.DropExchange("a", "x")
+			meanwhile(w)
+			w.Pass(time.Minute)
+		}
+	}
+	nothing := func(*relaytest.World) {}
+	restart := func(w *relaytest.World) { w.DropExchange("a", w.Names().Fixture("-transient", "a")) }
+	subscriber := func(w *relaytest.World) {
+		w.Declare("b", "listener").Exclusive = true
+		w.Bind("b", "x", "listener", "k")
+	}
+
+	relaytest.Run(t, []relaytest.Case{
+		{Name: "deleted", Want: followed, Not: restored, Do: lose(broker.Exchange{}, nothing)},
+		{Name: "transient, in a restart", Want: restored, Not: followed, Do: lose(broker.Exchange{}, restart)},
+		{Name: "durable, in a restart", Want: followed, Not: restored, Do: lose(broker.Exchange{Durable: true}, restart)},
+		{Name: "auto-delete, and bound elsewhere", Want: restored, Not: "Bind x>a.q on a", Do: lose(broker.Exchange{AutoDelete: true}, subscriber)},
+		{Name: "auto-delete, in an outage", Not: followed, Do: lose(broker.Exchange{AutoDelete: true}, func(w *relaytest.World) {
+			w.Cluster(relay.Source).Unreadable = "down"
+		})},
+		{Name: "of a QueuePolicy", Want: "Bind x>a.q on a", Not: followed,
+			Do: lose(broker.Exchange{Arguments: map[string]any{policy.MadeFor: "p"}}, nothing)},
+		{Name: "declared with another type", Want: followed + "\nDeclareExchange x on b", Do: lose(broker.Exchange{}, func(w *relaytest.World) {
+			w.DeclareExchange("a", broker.Exchange{Name: "x", Type: "direct"})
+		})},
+	})
+}
+
+func TestWhatIsCopied(t *testing.T) {
+	relaytest.Run(t, []relaytest.Case{
+		{Name: "exchanges that differ from the start", Want: "DeclareExchange x on old", Not: "DropExchange", Do: func(w *relaytest.World) {
+			w.DeclareExchange("a", broker.Exchange{Name: "x", Type: "direct"})
+			w.DeclareExchange("b", broker.Exchange{Name: "x", Type: "topic"})
+		}},
+		{Name: "an unbound exchange of a plugin", Not: "DeclareExchange", Do: func(w *relaytest.World) {
+			w.DeclareExchange("a", broker.Exchange{Name: "x", Type: "x-random"})
+		}},
+		{Name: "a binding whose exchange is not listed", Not: "Bind", Do: func(w *relaytest.World) { w.Bind("a", "x", "a.q", "k") }},
+		{Name: "a binding that a stopped queue hides", Not: "Unbind", Do: func(w *relaytest.World) {
+			w.Queue(relay.Source, "a.q").State = "down"
+			w.Unbind(w.On(relay.Source), relaytest.Bound("a.q", "k"))
+			w.Pass(time.Minute)
+		}},
+		{Name: "the deletion of a relay whose home is down", Not: "Unbind", Do: func(w *relaytest.World) {
+			w.Cluster(relay.Source).Unreadable = "down"
+			w.Drop("b", "a.q")
+			w.Pass(time.Minute)
+		}},
+		{Name: "a deleted queue whose copy gets a consumer", Want: "DeclareQueue a.q on old", Do: func(w *relaytest.World) {
+			w.Fill("b", "a.q", 1, 1)
+			w.Drop(relay.Source, "a.q")
+			w.Pass(time.Minute)
+			w.On("b").Consumers["a.q"] = relaytest.App
+		}},
+	})
+}
+
+func TestTheTypeOfANewCopy(t *testing.T) {
+	for _, c := range []struct {
+		arguments map[string]any
+		want      broker.QueueType
+		awaited   bool
+	}{
+		{nil, broker.Quorum, true},
+		{map[string]any{"x-expires": int64(60_000)}, broker.Classic, true},
+		{map[string]any{"x-expires": int64(60_000), "x-message-ttl": int64(9), "x-dead-letter-exchange": "events"}, broker.Classic, false},
+	} {
+		w := relaytest.New(t, false)
+		w.Declare(relay.Source, "a.new").Arguments = c.arguments
+		w.Bind(relay.Source, "events", "a.new", "k")
+		w.Step()
+
+		w.Binds("a.new", 3)
+		if got := w.Queue("a", "a.new").Type; got != c.want || w.Last.Writes() != c.awaited {
+			t.Errorf("%v: the copy is a %s queue, and the split waits for %q", c.arguments, got, w.Last.Pending)
+		}
+	}
+}
