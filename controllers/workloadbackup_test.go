@@ -153,8 +153,8 @@ func TestRestoreFromSchema(t *testing.T) {
 		edit(changed)
 		return kube.Patch(t.Context(), changed, client.MergeFrom(c), client.DryRunAll)
 	}
-	check(t, "cannot be added or changed", change(plain, from("a")))
-	check(t, "cannot be added or changed", change(restored, from("b")))
+	check(t, "cannot be added", change(plain, from("a")))
+	check(t, "", change(restored, from("b")))
 	check(t, "", change(restored, func(c *v1alpha1.WorkloadCluster) { c.Spec.Storage.RestoreFrom = nil }))
 }
 

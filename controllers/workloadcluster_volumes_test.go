@@ -205,7 +205,7 @@ func TestVolumesGrow(t *testing.T) {
 	})
 	t.Run("it does not shrink", func(t *testing.T) {
 		smaller := c.DeepCopy()
-		smaller.Spec.Storage.Size = resource.MustParse("45Gi")
+		smaller.Spec.Storage.Size = resource.MustParse("15Gi")
 		check(t, "storage.size cannot be decreased", kube.Patch(t.Context(), smaller, client.MergeFrom(c)))
 	})
 }
@@ -271,14 +271,17 @@ func TestVolumesThatCannotGrow(t *testing.T) {
 		}
 		return wantsSize(t, c, "10Gi")
 	})
-	edit(t, c, func() { c.Spec.Resources.Limits.CPU = resource.MustParse("3") })
-	eventually(t, "other changes go on", func() error {
-		must(t, get(t, c.Namespace, c.Name, set))
-		if got := flags(set); got != "+S 3:3 +stbt u" {
-			return fmt.Errorf("flags are %q", got)
-		}
-		return nil
-	})
+
+	edit(t, c, func() { c.Spec.Storage.Size = resource.MustParse("10Gi") })
+	eventually(t, "the revert is ready", func() error { return readyAgain(t, c) })
+
+	// Other changes reach the pods while the expansion is rejected.
+	before := podUIDs(t, c)
+	allow(t, c, 1)
+	edit(t, c, func() { c.Spec.Storage.Size = resource.MustParse("20Gi") })
+	setCPU(t, c, "3")
+	seen(t, c, "two")
+	goes(t, c, "runtime-2", before)
 }
 
 // B4: the class that the volumes have may be written down; any other is refused with what to do instead.

@@ -6,9 +6,6 @@ import (
 )
 
 // NetworkSpec configures network access to the RabbitMQ nodes.
-//
-// +kubebuilder:validation:XValidation:rule="!has(self.ipFamilies) || !has(oldSelf.ipFamilies) || self.ipFamilies[0] == oldSelf.ipFamilies[0]",message="the first entry of network.ipFamilies is immutable, as it is in a Service; create a second WorkloadCluster and move the queues"
-// +kubebuilder:validation:XValidation:rule="!has(oldSelf.ipFamilies) || oldSelf.ipFamilies[0] == 'IPv4' || has(self.ipFamilies) && size(self.ipFamilies) == size(oldSelf.ipFamilies) && has(self.ipFamilyPolicy) == has(oldSelf.ipFamilyPolicy) && (!has(self.ipFamilyPolicy) || self.ipFamilyPolicy == oldSelf.ipFamilyPolicy)",message="with IPv6 first, network.ipFamilies and ipFamilyPolicy are immutable, because IPv6-only nodes cannot reach other nodes; create a second WorkloadCluster and move the queues"
 type NetworkSpec struct {
 	// IPFamilies of the cluster's Services, primary family first. Defaults to those of the Kubernetes cluster. With only IPv6, the RabbitMQ
 	// nodes also communicate with each other over IPv6.

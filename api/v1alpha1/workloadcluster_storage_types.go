@@ -14,10 +14,15 @@ const (
 
 // StorageStatus is the observed state of the data volumes.
 type StorageStatus struct {
-	// ClassName is the StorageClass of the volumes. It cannot change.
+	// ClassName is the StorageClass of the volumes. It is absent until a volume is bound, and then cannot change.
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	ClassName string `json:"className,omitempty"`
+
+	// Size is the last storage.size that took effect on all bound volumes, and the lowest value that storage.size accepts. It is absent
+	// until a volume is bound.
+	// +optional
+	Size *resource.Quantity `json:"size,omitempty"`
 
 	// Volumes lists the volume of each RabbitMQ node.
 	// +listType=map

@@ -327,13 +327,10 @@ type ResourceRequests struct {
 
 // StorageSpec configures the data volume of each RabbitMQ node.
 //
-// +kubebuilder:validation:XValidation:rule="!has(oldSelf.size) || has(self.size) && quantity(self.size).compareTo(quantity(oldSelf.size)) >= 0",message="storage.size cannot be decreased, because volumes cannot shrink; create a second WorkloadCluster and move the queues"
-// +kubebuilder:validation:XValidation:rule="!has(oldSelf.className) || has(self.className) && self.className == oldSelf.className",message="storage.className is immutable, because volumes keep their StorageClass; create a second WorkloadCluster and move the queues"
 // +kubebuilder:validation:XValidation:rule="(has(self.ephemeral) && self.ephemeral) == (has(oldSelf.ephemeral) && oldSelf.ephemeral)",message="storage.ephemeral is immutable, because nodes keep the kind of storage that they were created with; create a second WorkloadCluster and move the queues"
 // +kubebuilder:validation:XValidation:rule="!has(self.ephemeral) || !self.ephemeral || !has(oldSelf.size) || has(self.size) && quantity(self.size).compareTo(quantity(oldSelf.size)) == 0",message="storage.size is immutable with storage.ephemeral, because every node would lose its data; create a second WorkloadCluster and move the queues"
 // +kubebuilder:validation:XValidation:rule="!has(self.ephemeral) || !self.ephemeral || !has(self.className)",message="storage.className cannot be set with storage.ephemeral, which uses no PersistentVolumeClaims: remove one of them"
 // +kubebuilder:validation:XValidation:rule="self.?ownership.orValue('FSGroup') != 'InitContainer' || !self.?ephemeral.orValue(false)",message="storage.ownership InitContainer is not needed with storage.ephemeral: remove it"
-// +kubebuilder:validation:XValidation:rule="!has(self.restoreFrom) || (has(oldSelf.restoreFrom) && self.restoreFrom.name == oldSelf.restoreFrom.name)",message="storage.restoreFrom cannot be added or changed, because a restore never overwrites a volume: delete the WorkloadCluster and its volumes, and create it again"
 // +kubebuilder:validation:XValidation:rule="!has(self.restoreFrom) || !self.?ephemeral.orValue(false)",message="storage.restoreFrom needs volumes: remove storage.ephemeral"
 type StorageSpec struct {
 	// Ephemeral stores the data of each RabbitMQ node in its pod, on the disk of the Kubernetes node. The data is lost whenever the pod is
@@ -342,13 +339,14 @@ type StorageSpec struct {
 	// +optional
 	Ephemeral bool `json:"ephemeral,omitempty"`
 
-	// Size of each node's volume. It can be increased if the StorageClass allows volume expansion, which restarts no pod.
+	// Size of each node's volume. It can be increased if the StorageClass allows volume expansion, which restarts no pod. An increase
+	// can be reverted until all volumes have the new size.
 	// +kubebuilder:default="10Gi"
 	// +optional
 	Size resource.Quantity `json:"size,omitzero"`
 
-	// ClassName is the StorageClass of the volumes. Defaults to the default StorageClass. After creation, it can only be set to the class that
-	// the volumes already have.
+	// ClassName is the StorageClass of the volumes. Defaults to the default StorageClass. Once a volume is bound, it can only be set to
+	// the class that the volumes already have.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
@@ -367,7 +365,8 @@ type StorageSpec struct {
 	Ownership VolumeOwnership `json:"ownership,omitempty"`
 
 	// RestoreFrom creates the volumes of a new cluster from a backup. The cluster needs the name, namespace, version and replicas of the
-	// original, and no existing volumes. The field cannot be added or changed later; removing it restarts no pod.
+	// original, and no existing volumes. The field cannot be added later, and can be corrected only until the restore begins. Removing
+	// it restarts no pod.
 	// +optional
 	RestoreFrom *RestoreSource `json:"restoreFrom,omitempty"`
 }
@@ -941,7 +940,11 @@ type NodeStatus struct {
 // +kubebuilder:printcolumn:name="Reason",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 40 && self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",message="the name must be a DNS label of at most 40 characters that starts with a letter, because pods, Services and volumes are named after it"
-// +kubebuilder:validation:XValidation:rule="has(oldSelf.spec.storage.className) || !has(self.spec.storage.className) || !has(self.status) || !has(self.status.storage) || !has(self.status.storage.className) || self.spec.storage.className == self.status.storage.className",message="storage.className can only be set to the StorageClass that the volumes already have (status.storage.className); to change it, create a second WorkloadCluster and move the queues"
+// +kubebuilder:validation:XValidation:rule="!oldSelf.?status.?storage.?size.hasValue() || self.spec.storage.size == oldSelf.spec.storage.size || !quantity(self.spec.storage.size).isLessThan(quantity(oldSelf.status.storage.size))",message="storage.size cannot be decreased below the size in effect (status.storage.size), because volumes cannot shrink; create a second WorkloadCluster and move the queues",fieldPath=".spec.storage.size"
+// +kubebuilder:validation:XValidation:rule="!oldSelf.?status.?storage.?className.hasValue() || !has(self.spec.storage.className) || self.spec.storage.className == oldSelf.status.storage.className || has(oldSelf.spec.storage.className) && self.spec.storage.className == oldSelf.spec.storage.className",message="storage.className can only be set to the StorageClass that the volumes already have (status.storage.className); to change it, create a second WorkloadCluster and move the queues",fieldPath=".spec.storage.className"
+// +kubebuilder:validation:XValidation:rule="!has(self.spec.storage.restoreFrom) || has(oldSelf.spec.storage.restoreFrom) && self.spec.storage.restoreFrom.name == oldSelf.spec.storage.restoreFrom.name || (oldSelf.?status.?restore.hasValue() ? self.spec.storage.restoreFrom.name == oldSelf.status.restore.backup : has(oldSelf.spec.storage.restoreFrom))",message="storage.restoreFrom cannot be added, or changed once the restore has begun, because a restore never overwrites a volume: back up the data that you need, and then recreate the WorkloadCluster without volumes",fieldPath=".spec.storage.restoreFrom"
+// +kubebuilder:validation:XValidation:rule="!has(self.spec.network.ipFamilies) || !has(oldSelf.spec.network.ipFamilies) || self.spec.network.ipFamilies[0] == oldSelf.spec.network.ipFamilies[0] || oldSelf.?status.?conditions.hasValue() && oldSelf.status.conditions.exists(c, c.type == 'Reconciled' && c.status == 'False')",message="the first entry of network.ipFamilies is immutable once it is applied, as it is in a Service; create a second WorkloadCluster and move the queues",fieldPath=".spec.network"
+// +kubebuilder:validation:XValidation:rule="!has(oldSelf.spec.network.ipFamilies) || oldSelf.spec.network.ipFamilies[0] == 'IPv4' || has(self.spec.network.ipFamilies) && size(self.spec.network.ipFamilies) == size(oldSelf.spec.network.ipFamilies) && has(self.spec.network.ipFamilyPolicy) == has(oldSelf.spec.network.ipFamilyPolicy) && (!has(self.spec.network.ipFamilyPolicy) || self.spec.network.ipFamilyPolicy == oldSelf.spec.network.ipFamilyPolicy) || oldSelf.?status.?conditions.hasValue() && oldSelf.status.conditions.exists(c, c.type == 'Reconciled' && c.status == 'False')",message="with IPv6 first, network.ipFamilies and ipFamilyPolicy are immutable once they are applied, because IPv6-only nodes cannot reach other nodes; create a second WorkloadCluster and move the queues",fieldPath=".spec.network"
 type WorkloadCluster struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`

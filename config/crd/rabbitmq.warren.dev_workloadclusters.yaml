@@ -1446,19 +1446,6 @@ spec:
                             == ''Listed'''
                     type: object
                 type: object
-                x-kubernetes-validations:
-                - message: the first entry of network.ipFamilies is immutable, as
-                    it is in a Service; create a second WorkloadCluster and move the
-                    queues
-                  rule: '!has(self.ipFamilies) || !has(oldSelf.ipFamilies) || self.ipFamilies[0]
-                    == oldSelf.ipFamilies[0]'
-                - message: with IPv6 first, network.ipFamilies and ipFamilyPolicy
-                    are immutable, because IPv6-only nodes cannot reach other nodes;
-                    create a second WorkloadCluster and move the queues
-                  rule: '!has(oldSelf.ipFamilies) || oldSelf.ipFamilies[0] == ''IPv4''
-                    || has(self.ipFamilies) && size(self.ipFamilies) == size(oldSelf.ipFamilies)
-                    && has(self.ipFamilyPolicy) == has(oldSelf.ipFamilyPolicy) &&
-                    (!has(self.ipFamilyPolicy) || self.ipFamilyPolicy == oldSelf.ipFamilyPolicy)'
               paused:
                 description: Paused stops Warren from changing this cluster. The status
                   is still updated, and deletion still works.
@@ -5002,8 +4989,8 @@ spec:
                 properties:
                   className:
                     description: ClassName is the StorageClass of the volumes. Defaults
-                      to the default StorageClass. After creation, it can only be
-                      set to the class that the volumes already have.
+                      to the default StorageClass. Once a volume is bound, it can
+                      only be set to the class that the volumes already have.
                     maxLength: 253
                     minLength: 1
                     type: string
@@ -5038,7 +5025,8 @@ spec:
                     description: RestoreFrom creates the volumes of a new cluster
                       from a backup. The cluster needs the name, namespace, version
                       and replicas of the original, and no existing volumes. The field
-                      cannot be added or changed later; removing it restarts no pod.
+                      cannot be added later, and can be corrected only until the restore
+                      begins. Removing it restarts no pod.
                     properties:
                       name:
                         description: Name of a single WorkloadBackup in the same namespace.
@@ -5057,19 +5045,12 @@ spec:
                     default: 10Gi
                     description: 'Size of each node''s volume. It can be increased
                       if the StorageClass allows volume expansion, which restarts
-                      no pod. Default: 10Gi.'
+                      no pod. An increase can be reverted until all volumes have the
+                      new size. Default: 10Gi.'
                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                     x-kubernetes-int-or-string: true
                 type: object
                 x-kubernetes-validations:
-                - message: storage.size cannot be decreased, because volumes cannot
-                    shrink; create a second WorkloadCluster and move the queues
-                  rule: '!has(oldSelf.size) || has(self.size) && quantity(self.size).compareTo(quantity(oldSelf.size))
-                    >= 0'
-                - message: storage.className is immutable, because volumes keep their
-                    StorageClass; create a second WorkloadCluster and move the queues
-                  rule: '!has(oldSelf.className) || has(self.className) && self.className
-                    == oldSelf.className'
                 - message: storage.ephemeral is immutable, because nodes keep the
                     kind of storage that they were created with; create a second WorkloadCluster
                     and move the queues
@@ -5087,11 +5068,6 @@ spec:
                 - message: 'storage.ownership InitContainer is not needed with storage.ephemeral:
                     remove it'
                   rule: self.?ownership.orValue('FSGroup') != 'InitContainer' || !self.?ephemeral.orValue(false)
-                - message: 'storage.restoreFrom cannot be added or changed, because
-                    a restore never overwrites a volume: delete the WorkloadCluster
-                    and its volumes, and create it again'
-                  rule: '!has(self.restoreFrom) || (has(oldSelf.restoreFrom) && self.restoreFrom.name
-                    == oldSelf.restoreFrom.name)'
                 - message: 'storage.restoreFrom needs volumes: remove storage.ephemeral'
                   rule: '!has(self.restoreFrom) || !self.?ephemeral.orValue(false)'
               tls:
@@ -6304,9 +6280,18 @@ spec:
                 properties:
                   className:
                     description: ClassName is the StorageClass of the volumes. It
-                      cannot change.
+                      is absent until a volume is bound, and then cannot change.
                     maxLength: 253
                     type: string
+                  size:
+                    anyOf:
+                    - type: integer
+                    - type: string
+                    description: Size is the last storage.size that took effect on
+                      all bound volumes, and the lowest value that storage.size accepts.
+                      It is absent until a volume is bound.
+                    pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
+                    x-kubernetes-int-or-string: true
                   volumes:
                     description: Volumes lists the volume of each RabbitMQ node.
                     items:
@@ -6510,12 +6495,46 @@ spec:
         - message: the name must be a DNS label of at most 40 characters that starts
             with a letter, because pods, Services and volumes are named after it
           rule: size(self.metadata.name) <= 40 && self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
-        - message: storage.className can only be set to the StorageClass that the
+        - fieldPath: .spec.storage.size
+          message: storage.size cannot be decreased below the size in effect (status.storage.size),
+            because volumes cannot shrink; create a second WorkloadCluster and move
+            the queues
+          rule: '!oldSelf.?status.?storage.?size.hasValue() || self.spec.storage.size
+            == oldSelf.spec.storage.size || !quantity(self.spec.storage.size).isLessThan(quantity(oldSelf.status.storage.size))'
+        - fieldPath: .spec.storage.className
+          message: storage.className can only be set to the StorageClass that the
             volumes already have (status.storage.className); to change it, create
             a second WorkloadCluster and move the queues
-          rule: has(oldSelf.spec.storage.className) || !has(self.spec.storage.className)
-            || !has(self.status) || !has(self.status.storage) || !has(self.status.storage.className)
-            || self.spec.storage.className == self.status.storage.className
+          rule: '!oldSelf.?status.?storage.?className.hasValue() || !has(self.spec.storage.className)
+            || self.spec.storage.className == oldSelf.status.storage.className ||
+            has(oldSelf.spec.storage.className) && self.spec.storage.className ==
+            oldSelf.spec.storage.className'
+        - fieldPath: .spec.storage.restoreFrom
+          message: 'storage.restoreFrom cannot be added, or changed once the restore
+            has begun, because a restore never overwrites a volume: back up the data
+            that you need, and then recreate the WorkloadCluster without volumes'
+          rule: '!has(self.spec.storage.restoreFrom) || has(oldSelf.spec.storage.restoreFrom)
+            && self.spec.storage.restoreFrom.name == oldSelf.spec.storage.restoreFrom.name
+            || (oldSelf.?status.?restore.hasValue() ? self.spec.storage.restoreFrom.name
+            == oldSelf.status.restore.backup : has(oldSelf.spec.storage.restoreFrom))'
+        - fieldPath: .spec.network
+          message: the first entry of network.ipFamilies is immutable once it is applied,
+            as it is in a Service; create a second WorkloadCluster and move the queues
+          rule: '!has(self.spec.network.ipFamilies) || !has(oldSelf.spec.network.ipFamilies)
+            || self.spec.network.ipFamilies[0] == oldSelf.spec.network.ipFamilies[0]
+            || oldSelf.?status.?conditions.hasValue() && oldSelf.status.conditions.exists(c,
+            c.type == ''Reconciled'' && c.status == ''False'')'
+        - fieldPath: .spec.network
+          message: with IPv6 first, network.ipFamilies and ipFamilyPolicy are immutable
+            once they are applied, because IPv6-only nodes cannot reach other nodes;
+            create a second WorkloadCluster and move the queues
+          rule: '!has(oldSelf.spec.network.ipFamilies) || oldSelf.spec.network.ipFamilies[0]
+            == ''IPv4'' || has(self.spec.network.ipFamilies) && size(self.spec.network.ipFamilies)
+            == size(oldSelf.spec.network.ipFamilies) && has(self.spec.network.ipFamilyPolicy)
+            == has(oldSelf.spec.network.ipFamilyPolicy) && (!has(self.spec.network.ipFamilyPolicy)
+            || self.spec.network.ipFamilyPolicy == oldSelf.spec.network.ipFamilyPolicy)
+            || oldSelf.?status.?conditions.hasValue() && oldSelf.status.conditions.exists(c,
+            c.type == ''Reconciled'' && c.status == ''False'')'
     served: true
     storage: true
     subresources:

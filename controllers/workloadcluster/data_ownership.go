@@ -102,7 +102,7 @@ func (r *Reconciler) finalize(ctx context.Context, c *v1alpha1.WorkloadCluster) 
 	if !slices.Contains(c.Finalizers, metav1.FinalizerOrphanDependents) {
 		s, err := observeResources(ctx, r.Reader, c)
 		if err == nil { // before the StatefulSet is told to take its claims along
-			s.holds.Spec = true
+			s.holds.Objects = true
 			err = r.volumes(ctx, s)
 		}
 		if err != nil {

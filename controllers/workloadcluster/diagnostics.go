@@ -26,6 +26,7 @@ func (r *Reconciler) diagnostics(ctx context.Context, s *state) error {
 	s.HaveNodes, s.OfAnotherBuild = HaveNodes(s), desired.OfAnotherBuild(s.StatefulSet, r.Build)
 	s.BootFailure = observeBootFailure(ctx, r.Reader, s, s.Configuration, r.Now())
 	s.BootError = observeBootError(ctx, r.Reader, s, r.Now())
+	s.StartWarning = observeStartWarning(ctx, r.Reader, s, r.Now())
 	s.Ahead, s.Critical = r.lookAhead(ctx, s), r.QuorumCritical(ctx, s)
 	return nil
 }

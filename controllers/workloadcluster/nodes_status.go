@@ -26,7 +26,7 @@ func schedulable(in state) status.Verdict {
 		pool += "; scheduling.nodeSelector requires Kubernetes nodes with the labels " + labels.Set(selector).String()
 	}
 	if why := gate.WithoutPlace(in.Pods); why != "" {
-		return status.No(v1alpha1.ReasonUnschedulable, why+pool)
+		return status.No(v1alpha1.ReasonUnschedulable, strings.TrimSuffix(why+pool+"; "+in.StartWarning, "; "))
 	}
 	return status.Yes(v1alpha1.ReasonAsExpected, "no pod is unschedulable")
 }
@@ -47,6 +47,8 @@ func nodesReady(in state) status.Verdict {
 	switch faulty, silent := faultyContainers(in), silentHosts(in.Pods); {
 	case silent != "":
 		return status.No(v1alpha1.ReasonNodeDown, count+"; "+silent+why)
+	case in.MissingMount != "":
+		return status.No(v1alpha1.ReasonSourceMissing, count+"; "+in.MissingMount+why)
 	case ready < wanted && faulty != "":
 		return status.No(v1alpha1.ReasonNodeNotReady, count+"; "+faulty+why)
 	case in.Plugins.Missing != "":
@@ -126,7 +128,7 @@ func silentHosts(pods []corev1.Pod) string {
 
 // faultyContainers describes the containers that do not become ready, and the boot error of a node among them.
 func faultyContainers(in state) string {
-	faulty := cmp.Or(waitingContainers(in.Pods), inMaintenance(in), lapsedContainers(in))
+	faulty := cmp.Or(waitingContainers(in.Pods), inMaintenance(in), lapsedContainers(in), in.StartWarning)
 	if faulty == "" || in.BootError == "" {
 		return faulty + in.BootError
 	}

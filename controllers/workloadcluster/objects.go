@@ -124,7 +124,13 @@ func (r *Reconciler) applyObjects(ctx context.Context, s *state, resolved desire
 	if err := r.Writer.Edits(ctx, edits); err != nil {
 		return nil, err
 	}
-	if s.changed, err = r.Writer.Objects(ctx, plan); err != nil {
+	if err := r.discardClaims(ctx, s, volumes.Growth.Discard); err != nil {
+		return nil, err
+	}
+	s.changed, err = r.Writer.Objects(ctx, plan)
+	// The cookie may have been written even if a later object was not.
+	restartErr := r.restartForNewCookie(ctx, s)
+	if err := errors.Join(err, restartErr); err != nil {
 		return nil, err
 	}
 	if s.Update.Pending != "" {
@@ -142,8 +148,8 @@ func (r *Reconciler) applyObjects(ctx context.Context, s *state, resolved desire
 func planProblem(plan object.Plan) *status.Problem {
 	switch {
 	case len(plan.Taken) > 0:
-		return &status.Problem{Reason: v1alpha1.ReasonNameTaken, Message: strings.Join(plan.Taken, "; ") + ": rename the WorkloadCluster, delete the " +
-			"object if it is not needed, or add the labels if it belongs to this cluster"}
+		return &status.Problem{Reason: v1alpha1.ReasonNameTaken, Message: strings.Join(plan.Taken, "; ") + ": add the labels if the object " +
+			"belongs to this cluster, or delete it if it is not needed. A WorkloadCluster that has no data yet can take another name"}
 	case len(plan.Leaving) > 0:
 		return &status.Problem{Reason: v1alpha1.ReasonPending, Message: "waiting for garbage collection of the objects of a previous WorkloadCluster " +
 			"with this name: " + strings.Join(plan.Leaving, ", ")}

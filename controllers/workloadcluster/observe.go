@@ -18,6 +18,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/gate"
 	"github.com/warren-mq/warren/internal/numbers"
 	"github.com/warren-mq/warren/internal/object"
 	"github.com/warren-mq/warren/internal/observe"
@@ -114,6 +115,7 @@ func identity(ctx context.Context, r observe.Reader, s *state) (desired.Identity
 	if out.Source, err = adminSource(ctx, r, c); err != nil {
 		return desired.Identity{}, err
 	}
+	out.CookieHolder = gate.CookieHolder(s.Pods)
 	out.HasNodes, out.Leaving, err = dependents(ctx, r, s)
 	return out, err
 }

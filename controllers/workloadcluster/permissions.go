@@ -10,7 +10,7 @@ import (
 // permissions gives the administrator access to the vhosts in which it has none, if the nodes import definitions at boot. The user who
 // creates a vhost gets access to it, but no user creates those. Permissions that the definitions give the administrator stay.
 func (r *Reconciler) permissions(ctx context.Context, s *state) error {
-	if !s.Configuration.ImportsAtBoot() || s.holds.Spec || silent(s.Broker) != "" {
+	if !s.Configuration.ImportsAtBoot() || s.holds.Objects || silent(s.Broker) != "" {
 		return nil
 	}
 	key := "permissions/" + string(s.Object.UID)

@@ -44,7 +44,7 @@ func (r *Reconciler) plugins(ctx context.Context, s *state) error {
 		out = Plugins{}
 	case verb == gate.PluginsRest:
 		out = Plugins{Missing: gate.FirstUnplugged(s.Broker.Nodes)}
-	case s.holds.Spec:
+	case s.holds.Objects:
 		out.Waits += ": " + gate.OnHold(s.holds.Cause)
 	case verb == gate.PluginsWait:
 		out.Waits += ": the updated ConfigMap has not reached the pods yet"

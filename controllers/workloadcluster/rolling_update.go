@@ -47,7 +47,11 @@ func (r *Reconciler) rollingUpdate(ctx context.Context, s *state) error {
 		facts.Queues, facts.QueuesRead = queues, err == nil
 		next = gate.Next(facts)
 	}
-	var err error
+	next, err := r.awaitMounts(ctx, s, next)
+	if err != nil {
+		s.Rollout = next
+		return err
+	}
 	s.Rollout, err = r.carryOut(ctx, s, next)
 	return err
 }

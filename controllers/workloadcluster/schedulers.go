@@ -26,7 +26,7 @@ func (r *Reconciler) schedulers(ctx context.Context, s *state) error {
 		s.Search = tuning.NextSearch(facts, r.Now())
 		return nil
 	}
-	scene := gate.Scene{Held: s.holds.Spec, HeldBy: s.holds.Cause, Rollout: s.Rollout, Scale: s.Scale, Spreading: s.Spreading, Stop: s.Stop, Strays: s.Strays}
+	scene := gate.Scene{Held: s.holds.Objects, HeldBy: s.holds.Cause, Rollout: s.Rollout, Scale: s.Scale, Spreading: s.Spreading, Stop: s.Stop, Strays: s.Strays}
 	s.Search = tuning.SearchStep{Search: c.Status.SchedulerSearch, Changes: c.Status.Changes}
 	var err error
 	if scene.Measured, err = Measured(ctx, r.Reader, c); err != nil {

@@ -21,6 +21,7 @@ func (r *Reconciler) resolve(ctx context.Context, s *state, volumes desired.Volu
 	c := s.Object
 	s.TLS, problem, err = r.planTLS(ctx, s) // first: it is renewed whatever else is wrong
 	resolved, faults := desired.Resolve(c, r.ImageTemplate)
+	faults = append(faults, desired.FamilyFaults(c, r.Manager, s.StatefulSet)...)
 	if faults = slices.Concat(faults, desired.NetworkFaults(c, r.Manager), volumes.Faults); len(faults) > 0 {
 		return resolved, &status.Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: strings.Join(faults, "; ")}, nil
 	}
@@ -57,7 +58,7 @@ func missing(field string, sources []desired.Source) *status.Problem {
 		return nil
 	}
 	return &status.Problem{Reason: v1alpha1.ReasonSourceMissing, Message: field + ": " + strings.Join(names, " and ") + " does not exist in this " +
-		"namespace. Changes are on hold until you create it; running nodes keep their configuration"}
+		"namespace. Changes to the pods are on hold until you create it; running nodes keep their configuration"}
 }
 
 // Sources are what the configuration of the nodes is taken from, at most a poll old; one that does not exist is asked for each time.

@@ -74,6 +74,10 @@ type state struct {
 	Plugins       Plugins
 	// BootError is why a crashing node does not start, whatever its configuration; "" if unknown.
 	BootError string
+	// MissingMount names an object of pod.volumes that keeps a pod from starting or restarting; "" if none does.
+	MissingMount string
+	// StartWarning is why Kubernetes does not start a pod; "" if unknown.
+	StartWarning string
 	// Rollout is what was decided on the pods, Scale on fewer nodes than there are, Spreading on the queues' use of them.
 	Rollout   gate.Decision
 	Scale     gate.ScaleDecision

@@ -52,7 +52,7 @@ func ForCluster(in state, now time.Time) v1alpha1.WorkloadClusterStatus {
 		PendingUpdate:      in.Update.Pending,
 		Scaling:            scaling(in, now),
 		Stopped:            stopped(in),
-		Storage:            storage(in.Claims),
+		Storage:            storage(in.Object, in.Claims),
 		Configuration:      configuration(in, now),
 		TLS:                tlsStatus(in, now),
 		Limits:             ownedLimits(in),

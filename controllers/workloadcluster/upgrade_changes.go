@@ -96,7 +96,7 @@ func mayHaveInterimLimits(running broker.Version, upgradedFrom string) bool {
 func (r *Reconciler) settledVersion(s *state) (running broker.Capabilities, settled bool) {
 	text, one := gate.OneVersion(s.Broker.Nodes, HaveNodes(s))
 	version, err := broker.ParseVersion(text)
-	if !one || err != nil || s.Broker.Err != nil || s.holds.Spec || s.StatefulSet == nil {
+	if !one || err != nil || s.Broker.Err != nil || s.holds.Objects || s.StatefulSet == nil {
 		return running, false
 	}
 	running, err = broker.CapabilitiesOf(version)

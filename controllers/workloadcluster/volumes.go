@@ -26,7 +26,7 @@ func (r *Reconciler) volumes(ctx context.Context, s *state) error {
 	if err != nil {
 		return err
 	}
-	if err := r.Writer.Edits(ctx, desired.PlanClaims(s.Object, s.Pods, append(claims, s.Claims...), !s.holds.Spec)); err != nil {
+	if err := r.Writer.Edits(ctx, desired.PlanClaims(s.Object, s.Pods, append(claims, s.Claims...), !s.holds.Objects)); err != nil {
 		return err
 	}
 	for _, pod := range s.Pods {
@@ -43,7 +43,7 @@ func (r *Reconciler) volumes(ctx context.Context, s *state) error {
 // growVolumes takes the next step of a growth, after all else is as the spec says. The StatefulSet goes last, when every
 // claim has been accepted by the API server: a refusal leaves the cluster as it was.
 func (r *Reconciler) growVolumes(ctx context.Context, s *state, growth desired.Growth) (changed []string, problem *status.Problem, err error) {
-	ctx = writelog.WithReason(ctx, "storage.size increased")
+	ctx = writelog.WithReason(ctx, "spec.storage changed")
 	for _, edit := range growth.Claims {
 		err := r.Writer.Edits(ctx, []object.Edit{edit})
 		switch {
@@ -51,8 +51,8 @@ func (r *Reconciler) growVolumes(ctx context.Context, s *state, growth desired.G
 			return changed, nil, nil
 		case apierrors.IsForbidden(err) || apierrors.IsInvalid(err):
 			return changed, &status.Problem{Reason: v1alpha1.ReasonGrowthRefused, Message: fmt.Sprintf(
-				"the PersistentVolumeClaims cannot be expanded, and nothing else was changed: %v. Use a StorageClass with allowVolumeExpansion, or "+
-					"create a second WorkloadCluster and move the queues", err)}, nil
+				"the PersistentVolumeClaims cannot be expanded: %v. Other changes still apply. Revert storage.size, or correct the cause, "+
+					"such as allowVolumeExpansion of the StorageClass or a quota", err)}, nil
 		case err != nil:
 			return changed, nil, err
 		}
@@ -68,6 +68,22 @@ func (r *Reconciler) growVolumes(ctx context.Context, s *state, growth desired.G
 		return changed, nil, err
 	}
 	return append(changed, "StatefulSet "+s.StatefulSet.Name+" (being recreated; its pods keep running)"), nil, nil
+}
+
+// discardClaims deletes claims that never had a volume, so that the new StatefulSet creates them from the corrected spec.
+func (r *Reconciler) discardClaims(ctx context.Context, s *state, claims []corev1.PersistentVolumeClaim) error {
+	// The informer may lack a StatefulSet that was just created, and already have its claims.
+	if !s.Absent[object.Key{Kind: "StatefulSet", Name: desired.StatefulSetName(s.Object)}] {
+		return nil
+	}
+
+	ctx = writelog.WithReason(ctx, "it has no volume, and differs from spec.storage")
+	for i := range claims {
+		if err := r.Writer.DeleteUnchanged(ctx, &claims[i]); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // begun is the cluster without its pause while Warren owes it a StatefulSet: pods that stop would not come back.

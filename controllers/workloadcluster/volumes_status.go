@@ -37,19 +37,31 @@ func volumesReady(in state) status.Verdict {
 		}
 		small = append(small, text)
 	}
+	bound := desired.BoundClaims(claims)
 	switch {
 	case in.Object.Spec.Storage.Ephemeral:
 		return status.Yes(v1alpha1.ReasonAsExpected, "storage.ephemeral is set: the nodes have no persistent volumes")
 	case len(failed) > 0:
-		return status.No(v1alpha1.ReasonGrowthRefused, "volume expansion failed: "+status.Clauses(failed))
+		return status.No(v1alpha1.ReasonGrowthRefused, "volume expansion failed: "+status.Clauses(failed)+". Lower or revert storage.size")
 	case in.Growth != "":
 		return status.No(v1alpha1.ReasonGrowing, in.Growth)
 	case len(small) > 0:
 		return status.No(v1alpha1.ReasonGrowing, status.Clauses(small))
-	case len(claims) == 0:
+	case len(bound) == 0:
 		return status.Yes(v1alpha1.ReasonAsExpected, "no volume exists yet")
 	}
-	return status.Yes(v1alpha1.ReasonAsExpected, fmt.Sprintf("%d volumes of at least %s", len(claims), &wanted))
+	return status.Yes(v1alpha1.ReasonAsExpected, fmt.Sprintf("%d volumes of at least %s", len(bound), &wanted)+otherClass(object, bound))
+}
+
+// otherClass continues a message with a claim that was bound before storage.className was corrected, or that was adopted.
+func otherClass(c *v1alpha1.WorkloadCluster, bound []corev1.PersistentVolumeClaim) string {
+	wanted := c.Spec.Storage.ClassName
+	for _, claim := range bound {
+		if class := claim.Spec.StorageClassName; wanted != "" && class != nil && *class != wanted {
+			return fmt.Sprintf("; PersistentVolumeClaim %s keeps the StorageClass %q instead of storage.className", claim.Name, *class)
+		}
+	}
+	return ""
 }
 
 // resizeWords is how far the storage is with a growth.
@@ -70,15 +82,17 @@ func resizeWords(claim corev1.PersistentVolumeClaim) string {
 	return status.Cut(strings.Join(words, ", "), 256)
 }
 
-func storage(claims []corev1.PersistentVolumeClaim) *v1alpha1.StorageStatus {
+func storage(c *v1alpha1.WorkloadCluster, claims []corev1.PersistentVolumeClaim) *v1alpha1.StorageStatus {
 	if len(claims) == 0 {
 		return nil
 	}
-	out := &v1alpha1.StorageStatus{}
-	for _, claim := range claims {
+	out := &v1alpha1.StorageStatus{Size: desired.SizeInEffect(c, claims)}
+	for _, claim := range desired.BoundClaims(claims) {
 		if claim.Spec.StorageClassName != nil && out.ClassName == "" {
 			out.ClassName = *claim.Spec.StorageClassName
 		}
+	}
+	for _, claim := range claims {
 		v := v1alpha1.VolumeStatus{Name: claim.Name, Requested: claim.Spec.Resources.Requests[corev1.ResourceStorage], Resize: resizeWords(claim)}
 		if capacity, ok := claim.Status.Capacity[corev1.ResourceStorage]; ok {
 			v.Capacity = &capacity

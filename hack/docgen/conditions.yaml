@@ -253,7 +253,7 @@ reasons:
     - "Wait, or set `acceptDataLoss`."
   Differs:
     - "Queues or exchanges exist with other properties than in `definitionsFrom`. The cluster stays Ready."
-    - "Correct the export, or delete the object in the broker."
+    - "Correct the export, or drain the object and delete it in the broker."
   DueSoon:
     - "`quorumDecision.by` is within 30 days."
     - "Plan the [conversion](../migration/classic-to-quorum.md)."
@@ -289,7 +289,7 @@ reasons:
     - "Wait; see `status.storage`."
   GrowthRefused:
     - "The API server or the storage rejects the expansion."
-    - "Check `allowVolumeExpansion` and quotas."
+    - "[Revert `storage.size`](../clusters/correcting-mistakes.md), or check `allowVolumeExpansion` and quotas. Other changes still apply."
   Idle:
     - "No run is due."
     - "None."
@@ -319,7 +319,7 @@ reasons:
     - "Watch [`WAITS FOR`](../operations/troubleshooting.md#a-migration-does-not-progress)."
   NameTaken:
     - "An object that Warren needs exists and is not its own."
-    - "Delete that object, or use another name."
+    - "Label or delete that object, as the message specifies. Renaming a WorkloadCluster creates an empty cluster."
   NeedsAcceptDataLoss:
     - "The policy [could drop messages or queues](../policies/limits-and-dead-letters.md#safety-checks)."
     - "Drain the queues, change the policy, or set `acceptDataLoss`."
@@ -442,7 +442,7 @@ reasons:
     - "Use another name."
   RestoreRefused:
     - "The version, the number or the names of the nodes differ from the backup, or a volume already exists."
-    - "Correct the spec, or delete the volumes, as the message specifies."
+    - "Correct the spec. Remove `storage.restoreFrom` to use existing volumes; delete them only if their data is not needed."
   Restoring:
     - "The nodes of a restored cluster are starting in order. Clients cannot connect yet."
     - "Wait. If the message names a failed Job, read its log."
@@ -478,7 +478,7 @@ reasons:
     - "Wait; see `status.scaling`."
   SecretMissing:
     - "A required Secret is missing or incomplete."
-    - "Create or restore it."
+    - "Create or restore it. A [lost Erlang cookie](../clusters/credentials.md#a-lost-erlang-cookie) needs no backup."
   SeparateCluster:
     - "A node has formed its own cluster."
     - "See [separate clusters](../operations/failure-modes.md#separate-clusters)."
@@ -495,8 +495,8 @@ reasons:
     - "A batch is in its soak period."
     - "Wait."
   SourceMissing:
-    - "A referenced Secret or ConfigMap does not exist."
-    - "Create it."
+    - "A referenced Secret or ConfigMap, or a claim of `pod.volumes`, does not exist."
+    - "Create it, or correct the name."
   SpreadingQueues:
     - "Quorum queue members and leaders are being rebalanced. The cluster stays Ready."
     - "Replace no volume until it ends. If it lasts, the message names the cause."
@@ -550,7 +550,7 @@ reasons:
     - "Correct the error in the pod's log, and [restart the vhost](../operations/troubleshooting.md#a-vhost-is-stopped)."
   VolumeInTheWay:
     - "A new node would get the volume of a node that has left the cluster."
-    - "Delete the named PersistentVolumeClaim."
+    - "Revert `replicas`, or delete the named PersistentVolumeClaim once its data is not needed. Other changes still apply."
   Waiting:
     - "No queue can start now, or a backup is waiting for its cluster."
     - "Check the message for `window`, `maxInFlight`, an alarm or a backup; a conversion also needs `approved`."

@@ -89,6 +89,16 @@ func (w Writer) delete(ctx context.Context, object object.Object) error {
 	return nil
 }
 
+// DeleteUnchanged deletes an object, or returns a conflict if it has changed since it was read. One that is gone is no error.
+func (w Writer) DeleteUnchanged(ctx context.Context, object client.Object) error {
+	err := w.Client.Delete(ctx, object, client.Preconditions{UID: new(object.GetUID()), ResourceVersion: new(object.GetResourceVersion())})
+	err = w.logged(ctx, "delete", object, err)
+	if client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("delete %T %s: %w", object, object.GetName(), err)
+	}
+	return nil
+}
+
 // Orphan deletes an object and leaves what it owns, which then belongs to nobody. Its version guards it: what was decided on
 // another is void. One that is gone, or was changed meanwhile, is no error.
 func (w Writer) Orphan(ctx context.Context, object client.Object) error {

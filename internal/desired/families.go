@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
@@ -24,6 +25,22 @@ func (in Input) ipv6() bool {
 		return spec.IPFamilies[0] == corev1.IPv6Protocol
 	}
 	return len(own) > 0 && own[0].Is6()
+}
+
+// FamilyFaults rejects a change of the IP family over which the nodes of a formed cluster communicate. The schema cannot: it does not
+// know the default family, and has to accept the revert of a value that was never applied.
+func FamilyFaults(c *v1alpha1.WorkloadCluster, own Manager, set *appsv1.StatefulSet) []string {
+	hasFormed := set != nil && taken(c, set) == "" && c.Status.Version != ""
+	if !hasFormed {
+		return nil
+	}
+
+	wanted := Input{Cluster: c, Manager: own}
+	if wanted.ipv6() == distributionOf(set.Spec.Template.Spec).ipv6 {
+		return nil
+	}
+	return []string{"network.ipFamilies and ipFamilyPolicy would change the IP family over which the nodes communicate, so a restarted " +
+		"node could not reach the others: revert the change, or set network.ipFamilies to the family in use"}
 }
 
 func familyPolicy(spec v1alpha1.NetworkSpec) *corev1.IPFamilyPolicy {

@@ -2,7 +2,6 @@ package desired
 
 import (
 	"cmp"
-	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -17,21 +16,21 @@ type Identity struct {
 	Source *AdminSource
 	// HasNodes: there are volumes or a StatefulSet, which hold or use what the Secrets say.
 	HasNodes bool
+	// CookieHolder is a pod whose node has read the cookie, a running one if possible; "" if there is none.
+	CookieHolder string
 	// Leaving: those belong to an earlier cluster and are about to be deleted.
 	Leaving bool
 }
 
-// CarryOver answers the secrets to go on with. fresh are new random ones. There is no new cookie while there are nodes: those that run
-// refuse peers with another one. Volumes keep the password with which they were made, and can be told another through the nodes.
+// CarryOver answers the secrets to go on with. fresh are new random ones. There is no new cookie while a pod has the old one: its
+// node would refuse peers with another. Volumes keep the password with which they were made, and can be told another through the nodes.
 func (i Identity) CarryOver(c *v1alpha1.WorkloadCluster, fresh Secrets) (Secrets, string) {
-	cluster := c.Name
 	cookie, admin := value(i.Cookie, KeyErlangCookie), i.Login()
 	if i.Leaving && (cookie == "" || admin.Password == "") {
 		return Secrets{}, "waiting for the pods and volumes of a previous WorkloadCluster with this name to be deleted"
 	}
-	if i.HasNodes && cookie == "" {
-		const help = "; restore it from a backup, or delete the WorkloadCluster and its volumes to start over. Changes are on hold until then"
-		return Secrets{}, fmt.Sprintf("Secret %s with key %s is missing, but nodes or volumes that depend on it exist%s", CookieSecretName(cluster), KeyErlangCookie, help)
+	if i.CookieLost() && i.CookieHolder != "" {
+		return Secrets{}, i.lostCookieAdvice(c)
 	}
 	out := Secrets{ErlangCookie: cmp.Or(cookie, fresh.ErlangCookie), Admin: admin, FirstBoot: value(i.Admin, keyDefaultUser), Salt: fresh.Salt}
 	if i.Admin != nil {

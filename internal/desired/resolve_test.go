@@ -122,10 +122,10 @@ func TestCarryOver(t *testing.T) {
 		{"B11: both are carried over", Identity{Cookie: cookie, Admin: admin, HasNodes: true}, Secrets{ErlangCookie: "old-cookie", Admin: Login{AdminUser, "old-password"}}, ""},
 		{"B11: both are carried over before there are nodes", Identity{Cookie: cookie, Admin: admin}, Secrets{ErlangCookie: "old-cookie", Admin: Login{AdminUser, "old-password"}}, ""},
 		{"B11: only the password was lost before there were nodes", Identity{Cookie: cookie}, Secrets{ErlangCookie: "old-cookie", Admin: Login{AdminUser, "fresh-password"}}, ""},
-		{"B11: the cookie was deleted while nodes run", Identity{Admin: admin, HasNodes: true}, Secrets{}, "Secret runtime-erlang-cookie"},
-		{"B11: the cookie was emptied while nodes run", Identity{Cookie: empty, Admin: admin, HasNodes: true}, Secrets{}, "Secret runtime-erlang-cookie"},
+		{"B11: the cookie was deleted while nodes run", Identity{Admin: admin, HasNodes: true, CookieHolder: "runtime-0"}, Secrets{}, "Secret runtime-erlang-cookie"},
+		{"B11: the cookie was emptied while nodes run", Identity{Cookie: empty, Admin: admin, HasNodes: true, CookieHolder: "runtime-0"}, Secrets{}, "delete secret runtime-erlang-cookie"},
 		{"D5: the password was deleted while volumes exist", Identity{Cookie: cookie, HasNodes: true}, Secrets{ErlangCookie: "old-cookie", Admin: Login{AdminUser, "fresh-password"}}, ""},
-		{"D5: both were deleted", Identity{HasNodes: true}, Secrets{}, "Secret runtime-erlang-cookie"},
+		{"D5: both were deleted while no node runs", Identity{HasNodes: true}, fresh, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			got, missing := c.identity.CarryOver(read(t, "minimal"), fresh)
@@ -139,5 +139,14 @@ func TestCarryOver(t *testing.T) {
 				t.Errorf("%q does not say what to do", missing)
 			}
 		})
+	}
+}
+
+func TestOnlyPodsWithVolumesAreDeletedForANewCookie(t *testing.T) {
+	for sample, want := range map[string]bool{"minimal": true, "ephemeral": false} {
+		_, advice := Identity{HasNodes: true, CookieHolder: "runtime-0"}.CarryOver(read(t, sample), Secrets{})
+		if strings.Contains(advice, "delete pod") != want {
+			t.Errorf("%s: %s", sample, advice)
+		}
 	}
 }

@@ -50,6 +50,9 @@ func statefulSet(in Input) *appsv1.StatefulSet {
 		}
 	}
 	set.Annotations = map[string]string{v1alpha1.AnnotationLine: in.Capabilities.Version.Line(), v1alpha1.AnnotationImage: in.Image}
+	if in.Claims != nil && in.Claims.CreatedFor != "" {
+		set.Annotations[annotationStorage] = in.Claims.CreatedFor
+	}
 	remember(in, set)
 	return set
 }

@@ -18,6 +18,8 @@ import (
 type ClaimTemplate struct {
 	Size      resource.Quantity
 	ClassName string
+	// CreatedFor is the size and class of the spec when the StatefulSet was created; "" if unknown. Admission may have changed both.
+	CreatedFor string
 }
 
 func templateOfSpec(c *v1alpha1.WorkloadCluster) ClaimTemplate {
@@ -29,7 +31,7 @@ func templateOfSet(set *appsv1.StatefulSet) (template ClaimTemplate, ok bool) {
 	for i := range set.Spec.VolumeClaimTemplates {
 		claim := &set.Spec.VolumeClaimTemplates[i]
 		if claim.Name == volumeData || claim.Name == adoptedVolume {
-			return ClaimTemplate{Size: requested(claim), ClassName: className(claim)}, true
+			return ClaimTemplate{Size: requested(claim), ClassName: className(claim), CreatedFor: set.Annotations[annotationStorage]}, true
 		}
 	}
 	return ClaimTemplate{}, false
@@ -70,7 +72,12 @@ func PlanVolumes(c *v1alpha1.WorkloadCluster, set *appsv1.StatefulSet, claims []
 			}
 		}
 	}
-	out := Volumes{Spec: c.Spec, Growth: PlanGrowth(c, set, claims, recorded)}
+	// A disk limit that follows from a size which the volumes never had could exceed them.
+	if size.Cmp(c.Spec.Storage.Size) > 0 || allBlank(claims) {
+		size = c.Spec.Storage.Size
+	}
+	nothingToRecord := set != nil && size.Equal(c.Spec.Storage.Size)
+	out := Volumes{Spec: c.Spec, Growth: PlanGrowth(c, set, claims, recorded || nothingToRecord)}
 	out.Spec.Storage.Size = size
 	if out.Growth.Fault != "" {
 		out.Faults = []string{out.Growth.Fault}
@@ -109,6 +116,8 @@ type Growth struct {
 	Claims []object.Edit
 	// Replace says that all claims ask for enough, so that the StatefulSet is to be deleted without its pods and made anew.
 	Replace bool
+	// Discard are claims without a volume, which are to be deleted before the StatefulSet is created.
+	Discard []corev1.PersistentVolumeClaim
 	// Waiting says what the next step waits for; "" if for nothing.
 	Waiting string
 	// Fault says what is wrong with the spec; nothing may be applied.
@@ -119,8 +128,10 @@ type Growth struct {
 // whether the ConfigMap carries the size that the volumes had.
 func PlanGrowth(c *v1alpha1.WorkloadCluster, set *appsv1.StatefulSet, claims []corev1.PersistentVolumeClaim, recorded bool) Growth {
 	g := Growth{Template: templateOfSpec(c)}
-	ours := ClaimsOfNodes(c, claims)
-	if set == nil && !recorded { // of a cluster that has run nobody can change the class, whatever claims it has adopted
+	g.Template.CreatedFor = storageOf(c)
+	ours := slices.DeleteFunc(ClaimsOfNodes(c, claims), blank)
+	isNew := set == nil && !recorded && !slices.Contains(c.Finalizers, v1alpha1.FinalizerPods)
+	if isNew || len(BoundClaims(claims)) == 0 { // of a cluster that has run nobody can change the class, whatever claims it has adopted
 		if g.Fault = classFault(c, ours); g.Fault != "" {
 			return g
 		}
@@ -129,21 +140,20 @@ func PlanGrowth(c *v1alpha1.WorkloadCluster, set *appsv1.StatefulSet, claims []c
 	if set != nil {
 		template, exists = templateOfSet(set)
 	}
-	if exists {
-		g.Template = template
-		if c.Spec.Storage.Size.Cmp(template.Size) < 0 {
-			g.Fault = fmt.Sprintf("storage.size %s is less than the current volume size %s: volumes cannot shrink", &c.Spec.Storage.Size, &template.Size)
-			return g
-		}
-		if !set.DeletionTimestamp.IsZero() {
-			g.Waiting = "the StatefulSet is being recreated: waiting for its pods to be orphaned"
-			return g
-		}
+	if !exists {
+		g.Discard = mistakenClaims(c, claims)
+		g.growClaims(c, ours)
+		return g
+	}
+	g.Template = template
+	if !set.DeletionTimestamp.IsZero() {
+		g.Waiting = "the StatefulSet is being recreated: waiting for its pods to be orphaned"
+		return g
 	}
 	g.growClaims(c, ours)
 	switch {
-	case len(g.Claims) > 0 || g.Waiting != "" || !exists || c.Spec.Storage.Size.Cmp(template.Size) == 0:
-	case !settled(c, set, claims): // its claims may be getting their owners, which would be gone with it
+	case len(g.Claims) > 0 || g.Waiting != "" || !template.outdated(c, claims):
+	case gettingOwners(c, set, claims): // they would be gone with it
 		g.Waiting = "waiting for the owner references of the volumes to match storage.deletionPolicy"
 	case !recorded:
 		g.Waiting = "waiting for the previous volume size to be recorded in the ConfigMap"
@@ -159,7 +169,7 @@ func (g *Growth) growClaims(c *v1alpha1.WorkloadCluster, claims []corev1.Persist
 	for i := range claims {
 		claim := &claims[i]
 		size := requested(claim)
-		if size.Cmp(c.Spec.Storage.Size) >= 0 {
+		if size.Cmp(c.Spec.Storage.Size) >= 0 && !asksTooMuch(claim, c.Spec.Storage.Size) {
 			continue
 		}
 		switch {
@@ -167,7 +177,7 @@ func (g *Growth) growClaims(c *v1alpha1.WorkloadCluster, claims []corev1.Persist
 			waiting = append(waiting, claim.Name+" is being deleted")
 		case claim.Status.Phase != corev1.ClaimBound: // the API server lets only those grow
 			waiting = append(waiting, claim.Name+" is not bound yet")
-		case growing(claim) && !infeasible(claim):
+		case growing(claim) && !expansionFails(claim):
 			waiting = append(waiting, fmt.Sprintf("%s is still expanding to %s", claim.Name, &size))
 		default:
 			after := claim.DeepCopy()
@@ -199,11 +209,17 @@ func ClaimOfPod(c *v1alpha1.WorkloadCluster, pod string) string { return DataVol
 func classFault(c *v1alpha1.WorkloadCluster, claims []corev1.PersistentVolumeClaim) string {
 	wanted := c.Spec.Storage.ClassName
 	for i := range claims {
-		if have := className(&claims[i]); wanted != "" && have != wanted {
-			return fmt.Sprintf("storage.className is %s, but PersistentVolumeClaim %s has the StorageClass %q, which is immutable: set "+
-				"storage.className to that, or create a second WorkloadCluster and move the queues",
-				wanted, claims[i].Name, have)
+		have := className(&claims[i])
+		if wanted == "" || have == wanted {
+			continue
 		}
+		remedy := "set storage.className to that, or create a second WorkloadCluster and move the queues"
+		if !hasVolume(claims[i]) {
+			remedy = "it has no volume yet, so recreate it with the right class and the same source. For storage.restoreFrom, delete " +
+				"the WorkloadCluster and its unbound claims, and apply it again; the backup stays"
+		}
+		return fmt.Sprintf("storage.className is %s, but PersistentVolumeClaim %s has the StorageClass %q, which is immutable: %s",
+			wanted, claims[i].Name, have, remedy)
 	}
 	return ""
 }

@@ -4,6 +4,7 @@
 package gate
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -112,7 +113,7 @@ func (f Facts) nextPod() Decision {
 	}
 	if i := slices.IndexFunc(f.Pods, f.replaceable); i >= 0 {
 		d.Verb, d.Pod = Replace, f.Pods[i].Name
-		d.Why = fmt.Sprintf("it cannot run (%s) and has an outdated pod template", f.Pods[i].Broken)
+		d.Why = fmt.Sprintf("it cannot run (%s) and has an outdated pod template", cmp.Or(f.Pods[i].Broken, "RabbitMQ has not started"))
 		return d
 	}
 	if stopped := f.stopping(d); stopped.Verb != Rest {
@@ -153,7 +154,8 @@ func (d Decision) restart(p Pod, why string) Decision {
 }
 
 func (f Facts) replaceable(p Pod) bool {
-	return !p.Latest && !p.Stopping && p.Broken != "" && !slices.Contains(f.Apart, p.Node) && !f.mayServe(p)
+	cannotRun := p.Broken != "" || p.Stuck
+	return !p.Latest && !p.Stopping && cannotRun && !slices.Contains(f.Apart, p.Node) && !f.mayServe(p)
 }
 
 // mayServe tells whether the node of a pod may have clients, whatever the pod's readiness. Only a node that is ready is believed when it

@@ -11,6 +11,9 @@ import (
 type Holds struct {
 	// Spec: nothing of it is applied. Pods: none is replaced. Nodes: none leaves, and no queue moves. Strays: they go on serving.
 	Spec, Pods, Nodes, Strays bool
+	// Objects: the Kubernetes objects do not follow the spec, so nothing that relies on them is applied. Settings in the broker, such as
+	// limits and definitions, do not.
+	Objects bool
 	// Cause of the holds, for messages; "" if nothing is held.
 	Cause string
 }
@@ -32,17 +35,46 @@ type HoldFacts struct {
 	Refilling []string
 }
 
-// HoldsOf decides what must not change now. An upgrade waits until all nodes run, so it does not hold those that have begun to leave.
+// HoldsOf decides what must not change now.
 func HoldsOf(f HoldFacts) Holds {
-	stays, blocked := f.Paused || f.CutOff || f.Backup != "", f.Problem != nil
-	leaving := blocked && f.Problem.Reason == v1alpha1.ReasonUpgradeWaits && f.Shrinking
-	return Holds{
-		Spec:   f.Paused || blocked,
-		Pods:   stays || blocked || f.Stopped,
-		Nodes:  stays || (blocked && !leaving) || f.RolledBack || f.Changed || len(f.Refilling) > 0,
-		Strays: f.Paused || f.Stop.Verb != StopNone,
-		Cause:  f.cause(),
+	byProblem := f.problemHolds()
+	if !byProblem.Objects {
+		f.Problem = nil // it is the cause of no hold
 	}
+
+	stays := f.Paused || f.CutOff || f.Backup != ""
+	unsettled := f.RolledBack || f.Changed || len(f.Refilling) > 0
+	return Holds{
+		Spec:    f.Paused || byProblem.Spec,
+		Objects: f.Paused || byProblem.Objects,
+		Pods:    stays || byProblem.Pods || f.Stopped,
+		Nodes:   stays || byProblem.Nodes || unsettled,
+		Strays:  f.Paused || f.Stop.Verb != StopNone,
+		Cause:   f.cause(),
+	}
+}
+
+// problemHolds returns the changes that depend on the problem.
+func (f HoldFacts) problemHolds() Holds {
+	if f.Problem == nil {
+		return Holds{}
+	}
+
+	switch f.Problem.Reason {
+	case v1alpha1.ReasonGrowthRefused, v1alpha1.ReasonVolumeInTheWay:
+		// All objects were applied, with the previous volume size or number of nodes.
+		return Holds{}
+	case v1alpha1.ReasonUpgradeWaits:
+		// An upgrade waits until all nodes run, so it must not hold those that have begun to leave.
+		return Holds{Objects: true, Pods: true, Nodes: !f.Shrinking}
+	case v1alpha1.ReasonUpgradeRefused, v1alpha1.ReasonSourceMissing, v1alpha1.ReasonSecretMissing, v1alpha1.ReasonCertificateRefused,
+		v1alpha1.ReasonApplyFailed:
+		// The pod template is not the one of the spec, and a restarted pod may not return.
+		return Holds{Objects: true, Pods: true, Nodes: true}
+	}
+
+	// The spec is invalid, or the broker behind the Service may not be this cluster's.
+	return Holds{Spec: true, Objects: true, Pods: true, Nodes: true}
 }
 
 // cause names the fact that holds the most.

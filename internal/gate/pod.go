@@ -22,6 +22,8 @@ type Pod struct {
 	StoppingSeconds int
 	// Broken says why it cannot become ready by itself; "" if it may.
 	Broken string
+	// Stuck: RabbitMQ has never run in it, although it has had the time to start.
+	Stuck bool
 	// Runs: the container of RabbitMQ runs. Started: it has also passed its startup probe, whatever the readiness of the pod.
 	Runs, Started bool
 	// Previous: the operator from which the cluster is adopted created it.
@@ -43,6 +45,7 @@ func PodOf(pod *corev1.Pod, node, revision string, now time.Time) Pod {
 	}
 	if !out.Ready {
 		out.Broken = broken(pod, now)
+		out.Stuck = Stuck(pod, now)
 	}
 	return out
 }

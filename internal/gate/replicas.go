@@ -54,6 +54,7 @@ func volumesInTheWay(f Resizing) *status.Problem {
 		return nil
 	}
 	return &status.Problem{Reason: v1alpha1.ReasonVolumeInTheWay, Message: fmt.Sprintf(
-		"removed nodes cannot rejoin with their old volumes, because the cluster has forgotten them: delete the PersistentVolumeClaims %s once their data is not needed",
+		"removed nodes cannot rejoin with their old volumes, because the cluster has forgotten them: revert replicas, or "+
+			"delete the PersistentVolumeClaims %s once their data is not needed",
 		List(f.LeftClaims))}
 }

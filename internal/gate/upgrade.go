@@ -67,7 +67,7 @@ type UpgradeDecision struct {
 	Why  string
 }
 
-// repairFirst is for an upgrade that waits for the broker: no other change of the spec is applied meanwhile.
+// repairFirst is for an upgrade that waits for the broker: no other change of the pods is applied meanwhile.
 const repairFirst = ". If another change of the spec repairs that, apply it with the current version first"
 
 const instead = "or create a second WorkloadCluster and move the queues"

@@ -26,10 +26,18 @@ func (r Reader) JobRefused(ctx context.Context, job *batchv1.Job) (string, error
 
 // NotCreated is why the API server refuses the pods of a StatefulSet or Job, in the words of its controller; "" if it did not say so.
 func (r Reader) NotCreated(ctx context.Context, owner client.Object) (string, error) {
+	return r.lastEvent(ctx, owner, client.MatchingFields{"reason": "FailedCreate"})
+}
+
+// LastWarning is the message of the latest Warning event of an object; "" if it has none.
+func (r Reader) LastWarning(ctx context.Context, subject client.Object) (string, error) {
+	return r.lastEvent(ctx, subject, client.MatchingFields{"type": corev1.EventTypeWarning})
+}
+
+func (r Reader) lastEvent(ctx context.Context, owner client.Object, fields client.MatchingFields) (string, error) {
+	fields["involvedObject.uid"] = string(owner.GetUID())
 	var events corev1.EventList
-	err := r.Direct.List(ctx, &events, client.InNamespace(owner.GetNamespace()), client.MatchingFields{
-		"involvedObject.uid": string(owner.GetUID()), "reason": "FailedCreate",
-	})
+	err := r.Direct.List(ctx, &events, client.InNamespace(owner.GetNamespace()), fields)
 	if err != nil {
 		return "", fmt.Errorf("list events of %s: %w", owner.GetName(), err)
 	}
