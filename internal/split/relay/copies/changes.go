@@ -243,7 +243,7 @@ func (b *binding) hiddenOn(s *snapshot.Site) bool {
 	if queue == nil {
 		return nodeDown(s)
 	}
-	return queue.Type == broker.Classic && !slices.Contains([]string{"running", "idle", "flow"}, queue.State)
+	return queue.Type == broker.Classic && !snapshot.Available(queue)
 }
 
 // readUnlisted carries over the recorded objects that no cluster lists. A cluster that cannot be read may still have them.

@@ -100,7 +100,8 @@ func (j judge) decideQueue(q *snapshot.Queue, out *effects.List) {
 
 	id := record.QueueID(q.Name)
 	j.noteMissing(id)
-	if j.overdue(id) && (deletedAtHome || emptyAtHome(q)) {
+	knownEmpty := emptyAtHome(q) && !slices.ContainsFunc(j.vhost.Observed(), q.LengthUnknown)
+	if j.overdue(id) && (deletedAtHome || knownEmpty) {
 		entry.Remove()
 	}
 }
@@ -124,7 +125,9 @@ func (j judge) mayHaveExpired(q *snapshot.Queue) bool {
 	if model == nil || !ordinaryCopies {
 		return false
 	}
-	return broker.WithArguments(model.Type, model.Arguments, model.EffectiveDefinition)["expires"] != nil
+
+	site := j.vhost.SitesWhere(func(s *snapshot.Site) bool { return q.On(s) == model })[0]
+	return broker.WithArguments(model.Type, model.Arguments, site.WithDefinition(model).EffectiveDefinition)["expires"] != nil
 }
 
 // restoreExchanges restores the missing exchanges that would still exist on one broker.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/relay"
 	"github.com/warren-mq/warren/test/relaytest"
 )
@@ -68,6 +69,17 @@ func TestWhatIsCopied(t *testing.T) {
 		}},
 		{Name: "the deletion of a relay whose home is down", Not: "Unbind", Do: func(w *relaytest.World) {
 			w.Cluster(relay.Source).Unreadable = "down"
+			w.Drop("b", "a.q")
+			w.Pass(time.Minute)
+		}},
+		{Name: "the deletion of a relay beside one of unknown length", Not: "Unbind", Do: func(w *relaytest.World) {
+			w.Queue("a", "a.q").Messages = nil
+			w.Drop("b", "a.q")
+			w.Pass(time.Minute)
+		}},
+		{Name: "an expiry by a policy that is not reported", Want: "DeclareQueue a.q on b", Not: "Unbind", Do: func(w *relaytest.World) {
+			w.Plan.Queues[0].Relay = split.SharedCopies
+			w.On(relay.Source).Policies[0].Definition["expires"] = int64(9)
 			w.Drop("b", "a.q")
 			w.Pass(time.Minute)
 		}},

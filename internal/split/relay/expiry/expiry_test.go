@@ -40,6 +40,15 @@ func outbox(key string, messages int64) change {
 	return func(w *relaytest.World) { w.Fill(key, w.Declare(key, w.Names().Outbox("a.q")).Name, messages, 1) }
 }
 
+func unreported(key string) change {
+	return func(w *relaytest.World) {
+		w.Queue(key, "a.q").Messages = nil
+		w.Queue(key, "a.q").Ready = nil
+	}
+}
+
+func stoppedOutbox(w *relaytest.World) { w.Declare("a", w.Names().Outbox("a.q")).State = "down" }
+
 func shovelsAtHome(w *relaytest.World) { w.Cluster(relay.Source).Shovelling = true }
 
 func outage(w *relaytest.World) { w.Cluster("b").Unreadable = "down" }
@@ -109,6 +118,12 @@ func TestTheNextStage(t *testing.T) {
 		{"two copies have messages", past{Stage: "local"}, changes{holds("a"), holds("b")}, "bridged"},
 		{"a copy survives", past{Stage: "local", Survivors: "b"}, nil, "bridged"},
 		{"an outbox has lost its relay", past{Stage: "local"}, changes{outbox("a", 1), expired("a")}, "bridged"},
+
+		{"a new queue has no length yet", past{Stage: "inUse"}, changes{unreported(home)}, "inUse"},
+		{"messages may wait", past{Stage: "inUse", For: lease * 2 / 3}, changes{unreported(home)}, "bridged"},
+		{"they may still wait", past{Stage: "bridged", For: lease}, changes{unreported(home)}, "bridged"},
+		{"they may not be parked", past{Stage: "parking", For: 2 * lease}, changes{outbox(home, 1), unreported(home)}, "parking"},
+		{"an outbox may have some", past{Stage: "restoring"}, changes{stoppedOutbox}, "restoring"},
 	} {
 		result, q, _ := follow(t, c.before, c.now)
 		if got := result.Stage(q); got != c.want {
@@ -134,6 +149,7 @@ func TestWhichCopiesAreRenewed(t *testing.T) {
 		{"a bridge", past{Stage: "bridged"}, nil, "old"},
 		{"a quorum queue", past{Stage: "bridged"}, changes{quorum}, ""},
 		{"the fed copy is tested last", past{Stage: "local", Fed: "a"}, nil, "a"},
+		{"so is one of unknown length", past{Stage: "local"}, changes{unreported("a")}, "a"},
 		{"its turn has come", past{Stage: "local", Fed: "a", Cleared: "old b"}, nil, "old b"},
 		{"two fed copies", past{Stage: "local", Fed: "a b", Cleared: "old"}, nil, "old a b"},
 		{"all have expired once", past{Stage: "local", Cleared: "old a b"}, nil, ""},

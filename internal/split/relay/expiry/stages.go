@@ -51,8 +51,8 @@ func (l *lease) advance(out *effects.List) {
 		l.enter(inUse)
 	case l.needsBridge():
 		l.enter(bridged)
-	case !q.VHost.Complete() || !q.Settled():
-		// A test proceeds only while all clusters respond, and no client is moving.
+	case !l.testable():
+		// The stage lasts until it is.
 	case l.in(bridged) && l.lasted():
 		l.beginTest(out)
 	case l.nextTest() != l.stage:
@@ -60,12 +60,20 @@ func (l *lease) advance(out *effects.List) {
 	}
 }
 
+// testable reports whether all clusters respond, all copies report their length, and no client is moving.
+func (l *lease) testable() bool {
+	q := l.queue
+	return q.VHost.Complete() && !q.VHost.AnySite(q.LengthUnknown) && q.Settled()
+}
+
 // needsBridge reports whether the queue could lose messages if it stayed in its stage.
 func (l *lease) needsBridge() bool {
 	q := l.queue
 	switch l.stage {
 	case inUse:
-		return l.holdsMessages()
+		// A queue that was just declared has no length yet, so an unknown one counts only when the home may soon expire.
+		mayHoldMessages := l.timeInStage() > l.length/2 && q.VHost.AnySite(q.LengthUnknown)
+		return l.holdsMessages() || mayHoldMessages
 	case parking, testingHome:
 		return !q.Settled() || l.fed(q.Home)
 	case restoring:
@@ -120,7 +128,7 @@ func (l *lease) parked() bool {
 	if home == nil || q.Home.Outbox(q.Name) == nil {
 		return false
 	}
-	return snapshot.OrZero(home.Ready) == 0 && l.timeInStage() >= l.length+snapshot.StatisticsLag
+	return snapshot.IsZero(home.Ready) && l.timeInStage() >= l.length+snapshot.StatisticsLag
 }
 
 // restored reports whether the home has the messages of the outboxes.
@@ -132,7 +140,7 @@ func (l *lease) restored() bool {
 
 	for _, s := range q.VHost.Sites {
 		outbox := s.Outbox(q.Name)
-		if outbox == nil || snapshot.OrZero(outbox.Ready) == 0 {
+		if outbox == nil || snapshot.IsZero(outbox.Ready) {
 			continue
 		}
 

@@ -127,13 +127,13 @@ func (l *lease) fed(s *snapshot.Site) bool { return l.snap.Age(l.trials[s.Key].f
 
 func (l *lease) neverFed(s *snapshot.Site) bool { return l.trials[s.Key].fed.IsZero() }
 
-// suspects returns the sites on which an application may still declare the queue. The busy ones have messages to lose.
+// suspects returns the sites on which an application may still declare the queue. The busy ones may have messages to lose.
 func (l *lease) suspects() (quiet, busy []*snapshot.Site) {
 	for _, s := range l.queue.VHost.Members() {
 		if l.trials[s.Key].cleared {
 			continue
 		}
-		if l.fed(s) || s.HoldsMessages(l.queue.Name) {
+		if l.fed(s) || s.HoldsMessages(l.queue.Name) || l.queue.LengthUnknown(s) {
 			busy = append(busy, s)
 		} else {
 			quiet = append(quiet, s)

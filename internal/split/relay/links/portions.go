@@ -2,6 +2,7 @@ package links
 
 import (
 	"cmp"
+	"math"
 	"time"
 
 	"github.com/warren-mq/warren/internal/broker"
@@ -19,6 +20,8 @@ const (
 	spareBytes = 16 << 20
 	// abandonAfter is when the link of a portion that has not ended is removed, to be created again.
 	abandonAfter = 2 * time.Minute
+	// unknownFit stands for the size of a portion while a broker does not report what that depends on.
+	unknownFit = math.MinInt64
 )
 
 // fitting returns how many messages of a relay fit into the home. tight: that is so few that its link could fill it.
@@ -26,27 +29,32 @@ func fitting(home, relay *broker.Queue) (fit int64, tight bool) {
 	if home == nil || relay == nil || !split.DeadLettersRejected(home) {
 		return 0, false
 	}
+	if home.Ready == nil {
+		return unknownFit, true
+	}
+
 	settings := broker.WithArguments(home.Type, home.Arguments, home.EffectiveDefinition)
 	backlog := snapshot.OrZero(relay.Messages)
 	fit = backlog
 
 	if limit, limited := settings["max-length"].(int64); limited {
-		free := limit - snapshot.OrZero(home.Ready)
+		free := limit - *home.Ready
 		fit = min(fit, free)
 		tight = free < backlog+link.Prefetch
 	}
 
 	if limit, limited := settings["max-length-bytes"].(int64); limited {
-		free := limit - snapshot.OrZero(home.MessageBytes)
+		if home.MessageBytes == nil || (backlog > 0 && relay.MessageBytes == nil) {
+			return unknownFit, true
+		}
+
+		free := limit - *home.MessageBytes
 		backlogBytes := snapshot.OrZero(relay.MessageBytes)
 		averageSize := 1 + backlogBytes/max(backlog, 1)
 		fit = min(fit, free/averageSize)
 		tight = tight || free < backlogBytes+spareBytes
 	}
 
-	if home.Ready == nil {
-		return 0, tight
-	}
 	return fit, tight
 }
 
@@ -80,7 +88,21 @@ func (r *Result) deliverPortion(l snapshot.Link, q *snapshot.Queue, fit int64, o
 	}
 	r.Memory.portions[from.Place(q.Name)] = began
 
+	reportPortions(q, from, fit, backlog, out)
+}
+
+// reportPortions reports a problem if messages have to wait, and a warning otherwise.
+func reportPortions(q *snapshot.Queue, from *snapshot.Site, fit, backlog int64, out *effects.List) {
 	report := out.Warn
+	if fit == unknownFit {
+		if backlog > 0 {
+			report = out.Problem
+		}
+		report("the link of %s from %s is paused, because the queue has overflow reject-publish-dlx and the brokers do not report how "+
+			"many messages fit: check the queue and its statistics on %[2]s and %s", q, from.Name, q.Home.Name)
+		return
+	}
+
 	if fit < backlog {
 		report = out.Problem
 	}

@@ -86,7 +86,7 @@ func (r *Result) forward(q *snapshot.Queue, s *snapshot.Site, out *effects.List)
 // connect keeps the link of a relay, unless that would do harm, and records its state.
 func (r *Result) connect(l snapshot.Link, q *snapshot.Queue, s *snapshot.Site, out *effects.List) {
 	state := r.stateOf(l, q, s)
-	fit, tight := fitting(q.AtHome(), q.On(s))
+	fit, tight := fitting(q.Home.WithDefinition(q.AtHome()), q.On(s))
 
 	switch {
 	case tight:

@@ -33,6 +33,10 @@ func TestWhatKeepsARelayFromForwardingIsReported(t *testing.T) {
 		{Name: "an outbox without its queue", Want: "holds messages of a queue that was deleted", Not: "DeleteQueue", Do: func(w *relaytest.World) {
 			w.Fill("b", w.Declare("b", w.Names().Outbox("gone")).Name, 1, 1)
 		}},
+		{Name: "unknown room at home", Want: "problem: the link of a.q from a is paused", Do: func(w *relaytest.World) {
+			deadLettersBeyond(w, "max-length", 1e6)
+			w.Queue(relay.Source, "a.q").Ready = nil
+		}},
 		{Name: "a portion that does not end", Want: "problem: the link of a.q from a does not finish its delivery", Do: func(w *relaytest.World) {
 			deadLettersBeyond(w, "max-length", 100)
 			w.Pass(time.Minute)
@@ -60,7 +64,18 @@ func TestTheSizeOfAPortion(t *testing.T) {
 		{name: "room for some bytes", key: "max-length-bytes", limit: 90*99 + 500, want: 5},
 		{name: "no room", key: "max-length", limit: 90, want: noLink},
 		{name: "two relays", key: "max-length", limit: 100, want: 5, change: func(w *relaytest.World) { w.Fill("b", "a.q", 20, 99) }},
-		{name: "an unknown length", key: "max-length", limit: 100, want: noLink, change: func(w *relaytest.World) { w.Queue(relay.Source, "a.q").Ready = nil }},
+		{name: "an unreported policy", key: "max-length", limit: 100, want: 10, change: func(w *relaytest.World) {
+			home := w.Queue(relay.Source, "a.q")
+			w.On(relay.Source).Policies[0].Definition = home.EffectiveDefinition
+			home.EffectiveDefinition = nil
+		}},
+		{name: "an unknown size at home", key: "max-length-bytes", limit: 1e9, want: noLink, change: func(w *relaytest.World) {
+			w.Queue(relay.Source, "a.q").MessageBytes = nil
+		}},
+		{name: "an unknown size of the backlog", key: "max-length-bytes", limit: 10_000, want: noLink, change: func(w *relaytest.World) {
+			w.Queue("a", "a.q").MessageBytes = nil
+		}},
+		{name: "an unknown length", key: "max-length", limit: 1e6, want: noLink, change: func(w *relaytest.World) { w.Queue(relay.Source, "a.q").Ready = nil }},
 	} {
 		w := relaytest.New(t, false)
 		deadLettersBeyond(w, c.key, c.limit)

@@ -80,5 +80,18 @@ func IsZero(n *int64) bool { return n != nil && *n == 0 }
 // HasMessages reports whether a queue exists, and is known to hold messages.
 func HasMessages(q *broker.Queue) bool { return q != nil && OrZero(q.Messages) > 0 }
 
+// LengthUnknown reports whether a queue exists, and may hold messages that it does not report. One without a leader reports 0.
+func LengthUnknown(q *broker.Queue) bool {
+	if q == nil {
+		return false
+	}
+	return q.Messages == nil || q.Ready == nil || !Available(q)
+}
+
+// Available reports whether the process of a queue is running.
+func Available(q *broker.Queue) bool {
+	return q.State == "running" || q.State == "idle" || q.State == "flow"
+}
+
 // Vacant reports whether a queue is known to have neither messages nor consumers.
 func Vacant(q *broker.Queue) bool { return link.Empty(q) && IsZero(q.Consumers) }

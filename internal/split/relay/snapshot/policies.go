@@ -44,6 +44,18 @@ func (s *Site) BasePolicy(kind PolicyKind, q *broker.Queue) broker.Policy {
 	return *found
 }
 
+// WithDefinition returns a queue, which may be nil, with its effective definition. Where the broker has not reported that, it is the
+// one that the policies of users give it.
+func (s *Site) WithDefinition(q *broker.Queue) *broker.Queue {
+	if q == nil || q.EffectiveDefinition != nil {
+		return q
+	}
+
+	inferred := *q
+	inferred.EffectiveDefinition = broker.MergeOperator(s.BasePolicy(Ordinary, q).Definition, s.BasePolicy(Operator, q).Definition)
+	return &inferred
+}
+
 // ExchangePolicy is the policy that a user has given an exchange; nil for none.
 func (s *Site) ExchangePolicy(name string) *broker.Policy {
 	found, _ := s.rankings[Ordinary].OnExchange(name)

@@ -1,6 +1,7 @@
 package snapshot
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
@@ -55,6 +56,9 @@ func (q *Queue) AnyCopy() *broker.Queue {
 
 // ConsumersUnknown reports whether a site lists the queue without its consumers.
 func (q *Queue) ConsumersUnknown(s *Site) bool { return q.On(s) != nil && q.On(s).Consumers == nil }
+
+// LengthUnknown reports whether its copy on a site, or the outbox there, may hold messages that the broker does not report.
+func (q *Queue) LengthUnknown(s *Site) bool { return LengthUnknown(cmp.Or(q.On(s), s.Outbox(q.Name))) }
 
 // Moves reports whether it changes its cluster when its class does.
 func (q *Queue) Moves() bool { return q.Class != nil && q.From != q.Class.Target }
