@@ -77,3 +77,15 @@ func TestSharesThatAreTooSmallAreReported(t *testing.T) {
 		}},
 	})
 }
+
+func TestMessagesOnTheirWayIntoAnOutboxCountForIt(t *testing.T) {
+	w := relaytest.New(t, false)
+	w.Redeclare("b.q", map[string]any{"x-expires": int64(86_400_000)})
+	w.Settle()
+	w.Fill("a", "b.q", 1, 1<<20)
+	w.Step()
+
+	if used := *w.Last.Budgets[0].Used; used != 2<<20 {
+		t.Errorf("the relay and its outbox use %d bytes", used)
+	}
+}

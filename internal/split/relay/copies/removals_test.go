@@ -1,6 +1,7 @@
 package copies_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -111,5 +112,38 @@ func TestTheTypeOfANewCopy(t *testing.T) {
 		if got := w.Queue("a", "a.new").Type; got != c.want || w.Last.Writes() != c.awaited {
 			t.Errorf("%v: the copy is a %s queue, and the split waits for %q", c.arguments, got, w.Last.Pending)
 		}
+	}
+}
+
+func TestWhatCountsAsAWishOfAnApplication(t *testing.T) {
+	relaytest.Run(t, []relaytest.Case{
+		{Name: "not a change on a former target", Not: "Unbind", Do: func(w *relaytest.World) {
+			w.Plan.Relays.Classes[1].Target = "a"
+			w.Cluster("b").Former = true
+			w.Unbind(w.On("b"), relaytest.Bound("a.q", "k"))
+			w.Pass(time.Minute)
+		}},
+		{Name: "not a removal on a cluster that is gone", Want: "Bind events>a.q on a", Do: func(w *relaytest.World) {
+			w.Unbind(w.On("b"), relaytest.Bound("a.q", "k"))
+			w.Step()
+			w.Cluster("b").Unreadable = "deleted"
+			w.Cluster("b").Gone = true
+			w.On("a").Exchanges = nil // it loses its data
+			w.On("a").Bindings = nil
+		}},
+	})
+}
+
+func TestAnAutoDeleteExchangeStaysWhileItHasABinding(t *testing.T) {
+	w := relaytest.New(t, false)
+	w.DeclareExchange("a", broker.Exchange{Name: "x", Type: "topic", AutoDelete: true})
+	w.Bind("a", "x", "a.q", "first")
+	w.Bind("a", "x", "a.q", "second")
+	w.Settle()
+
+	w.On("a").Bindings = slices.DeleteFunc(w.On("a").Bindings, func(b broker.Binding) bool { return b.RoutingKey == "first" })
+	w.Pass(15 * time.Second)
+	if writes := w.Last.Actions["b"]; len(writes) != 1 || writes[0].Verb != broker.Unbind {
+		t.Errorf("want only the removal of the binding: %+v", writes)
 	}
 }

@@ -4,6 +4,9 @@ import (
 	"testing"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/link/rehearsal"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/relay"
@@ -71,4 +74,23 @@ func TestASplitWithoutStatusAndLinksBegins(t *testing.T) {
 			w.Cluster(relay.Source).Unreadable = "down"
 		}},
 	}, reset)
+}
+
+func TestACutoverContinuesAfterAnInterruption(t *testing.T) {
+	relaytest.Run(t, []relaytest.Case{
+		{Name: "a lost status", Want: "class a: Source/Switching", Do: func(w *relaytest.World) {
+			w.Step()
+			w.Split.Status.Classes = nil
+		}},
+		{Name: "a source that may have messages", Want: "class a: Target/Draining old to respond", Do: func(w *relaytest.World) {
+			w.Reach(v1alpha1.CutoverDraining)
+			w.Cluster(relay.Source).Unreadable = "down"
+			w.Pass(time.Minute)
+		}},
+		{Name: "a source that was removed on purpose", Not: "old to respond", Do: func(w *relaytest.World) {
+			w.Reach(v1alpha1.CutoverDraining)
+			w.Cluster(relay.Source).Unreadable = "down"
+			w.Split.Spec.SourceRetention = &metav1.Duration{}
+		}},
+	}, func(w *relaytest.World) { w.Reach(v1alpha1.CutoverSwitching) })
 }

@@ -48,3 +48,18 @@ func TestAQueueFromAnotherClassMovesWithItsConsumers(t *testing.T) {
 	w.Pass(20 * time.Minute)
 	w.Reports("point them at Service s-a")
 }
+
+func TestAQueueFromAnotherClassWaitsForItsClosedConsumer(t *testing.T) {
+	relaytest.Run(t, []relaytest.Case{
+		{Name: "for a while", Want: "Previous/Switching the consumers of a.q to connect to b", Do: (*relaytest.World).Step},
+		{Name: "but not for ever", Want: "class b: Target/", Do: (*relaytest.World).Settle},
+	}, func(w *relaytest.World) {
+		w.Move(0, 1)
+		w.Settle()
+		w.Connect("a", broker.ClientConnection{Name: "worker"}, "a.q")
+		w.Reclassify("a.q")
+		w.Pass(2 * time.Minute)
+		w.HasClosed("worker")
+		w.Disconnect("a", "worker")
+	})
+}

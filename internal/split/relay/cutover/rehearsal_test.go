@@ -97,3 +97,16 @@ func TestNoRehearsalPollsAStream(t *testing.T) {
 		t.Errorf("it rehearses %s", rehearsed(w.Last.Rehearse))
 	}
 }
+
+func TestAnOutboxIsRehearsedWithItsIntake(t *testing.T) {
+	w := relaytest.New(t, true)
+	w.Rehearsal = &rehearsal.State{}
+	w.Cluster(relay.Source).Shovelling = true
+	w.On("a").Capabilities.ShovelsCancelOnFailover = false
+	w.Move(0)
+	w.Step()
+
+	if got := rehearsed(w.Last.Rehearse); !strings.Contains(got, "old:classic>old:quorum+mirrored old:quorum>a:quorum") {
+		t.Errorf("it rehearses %s", got)
+	}
+}

@@ -19,6 +19,10 @@ func TestTheInletsOfAClusterThatHidesBindingsAreGuarded(t *testing.T) {
 		{Name: "not fully without mirrors", Want: "because of 2 queues without mirrors, such as a.q", Do: func(w *relaytest.World) {
 			delete(w.On(relay.Source).Policies[0].Definition, "ha-mode")
 		}},
+		{Name: "which concerns only its own queues", Want: "1 queue without mirrors, such as b.q", Do: func(w *relaytest.World) {
+			delete(w.On(relay.Source).Policies[0].Definition, "ha-mode")
+			w.Drop(relay.Source, "a.q")
+		}},
 		{Name: "until it has one node", Want: "DeleteQueue warren-", Do: func(w *relaytest.World) {
 			w.Step()
 			w.Cluster(relay.Source).Nodes = nil

@@ -10,6 +10,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/link"
 	"github.com/warren-mq/warren/internal/split"
 	"github.com/warren-mq/warren/internal/split/relay"
 	"github.com/warren-mq/warren/internal/split/relay/snapshot"
@@ -121,6 +122,18 @@ func TestOnlyTheLinksOfThePlanAreFound(t *testing.T) {
 		w.On("a").Shovels[name] = relay.Shovel{Queue: "q"}
 		if got := w.Snapshot().VHost("/").HasLink(name); got != want {
 			t.Errorf("%s is found: %t", name, got)
+		}
+	}
+}
+
+func TestNoShovelBetweenClustersRunsOnTheSource(t *testing.T) {
+	for _, c := range []struct {
+		from, to, runner string
+		direction        link.Direction
+	}{{relay.Source, "a", "a", link.Pull}, {"a", relay.Source, "a", link.Push}, {"a", "b", "b", link.Pull}, {"a", "a", "a", link.Local}} {
+		l := snapshot.Link{From: c.from, To: c.to}
+		if runner, _ := l.Ends(); runner != c.runner || l.Shovel().Direction != c.direction {
+			t.Errorf("%+v: it runs on %q as %+v", c, runner, l.Shovel())
 		}
 	}
 }

@@ -39,6 +39,11 @@ func TestWhichExchangesForwardReplies(t *testing.T) {
 			listen(w, direct, "listener")
 			w.DeclareExchange("a", broker.Exchange{Name: "first", Type: "topic", Arguments: map[string]any{"alternate-exchange": "rpc"}})
 		}},
+		{Name: "one with a policy of a user", Want: "through exchange rpc can be lost", Not: sieve, Do: func(w *relaytest.World) {
+			listen(w, direct, "listener")
+			w.On("b").Policies = append(w.On("b").Policies, broker.Policy{Name: "mine", Pattern: "rpc", ApplyTo: broker.ApplyToExchanges,
+				Definition: map[string]any{"federation-upstream": "elsewhere"}})
+		}},
 		{Name: "while a cluster is down", Want: "-reply:a>old", Not: "-reply:a>b", Do: func(w *relaytest.World) {
 			listen(w, direct, "listener")
 			w.Cluster("b").Unreadable = "down"
