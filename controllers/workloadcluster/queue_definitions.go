@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/definitions"
 	"github.com/warren-mq/warren/internal/topology"
 )
 
@@ -34,6 +33,6 @@ func inferDefinitions(ctx context.Context, api broker.Client, version string, qu
 		return err
 	}
 
-	definitions.InferEffective(&vhost)
+	topology.InferEffective(&vhost)
 	return nil
 }

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/definitions"
 	"github.com/warren-mq/warren/internal/topology"
 )
 
@@ -27,7 +26,7 @@ func (p *pass) possibly(q *broker.Queue) []*broker.Queue {
 // candidatePolicies are those of which one applies to a queue of the source. The zero Policy stands for none.
 func (p *pass) candidatePolicies(q *broker.Queue) []broker.Policy {
 	ranking := p.ranked()[0].user
-	if applying, known := definitions.Applying(q, q.Policy, p.in.Source.Policies, ranking); known {
+	if applying, known := ranking.Applying(q, q.Policy); known {
 		return []broker.Policy{applying}
 	}
 

@@ -1,11 +1,10 @@
-package definitions
+package topology
 
 import (
 	"reflect"
 	"testing"
 
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/topology"
 )
 
 func TestInferEffective(t *testing.T) {
@@ -29,7 +28,7 @@ func TestInferEffective(t *testing.T) {
 		"a policy that was just deleted": {new("gone"), "^other", nil},
 		"a recursive pattern":            {new(""), `^(j(?1)?)obs`, nil},
 	} {
-		v := topology.Vhost{
+		v := Vhost{
 			Capabilities:     can,
 			Policies:         []broker.Policy{{Name: "ttl", Pattern: ".*", Definition: ttl}},
 			OperatorPolicies: []broker.Policy{{Name: "small", Pattern: c.operatorPattern, Definition: small}},

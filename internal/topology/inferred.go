@@ -1,8 +1,7 @@
-package definitions
+package topology
 
 import (
 	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/topology"
 )
 
 // InferEffective derives, in place, the effective definitions that the broker did not report from the policies of the vhost. Before
@@ -10,9 +9,9 @@ import (
 // two policies of equal priority match, or if only the broker can evaluate a pattern.
 //
 // The result is what applies to a queue. It is no proof that a policy has taken effect.
-func InferEffective(v *topology.Vhost) {
-	policies := topology.Rank(v.Policies, v.Capabilities)
-	operatorPolicies := topology.Rank(v.OperatorPolicies, v.Capabilities)
+func InferEffective(v *Vhost) {
+	policies := Rank(v.Policies, v.Capabilities)
+	operatorPolicies := Rank(v.OperatorPolicies, v.Capabilities)
 
 	for i := range v.Queues {
 		q := &v.Queues[i]
@@ -20,8 +19,8 @@ func InferEffective(v *topology.Vhost) {
 			continue
 		}
 
-		user, userKnown := Applying(q, q.Policy, v.Policies, policies)
-		operator, operatorKnown := Applying(q, q.OperatorPolicy, v.OperatorPolicies, operatorPolicies)
+		user, userKnown := policies.Applying(q, q.Policy)
+		operator, operatorKnown := operatorPolicies.Applying(q, q.OperatorPolicy)
 		if !userKnown || !operatorKnown {
 			continue
 		}
@@ -33,12 +32,12 @@ func InferEffective(v *topology.Vhost) {
 }
 
 // Applying returns the policy that the broker reported for a queue, or else the one that ranks highest. The zero Policy stands for none.
-func Applying(q *broker.Queue, reported *string, all []broker.Policy, ranking *topology.Ranking) (_ broker.Policy, known bool) {
+func (r *Ranking) Applying(q *broker.Queue, reported *string) (_ broker.Policy, known bool) {
 	var found *broker.Policy
 	if reported == nil {
-		found, known = ranking.OnQueue(q)
+		found, known = r.OnQueue(q)
 	} else {
-		found = topology.Find(all, *reported)
+		found = Find(r.policies, *reported)
 		known = found != nil || *reported == ""
 	}
 
