@@ -48,7 +48,8 @@ func MembersAsked(policies []*v1alpha1.QueuePolicy) func(q *broker.Queue) int {
 	return func(q *broker.Queue) int {
 		size := max(whole(q.EffectiveDefinition["target-group-size"]), whole(q.Arguments["x-quorum-target-group-size"]))
 		if size == 0 && q.Policy != nil { // brokers before 3.13 have no key for it
-			size = sizes[key{q.VHost, *q.Policy}]
+			original, _ := OriginalOf(*q.Policy)
+			size = sizes[key{q.VHost, original}]
 		}
 		return size
 	}

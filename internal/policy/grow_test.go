@@ -3,6 +3,7 @@ package policy
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
@@ -50,5 +51,15 @@ func TestQuorumQueuesGrowWhereTheBrokerCan(t *testing.T) {
 		if !slices.Equal(got, c.want) {
 			t.Errorf("%s: %q, want %q", c.name, got, c.want)
 		}
+	}
+}
+
+func TestAnExemptedQueueHasTheSizeOfItsQueuePolicy(t *testing.T) {
+	p := queuePolicy(v1alpha1.ReplicationQuorum, size(5))
+	exemption := p.BrokerPolicyName() + exemptionInfix + strings.Repeat("0", hashDigits)
+
+	asked := MembersAsked([]*v1alpha1.QueuePolicy{p})
+	if got := asked(&broker.Queue{VHost: p.Spec.VHost, Policy: &exemption}); got != 5 {
+		t.Errorf("got %d members", got)
 	}
 }
