@@ -397,7 +397,7 @@ reasons:
     - "Wait. The check needs broker statistics."
   OverriddenByArgument:
     - "A queue argument overrides a key of the policy. This makes `Ready` False only if the policy is in effect on no queue."
-    - "Recreate the queue without the argument."
+    - "Remove the key from the policy, or drain the queue and recreate it without the argument."
   OverriddenByOperatorPolicy:
     - "An operator policy sets a lower value."
     - "Raise that value, or lower yours."
