@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/desired"
 	"github.com/warren-mq/warren/test/cluster"
@@ -45,7 +47,8 @@ func TestScaleOutOfAReleaseIsRepaired(t *testing.T) {
 		t.Error("the repair has restarted pods")
 	}
 
-	loseDisk(t, rabbit.Namespace, desired.PodName(rabbit.Name, 0))
+	// The preStop hook would wait for the queues that are meant to have one member.
+	loseDisk(t, rabbit.Namespace, desired.PodName(rabbit.Name, 0), client.GracePeriodSeconds(1))
 	wantScaleOutMessages(t, rabbit)
 }
 
