@@ -41,6 +41,7 @@ func upgradeUnderCutover(t *testing.T, upgrade func()) {
 	flow.flows(t)
 	hash, pods, links := split.Spec.ApprovedPlan, brokerPods(t, source, target), linkConnections(t, split, source, target)
 	stored := storedObjects(t, namespace, "wlc,csplit", 3)
+	wantSameRecord := keepsRecord(t, split, target.Name)
 
 	upgrade()
 	for _, object := range stored {
@@ -50,6 +51,7 @@ func upgradeUnderCutover(t *testing.T, upgrade func()) {
 	waitPhase(t, split, v1alpha1.HomeSource, v1alpha1.CutoverSwitching)
 	flow.flows(t)
 	wantSameLinks(t, links, split, source, target)
+	wantSameRecord()
 
 	flow.Route(t.Context(), target, source, target)
 	waitPhase(t, split, v1alpha1.HomeTarget, v1alpha1.CutoverDraining)
@@ -65,7 +67,7 @@ func upgradeUnderCutover(t *testing.T, upgrade func()) {
 }
 
 // upgradeUnderDraining has a class whose consumer has yet to leave the source, and a second class that waits for it. The plan has a queue
-// with x-expires and a vhost without queues, so the checkout gives it another hash. Its approval has to stand.
+// with x-expires and a vhost without queues, so the checkout gives it another hash than 4e9bd59c did. Its approval has to stand.
 func upgradeUnderDraining(t *testing.T, upgrade func()) {
 	const namespace, backlog = "e2e-released-draining", 100
 	ownNamespace(t, namespace)

@@ -39,10 +39,44 @@ func channelTo(t *testing.T, r *cluster.Rabbit) *amqp.Channel {
 	return channel
 }
 
+// subscribe starts a subscriber that reconnects, because a cutover closes its connection and waits for it to return.
 func subscribe(t *testing.T, r *cluster.Rabbit) *subscriber {
 	t.Helper()
-	s, channel := &subscriber{t: t}, channelTo(t, r)
-	var deliveries <-chan amqp.Delivery
+	s := &subscriber{t: t}
+	ctx := t.Context()
+	deliveries, err := consumeNotices(ctx, r)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	var listening sync.WaitGroup
+	t.Cleanup(listening.Wait)
+	listening.Go(func() {
+		for err == nil {
+			for d := range deliveries {
+				s.heard.Store(d.MessageId, true)
+			}
+			deliveries, err = consumeNotices(ctx, r)
+		}
+		if ctx.Err() == nil {
+			t.Errorf("the subscriber cannot reconnect: %v", err)
+		}
+	})
+	return s
+}
+
+// consumeNotices consumes from a new exclusive queue, on a connection that ends with ctx.
+func consumeNotices(ctx context.Context, r *cluster.Rabbit) (<-chan amqp.Delivery, error) {
+	connection, err := r.AMQP(ctx)
+	if err != nil {
+		return nil, err
+	}
+	context.AfterFunc(ctx, func() { _ = connection.Close() })
+
+	channel, err := connection.Channel()
+	if err != nil {
+		return nil, err
+	}
 	q, err := channel.QueueDeclare("", false, true, true, false, nil)
 	if err == nil {
 		err = channel.ExchangeDeclare(notices, "fanout", true, false, false, false, nil)
@@ -50,18 +84,10 @@ func subscribe(t *testing.T, r *cluster.Rabbit) *subscriber {
 	if err == nil {
 		err = channel.QueueBind(q.Name, "", notices, false, nil)
 	}
-	if err == nil {
-		deliveries, err = channel.Consume(q.Name, "", true, false, false, false, nil)
-	}
 	if err != nil {
-		t.Fatal(err)
+		return nil, err
 	}
-	go func() {
-		for d := range deliveries {
-			s.heard.Store(d.MessageId, true)
-		}
-	}()
-	return s
+	return channel.Consume(q.Name, "", true, false, false, false, nil)
 }
 
 // listensTo waits until messages from another cluster arrive, and then publishes there until stop is called.

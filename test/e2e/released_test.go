@@ -80,6 +80,7 @@ func upgradeUnderMigrations(t *testing.T, upgrade func()) {
 	source, target := sourceAndTarget(t, "e2e-released", 1)
 	declareClassic(t, source, backlog, "jobs.kept", "jobs.finished", "planned.one")
 	declareClassic(t, source, 0, "jobs.running")
+	guarded := applyReleasedPolicy(t, target)
 
 	// The publisher stays on the source, so this migration cannot finish: its shovel carries the messages during the upgrade.
 	flow := &traffic{cluster.NewTraffic("jobs.running")}
@@ -90,7 +91,7 @@ func upgradeUnderMigrations(t *testing.T, upgrade func()) {
 	split := approvedSplit(t, source, target)
 	hash, pods := split.Spec.ApprovedPlan, brokerPods(t, source, target)
 	wantStep(t, running, migration.Flipped)
-	stored := storedObjects(t, source.Namespace, "wlc,qpol,qmig,csplit", 7) // two clusters, two policies, two migrations and a split
+	stored := storedObjects(t, source.Namespace, "wlc,qpol,qmig,csplit", 8) // two clusters, three policies, two migrations and a split
 
 	upgrade()
 	for _, object := range stored {
@@ -103,6 +104,7 @@ func upgradeUnderMigrations(t *testing.T, upgrade func()) {
 	waitMoved(t, split, &split.Status.Conditions)
 	wantHash(t, split, hash)
 	wantStep(t, finished, migration.Moved)
+	guarded.wantRepaired(t)
 	wantSamePods(t, pods, source, target)
 
 	for _, r := range []*cluster.Rabbit{source, target} {
