@@ -89,7 +89,6 @@ func (v *vhost) deadLetters(q *Queue, has *broker.Queue) {
 
 // policies compares what is in force on a queue with what will be.
 func (v *vhost) policies(q *Queue, has *broker.Queue) {
-	target := v.in.Targets[q.Target]
 	then := *has
 	then.Type, then.Arguments = q.TargetType, q.Arguments
 	user, known := v.rankings[q.target][0].OnQueue(&then)
@@ -106,9 +105,15 @@ func (v *vhost) policies(q *Queue, has *broker.Queue) {
 	if drops := definitions.Dropped(has, was, will); drops != "" {
 		v.block(q, DropsOnArrival, drops)
 	}
+	v.defaultDeliveryLimit(q, will, operator)
+}
+
+// defaultDeliveryLimit reports a queue that would get the default limit of its target, given its settings and operator policy there.
+func (v *vhost) defaultDeliveryLimit(q *Queue, will map[string]any, operator *broker.Policy) {
+	target := v.in.Targets[q.Target]
 	_, dead := will["dead-letter-exchange"]
 	_, limited := will["delivery-limit"]
-	_, argument := then.Arguments["x-delivery-limit"]
+	_, argument := q.Arguments["x-delivery-limit"]
 	isNew := q.Type == broker.Classic || v.has.Capabilities.DefaultDeliveryLimit == nil
 	switch {
 	case q.TargetType != broker.Quorum || target.Capabilities.DefaultDeliveryLimit == nil || !isNew || limited || argument:
