@@ -3,8 +3,11 @@
 package released_test
 
 import (
+	"bytes"
+	"compress/gzip"
 	"encoding/json"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -15,9 +18,14 @@ import (
 	warren "github.com/warren-mq/warren/client"
 	"github.com/warren-mq/warren/client/envelope"
 	"github.com/warren-mq/warren/internal/bench"
+	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/split/relay"
 )
 
-const fixtures = "testdata/a881408"
+const fixtures = "testdata"
+
+// releases have packs and a result among their files.
+var releases = []string{"a881408", "67c5cd02"}
 
 func must(t *testing.T, err error) {
 	t.Helper()
@@ -44,9 +52,15 @@ var packed = []envelope.Message{
 }
 
 func TestPacks(t *testing.T) {
+	for _, release := range releases {
+		t.Run(release, func(t *testing.T) { wantPacks(t, release) })
+	}
+}
+
+func wantPacks(t *testing.T, release string) {
 	for name, encoding := range map[string]string{"pack.bin": "", "pack.gz": "gzip", "pack.zst": "zstd"} {
 		t.Run(name, func(t *testing.T) {
-			data, err := envelope.Decompress(encoding, read(t, name), 1<<20)
+			data, err := envelope.Decompress(encoding, read(t, release+"/"+name), 1<<20)
 			must(t, err)
 			got, err := envelope.Unpack(data, envelope.Limits{})
 			must(t, err)
@@ -60,14 +74,18 @@ func TestPacks(t *testing.T) {
 func TestRoutes(t *testing.T) {
 	const source, target = "source [source.e2e-released.svc:5672]", "target [target.e2e-released.svc:5672]"
 	const orders = "orders [orders.e2e-released-split.svc:5672]"
+	const adopted, jobs = "orders [orders.e2e-released-cutover.svc:5672]", "jobs [jobs.e2e-released-cutover.svc:5672]"
+	const edited = "orders [orders.e2e-released-retired.svc:5672]"
 	for _, c := range []struct {
 		file, queue, phase, publish string
 		consume                     []string
 	}{
-		{"routes-split-planned.json", "planned.one", "Before", source, []string{source}},
-		{"routes-migration-running.json", "jobs.running", "Flipped", target, []string{source, target}},
-		{"routes-migration-finished.json", "jobs.finished", "Settled", target, []string{target}},
-		{"../c15f4b1/routes-relays-settled.json", "orders.all", "Settled", orders, []string{orders}},
+		{"a881408/routes-split-planned.json", "planned.one", "Before", source, []string{source}},
+		{"a881408/routes-migration-running.json", "jobs.running", "Flipped", target, []string{source, target}},
+		{"a881408/routes-migration-finished.json", "jobs.finished", "Settled", target, []string{target}},
+		{"c15f4b1/routes-relays-settled.json", "orders.all", "Settled", orders, []string{orders}},
+		{"67c5cd02/routes-switching.json", "jobs.live", "Watching", adopted, []string{adopted, jobs}},
+		{"67c5cd02/routes-edited.json", "billing.audit", "Settled", edited, []string{edited}},
 	} {
 		t.Run(c.file, func(t *testing.T) {
 			file, err := filepath.Abs(filepath.Join(fixtures, c.file))
@@ -86,15 +104,56 @@ func TestRoutes(t *testing.T) {
 
 // TestResult checks that a benchmark result keeps every value through decoding and encoding.
 func TestResult(t *testing.T) {
-	stored := read(t, "result.json")
-	result, err := bench.DecodeResult(stored)
+	for _, release := range releases {
+		t.Run(release, func(t *testing.T) {
+			stored := read(t, release+"/result.json")
+			result, err := bench.DecodeResult(stored)
+			must(t, err)
+			encoded, err := bench.EncodeResult(result)
+			must(t, err)
+			wantValues(t, stored, encoded, 100)
+		})
+	}
+}
+
+// TestRecord checks the same for the record of a split, with its census and budgets.
+func TestRecord(t *testing.T) {
+	stored := read(t, "67c5cd02/copies.json.gz")
+	record, err := relay.DecodeRecord(stored)
 	must(t, err)
-	encoded, err := bench.EncodeResult(result)
+
+	encoded, err := record.Encode()
 	must(t, err)
+	wantValues(t, gunzip(t, stored), gunzip(t, encoded), 30)
+}
+
+// TestEditedPlan checks the same for the approved plan of an edited layout.
+func TestEditedPlan(t *testing.T) {
+	stored := read(t, "67c5cd02/plan-edited.json.gz")
+	plan, err := split.Unpack([][]byte{stored})
+	must(t, err)
+
+	encoded, err := json.Marshal(plan)
+	must(t, err)
+	wantValues(t, gunzip(t, stored), encoded, 100)
+}
+
+func gunzip(t *testing.T, packed []byte) []byte {
+	t.Helper()
+	reader, err := gzip.NewReader(bytes.NewReader(packed))
+	must(t, err)
+	text, err := io.ReadAll(reader)
+	must(t, err)
+	return text
+}
+
+// wantValues fails unless every value of a stored JSON document is in its new encoding.
+func wantValues(t *testing.T, stored, encoded []byte, atLeast int) {
+	t.Helper()
 	want, got := map[string]string{}, map[string]string{}
 	leaves("", stored, want)
 	leaves("", encoded, got)
-	if len(want) < 100 {
+	if len(want) < atLeast {
 		t.Fatalf("the fixture has only %d values", len(want))
 	}
 	for path, value := range want {
