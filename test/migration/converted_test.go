@@ -115,7 +115,7 @@ func newConverted(t *testing.T, clusters mesh, vhost string) *converted {
 
 	must(t, lab.Kube.Create(t.Context(), &c.policy))
 	c.apply()
-	c.advises("in policy jobs on the source")
+	c.advises(string(split.ShovelHitsDeliveryLimit))
 	return c
 }
 
@@ -137,7 +137,7 @@ func limitJobs(v *tenant, limit int64) {
 		Definition: map[string]any{"dead-letter-exchange": "failed", "dead-letter-routing-key": "job", "delivery-limit": limit}}))
 }
 
-// advises waits until the plan is blocked, with a remedy.
+// advises waits until the plan is blocked, and its findings have a code or a remedy.
 func (c *converted) advises(remedy string) {
 	c.t.Helper()
 	c.await("the plan advises: "+remedy, func(s *v1alpha1.ClusterSplitStatus) bool {
@@ -154,7 +154,7 @@ func (c *converted) liftLimits() {
 		c.advises("give it a policy with delivery-limit -1 on the source")
 		c.from.policy("unlimited", "other", map[string]any{"delivery-limit": unlimited})
 	}
-	c.advises(fmt.Sprintf("set delivery-limit to %d in policy jobs on the source", unlimited))
+	c.advises(fmt.Sprintf("set delivery-limit to %d", unlimited))
 	limitJobs(c.from, unlimited)
 	c.awaitTrue(v1alpha1.ConditionExecutable)
 
