@@ -103,7 +103,9 @@ func TestConditionsOfAPolicy(t *testing.T) {
 			groups(group(v1alpha1.ReasonMaskedByPriority, "orders.1"))(in)
 			in.on().Effect.InForce = 0
 		}, yes(expectedReason), no(v1alpha1.ReasonNoConflict), yes(expectedReason), no(v1alpha1.ReasonMaskedByPriority), no(v1alpha1.ReasonMaskedByPriority)},
-		{"a queue loses messages", func(in *Policy) { in.on().Loss = &status.Problem{Reason: v1alpha1.ReasonDeadLetterMissing, Message: "no exchange"} },
+		{"a queue loses messages", func(in *Policy) {
+			in.on().Loss = &status.Problem{Reason: v1alpha1.ReasonDeadLetterMissing, Message: "no exchange"}
+		},
 			yes(expectedReason), no(v1alpha1.ReasonNoConflict), yes(expectedReason), no(v1alpha1.ReasonDeadLetterMissing), no(v1alpha1.ReasonDeadLetterMissing)},
 		{"the largest group speaks", groups(group(v1alpha1.ReasonBelowTargetSize, "orders.1"), group(v1alpha1.ReasonNeedsMigration, "orders.2", "orders.3")),
 			yes(expectedReason), no(v1alpha1.ReasonNoConflict), yes(expectedReason), no(v1alpha1.ReasonNeedsMigration), no(v1alpha1.ReasonNeedsMigration)},

@@ -218,7 +218,9 @@ var stories = []story{
 			w.once("edit: another exchange", w.last.Written, func() { w.object.Spec.DeadLetter.Exchange, w.last = "dlx2", Decision{} })
 		},
 		rests: func(w *world) bool { return w.state == nil && w.last.Written },
-		end:   func(w *world) { w.every("orders", with(atLeastOnce, "dead-letter-exchange", "dlx2.to.dead"), "letters") },
+		end: func(w *world) {
+			w.every("orders", with(atLeastOnce, "dead-letter-exchange", "dlx2.to.dead"), "letters")
+		},
 	},
 	{
 		name: "at-least-once-by-a-wider-pattern", version: "4.3.6", writes: 4,
