@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
-	"syscall"
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -151,10 +150,7 @@ var nodeRounds = [][]fault{
 			l.setWatermark(l.target.MemoryBytes)
 			// The volume grows when the space that this file reserves is released.
 			free, reserved := l.number(`rabbit_disk_monitor:get_disk_free().`), filepath.Join(l.broker.Dir, "data", "reserved")
-			file, err := os.Create(reserved)
-			l.must(err)
-			defer file.Close()
-			l.must(syscall.Fallocate(int(file.Fd()), 0, 0, free/5))
+			l.must(exec.Command("fallocate", "--length", fmt.Sprint(free/5), reserved).Run())
 			l.eval(fmt.Sprintf(`rabbit_disk_monitor:set_disk_free_limit(%d).`, free*3/5))
 			return func(advise.Remedy) { l.must(os.Remove(reserved)) }
 		}),

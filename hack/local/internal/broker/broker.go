@@ -19,6 +19,7 @@ import (
 
 	"github.com/warren-mq/warren/hack/local/internal/cache"
 	"github.com/warren-mq/warren/hack/local/internal/host"
+	"github.com/warren-mq/warren/hack/local/internal/linux"
 	"github.com/warren-mq/warren/hack/local/internal/proc"
 	"github.com/warren-mq/warren/hack/local/internal/rabbit"
 	"github.com/warren-mq/warren/hack/local/internal/state"
@@ -216,9 +217,9 @@ func launch(rec *record, built rabbit.Built) error {
 		return err
 	}
 	log := filepath.Join(rec.Dir, "log")
-	namespaces := uintptr(syscall.CLONE_NEWNS | syscall.CLONE_NEWPID | syscall.CLONE_NEWUTS | syscall.CLONE_NEWIPC)
+	namespaces := uintptr(linux.NewMounts | linux.NewPIDs | linux.NewHostname | linux.NewIPC)
 	if spec.Cable {
-		namespaces |= syscall.CLONE_NEWNET
+		namespaces |= linux.NewNetwork
 	}
 	id, err := proc.Start(proc.Spec{Path: "/proc/self/exe", Args: []string{InitCommand, specFile}, Log: log, Cloneflags: namespaces})
 	if err != nil {

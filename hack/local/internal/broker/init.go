@@ -8,6 +8,7 @@ import (
 	"runtime"
 	"syscall"
 
+	"github.com/warren-mq/warren/hack/local/internal/linux"
 	"github.com/warren-mq/warren/hack/local/internal/rabbit"
 	"github.com/warren-mq/warren/hack/local/internal/state"
 )
@@ -58,7 +59,7 @@ func Init(specFile string) error {
 	if spec.Pod != nil {
 		hostname, command = spec.Pod.Hostname, spec.Pod.Command
 	}
-	if err := syscall.Sethostname([]byte(hostname)); err != nil {
+	if err := linux.Sethostname([]byte(hostname)); err != nil {
 		return fmt.Errorf("setting the host name: %w", err)
 	}
 	raiseFileLimit()
@@ -75,7 +76,7 @@ func Init(specFile string) error {
 // mounts puts the shared root file system, read-only, under the broker's own folders.
 func mounts(spec initSpec, root string) error {
 	// Nothing mounted here may show outside.
-	if err := syscall.Mount("", "/", "", syscall.MS_REC|syscall.MS_PRIVATE, ""); err != nil {
+	if err := linux.Mount("", "/", "", linux.MountRecursive|linux.MountPrivate, ""); err != nil {
 		return fmt.Errorf("making mounts private: %w", err)
 	}
 	if spec.Pod != nil {
@@ -84,23 +85,23 @@ func mounts(spec initSpec, root string) error {
 	if err := bind(spec.RootFS, root, 0); err != nil {
 		return err
 	}
-	if err := syscall.Mount("", root, "", syscall.MS_REMOUNT|syscall.MS_BIND|syscall.MS_RDONLY, ""); err != nil {
+	if err := linux.Mount("", root, "", linux.MountAgain|linux.MountBind|linux.MountReadOnly, ""); err != nil {
 		return fmt.Errorf("making %s read-only: %w", root, err)
 	}
-	if err := syscall.Mount("proc", filepath.Join(root, "proc"), "proc", syscall.MS_NOSUID|syscall.MS_NODEV|syscall.MS_NOEXEC, ""); err != nil {
+	if err := linux.Mount("proc", filepath.Join(root, "proc"), "proc", linux.MountNoSetUID|linux.MountNoDevices|linux.MountNoExec, ""); err != nil {
 		return fmt.Errorf("mounting proc: %w", err)
 	}
 	return errors.Join(
 		bind(filepath.Join(spec.Dir, "data"), filepath.Join(root, "var/lib/rabbitmq"), 0),
 		bind(filepath.Join(spec.Dir, "etc"), filepath.Join(root, "etc/rabbitmq"), 0),
 		bind(filepath.Join(spec.Dir, "tmp"), filepath.Join(root, "tmp"), 0),
-		bind("/dev", filepath.Join(root, "dev"), syscall.MS_REC),
-		bind("/sys", filepath.Join(root, "sys"), syscall.MS_REC),
+		bind("/dev", filepath.Join(root, "dev"), linux.MountRecursive),
+		bind("/sys", filepath.Join(root, "sys"), linux.MountRecursive),
 	)
 }
 
 func bind(from, to string, flags uintptr) error {
-	if err := syscall.Mount(from, to, "", syscall.MS_BIND|flags, ""); err != nil {
+	if err := linux.Mount(from, to, "", linux.MountBind|flags, ""); err != nil {
 		return fmt.Errorf("mounting %s on %s: %w", from, to, err)
 	}
 	return nil

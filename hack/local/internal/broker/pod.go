@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"syscall"
 
 	"github.com/warren-mq/warren/hack/local/internal/cache"
 	"github.com/warren-mq/warren/hack/local/internal/host"
+	"github.com/warren-mq/warren/hack/local/internal/linux"
 	"github.com/warren-mq/warren/hack/local/internal/rabbit"
 )
 
@@ -60,7 +60,7 @@ func StartPod(built rabbit.Built, name, owner string, pod Pod) (Broker, error) {
 // mount lays a writable layer over the image, in which the mount points are created, and then makes it read-only.
 func (p Pod) mount(spec initSpec, root string) error {
 	layers := fmt.Sprintf("lowerdir=%s,upperdir=%s,workdir=%s", spec.RootFS, filepath.Join(spec.Dir, "data"), filepath.Join(spec.Dir, "tmp"))
-	if err := syscall.Mount("overlay", root, "overlay", 0, layers); err != nil {
+	if err := linux.Mount("overlay", root, "overlay", 0, layers); err != nil {
 		return fmt.Errorf("mounting the image: %w", err)
 	}
 	for _, m := range p.Mounts {
@@ -74,9 +74,9 @@ func (p Pod) mount(spec initSpec, root string) error {
 	}
 	return errors.Join(
 		os.WriteFile(filepath.Join(root, "etc/hosts"), fmt.Appendf(nil, "127.0.0.1\tlocalhost\n%s\t%s\n", p.Address, p.Hostname), 0o644),
-		syscall.Mount("proc", filepath.Join(root, "proc"), "proc", syscall.MS_NOSUID|syscall.MS_NODEV|syscall.MS_NOEXEC, ""),
-		bind("/dev", filepath.Join(root, "dev"), syscall.MS_REC),
-		bind("/sys", filepath.Join(root, "sys"), syscall.MS_REC),
-		syscall.Mount("", root, "", syscall.MS_REMOUNT|syscall.MS_BIND|syscall.MS_RDONLY, ""),
+		linux.Mount("proc", filepath.Join(root, "proc"), "proc", linux.MountNoSetUID|linux.MountNoDevices|linux.MountNoExec, ""),
+		bind("/dev", filepath.Join(root, "dev"), linux.MountRecursive),
+		bind("/sys", filepath.Join(root, "sys"), linux.MountRecursive),
+		linux.Mount("", root, "", linux.MountAgain|linux.MountBind|linux.MountReadOnly, ""),
 	)
 }

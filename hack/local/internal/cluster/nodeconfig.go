@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/warren-mq/warren/hack/local/internal/host"
 	"github.com/warren-mq/warren/hack/local/internal/images"
 	"github.com/warren-mq/warren/hack/local/internal/node"
 	"github.com/warren-mq/warren/hack/local/internal/tools"
@@ -103,9 +104,9 @@ disabled_plugins = [
       runtime_type = "io.containerd.runc.v2"
 
       [plugins."io.containerd.cri.v1.runtime".containerd.runtimes.runc.options]
-        BinaryName = "/usr/sbin/runc"
+        BinaryName = %q
         SystemdCgroup = false
-`, images.Pause, !canLowerOOMScore(), networks)
+`, images.Pause, !canLowerOOMScore(), networks, host.Runc())
 }
 
 // canLowerOOMScore tells whether this program has CAP_SYS_RESOURCE. Without it every pod fails unless

@@ -8,13 +8,15 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
+
+	"github.com/warren-mq/warren/hack/local/internal/linux"
 )
 
 // RemoveTree removes a folder with all in it. Whatever is mounted below is unmounted first: removing files
 // through a mount would destroy what belongs to something else.
 func RemoveTree(dir string) error {
 	for _, point := range mountsBelow(dir) {
-		if err := syscall.Unmount(point, syscall.MNT_DETACH); err != nil && !errors.Is(err, syscall.EINVAL) {
+		if err := linux.Detach(point); err != nil && !errors.Is(err, syscall.EINVAL) {
 			return fmt.Errorf("unmounting %s: %w", point, err)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"sort"
 	"strings"
 	"time"
@@ -27,7 +28,7 @@ var ForBrokers = []Need{{"/usr/bin/nsenter", "util-linux"}}
 
 // ForCluster is what running a cluster needs.
 var ForCluster = []Need{
-	{"/usr/sbin/runc", "runc"},
+	{debianRunc, "runc"},
 	{"/usr/lib/cni/bridge", "containernetworking-plugins"},
 	{"/usr/sbin/iptables", "iptables"},
 	{"/usr/sbin/ipset", "ipset"},
@@ -47,11 +48,27 @@ var ForBrowser = append([]Need{{"/usr/bin/chromium-headless-shell", "chromium-he
 
 // Root says what to do when the program does not run as root.
 func Root(what string) error {
+	if runtime.GOOS != "linux" {
+		return fmt.Errorf("%s needs Linux: start Docker and use CLUSTER=kind instead", what)
+	}
 	if os.Geteuid() != 0 {
 		return fmt.Errorf("%s needs root: run it as root (or with Docker, use kind instead)", what)
 	}
 	return nil
 }
+
+// Runc is the path of the runc that Ensure accepts: Debian's, or the one in PATH, as on a machine with Docker CE.
+func Runc() string {
+	if _, err := os.Stat(debianRunc); err == nil {
+		return debianRunc
+	}
+	if path, err := exec.LookPath("runc"); err == nil {
+		return path
+	}
+	return debianRunc
+}
+
+const debianRunc = "/usr/sbin/runc"
 
 // Ensure installs the packages of needs that are missing.
 func Ensure(needs []Need) error {

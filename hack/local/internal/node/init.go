@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"syscall"
 	"time"
 
+	"github.com/warren-mq/warren/hack/local/internal/linux"
 	"github.com/warren-mq/warren/hack/local/internal/state"
 )
 
@@ -17,7 +17,7 @@ import (
 const InitCommand = "__node-init"
 
 // Namespaces are those that a node has of its own.
-const Namespaces = syscall.CLONE_NEWNS | syscall.CLONE_NEWPID | syscall.CLONE_NEWNET | syscall.CLONE_NEWUTS | syscall.CLONE_NEWIPC
+const Namespaces = linux.NewMounts | linux.NewPIDs | linux.NewNetwork | linux.NewHostname | linux.NewIPC
 
 // Spec is what the first process needs to know.
 type Spec struct {
@@ -61,7 +61,7 @@ func Init(specFile string) error {
 	if err := mounts(spec.Dir); err != nil {
 		return err
 	}
-	if err := syscall.Sethostname([]byte(spec.Name)); err != nil {
+	if err := linux.Sethostname([]byte(spec.Name)); err != nil {
 		return fmt.Errorf("setting the host name: %w", err)
 	}
 	if err := awaitNetwork(spec.Dir); err != nil {
@@ -77,7 +77,7 @@ func Init(specFile string) error {
 func mounts(dir string) error {
 	// First cut the ties to the host's mounts, then share among the node's own processes: kubelet's and
 	// containerd's mounts must be seen by each other.
-	if err := syscall.Mount("", "/", "", syscall.MS_REC|syscall.MS_PRIVATE, ""); err != nil {
+	if err := linux.Mount("", "/", "", linux.MountRecursive|linux.MountPrivate, ""); err != nil {
 		return fmt.Errorf("making mounts private: %w", err)
 	}
 	for _, f := range folders {
@@ -92,14 +92,14 @@ func mounts(dir string) error {
 				return err
 			}
 		}
-		if err := syscall.Mount(path, f.at, "", syscall.MS_BIND, ""); err != nil {
+		if err := linux.Mount(path, f.at, "", linux.MountBind, ""); err != nil {
 			return fmt.Errorf("mounting %s on %s: %w", path, f.at, err)
 		}
 	}
-	if err := syscall.Mount("proc", "/proc", "proc", syscall.MS_NOSUID|syscall.MS_NODEV|syscall.MS_NOEXEC, ""); err != nil {
+	if err := linux.Mount("proc", "/proc", "proc", linux.MountNoSetUID|linux.MountNoDevices|linux.MountNoExec, ""); err != nil {
 		return fmt.Errorf("mounting /proc: %w", err)
 	}
-	if err := syscall.Mount("", "/", "", syscall.MS_REC|syscall.MS_SHARED, ""); err != nil {
+	if err := linux.Mount("", "/", "", linux.MountRecursive|linux.MountShared, ""); err != nil {
 		return fmt.Errorf("sharing mounts inside the node: %w", err)
 	}
 	return nil

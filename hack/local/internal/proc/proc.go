@@ -12,6 +12,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/warren-mq/warren/hack/local/internal/linux"
 )
 
 // Identity names one process of this boot of the machine.
@@ -50,7 +52,7 @@ func Start(spec Spec) (Identity, error) {
 	cmd.Env = append(Environment(), spec.Env...)
 	cmd.Stdout, cmd.Stderr = log, log
 	cmd.Dir = "/"
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Cloneflags: spec.Cloneflags}
+	cmd.SysProcAttr = linux.Process{OwnSession: true, Clone: spec.Cloneflags}.Attributes()
 	if err := cmd.Start(); err != nil {
 		return Identity{}, fmt.Errorf("starting %s: %w", spec.Path, err)
 	}

@@ -10,11 +10,11 @@ import (
 	"path/filepath"
 	"runtime"
 	"strings"
-	"syscall"
 
 	"github.com/warren-mq/warren/hack/local/internal/cache"
 	"github.com/warren-mq/warren/hack/local/internal/host"
 	"github.com/warren-mq/warren/hack/local/internal/image"
+	"github.com/warren-mq/warren/hack/local/internal/linux"
 	"github.com/warren-mq/warren/hack/progress"
 )
 
@@ -145,9 +145,7 @@ func debootstrap(suite, root, log string) error {
 	// when this program is interrupted.
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
-	cmd.SysProcAttr = &syscall.SysProcAttr{
-		Cloneflags: syscall.CLONE_NEWPID, Unshareflags: syscall.CLONE_NEWNS, Pdeathsig: syscall.SIGKILL,
-	}
+	cmd.SysProcAttr = linux.Process{Clone: linux.NewPIDs, Unshare: linux.NewMounts, DiesWithParent: true}.Attributes()
 	if err := cmd.Run(); err != nil {
 		said, _ := os.ReadFile(log)
 		lines := strings.Split(strings.TrimSpace(string(said)), "\n")

@@ -5,7 +5,8 @@ import (
 	"fmt"
 	"os/exec"
 	"path/filepath"
-	"syscall"
+
+	"github.com/warren-mq/warren/hack/local/internal/linux"
 )
 
 // condaDir is where the packages of conda-forge are in the image, and where they are installed: they have their own path in them.
@@ -40,7 +41,7 @@ func overDebian(cacheDir string) func(line Line, root string) (string, error) {
 		// In a mount namespace of its own the folder of the image is at its own path, and this machine's is not touched.
 		create := exec.Command("sh", append([]string{"-c", `mount --bind "$0" "$1" && shift && exec "$@"`, filepath.Join(root, filepath.Dir(condaDir)), filepath.Dir(condaDir),
 			program, "create", "--yes", "--quiet", "--prefix", condaDir, "--override-channels", "--channel", "conda-forge"}, line.Packages...)...)
-		create.SysProcAttr = &syscall.SysProcAttr{Unshareflags: syscall.CLONE_NEWNS}
+		create.SysProcAttr = linux.Process{Unshare: linux.NewMounts}.Attributes()
 		if said, err := create.CombinedOutput(); err != nil {
 			return "", fmt.Errorf("%s create: %w\n%s", program, err, said)
 		}
