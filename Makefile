@@ -10,9 +10,12 @@ MAKEFLAGS += --no-print-directory
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 # IMAGE that `make image` names its archive after; the tag is the one that the chart asks for.
 IMAGE ?= warren-mq/warren:$(shell sed -n 's/^appVersion: //p' charts/warren/Chart.yaml)
+# IMG is the image of docker-build and deploy.
+IMG ?= $(IMAGE)
 # NODES of the local Kubernetes, for demo and e2e.
 NODES ?=
 # CLUSTER that demo and e2e run on: local (made by hack/local), kind, or current (the current kubeconfig context).
+# The default is local, but for the demo it is kind if a Docker engine answers.
 CLUSTER ?=
 export NODES CLUSTER
 # An API server of the tests has 20 seconds to start by default, which is too short on a busy machine.
@@ -69,20 +72,28 @@ image: build ## Write the image of bin/warren to out/warren.tar (docker-archive)
 	@mkdir -p $(OUT)
 	$(LOCAL) image --binary bin/warren --tag $(IMAGE) -o $(OUT)/warren.tar
 
+.PHONY: docker-build
+docker-build: ## Build the image IMG with Docker, for this machine's architecture
+	docker build --build-arg VERSION=$(VERSION) --tag $(IMG) .
+
 .PHONY: dist
 dist: ## Write the files of a release into dist/ (VERSION=0.1.0)
 	@hack/dist $(VERSION)
 
 .PHONY: generate
-generate: ## Generate deep copies, CRDs, RBAC, their copies in the chart, and the references in docs/reference
+generate: ## Generate deep copies, the manifests, and the references in docs/reference
 	$(call TOOL,controller-gen) object:headerFile=hack/boilerplate.go.txt paths=./api/...
+	@$(MAKE) manifests
+	go build -buildvcs=false -ldflags "-s -w" -o $(OUT)/docgen/warren .
+	go run ./hack/docgen $(OUT)/docgen/warren
+
+.PHONY: manifests
+manifests: ## Generate the CRDs, RBAC, and their copies in the chart
 	$(call TOOL,controller-gen) crd:allowDangerousTypes=true paths=./api/... output:crd:dir=config/crd
 	go run ./hack/crdgen config/crd/rabbitmq.warren.dev_*.yaml
 	$(call TOOL,controller-gen) rbac:roleName=warren paths=./controllers/... output:rbac:dir=config/rbac
 	charts/sync
 	hack/argocd-health >config/argocd/argocd-cm-patch.yaml
-	go build -buildvcs=false -ldflags "-s -w" -o $(OUT)/docgen/warren .
-	go run ./hack/docgen $(OUT)/docgen/warren
 
 .PHONY: docs
 docs: ## Build the manual as a site with search into out/site (ARGS=serve serves it)
@@ -96,10 +107,32 @@ pin-client: ## Require the last commit of client/ (or ARGS=vX.Y.Z) in the module
 clean: ## Remove the build output of this checkout; caches outside it are kept
 	rm -rf bin dist $(OUT)
 
+##@ Deploy to the current context of kubectl
+
+.PHONY: install
+install: ## Install the CRDs
+	@hack/deploy install
+
+.PHONY: uninstall
+uninstall: ## Remove the CRDs, unless they have objects
+	@hack/deploy uninstall
+
+.PHONY: run
+run: ## Run the operator on this machine (ARGS are flags of warren manager)
+	go run . manager --debug $(ARGS)
+
+.PHONY: deploy
+deploy: ## Install the CRDs and the operator with the image IMG
+	@hack/deploy deploy $(IMG)
+
+.PHONY: undeploy
+undeploy: ## Remove the operator and the CRDs, unless they have objects
+	@hack/deploy undeploy
+
 ##@ Check
 
 .PHONY: verify
-verify: verify-generate verify-tidy verify-text verify-docs verify-slow-tests vet lint verify-rules verify-scripts verify-chart verify-manifests verify-image verify-modules ## Run all checks that need no cluster: generated files, format, lint, chart, samples, installation
+verify: verify-generate verify-tidy verify-text verify-docs verify-slow-tests vet lint verify-rules verify-scripts verify-chart verify-manifests verify-image verify-platforms verify-modules ## Run all checks that need no cluster: generated files, format, lint, chart, samples, installation
 	@echo "verify: all is well"
 
 .PHONY: lint
@@ -157,6 +190,14 @@ verify-manifests: ## Validate the samples, the kustomize default and the chart's
 verify-image: ## Build the binary from exactly the files that the Dockerfile copies, for amd64 and arm64
 	@hack/verify/image amd64 arm64
 
+# go list -export compiles without linking, so that an unchanged package costs nothing.
+.PHONY: verify-platforms
+verify-platforms: ## Compile all packages and tests for macOS and Linux on arm64
+	@for system in darwin linux; do \
+		echo "compiling for $$system/arm64"; \
+		GOOS=$$system GOARCH=arm64 go list -export -test -tags $(TAGS) $(addprefix ./,$(addsuffix /...,$(MODULES))) >/dev/null; \
+	done
+
 .PHONY: verify-modules
 verify-modules: ## Run go install and go get on the last commit, outside the checkout
 	@hack/verify/modules
@@ -164,8 +205,12 @@ verify-modules: ## Run go install and go get on the last commit, outside the che
 ##@ Test
 
 .PHONY: test
-test: ## Run the gate: verify, unit and API-server tests, the broker contract, one end-to-end path; stops at the first failed stage
-	@hack/verify/suites verify test-unit test-api test-smoke+test-contract
+test: ## Run the unit tests, the linter and the API-server tests; needs no root, and stops at the first failed stage
+	@hack/verify/suites test-unit lint test-api
+
+.PHONY: test-integration
+test-integration: ## Run the rest of the gate: verify, the broker contract and one end-to-end path; needs Debian and root
+	@hack/verify/suites verify test-smoke+test-contract
 
 .PHONY: test-all
 test-all: ## Run the gate's checks and all other tests but the long ones; continues after a failure (about two hours)
@@ -382,11 +427,11 @@ bench-migration: ## Measure how fast Warren moves queues between two real Rabbit
 
 .PHONY: demo
 demo: ## Start a Kubernetes, install Warren with its chart, apply samples, split a cluster under running applications (NODES=3, CLUSTER=kind|current)
-	@go run ./hack/demo up
+	@CLUSTER=$$(go run ./hack/demo/where); go run ./hack/demo up
 
 .PHONY: demo-down
 demo-down: ## Remove the demo
-	@go run ./hack/demo down
+	@CLUSTER=$$(go run ./hack/demo/where); go run ./hack/demo down
 
 ##@ Help
 
@@ -396,4 +441,4 @@ help: ## Show this help
 		/^##@ / {printf "\n%s\n", substr($$0, 5)} \
 		/^[a-z0-9-]+:.*## / {printf "  %-18s %s\n", $$1, $$2}' $(firstword $(MAKEFILE_LIST))
 	@echo
-	@echo "Variables: NODES, CLUSTER (demo, e2e), ARGS (of go test, as ARGS='-run TestPlan -v'), RACE, RELEASED, VERSION, IMAGE, BIN."
+	@echo "Variables: NODES, CLUSTER (demo, e2e), ARGS (of go test, as ARGS='-run TestPlan -v'), RACE, RELEASED, VERSION, IMAGE, IMG, BIN."

@@ -18,3 +18,7 @@ jobs:
     uses: ./.github/workflows/task.yaml
     with:
       task: test
+  integration:
+    uses: ./.github/workflows/task.yaml
+    with:
+      task: test-integration

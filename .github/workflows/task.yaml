@@ -31,9 +31,6 @@ jobs:
           go-version-file: go.mod
           cache: false
       - uses: mamba-org/setup-micromamba@v2
-      - name: Install kind
-        if: inputs.cluster == 'kind'
-        run: go install sigs.k8s.io/kind@v0.30.0
       # The suites create namespaces and mounts, so they run as root. They build the local RabbitMQ images from Debian's archive.
       - name: make ${{ inputs.task }}
         env:

@@ -20,9 +20,9 @@ up      start a Kubernetes cluster, install Warren, apply config/samples/demo, s
 status  check and show the state of a running demo
 down    remove the demo
 
-Variables: CLUSTER is local (default), kind, or current, the current context of your kubeconfig; NODES is the number of
-nodes of a new cluster. With CLUSTER=current, WARREN_IMAGE, RABBITMQ_IMAGE (containing {version}) and APPLICATION_IMAGE
-specify the images.
+Variables: CLUSTER is local, kind, or current, the current context of your kubeconfig. The default is local; make demo
+prefers kind if Docker answers. NODES is the number of nodes of a new cluster. With CLUSTER=current, WARREN_IMAGE,
+RABBITMQ_IMAGE (containing {version}) and APPLICATION_IMAGE specify the images.
 `
 
 const imageVariable = "APPLICATION_IMAGE"

@@ -233,14 +233,6 @@ All checks passed. What to try next:
   kubectl patch wlc runtime -n demo --type merge -p '{"spec":{"resources":{"limits":{"cpu":"2"}}}}'   # a rolling update
   kubectl exec -n demo legacy-0 -- rabbitmqctl clear_policy payments-ha      # Warren restores it within seconds
   kubectl logs -n %s deployment/%s
-  make demo-down%s
-`, c.Kubeconfig, cluster.Namespace, cluster.Release, variable(c.Kind))
-}
-
-// variable is what make has to be told about a cluster that is not the default one.
-func variable(kind string) string {
-	if kind == "local" {
-		return ""
-	}
-	return " CLUSTER=" + kind
+  make demo-down CLUSTER=%s
+`, c.Kubeconfig, cluster.Namespace, cluster.Release, c.Kind)
 }

@@ -96,11 +96,18 @@ func (l local) down(ctx context.Context, _ []string) error {
 // kind is a Kubernetes in Docker.
 type kind struct{ *Cluster }
 
-func (k kind) up(ctx context.Context) error {
-	if _, err := exec.LookPath("kind"); err != nil {
-		return errors.New("CLUSTER=kind needs the program kind, and Docker or Podman: see https://kind.sigs.k8s.io")
+// kindModule is the version of kind for a machine that has none.
+const kindModule = "sigs.k8s.io/kind@v0.30.0"
+
+func (k kind) command(ctx context.Context, args ...string) (string, error) {
+	if _, err := exec.LookPath("kind"); err == nil {
+		return k.loud(ctx, "kind", args...)
 	}
-	names, err := k.run(ctx, "kind", "get", "clusters")
+	return k.loud(ctx, "go", append([]string{"run", kindModule}, args...)...)
+}
+
+func (k kind) up(ctx context.Context) error {
+	names, err := k.command(ctx, "get", "clusters")
 	if err != nil {
 		return err
 	}
@@ -115,18 +122,18 @@ func (k kind) up(ctx context.Context) error {
 		return err
 	}
 	return progress.Step("start kind cluster "+k.Name, func() error {
-		_, err := k.loud(ctx, "kind", "create", "cluster", "--name", k.Name, "--config", config, "--wait", "3m",
+		_, err := k.command(ctx, "create", "cluster", "--name", k.Name, "--config", config, "--wait", "3m",
 			"--kubeconfig", filepath.Join(filepath.Dir(config), "kubeconfig"))
 		return err
 	})
 }
 
-// kindConfig asks for that many nodes, the first of which runs the control plane and pods.
+// kindConfig asks for that many nodes that run pods. kind schedules pods on the control plane only if it is the only node.
 func kindConfig(nodes string) string {
 	text := "kind: Cluster\napiVersion: kind.x-k8s.io/v1alpha4\nnodes:\n- role: control-plane\n"
 	var n int
-	if _, err := fmt.Sscan(nodes, &n); err == nil {
-		text += strings.Repeat("- role: worker\n", max(0, n-1))
+	if _, err := fmt.Sscan(nodes, &n); err == nil && n > 1 {
+		text += strings.Repeat("- role: worker\n", n)
 	}
 	return text
 }
@@ -136,12 +143,12 @@ func (k kind) kubeconfig(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	_, err = k.run(ctx, "kind", "export", "kubeconfig", "--name", k.Name, "--kubeconfig", path)
+	_, err = k.command(ctx, "export", "kubeconfig", "--name", k.Name, "--kubeconfig", path)
 	return path, err
 }
 
 func (k kind) load(ctx context.Context, archive string) error {
-	_, err := k.loud(ctx, "kind", "load", "image-archive", archive, "--name", k.Name)
+	_, err := k.command(ctx, "load", "image-archive", archive, "--name", k.Name)
 	return err
 }
 
@@ -157,7 +164,7 @@ func (k kind) down(ctx context.Context, _ []string) error {
 	if err != nil {
 		return err
 	}
-	_, err = k.loud(ctx, "kind", "delete", "cluster", "--name", k.Name, "--kubeconfig", path)
+	_, err = k.command(ctx, "delete", "cluster", "--name", k.Name, "--kubeconfig", path)
 	return err
 }
 

@@ -32,7 +32,7 @@ func TestParseQuota(t *testing.T) {
 }
 
 func TestKindConfigHasThatManyNodes(t *testing.T) {
-	for nodes, want := range map[string]int{"": 1, "1": 1, "3": 3} {
+	for nodes, want := range map[string]int{"": 1, "1": 1, "3": 4} {
 		if got := strings.Count(kindConfig(nodes), "- role: "); got != want {
 			t.Errorf("NODES=%s: %d nodes, wanted %d", nodes, got, want)
 		}
