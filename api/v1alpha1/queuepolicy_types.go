@@ -648,6 +648,11 @@ type RolloutStatus struct {
 	// BeforeOperator is the operator policy with this name, which holds the hard limits, when the rollout started. Absent if there was none.
 	// +optional
 	BeforeOperator *PolicyBefore `json:"beforeOperator,omitempty"`
+	// ExemptBefore lists the policy keys from which queues with their own arguments were exempt when the rollout started. A rollback
+	// restores these exemptions.
+	// +kubebuilder:validation:MaxItems=8
+	// +optional
+	ExemptBefore []string `json:"exemptBefore,omitempty"`
 	// FormerIDs lists rollouts that a spec change interrupted, while their temporary policies exist.
 	// +optional
 	FormerIDs []string `json:"formerIDs,omitempty"`

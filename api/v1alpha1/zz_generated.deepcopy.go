@@ -3065,6 +3065,11 @@ func (in *RolloutStatus) DeepCopyInto(out *RolloutStatus) {
 		*out = new(PolicyBefore)
 		(*in).DeepCopyInto(*out)
 	}
+	if in.ExemptBefore != nil {
+		in, out := &in.ExemptBefore, &out.ExemptBefore
+		*out = make([]string, len(*in))
+		copy(*out, *in)
+	}
 	if in.FormerIDs != nil {
 		in, out := &in.FormerIDs, &out.FormerIDs
 		*out = make([]string, len(*in))

@@ -862,6 +862,14 @@ spec:
                           maximum: 2147483647
                           minimum: -2147483648
                           type: integer
+                        exemptBefore:
+                          description: ExemptBefore lists the policy keys from which
+                            queues with their own arguments were exempt when the rollout
+                            started. A rollback restores these exemptions.
+                          items:
+                            type: string
+                          maxItems: 8
+                          type: array
                         formerIDs:
                           description: FormerIDs lists rollouts that a spec change
                             interrupted, while their temporary policies exist.

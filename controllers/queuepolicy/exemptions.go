@@ -2,11 +2,14 @@ package queuepolicy
 
 import (
 	"context"
+	"slices"
 	"time"
 
+	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // read observes the vhost. Only the plan of exemptions sees it as it is reported; every other decision sees it folded.
@@ -28,7 +31,7 @@ func (v *visit) exemptions(ownsOperator bool, writes []broker.Action) policy.Exe
 		Object:       v.object,
 		Want:         v.want,
 		Vhost:        v.reported,
-		Neighbours:   v.neighbours,
+		Rollout:      v.out.Rollout,
 		OwnsOperator: ownsOperator,
 		Writes:       writes,
 	})
@@ -38,4 +41,31 @@ func (v *visit) exemptions(ownsOperator bool, writes []broker.Action) policy.Exe
 func (v *visit) hasExemptions() bool {
 	name := v.object.BrokerPolicyName()
 	return len(policy.ExemptionsOf(name, v.reported.Policies))+len(policy.ExemptionsOf(name, v.reported.OperatorPolicies)) > 0
+}
+
+// maintain keeps the policy that the broker has working while an edit of the spec is refused. deadLetters are the writes that the
+// refused spec needs for dead-lettering, which apply only if that part of the spec has not changed.
+func (v *visit) maintain(ctx context.Context, deadLetters []broker.Action) error {
+	stored := topology.Find(v.seen.Policies, v.object.BrokerPolicyName())
+	if stored == nil || v.object.Spec.Paused {
+		return nil
+	}
+	if !v.mine.Owns || v.out.Owned == nil {
+		return nil
+	}
+	if !v.want.DeadLettersAs(*stored, v.out.Owned.DeadLetters) {
+		deadLetters = nil
+	}
+
+	// No part of the refused spec may take effect, so the exemptions follow only from what the broker has.
+	unspecified := policy.Rendered{Policy: broker.Policy{Name: stored.Name}, Neighbours: v.want.Neighbours}
+	exemptions := policy.PlanExemptions(policy.ExemptionInput{Object: &v1alpha1.QueuePolicy{}, Want: unspecified, Vhost: v.reported})
+	if v.out.Owned.Operator {
+		// Whether a queue may drop messages at a hard limit depends on the consent of the previous spec.
+		exemptions = policy.ExemptionPlan{}
+	}
+
+	v.out.Actions = slices.Concat(deadLetters, exemptions.Before, exemptions.After)
+	_, err := v.carryOut(ctx)
+	return err
 }

@@ -38,8 +38,6 @@ type visit struct {
 	capabilities broker.Capabilities
 	// reported is the vhost with its exemptions, which are folded in seen.
 	reported *topology.Vhost
-	// neighbours are the other QueuePolicies of the vhost.
-	neighbours []*v1alpha1.QueuePolicy
 }
 
 // visit does the pass over one cluster. What goes wrong there is said there: the others go on.
@@ -87,7 +85,7 @@ func (v *visit) pass(ctx context.Context) error {
 	case err != nil:
 		return err
 	case v.out.Refused != nil || v.out.Overlap != nil && v.out.Overlap.First:
-		return nil
+		return v.maintain(ctx, before)
 	case v.recordFirst(before):
 		return nil
 	}
@@ -96,6 +94,7 @@ func (v *visit) pass(ctx context.Context) error {
 	v.out.Why, v.out.WhyReason = decision.Message, decision.Reason
 	exemptions := v.exemptions(v.owned.Operator, decision.Actions)
 	v.out.Warnings = append(v.out.Warnings, exemptions.Warnings()...)
+	v.out.Loss = cmp.Or(v.out.Loss, exemptions.Problem())
 	v.out.Actions = slices.Concat(before, exemptions.Before, decision.Actions, exemptions.After, v.question(decision))
 	if v.object.Spec.Paused {
 		v.out.Actions = nil
@@ -135,7 +134,7 @@ func (v *visit) render(ctx context.Context) error {
 
 // observe reads everything that the pass decides on.
 func (v *visit) observe(ctx context.Context) (err error) {
-	if v.neighbours, err = v.r.Reader.Neighbours(ctx, v.object, v.target); err != nil {
+	if v.want.Neighbours, err = v.r.Reader.Neighbours(ctx, v.object, v.target); err != nil {
 		return err
 	}
 	if err := v.look(ctx); err != nil {
@@ -310,13 +309,13 @@ func (v *visit) recordFirst(before []broker.Action) bool {
 // overlaps looks for other policies of the same priority on the same queues.
 func (v *visit) overlaps() {
 	var contenders []policy.Contender
-	for _, other := range v.neighbours {
+	for _, other := range v.want.Neighbours {
 		if other.Spec.Priority == v.object.Spec.Priority {
 			contenders = append(contenders, policy.ContenderOf(other, v.api.UID, v.seen.Capabilities))
 		}
 	}
 	rolledOut := func(name string) bool {
-		return slices.ContainsFunc(v.neighbours, func(other *v1alpha1.QueuePolicy) bool { return other.BrokerPolicyName() == name })
+		return slices.ContainsFunc(v.want.Neighbours, func(other *v1alpha1.QueuePolicy) bool { return other.BrokerPolicyName() == name })
 	}
 	v.out.Overlap = policy.Contest{Mine: v.mine, Again: v.owned.Written != "", Contenders: contenders, RolledOut: rolledOut}.Overlap(v.want, v.seen)
 }

@@ -115,3 +115,9 @@ func (a *assessment) withImpliedKeys(want broker.Policy) broker.Policy {
 	}
 	return want
 }
+
+// DeadLettersAs reports whether the broker's policy already uses the wanted dead-letter objects, and these are recorded.
+func (r Rendered) DeadLettersAs(stored broker.Policy, recorded []v1alpha1.OwnedDeadLetter) bool {
+	sameRoute := same(stored.Definition, r.Policy.Definition, keyExchange) && same(stored.Definition, r.Policy.Definition, keyRoutingKey)
+	return sameRoute && slices.ContainsFunc(recorded, func(record v1alpha1.OwnedDeadLetter) bool { return isPresent(record, r.DeadLetter) })
+}

@@ -1,10 +1,8 @@
 package policy
 
 import (
-	"maps"
 	"slices"
 
-	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/topology"
 )
@@ -63,149 +61,17 @@ func lowersDeliveryLimit(queue *broker.Queue, definition map[string]any) bool {
 	return own < 0 || limit < own
 }
 
-// argumentGuard decides what a queue gets of a definition, so that no key that Warren has added changes what the queue's arguments do.
-type argumentGuard struct {
-	object *v1alpha1.QueuePolicy
-	want   Rendered
-	vhost  *topology.Vhost
-
-	// userOverflow and userDeliveryLimit are true if the user wrote these keys.
-	userOverflow, userDeliveryLimit bool
-	// rejecting are the other policies in which a user wrote an overflow that rejects messages.
-	rejecting []broker.Policy
-	// exchangeInUse is true if deadLetter.exchange routes more than the names of dead-letter queues.
-	exchangeInUse bool
-}
-
-// newArgumentGuard prepares the decisions for one vhost. neighbours are its other QueuePolicies.
-func newArgumentGuard(p *v1alpha1.QueuePolicy, want Rendered, v *topology.Vhost, neighbours []*v1alpha1.QueuePolicy) argumentGuard {
-	guard := argumentGuard{
-		object: p, want: want, vhost: v,
-		userOverflow:      specifies(p, keyOverflow) || want.Policy.Definition[keyStrategy] == atLeastOnce,
-		userDeliveryLimit: specifies(p, keyDeliveryLimit),
-		exchangeInUse:     want.collects() && routesOtherKeys(want.DeadLetter, v),
-	}
-
-	addedBy := map[string]bool{want.Policy.Name: true}
-	for _, neighbour := range neighbours {
-		if !specifies(neighbour, keyOverflow) {
-			addedBy[neighbour.BrokerPolicyName()] = true
-		}
-	}
-	for _, policy := range v.Policies {
-		overflow := policy.Definition[keyOverflow]
-		if overflow != nil && overflow != dropHead && !addedBy[rootName(policy.Name)] {
-			guard.rejecting = append(guard.rejecting, policy)
-		}
-	}
-	return guard
-}
-
-// collects reports whether the policy dead-letters through a collector.
-func (r Rendered) collects() bool { return r.DeadLetter != nil && r.DeadLetter.Collector != nil }
-
-func routesOtherKeys(dead *DeadLetter, v *topology.Vhost) bool {
-	exchange := topology.FindExchange(v.Exchanges, dead.Exchange.Name)
-	if exchange == nil {
+// mayBlockPublishers reports whether a quorum queue may have told channels to reject their publishes. It releases them once it is down
+// to 80 % of its limit, but only under reject-publish: after a switch to drop-head, they stay blocked until they are closed.
+func mayBlockPublishers(queue *broker.Queue, definition map[string]any) bool {
+	if queue.Type != broker.Quorum || definition[keyOverflow] != rejectPublish {
 		return false
 	}
-	if _, hasAlternate := topology.AlternateOf(*exchange, *v); hasAlternate || !routesByKey(exchange) {
-		return true
-	}
 
-	return slices.ContainsFunc(v.Bindings, func(binding broker.Binding) bool {
-		if binding.Source != exchange.Name {
-			return false
-		}
-		collected := topology.FindExchange(v.Exchanges, CollectorName(exchange.Name, binding.Destination)) != nil
-		toDeadLetterQueue := collected || binding.Destination == dead.Queue.Name
-		return !toDeadLetterQueue || binding.RoutingKey != binding.Destination
+	settings := broker.WithArguments(queue.Type, queue.Arguments, definition)
+	return slices.ContainsFunc(lengthKeys, func(key string) bool {
+		limit, limited := settings[key].(int64)
+		depth := depthOf(queue, key)
+		return limited && (depth == nil || float64(*depth) > 0.8*float64(limit))
 	})
-}
-
-// definitionFor returns the definition that a queue gets in place of that of a policy.
-func (g argumentGuard) definitionFor(queue *broker.Queue, definition map[string]any) map[string]any {
-	adjusted := maps.Clone(definition)
-
-	if definition[keyOverflow] == rejectPublish && g.keepsOwnLimit(queue) {
-		// With drop-head, the policy's limits would drop messages that the queue's own limit keeps.
-		delete(adjusted, "max-length")
-		delete(adjusted, "max-length-bytes")
-		adjusted[keyOverflow] = dropHead
-	}
-
-	if g.keepsOwnDeliveries(queue, definition) {
-		delete(adjusted, keyDeliveryLimit)
-	}
-
-	if g.want.collects() && keepsRoutingKeys(queue) {
-		key := g.want.DeadLetter.Binding.RoutingKey
-		switch {
-		case g.needsRoutingKey(queue):
-			adjusted[keyRoutingKey] = key
-		case definition[keyRoutingKey] == key:
-			delete(adjusted, keyRoutingKey)
-		}
-	}
-	return adjusted
-}
-
-// operatorDefinitionFor is definitionFor for the operator policy. Its hard limits apply to every queue.
-func (g argumentGuard) operatorDefinitionFor(queue *broker.Queue, definition map[string]any) map[string]any {
-	adjusted := maps.Clone(definition)
-	if definition[keyOverflow] == rejectPublish && g.keepsOwnLimit(queue) {
-		// Removing the key would not do: a classic queue keeps its last overflow until its process restarts.
-		adjusted[keyOverflow] = dropHead
-	}
-	return adjusted
-}
-
-// keepsOwnLimit reports whether a queue is exempt from the overflow that Warren adds to length limits.
-func (g argumentGuard) keepsOwnLimit(queue *broker.Queue) bool {
-	if g.userOverflow || !dropsAtOwnLimit(queue) {
-		return false
-	}
-
-	added := g.want.Policy.Definition[keyOverflow] != nil || g.want.operator()[keyOverflow] != nil
-	// While a rollout removes the limits, the previous policy still has the added key.
-	if !added && !slices.Contains(queue.Exempt, keyOverflow) {
-		return false
-	}
-
-	dropsAtHardLimit := belowOwnLimits(queue, g.want.operator())
-	if dropsAtHardLimit && !g.object.Spec.AcceptDataLoss {
-		return false
-	}
-	return !g.rejectsAnyway(queue)
-}
-
-// rejectsAnyway reports whether a user's policy may make the queue reject messages, so that drop-head would be a change.
-func (g argumentGuard) rejectsAnyway(queue *broker.Queue) bool {
-	return slices.ContainsFunc(g.rejecting, func(policy broker.Policy) bool {
-		matches, known := topology.NewMatcher(policy.Pattern).Match(queue.Name)
-		return (matches || !known) && topology.TakesPart(policy, g.vhost.Capabilities, queue)
-	})
-}
-
-// keepsOwnDeliveries reports whether a queue is exempt from the delivery limit that Warren adds to a dead-letter queue.
-func (g argumentGuard) keepsOwnDeliveries(queue *broker.Queue, definition map[string]any) bool {
-	added := returnsToDeadLetters(&g.object.Spec) && !g.userDeliveryLimit
-	if !added || definition[keyDeliveryLimit] != int64(usualDeliveryLimit) {
-		return false
-	}
-
-	// Warren cannot vouch for another exchange: it may drop what exceeds the limit.
-	deadLettersElsewhere := ownArgument(queue, keyExchange) != nil && !g.needsRoutingKey(queue)
-	return deadLettersElsewhere || lowersDeliveryLimit(queue, definition)
-}
-
-// needsRoutingKey reports whether a queue names deadLetter.exchange itself, and would lose its dead letters there without Warren's key.
-func (g argumentGuard) needsRoutingKey(queue *broker.Queue) bool {
-	if !g.want.collects() || !keepsRoutingKeys(queue) || ownArgument(queue, keyExchange) != g.want.DeadLetter.Exchange.Name {
-		return false
-	}
-
-	// Warren does not know the routing keys of the messages, so it never takes away a key that delivers them.
-	hasKey := definitionOn(queue, g.vhost)[keyRoutingKey] == g.want.DeadLetter.Binding.RoutingKey
-	return hasKey || !g.exchangeInUse
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/topology"
 )
 
 // conflict is a way in which a key that the user wrote works against the arguments of a queue.
@@ -118,7 +119,7 @@ func (a *assessment) addConflicts(dangers *Dangers) {
 	if definition[keyOverflow] == rejectPublish {
 		a.addRejections(dangers, definition)
 	}
-	a.addBorrowedRoutingKeys(dangers)
+	a.addRoutingKeyWarnings(dangers)
 }
 
 func (a *assessment) addConflict(dangers *Dangers, c conflict, definition map[string]any) {
@@ -173,24 +174,41 @@ func (a *assessment) addRejections(dangers *Dangers, definition map[string]any) 
 	a.addConflict(dangers, rejection, definition)
 }
 
-// addBorrowedRoutingKeys names the queues whose dead letters arrive only because an exemption gives them a routing key.
-func (a *assessment) addBorrowedRoutingKeys(dangers *Dangers) {
-	n, examples := a.count(func(o outlook) bool {
-		return slices.Contains(o.queue.Exempt, keyRoutingKey) && o.queue.EffectiveDefinition[keyRoutingKey] != nil
-	})
-	if n == 0 || !a.want.collects() {
+// addRoutingKeyWarnings names the queues whose dead letters arrive only with a routing key that they do not declare.
+func (a *assessment) addRoutingKeyWarnings(dangers *Dangers) {
+	n, examples := a.count(func(o outlook) bool { return slices.Contains(o.queue.Exempt, keyRoutingKey) })
+	if n > 0 {
+		dangers.Warnings = append(dangers.Warnings, fmt.Sprintf("the x-dead-letter-exchange of %s needs a routing key, which an exemption supplies; "+
+			"a new queue of this kind can lose dead-lettered messages: set deadLetter.routingKey, or declare x-dead-letter-routing-key", queuesOf(n, examples)))
+	}
+	if !a.want.collects() {
 		return
 	}
 
-	dangers.Warnings = append(dangers.Warnings, fmt.Sprintf("x-dead-letter-exchange of %s names deadLetter.exchange without a routing key, so Warren "+
-		"sets the key %q there; a new queue of this kind can lose dead-lettered messages until the next poll: set deadLetter.routingKey to that key",
-		queuesOf(n, examples), a.want.DeadLetter.Binding.RoutingKey))
+	dead := a.want.DeadLetter
+	exchange := topology.FindExchange(a.v.Exchanges, dead.Exchange.Name)
+	n, examples = a.count(func(o outlook) bool {
+		namesExchange := keepsRoutingKeys(o.queue) && ownArgument(o.queue, keyExchange) == dead.Exchange.Name
+		return namesExchange && a.guard.routingKeyFor(o.queue) == ""
+	})
+	if n > 0 && exchange != nil && routesByKey(exchange) {
+		dangers.Warnings = append(dangers.Warnings, fmt.Sprintf("the x-dead-letter-exchange of %s routes messages by their own routing keys, and can drop "+
+			"those that match no binding: set deadLetter.routingKey to send them to %q", queuesOf(n, examples), dead.Queue.Name))
+	}
 }
 
 // withoutOwnLimit removes the length settings from the outlook of a queue that is exempt from the policy's, and so behaves as it was declared.
 func (a *assessment) withoutOwnLimit(queue *broker.Queue, settings map[string]any) map[string]any {
-	if !dropsAtOwnLimit(queue) || !a.guard.keepsOwnLimit(queue) {
+	if !a.guard.keepsOwnLimit(queue, a.guard.added) {
 		return settings
+	}
+
+	// Under a new pattern that only the broker can evaluate, the queue has the policy's limits until the broker has reported the match.
+	stored := topology.Find(a.v.Policies, a.want.Policy.Name)
+	if stored != nil && stored.Pattern != a.want.Policy.Pattern {
+		if _, known := topology.NewMatcher(a.want.Policy.Pattern).Match(queue.Name); !known {
+			return settings
+		}
 	}
 
 	rest := broker.NormalizeDefinition(settings)

@@ -100,3 +100,14 @@ func ExemptFrom(queue *broker.Queue, policyName, key string) bool {
 	}
 	return rootName(nameOf(queue.Policy)) == policyName || nameOf(queue.OperatorPolicy) == policyName
 }
+
+// ExemptKeys returns the keys from which the QueuePolicy with this policyName exempts any queue of a folded vhost.
+func ExemptKeys(policyName string, v *topology.Vhost) []string {
+	var keys []string
+	for _, key := range []string{keyDeliveryLimit, keyOverflow} {
+		if slices.ContainsFunc(v.Queues, func(queue broker.Queue) bool { return ExemptFrom(&queue, policyName, key) }) {
+			keys = append(keys, key)
+		}
+	}
+	return keys
+}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/status"
 	"github.com/warren-mq/warren/internal/topology"
 )
 
@@ -20,8 +21,8 @@ type ExemptionInput struct {
 	Want   Rendered
 	// Vhost is as the broker reported it, not folded.
 	Vhost *topology.Vhost
-	// Neighbours are the other QueuePolicies of the vhost.
-	Neighbours []*v1alpha1.QueuePolicy
+	// Rollout is nil if there is none.
+	Rollout *v1alpha1.RolloutStatus
 	// OwnsOperator is true if the operator policy of the same name belongs to the QueuePolicy.
 	OwnsOperator bool
 	// Writes are the changes of policies that this reconcile is about to make.
@@ -33,10 +34,22 @@ type ExemptionPlan struct {
 	Before, After []broker.Action
 	// Held are the queues that keep an exemption that they no longer need, because a length limit could drop their messages.
 	Held []string
+	// Full are the quorum queues that get their exemption from the overflow only once they are shorter.
+	Full []string
 }
 
 // Pending reports whether an exemption is not yet as it should be.
-func (p ExemptionPlan) Pending() bool { return len(p.Before)+len(p.After)+len(p.Held) > 0 }
+func (p ExemptionPlan) Pending() bool { return len(p.Before)+len(p.After)+len(p.Held)+len(p.Full) > 0 }
+
+// Problem explains the full queues; nil if there are none.
+func (p ExemptionPlan) Problem() *status.Problem {
+	if len(p.Full) == 0 {
+		return nil
+	}
+	return &status.Problem{Reason: v1alpha1.ReasonPending, Message: fmt.Sprintf("the policy makes %s reject new messages, although the declared length "+
+		"limit keeps the newest; Warren restores that once the broker reports at most 80 %% of the limit, because a fuller quorum queue would block its "+
+		"publishers for good: consume or purge the messages", queuesOf(len(p.Full), p.Full[:min(len(p.Full), 3)]))}
+}
 
 // Warnings explain the held queues.
 func (p ExemptionPlan) Warnings() []string {
@@ -55,18 +68,18 @@ func PlanExemptions(in ExemptionInput) ExemptionPlan {
 	}
 
 	folded := FoldExemptions(in.Vhost)
-	guard := newArgumentGuard(in.Object, in.Want, folded, in.Neighbours)
+	guard := newArgumentGuard(in.Object, in.Want, folded, in.Rollout)
 
 	policies := exempter{
 		name: in.Want.Policy.Name, vhost: folded, stored: in.Vhost.Policies, reported: policyInForce,
-		put: broker.PutPolicy, remove: broker.DeletePolicy, definitionFor: guard.definitionFor,
+		put: broker.PutPolicy, remove: broker.DeletePolicy, adjust: guard.adjustPolicy,
 	}
 	policies.addTo(&plan, in.Writes)
 
 	if in.OwnsOperator {
 		operators := exempter{
 			name: in.Want.Policy.Name, vhost: folded, stored: in.Vhost.OperatorPolicies, reported: operatorInForce,
-			put: broker.PutOperatorPolicy, remove: broker.DeleteOperatorPolicy, definitionFor: guard.operatorDefinitionFor,
+			put: broker.PutOperatorPolicy, remove: broker.DeleteOperatorPolicy, adjust: guard.adjustOperatorPolicy,
 		}
 		operators.addTo(&plan, in.Writes)
 	}
@@ -75,17 +88,18 @@ func PlanExemptions(in ExemptionInput) ExemptionPlan {
 
 // addsKeys reports whether the policies can have a key that the user did not write.
 func (in ExemptionInput) addsKeys() bool {
-	return in.OwnsOperator || in.Want.DeadLetter != nil || in.Want.Policy.Definition[keyOverflow] != nil
+	inSpec := in.Want.DeadLetter != nil || in.Want.Policy.Definition[keyOverflow] != nil
+	return inSpec || in.OwnsOperator || GoesBack(in.Object, in.Rollout)
 }
 
 // exempter plans the exemptions among either the policies or the operator policies.
 type exempter struct {
-	name          string
-	vhost         *topology.Vhost
-	stored        []broker.Policy
-	reported      func(*broker.Queue) *string
-	put, remove   broker.ActionVerb
-	definitionFor func(*broker.Queue, map[string]any) map[string]any
+	name        string
+	vhost       *topology.Vhost
+	stored      []broker.Policy
+	reported    func(*broker.Queue) *string
+	put, remove broker.ActionVerb
+	adjust      func(*broker.Queue, map[string]any) adjustment
 }
 
 // exemptGroup is the queues that need the same exemption.
@@ -97,8 +111,9 @@ type exemptGroup struct {
 
 func (e exempter) addTo(plan *ExemptionPlan, writes []broker.Action) {
 	existing := ExemptionsOf(e.name, e.stored)
-	groups, held := e.groups(e.policiesAfter(writes), existing)
+	groups, held, full := e.groups(e.policiesAfter(writes), existing)
 	plan.Held = append(plan.Held, held...)
+	plan.Full = append(plan.Full, full...)
 
 	wanted := map[string]bool{}
 	for _, key := range slices.Sorted(maps.Keys(groups)) {
@@ -137,8 +152,8 @@ func (e exempter) policiesAfter(writes []broker.Action) []broker.Policy {
 	return policies
 }
 
-// groups sorts the queues that need an exemption by its content, and names those that are held.
-func (e exempter) groups(policies, existing []broker.Policy) (groups map[string]exemptGroup, held []string) {
+// groups sorts the queues that need an exemption by its content, and names those that are held or full.
+func (e exempter) groups(policies, existing []broker.Policy) (groups map[string]exemptGroup, held, full []string) {
 	current := templatesByQueue(existing)
 	groups = map[string]exemptGroup{}
 
@@ -149,14 +164,19 @@ func (e exempter) groups(policies, existing []broker.Policy) (groups map[string]
 			continue
 		}
 
-		next, exempt := e.templateFor(queue, e.winner(policies, i))
+		winner := e.winner(policies, i)
+		next, isFull := e.templateFor(queue, winner)
+		if isFull {
+			full = append(full, queue.Name)
+		}
+
 		switch {
 		case previous != nil && !reportsSettings(queue):
 			next = *previous
-		case previous != nil && dropsOnChange(queue, next.Definition):
+		case previous != nil && dropsOnChange(queue, next.Definition) && !e.exemptedByOther(queue, winner):
 			next = *previous
 			held = append(held, queue.Name)
-		case !exempt:
+		case winner.Defines(next.Definition):
 			continue
 		}
 
@@ -166,7 +186,7 @@ func (e exempter) groups(policies, existing []broker.Policy) (groups map[string]
 		}
 		groups[key].queues[queue.Name] = true
 	}
-	return groups, held
+	return groups, held, full
 }
 
 // templatesByQueue returns the template of the exemption that names each queue.
@@ -188,8 +208,10 @@ func mayNeedExemption(queue *broker.Queue) bool {
 	return combines && topology.Nameable(queue.Name)
 }
 
+// reportsSettings reports whether the broker shows the current settings of a queue of a folded vhost.
 func reportsSettings(queue *broker.Queue) bool {
-	return queue.Type != "" && queue.EffectiveDefinition != nil
+	_, showsDeletedExemption := OriginalOf(nameOf(queue.Policy))
+	return queue.Type != "" && queue.EffectiveDefinition != nil && !showsDeletedExemption
 }
 
 // winner is the policy that RabbitMQ will apply to the queue at index i; the zero value if there is none.
@@ -209,23 +231,37 @@ func (e exempter) winner(policies []broker.Policy, i int) broker.Policy {
 	return broker.Policy{}
 }
 
-// templateFor returns what the queue gets in place of the winning policy, and whether that is an exemption.
-func (e exempter) templateFor(queue *broker.Queue, winner broker.Policy) (template broker.Policy, exempt bool) {
+// templateFor returns what the queue gets in place of the winning policy, and whether the queue is too full for its exemption.
+func (e exempter) templateFor(queue *broker.Queue, winner broker.Policy) (template broker.Policy, full bool) {
 	if !OfPolicy(e.name, winner.Name) {
 		return winner, false
 	}
 
+	adjusted := e.adjust(queue, winner.Written())
 	template = winner
+	template.Definition = adjusted.definition
+
+	// The exemption is written before its original, whose priority may be about to fall.
+	if stored := topology.Find(e.stored, winner.Name); stored != nil {
+		template.Priority = max(template.Priority, stored.Priority)
+	}
 	template.Priority++
-	template.Definition = e.definitionFor(queue, winner.Written())
-	return template, !winner.Defines(template.Definition)
+	return template, adjusted.full
+}
+
+// exemptedByOther reports whether the winning policy is that of another QueuePolicy, which has exempted the queue from its limits.
+func (e exempter) exemptedByOther(queue *broker.Queue, winner broker.Policy) bool {
+	if OfPolicy(e.name, winner.Name) {
+		return false
+	}
+	theirs := templatesByQueue(ExemptionsOf(rootName(winner.Name), e.stored))[queue.Name]
+	return theirs != nil && theirs.Definition[keyOverflow] == dropHead
 }
 
 // dropsOnChange reports whether a queue that is exempt from a length limit could drop messages when it gets the definition. A classic
 // queue applies a new limit before the overflow that comes with it.
 func dropsOnChange(queue *broker.Queue, definition map[string]any) bool {
-	rejects := definition[keyOverflow] != nil && definition[keyOverflow] != dropHead
-	if queue.Type != broker.Classic || !rejects || !slices.Contains(queue.Exempt, keyOverflow) {
+	if queue.Type != broker.Classic || !rejectsAtLimit(definition) || !slices.Contains(queue.Exempt, keyOverflow) {
 		return false
 	}
 

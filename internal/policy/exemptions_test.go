@@ -56,7 +56,8 @@ func write(v *topology.Vhost, actions ...broker.Action) {
 func reconcile(t *testing.T, p *v1alpha1.QueuePolicy, v *topology.Vhost, neighbours ...*v1alpha1.QueuePolicy) ExemptionPlan {
 	t.Helper()
 	want := renderIn(t, p, v)
-	in := ExemptionInput{Object: p, Want: want, Vhost: v, Neighbours: neighbours, OwnsOperator: want.Operator != nil}
+	want.Neighbours = neighbours
+	in := ExemptionInput{Object: p, Want: want, Vhost: v, OwnsOperator: want.Operator != nil}
 	if len(want.Policy.Definition) > 0 {
 		in.Writes = append(in.Writes, broker.Action{Verb: broker.PutPolicy, Policy: want.Policy})
 	}
@@ -153,7 +154,7 @@ func TestARoutingKeyThatDeliversIsKept(t *testing.T) {
 	namesDLX := argument("x-dead-letter-exchange", "dlx")
 	released := map[string]any{keyExchange: "dlx", keyRoutingKey: "dead"}
 	v := vhostOf(t, "4.3", held("orders.new", broker.Classic, 0, namesDLX), held("orders.old", broker.Classic, 0, namesDLX, under("orders", released)))
-	v = withRouting(v, exchangeOf("dlx", "direct"), bound("dlx", "parked", "orders.new"))
+	v = withRouting(v, exchangeOf("dlx", "direct"), bound("dlx", "parked", "orders.new"), bound("dlx", "dead", "dead"))
 
 	reconcile(t, queuePolicy(v1alpha1.ReplicationNone, deadQueue), &v)
 	if key := v.Queues[0].EffectiveDefinition[keyRoutingKey]; key != nil {

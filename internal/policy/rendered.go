@@ -1,6 +1,9 @@
 package policy
 
-import "github.com/warren-mq/warren/internal/broker"
+import (
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/broker"
+)
 
 // Rendered is all that a QueuePolicy means for one vhost of one version of RabbitMQ.
 type Rendered struct {
@@ -12,6 +15,8 @@ type Rendered struct {
 	DeadLetter *DeadLetter
 	// Warnings about what is accepted and still dangerous.
 	Warnings []string
+	// Neighbours are the other QueuePolicies of the vhost, on which the exemptions depend. The caller of Render sets them.
+	Neighbours []*v1alpha1.QueuePolicy
 }
 
 // DeadLetter is where dead messages go.

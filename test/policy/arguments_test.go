@@ -112,6 +112,7 @@ func TestQueueArguments(t *testing.T) {
 
 			cases := map[string]func(*testing.T){
 				"defaults": m.testDefaults, "inspection": m.testInspection, "repair": m.testRepair, "exception": m.testException,
+				"edits": m.testEdits,
 			}
 			for _, one := range policyCases[:size(3, len(policyCases))] {
 				if strings.HasPrefix(version, one.series) {
@@ -244,8 +245,13 @@ func (s *scene) settled(name string) {
 	s.t.Helper()
 	eventually(s.t, 4*time.Minute, func() error {
 		p := s.get(name)
-		if !meta.IsStatusConditionTrue(p.Status.Conditions, v1alpha1.ConditionInSync) || p.Status.Clusters[0].Queues == nil {
+		current := p.Status.ObservedGeneration == p.Generation
+		if !current || !meta.IsStatusConditionTrue(p.Status.Conditions, v1alpha1.ConditionInSync) || p.Status.Clusters[0].Queues == nil {
 			return fmt.Errorf("not in sync: %+v", p.Status.Conditions)
+		}
+
+		if inForce := meta.FindStatusCondition(p.Status.Conditions, v1alpha1.ConditionInForce); inForce.Reason == v1alpha1.ReasonPending {
+			return fmt.Errorf("pending: %s", inForce.Message)
 		}
 
 		counted := p.Status.Clusters[0].Queues

@@ -60,6 +60,7 @@ func (f *facts) beginAtOnce() Decision {
 // beginning is the state in which nothing is written yet.
 func (f *facts) beginning() *v1alpha1.RolloutStatus {
 	next := &v1alpha1.RolloutStatus{ID: f.id, Phase: v1alpha1.RolloutWaiting, Since: stamp(f.Now), Before: recordBefore(f.stored)}
+	next.ExemptBefore = policy.ExemptKeys(f.want.Name, f.Vhost)
 	if f.OwnsOperator {
 		next.BeforeOperator = recordBefore(f.operator)
 	}
@@ -79,6 +80,7 @@ func (f *facts) beginning() *v1alpha1.RolloutStatus {
 	// A policy that is half way to its limits is nothing to go back to, and neither is what a rollback was leaving.
 	if unfinished(old.Phase) && (old.ID == f.id || old.Phase == v1alpha1.RolloutOverflow && old.Batch == 0) {
 		next.Before, next.BeforeOperator = old.Before, old.BeforeOperator
+		next.ExemptBefore = old.ExemptBefore
 	}
 	next.RollBackSpent = f.spec != nil && f.spec.RollBack
 	return next
