@@ -1,9 +1,12 @@
 package queuepolicy
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/broker"
@@ -33,8 +36,27 @@ func (v *visit) exemptions(ownsOperator bool, writes []broker.Action) policy.Exe
 		Vhost:        v.reported,
 		Rollout:      v.out.Rollout,
 		OwnsOperator: ownsOperator,
+		Watched:      v.r.memory.fullBefore(v.memoryKey(), v.seen.ReadAt.Add(-max(lengthDelay, 2*v.seen.SlowStatistics))),
 		Writes:       writes,
 	})
+}
+
+// lengthDelay is how late a quorum queue's length can be: the queue publishes it every 5 seconds, and the broker collects it as often.
+const lengthDelay = 10 * time.Second
+
+func (v *visit) memoryKey() memoryKey {
+	return memoryKey{client.ObjectKeyFromObject(v.object), v.api.UID}
+}
+
+// noteWaiting reports and remembers the queues whose exemption cannot change yet.
+func (v *visit) noteWaiting(plan policy.ExemptionPlan) {
+	v.out.Warnings = append(v.out.Warnings, plan.Warnings()...)
+	v.out.Loss = cmp.Or(v.out.Loss, plan.Problem())
+	v.r.memory.setFull(v.memoryKey(), plan.Full, v.r.Now())
+
+	if len(plan.Full) > 0 && v.out.LookAgain == 0 {
+		v.out.LookAgain = min(lengthDelay, v.r.PollInterval)
+	}
 }
 
 // hasExemptions reports whether the broker has an exemption of this QueuePolicy. Removing one depends on the length of its queues.

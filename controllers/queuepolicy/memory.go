@@ -1,6 +1,7 @@
 package queuepolicy
 
 import (
+	"cmp"
 	"maps"
 	"sync"
 	"time"
@@ -23,6 +24,8 @@ type policyMemory struct {
 	leaving map[memoryKey]time.Time
 	// writing are the policies whose last pass wrote.
 	writing map[client.ObjectKey]bool
+	// full is since when each quorum queue has been waiting for its exemption.
+	full map[memoryKey]map[string]time.Time
 }
 
 type vhostKey struct{ broker, vhost string }
@@ -131,5 +134,38 @@ func (m *policyMemory) left(p *v1alpha1.QueuePolicy, uid string) {
 		return
 	}
 	delete(m.writing, object)
+	maps.DeleteFunc(m.full, func(key memoryKey, _ map[string]time.Time) bool { return key.object == object })
 	maps.DeleteFunc(m.leaving, func(key memoryKey, _ time.Time) bool { return key.object == object })
+}
+
+// setFull replaces the queues that wait for their exemption. Those that were waiting already keep their time.
+func (m *policyMemory) setFull(key memoryKey, queues []string, now time.Time) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if len(queues) == 0 {
+		delete(m.full, key)
+		return
+	}
+
+	since := make(map[string]time.Time, len(queues))
+	for _, name := range queues {
+		since[name] = cmp.Or(m.full[key][name], now)
+	}
+
+	if m.full == nil {
+		m.full = map[memoryKey]map[string]time.Time{}
+	}
+	m.full[key] = since
+}
+
+// fullBefore reports, for each queue that waits for its exemption, whether it began to wait before that time.
+func (m *policyMemory) fullBefore(key memoryKey, at time.Time) map[string]bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	before := map[string]bool{}
+	for name, since := range m.full[key] {
+		before[name] = since.Before(at)
+	}
+	return before
 }

@@ -93,8 +93,7 @@ func (v *visit) pass(ctx context.Context) error {
 	v.out.LookAgain = decision.LookAgain
 	v.out.Why, v.out.WhyReason = decision.Message, decision.Reason
 	exemptions := v.exemptions(v.owned.Operator, decision.Actions)
-	v.out.Warnings = append(v.out.Warnings, exemptions.Warnings()...)
-	v.out.Loss = cmp.Or(v.out.Loss, exemptions.Problem())
+	v.noteWaiting(exemptions)
 	v.out.Actions = slices.Concat(before, exemptions.Before, decision.Actions, exemptions.After, v.question(decision))
 	if v.object.Spec.Paused {
 		v.out.Actions = nil

@@ -61,13 +61,9 @@ func lowersDeliveryLimit(queue *broker.Queue, definition map[string]any) bool {
 	return own < 0 || limit < own
 }
 
-// mayBlockPublishers reports whether a quorum queue may have told channels to reject their publishes. It releases them once it is down
+// mayBlockPublishers reports whether a quorum queue under reject-publish may have told channels to reject their publishes. It releases them once it is down
 // to 80 % of its limit, but only under reject-publish: after a switch to drop-head, they stay blocked until they are closed.
 func mayBlockPublishers(queue *broker.Queue, definition map[string]any) bool {
-	if queue.Type != broker.Quorum || definition[keyOverflow] != rejectPublish {
-		return false
-	}
-
 	settings := broker.WithArguments(queue.Type, queue.Arguments, definition)
 	return slices.ContainsFunc(lengthKeys, func(key string) bool {
 		limit, limited := settings[key].(int64)

@@ -25,6 +25,9 @@ type ExemptionInput struct {
 	Rollout *v1alpha1.RolloutStatus
 	// OwnsOperator is true if the operator policy of the same name belongs to the QueuePolicy.
 	OwnsOperator bool
+	// Watched are the queues that plans have listed as Full for long enough to trust their reported length. A new quorum queue reports
+	// no messages for some seconds, however many it has.
+	Watched map[string]bool
 	// Writes are the changes of policies that this reconcile is about to make.
 	Writes []broker.Action
 }
@@ -34,7 +37,7 @@ type ExemptionPlan struct {
 	Before, After []broker.Action
 	// Held are the queues that keep an exemption that they no longer need, because a length limit could drop their messages.
 	Held []string
-	// Full are the quorum queues that get their exemption from the overflow only once they are shorter.
+	// Full are the quorum queues that get their exemption from the overflow only once they are known to be short.
 	Full []string
 }
 
@@ -69,6 +72,7 @@ func PlanExemptions(in ExemptionInput) ExemptionPlan {
 
 	folded := FoldExemptions(in.Vhost)
 	guard := newArgumentGuard(in.Object, in.Want, folded, in.Rollout)
+	guard.watched = in.Watched
 
 	policies := exempter{
 		name: in.Want.Policy.Name, vhost: folded, stored: in.Vhost.Policies, reported: policyInForce,

@@ -58,6 +58,10 @@ func reconcile(t *testing.T, p *v1alpha1.QueuePolicy, v *topology.Vhost, neighbo
 	want := renderIn(t, p, v)
 	want.Neighbours = neighbours
 	in := ExemptionInput{Object: p, Want: want, Vhost: v, OwnsOperator: want.Operator != nil}
+	in.Watched = map[string]bool{}
+	for _, queue := range v.Queues {
+		in.Watched[queue.Name] = queue.Name != "orders.just-declared"
+	}
 	if len(want.Policy.Definition) > 0 {
 		in.Writes = append(in.Writes, broker.Action{Verb: broker.PutPolicy, Policy: want.Policy})
 	}

@@ -25,6 +25,9 @@ type argumentGuard struct {
 	// ceilings are the hard limits of all QueuePolicies that do not accept data loss.
 	ceilings      []broker.Policy
 	exchangeInUse bool
+
+	// watched is ExemptionInput.Watched.
+	watched map[string]bool
 }
 
 // newArgumentGuard prepares the decisions for one vhost. rollout may be nil.
@@ -121,7 +124,12 @@ func (g argumentGuard) adjustOverflow(queue *broker.Queue, definition map[string
 		return out
 	}
 
-	out.full = mayBlockPublishers(queue, definitionOn(queue, g.vhost)) && !ExemptFrom(queue, g.want.Policy.Name, keyOverflow)
+	current := definitionOn(queue, g.vhost)
+	rejectsNow := current[keyOverflow] == rejectPublish && !ExemptFrom(queue, g.want.Policy.Name, keyOverflow)
+	if queue.Type == broker.Quorum && rejectsNow {
+		out.full = !g.watched[queue.Name] || mayBlockPublishers(queue, current)
+	}
+
 	if !out.full {
 		// Removing the key would not do: a classic queue can keep its last overflow until its process restarts.
 		out.definition[keyOverflow] = dropHead
@@ -170,6 +178,11 @@ func (g argumentGuard) keepsOwnLimit(queue *broker.Queue, added []string) bool {
 	dropsAtHardLimit := slices.ContainsFunc(g.ceilings, func(ceiling broker.Policy) bool {
 		return belowOwnLimits(queue, ceiling.Definition) && mayApply(ceiling)
 	})
-	userWantsRejections := slices.ContainsFunc(g.rejecting, mayApply)
+
+	// A masked policy tells what the queue did before its exemption, and so does not end one.
+	exempt := ExemptFrom(queue, g.want.Policy.Name, keyOverflow)
+	userWantsRejections := slices.ContainsFunc(g.rejecting, func(policy broker.Policy) bool {
+		return policy.Name == nameOf(queue.Policy) || (!exempt && mayApply(policy))
+	})
 	return !dropsAtHardLimit && !userWantsRejections
 }

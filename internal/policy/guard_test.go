@@ -106,12 +106,13 @@ func TestAFullQuorumQueueWaitsForItsExemption(t *testing.T) {
 	v := vhostOf(t, "4.3",
 		held("orders.classic", broker.Classic, 10, ten),
 		held("orders.full", broker.Quorum, 9, ten),
+		held("orders.just-declared", broker.Quorum, 0, ten),
 		held("orders.short", broker.Quorum, 8, ten),
 		held("orders.uncounted", broker.Quorum, 0, ten, uncounted))
 	write(&v, broker.Action{Verb: broker.PutPolicy, Policy: renderIn(t, p, &v).Policy})
 
 	plan := reconcile(t, p, &v)
-	if !slices.Equal(plan.Full, []string{"orders.full", "orders.uncounted"}) || plan.Problem() == nil {
+	if !slices.Equal(plan.Full, []string{"orders.full", "orders.just-declared", "orders.uncounted"}) || plan.Problem() == nil {
 		t.Errorf("full: %v", plan.Full)
 	}
 	for _, queue := range v.Queues {
@@ -134,5 +135,13 @@ func TestAQueuePassesToTheExemptionOfAnotherPolicy(t *testing.T) {
 	reconcile(t, narrowed, &v, lower)
 	if queue := v.Queues[0]; rootName(*queue.Policy) != "lower" || limitsLength(queue.EffectiveDefinition) {
 		t.Errorf("the queue has %v of %s", queue.EffectiveDefinition, *queue.Policy)
+	}
+}
+
+func TestAMaskedPolicyDoesNotEndAnExemption(t *testing.T) {
+	v := exemptBacklog(t)
+	v.Policies = append(v.Policies, broker.Policy{Name: "retained", Pattern: ".", Definition: map[string]any{keyOverflow: rejectPublish}})
+	if plan := reconcile(t, queuePolicy(v1alpha1.ReplicationNone, lengthLimit), &v); plan.Pending() {
+		t.Errorf("the plan is %+v", plan)
 	}
 }

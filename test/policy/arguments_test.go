@@ -165,7 +165,7 @@ func (m matrix) behaviourWithoutPolicy(t *testing.T) map[string]string {
 		behaviour[d.name] = d.probe(app, d.name)
 	}
 
-	if behaviour["classic.length"] != "5" || behaviour["classic.reject-publish"] != "12" {
+	if behaviour["classic.length"] != "5" || behaviour["quorum.length"] != "5" || behaviour["classic.reject-publish"] != "12" {
 		t.Fatalf("the probes do not tell the overflow modes apart: %v", behaviour)
 	}
 	return behaviour

@@ -42,12 +42,12 @@ func (m matrix) testEdits(t *testing.T) {
 	s.operator.Stop()
 	app.declare("app.latest", "quorum", amqp.Table{"x-max-length": 1})
 	app.publish("app.latest", 5)
+	s.warren()
+	s.notReadyBecauseOf("app.latest")
 	eventually(t, time.Minute, func() error {
 		queue, err := m.cluster.api.Queue(t.Context(), s.vhost, "app.latest")
 		return unless(err == nil && queue.Messages != nil && *queue.Messages > 0, "the broker does not report the messages")
 	})
-	s.warren()
-	s.notReadyBecauseOf("app.latest")
 	kept(app, "app.latest")
 	s.settled("p")
 	if got := kept(app, "app.latest"); got != "5" {

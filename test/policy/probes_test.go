@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -60,11 +61,15 @@ func (a application) declare(name, queueType string, own amqp.Table) {
 	must(a.t, err)
 }
 
-// publish sends the numbers from 1 to count, each with that priority, and waits for each confirm or rejection.
+// publish sends the numbers from 1 to count, and waits for each confirm or rejection.
 func (a application) publish(queue string, count uint8) {
 	a.t.Helper()
 	for number := uint8(1); number <= count; number++ {
-		message := amqp.Publishing{Body: []byte(strconv.Itoa(int(number))), Priority: number}
+		message := amqp.Publishing{Body: []byte(strconv.Itoa(int(number)))}
+		if strings.HasSuffix(queue, "priority") {
+			// Only here, because priorities change which message a quorum queue drops.
+			message.Priority = number
+		}
 		confirmation, err := a.channel.PublishWithDeferredConfirm("", queue, false, false, message)
 		must(a.t, err)
 		confirmation.Wait()
