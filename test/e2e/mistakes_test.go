@@ -19,7 +19,7 @@ import (
 // each as VERSIONxNODES.
 func TestEveryMistakeHasAWayBack(t *testing.T) {
 	t.Parallel()
-	for _, shape := range strings.Fields(cmp.Or(os.Getenv("MISTAKES"), "4.3x2 4.1x1 3.13x1")) {
+	for _, shape := range strings.Fields(cmp.Or(os.Getenv("MISTAKES"), "4.3x3 4.1x1 3.13x1")) {
 		version, count, _ := strings.Cut(shape, "x")
 		nodes, err := strconv.ParseInt(count, 10, 32)
 		if err != nil {
