@@ -51,6 +51,7 @@ func TestVersionsOfAConvertedPolicy(t *testing.T) {
 	versionsLong(t)
 	for _, version := range []string{"3.13.7", "4.1.3", "4.3.6"} {
 		t.Run(version, func(t *testing.T) {
+			t.Parallel()
 			clusters := layout{source: version, target: version, plugins: split.ShovelPlugins}.
 				start(t, "converted-"+nameOf(t), v1alpha1.SplitClass{Name: convertedTarget})
 
