@@ -54,7 +54,7 @@ func TestASplitDoesNotLoseAPolicyToARefusedQueuePolicy(t *testing.T) {
 	must(t, kube.Patch(t.Context(), claim, client.MergeFrom(before)))
 	r.until("the QueuePolicy adopts the copy", func() error {
 		must(t, get(t, claim.Namespace, claim.Name, claim))
-		return conditionIs(claim.Status.Conditions, v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonAsExpected)
+		return conditionIs(claim.Status.Conditions, v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady)
 	})
 	r.is(v1alpha1.ConditionRelaysHealthy, metav1.ConditionTrue, v1alpha1.ReasonAsExpected)
 }
