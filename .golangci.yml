@@ -75,13 +75,13 @@ linters:
         - pattern: ^fmt\.(Print|Printf|Println)$
           pkg: ^fmt$
           msg: "only commands print: return the text"
-        # internal/apply is the only writer to Kubernetes.
+        # internal/kube/apply is the only writer to Kubernetes.
         - pattern: ^(client\.)?\w+\.(Create|Update|Patch|Apply|Delete|DeleteAllOf)$
           pkg: ^sigs\.k8s\.io/controller-runtime/pkg/client$
-          msg: "only internal/apply writes to Kubernetes"
+          msg: "only internal/kube/apply writes to Kubernetes"
         - pattern: ^controllerutil\.(CreateOrUpdate|CreateOrPatch)$
           pkg: ^sigs\.k8s\.io/controller-runtime/pkg/controller/controllerutil$
-          msg: "only internal/apply writes to Kubernetes"
+          msg: "only internal/kube/apply writes to Kubernetes"
 
     depguard:
       # An import must pass every rule whose files it is in. A name that ends in $ stands for that package alone, any
@@ -94,7 +94,7 @@ linters:
 
         # broker is a leaf: domain words, from the standard library alone.
         broker:
-          files: ["${base-path}/internal/broker/*.go", "!$test"]
+          files: ["${base-path}/internal/rabbitmq/broker/*.go", "!$test"]
           allow:
             [bytes, cmp, context, embed$, encoding, errors, fmt, io$, iter, maps, math, net/url, regexp, slices, sort, strconv,
              strings, sync$, time, unicode]
@@ -102,8 +102,8 @@ linters:
             - {pkg: math/rand, desc: "chance is an argument here"}
         management:
           list-mode: lax
-          files: ["${base-path}/internal/broker/management/**", "!$test"]
-          allow: [github.com/warren-mq/warren/internal/broker$, github.com/warren-mq/warren/internal/writelog]
+          files: ["${base-path}/internal/rabbitmq/broker/management/**", "!$test"]
+          allow: [github.com/warren-mq/warren/internal/rabbitmq/broker$, github.com/warren-mq/warren/internal/base/writelog]
           deny:
             - {pkg: github.com/warren-mq/warren, desc: "the adapter knows broker and nothing else of Warren but the write log"}
             - {pkg: k8s.io, desc: "the adapter knows nothing of Kubernetes"}
@@ -112,29 +112,29 @@ linters:
         # Pure packages: what goes in is an argument, what comes out is a value.
         pure:
           files:
-            - "${base-path}/internal/tuning/**"
-            - "${base-path}/internal/desired/**"
-            - "${base-path}/internal/gate/**"
-            - "${base-path}/internal/adoption/**"
+            - "${base-path}/internal/cluster/tuning/**"
+            - "${base-path}/internal/cluster/desired/**"
+            - "${base-path}/internal/cluster/gate/**"
+            - "${base-path}/internal/cluster/adoption/**"
             - "${base-path}/internal/backup/**"
-            - "${base-path}/internal/schedule/**"
-            - "${base-path}/internal/numbers/**"
+            - "${base-path}/internal/base/schedule/**"
+            - "${base-path}/internal/base/numbers/**"
             - "${base-path}/internal/policy/**"
-            - "${base-path}/internal/topology/**"
-            - "${base-path}/internal/target/**"
-            - "${base-path}/internal/limits/**"
+            - "${base-path}/internal/rabbitmq/topology/**"
+            - "${base-path}/internal/kube/target/**"
+            - "${base-path}/internal/rabbitmq/limits/**"
             - "${base-path}/internal/users/**"
-            - "${base-path}/internal/definitions/**"
-            - "${base-path}/internal/split/**"
-            - "!${base-path}/internal/split/report/**"
-            - "${base-path}/internal/migration/**"
-            - "${base-path}/internal/link/**"
-            - "${base-path}/internal/routes/**"
+            - "${base-path}/internal/rabbitmq/definitions/**"
+            - "${base-path}/internal/move/split/**"
+            - "!${base-path}/internal/move/split/report/**"
+            - "${base-path}/internal/move/migration/**"
+            - "${base-path}/internal/move/link/**"
+            - "${base-path}/internal/move/routes/**"
             - "${base-path}/internal/bench/plan/**"
             - "${base-path}/internal/bench/job/**"
-            - "${base-path}/internal/object/**"
-            - "${base-path}/internal/status/**"
-            - "!${base-path}/internal/status/statustest/**"
+            - "${base-path}/internal/kube/object/**"
+            - "${base-path}/internal/kube/status/**"
+            - "!${base-path}/internal/kube/status/statustest/**"
             - "${base-path}/controllers/*/*status.go"
             - "${base-path}/internal/plugin/page/**"
             - "!$test"
@@ -142,17 +142,17 @@ linters:
             [bytes, cmp, compress/gzip, crypto/hmac, crypto/md5, crypto/sha256, crypto/sha512, crypto/tls$, crypto/x509$, encoding, errors, fmt, hash, io$, iter,
              maps, math, net/netip, net/url, path$, regexp, slices, sort, strconv, strings, text, time, unicode, k8s.io/api,
              k8s.io/apimachinery/pkg, k8s.io/component-helpers/scheduling, github.com/robfig/cron/v3,
-             github.com/warren-mq/warren/api, github.com/warren-mq/warren/internal/broker$,
-             github.com/warren-mq/warren/internal/tuning, github.com/warren-mq/warren/internal/desired,
-             github.com/warren-mq/warren/internal/nodeops, github.com/warren-mq/warren/internal/adoption,
+             github.com/warren-mq/warren/api, github.com/warren-mq/warren/internal/rabbitmq/broker$,
+             github.com/warren-mq/warren/internal/cluster/tuning, github.com/warren-mq/warren/internal/cluster/desired,
+             github.com/warren-mq/warren/internal/cluster/nodeops, github.com/warren-mq/warren/internal/cluster/adoption,
              github.com/kubernetes-csi/external-snapshotter/client/v8/apis,
-             github.com/warren-mq/warren/internal/gate, github.com/warren-mq/warren/internal/policy, github.com/warren-mq/warren/internal/users,
-             github.com/warren-mq/warren/internal/topology, github.com/warren-mq/warren/internal/target, github.com/warren-mq/warren/internal/limits,
-             github.com/warren-mq/warren/internal/schedule, github.com/warren-mq/warren/internal/numbers, github.com/warren-mq/warren/internal/definitions,
-             github.com/warren-mq/warren/internal/split, github.com/warren-mq/warren/internal/migration,
-             github.com/warren-mq/warren/internal/link, github.com/warren-mq/warren/internal/routes,
-             github.com/warren-mq/warren/internal/bench, github.com/warren-mq/warren/internal/status$, github.com/warren-mq/warren/internal/object,
-             github.com/warren-mq/warren/internal/textfile, github.com/warren-mq/warren/internal/printable]
+             github.com/warren-mq/warren/internal/cluster/gate, github.com/warren-mq/warren/internal/policy, github.com/warren-mq/warren/internal/users,
+             github.com/warren-mq/warren/internal/rabbitmq/topology, github.com/warren-mq/warren/internal/kube/target, github.com/warren-mq/warren/internal/rabbitmq/limits,
+             github.com/warren-mq/warren/internal/base/schedule, github.com/warren-mq/warren/internal/base/numbers, github.com/warren-mq/warren/internal/rabbitmq/definitions,
+             github.com/warren-mq/warren/internal/move/split, github.com/warren-mq/warren/internal/move/migration,
+             github.com/warren-mq/warren/internal/move/link, github.com/warren-mq/warren/internal/move/routes,
+             github.com/warren-mq/warren/internal/bench, github.com/warren-mq/warren/internal/kube/status$, github.com/warren-mq/warren/internal/kube/object,
+             github.com/warren-mq/warren/internal/base/textfile, github.com/warren-mq/warren/internal/base/printable]
           deny:
             - {pkg: math/rand, desc: "chance is an argument here"}
         # bench is as pure, and reads and writes formats that have libraries of their own.
@@ -169,8 +169,8 @@ linters:
           allow:
             [bytes, cmp, compress/zlib, embed, encoding, errors, fmt, html/template, io$, iter, maps, math, reflect, regexp,
              slices, sort, strconv, strings, time, unicode, github.com/HdrHistogram/hdrhistogram-go,
-             sigs.k8s.io/yaml, github.com/warren-mq/warren/internal/broker$,
-             github.com/warren-mq/warren/internal/bench, github.com/warren-mq/warren/internal/numbers, github.com/warren-mq/warren/internal/textfile]
+             sigs.k8s.io/yaml, github.com/warren-mq/warren/internal/rabbitmq/broker$,
+             github.com/warren-mq/warren/internal/bench, github.com/warren-mq/warren/internal/base/numbers, github.com/warren-mq/warren/internal/base/textfile]
           deny:
             - {pkg: math/rand, desc: "chance is an argument here"}
         # The rules and reports of advise are as pure, and write manifests and a page.
@@ -179,47 +179,47 @@ linters:
           allow:
             [bytes, cmp, crypto/sha256, embed, encoding, fmt, html/template, maps, math$, regexp, slices, strconv, strings, time, unicode,
              k8s.io/apimachinery/pkg, sigs.k8s.io/yaml, github.com/warren-mq/warren/api, github.com/warren-mq/warren/internal/advise$,
-             github.com/warren-mq/warren/internal/broker$, github.com/warren-mq/warren/internal/numbers, github.com/warren-mq/warren/internal/policy$,
-             github.com/warren-mq/warren/internal/topology]
+             github.com/warren-mq/warren/internal/rabbitmq/broker$, github.com/warren-mq/warren/internal/base/numbers, github.com/warren-mq/warren/internal/policy$,
+             github.com/warren-mq/warren/internal/rabbitmq/topology]
         # nodeops is as pure, and fills in its embedded scripts.
         pure-nodeops:
-          files: ["${base-path}/internal/nodeops/**", "!$test"]
+          files: ["${base-path}/internal/cluster/nodeops/**", "!$test"]
           allow: [embed, fmt, hash, slices, strconv, strings, time, unicode]
         # The report of a plan is as pure, and draws a page.
         pure-split-report:
-          files: ["${base-path}/internal/split/report/**", "!$test"]
+          files: ["${base-path}/internal/move/split/report/**", "!$test"]
           allow:
-            [bytes, cmp, embed, fmt, html/template, io$, math, slices, strconv, strings, text/tabwriter, time, github.com/warren-mq/warren/internal/split$,
-             github.com/warren-mq/warren/internal/numbers, github.com/warren-mq/warren/internal/printable]
+            [bytes, cmp, embed, fmt, html/template, io$, math, slices, strconv, strings, text/tabwriter, time, github.com/warren-mq/warren/internal/move/split$,
+             github.com/warren-mq/warren/internal/base/numbers, github.com/warren-mq/warren/internal/base/printable]
           deny:
             - {pkg: math/rand, desc: "chance is an argument here"}
         # They import one another downwards only: object and status, tuning and definitions, then desired and policy and gate, then split
         # and migration and bench.
         object-status-writelog:
           list-mode: lax
-          files: ["${base-path}/internal/object/**", "${base-path}/internal/status/**", "${base-path}/internal/writelog/**", "!$test"]
+          files: ["${base-path}/internal/kube/object/**", "${base-path}/internal/kube/status/**", "${base-path}/internal/base/writelog/**", "!$test"]
           deny:
             - {pkg: github.com/warren-mq/warren/internal, desc: "object, status and writelog import no other internal package"}
         migration:
           list-mode: lax
-          files: ["${base-path}/internal/migration/**", "!$test"]
+          files: ["${base-path}/internal/move/migration/**", "!$test"]
           deny:
-            - {pkg: github.com/warren-mq/warren/internal/desired, desc: "migration takes plans and labels from object"}
+            - {pkg: github.com/warren-mq/warren/internal/cluster/desired, desc: "migration takes plans and labels from object"}
         relay:
           list-mode: lax
-          files: ["${base-path}/internal/split/relay/**", "${base-path}/internal/link/**", "${base-path}/internal/routes/**", "!$test"]
+          files: ["${base-path}/internal/move/split/relay/**", "${base-path}/internal/move/link/**", "${base-path}/internal/move/routes/**", "!$test"]
           deny:
-            - {pkg: github.com/warren-mq/warren/internal/migration, desc: "what relays and migrations share is in link and routes"}
+            - {pkg: github.com/warren-mq/warren/internal/move/migration, desc: "what relays and migrations share is in link and routes"}
         tuning-stands-alone:
           list-mode: lax
-          files: ["${base-path}/internal/tuning/**", "!$test"]
-          allow: [github.com/warren-mq/warren/internal/broker]
+          files: ["${base-path}/internal/cluster/tuning/**", "!$test"]
+          allow: [github.com/warren-mq/warren/internal/rabbitmq/broker]
           deny:
             - {pkg: github.com/warren-mq/warren/internal, desc: "tuning is the lowest of the pure packages"}
         shared-model:
           list-mode: lax
-          files: ["${base-path}/internal/topology/**", "${base-path}/internal/target/**", "${base-path}/internal/limits/**", "!$test"]
-          allow: [github.com/warren-mq/warren/internal/broker$, github.com/warren-mq/warren/internal/status$]
+          files: ["${base-path}/internal/rabbitmq/topology/**", "${base-path}/internal/kube/target/**", "${base-path}/internal/rabbitmq/limits/**", "!$test"]
+          allow: [github.com/warren-mq/warren/internal/rabbitmq/broker$, github.com/warren-mq/warren/internal/kube/status$]
           deny:
             - {pkg: github.com/warren-mq/warren/internal, desc: "the shared model knows no feature"}
         reconciler:
@@ -227,74 +227,74 @@ linters:
           files: ["${base-path}/internal/reconciler/**", "!$test"]
           deny:
             - {pkg: github.com/warren-mq/warren/internal/backup, desc: "reconciler stands below the features"}
-            - {pkg: github.com/warren-mq/warren/internal/split, desc: "reconciler stands below the features"}
-            - {pkg: github.com/warren-mq/warren/internal/migration, desc: "reconciler stands below the features"}
+            - {pkg: github.com/warren-mq/warren/internal/move/split, desc: "reconciler stands below the features"}
+            - {pkg: github.com/warren-mq/warren/internal/move/migration, desc: "reconciler stands below the features"}
             - {pkg: github.com/warren-mq/warren/internal/policy, desc: "reconciler stands below the features"}
             - {pkg: github.com/warren-mq/warren/internal/users, desc: "reconciler stands below the features"}
-            - {pkg: github.com/warren-mq/warren/internal/importer, desc: "reconciler stands below the features"}
+            - {pkg: github.com/warren-mq/warren/controllers/internal/importer, desc: "reconciler stands below the features"}
         definitions-stands-alone:
           list-mode: lax
-          files: ["${base-path}/internal/definitions/**", "!$test"]
-          allow: [github.com/warren-mq/warren/internal/broker, github.com/warren-mq/warren/internal/textfile]
+          files: ["${base-path}/internal/rabbitmq/definitions/**", "!$test"]
+          allow: [github.com/warren-mq/warren/internal/rabbitmq/broker, github.com/warren-mq/warren/internal/base/textfile]
           deny:
             - {pkg: github.com/warren-mq/warren/internal, desc: "definitions knows broker and nothing else of Warren"}
             - {pkg: k8s.io, desc: "definitions knows nothing of Kubernetes"}
         desired-policy-gate:
           list-mode: lax
           files:
-            - "${base-path}/internal/desired/**"
+            - "${base-path}/internal/cluster/desired/**"
             - "${base-path}/internal/policy/**"
             - "!${base-path}/internal/policy/rollout/**"
-            - "${base-path}/internal/gate/**"
+            - "${base-path}/internal/cluster/gate/**"
             - "!$test"
           allow:
-            [github.com/warren-mq/warren/internal/broker, github.com/warren-mq/warren/internal/definitions,
-             github.com/warren-mq/warren/internal/schedule, github.com/warren-mq/warren/internal/tuning,
-             github.com/warren-mq/warren/internal/nodeops, github.com/warren-mq/warren/internal/topology, github.com/warren-mq/warren/internal/target,
-             github.com/warren-mq/warren/internal/object, github.com/warren-mq/warren/internal/status]
+            [github.com/warren-mq/warren/internal/rabbitmq/broker, github.com/warren-mq/warren/internal/rabbitmq/definitions,
+             github.com/warren-mq/warren/internal/base/schedule, github.com/warren-mq/warren/internal/cluster/tuning,
+             github.com/warren-mq/warren/internal/cluster/nodeops, github.com/warren-mq/warren/internal/rabbitmq/topology, github.com/warren-mq/warren/internal/kube/target,
+             github.com/warren-mq/warren/internal/kube/object, github.com/warren-mq/warren/internal/kube/status]
           deny:
             - {pkg: github.com/warren-mq/warren/internal, desc: "desired, policy and gate import only tuning, schedule, definitions, nodeops, topology, target, object and status of the pure packages"}
         only-desired-uses-nodeops:
           list-mode: lax
-          files: ["$all", "!$test", "!${base-path}/internal/desired/**", "!${base-path}/test/**"]
+          files: ["$all", "!$test", "!${base-path}/internal/cluster/desired/**", "!${base-path}/test/**"]
           deny:
-            - {pkg: github.com/warren-mq/warren/internal/nodeops, desc: "only desired puts node scripts into pods and Jobs"}
+            - {pkg: github.com/warren-mq/warren/internal/cluster/nodeops, desc: "only desired puts node scripts into pods and Jobs"}
         policy-rollout:
           list-mode: lax
           files: ["${base-path}/internal/policy/rollout/**", "!$test"]
           allow:
-            [github.com/warren-mq/warren/internal/broker, github.com/warren-mq/warren/internal/policy, github.com/warren-mq/warren/internal/status,
-             github.com/warren-mq/warren/internal/topology]
+            [github.com/warren-mq/warren/internal/rabbitmq/broker, github.com/warren-mq/warren/internal/policy, github.com/warren-mq/warren/internal/kube/status,
+             github.com/warren-mq/warren/internal/rabbitmq/topology]
           deny:
             - {pkg: github.com/warren-mq/warren/internal, desc: "rollout knows policy, topology, status and broker"}
         split-migration-bench:
           list-mode: lax
           files:
-            - "${base-path}/internal/split/**"
-            - "!${base-path}/internal/split/execution/**"
-            - "!${base-path}/internal/split/relay/**"
-            - "!${base-path}/internal/split/report/**"
-            - "!${base-path}/internal/split/splittest/**"
-            - "!${base-path}/internal/split/suggest/**"
-            - "${base-path}/internal/migration/**"
+            - "${base-path}/internal/move/split/**"
+            - "!${base-path}/internal/move/split/execution/**"
+            - "!${base-path}/internal/move/split/relay/**"
+            - "!${base-path}/internal/move/split/report/**"
+            - "!${base-path}/internal/move/split/splittest/**"
+            - "!${base-path}/internal/move/split/suggest/**"
+            - "${base-path}/internal/move/migration/**"
             - "${base-path}/internal/bench/*.go"
             - "!$test"
           allow:
-            - github.com/warren-mq/warren/internal/broker
-            - github.com/warren-mq/warren/internal/definitions
-            - github.com/warren-mq/warren/internal/tuning
-            - github.com/warren-mq/warren/internal/desired
+            - github.com/warren-mq/warren/internal/rabbitmq/broker
+            - github.com/warren-mq/warren/internal/rabbitmq/definitions
+            - github.com/warren-mq/warren/internal/cluster/tuning
+            - github.com/warren-mq/warren/internal/cluster/desired
             - github.com/warren-mq/warren/internal/policy
-            - github.com/warren-mq/warren/internal/topology
-            - github.com/warren-mq/warren/internal/target
-            - github.com/warren-mq/warren/internal/limits
-            - github.com/warren-mq/warren/internal/gate
-            - github.com/warren-mq/warren/internal/link
-            - github.com/warren-mq/warren/internal/routes
-            - github.com/warren-mq/warren/internal/schedule
-            - github.com/warren-mq/warren/internal/object
-            - github.com/warren-mq/warren/internal/textfile
-            - github.com/warren-mq/warren/internal/status
+            - github.com/warren-mq/warren/internal/rabbitmq/topology
+            - github.com/warren-mq/warren/internal/kube/target
+            - github.com/warren-mq/warren/internal/rabbitmq/limits
+            - github.com/warren-mq/warren/internal/cluster/gate
+            - github.com/warren-mq/warren/internal/move/link
+            - github.com/warren-mq/warren/internal/move/routes
+            - github.com/warren-mq/warren/internal/base/schedule
+            - github.com/warren-mq/warren/internal/kube/object
+            - github.com/warren-mq/warren/internal/base/textfile
+            - github.com/warren-mq/warren/internal/kube/status
           deny:
             - {pkg: github.com/warren-mq/warren/internal, desc: "split, migration and bench do not know one another"}
 
@@ -312,7 +312,7 @@ linters:
           list-mode: lax
           files: ["${base-path}/internal/bench/load/**", "!$test"]
           allow:
-            [github.com/warren-mq/warren/internal/bench$, github.com/warren-mq/warren/internal/broker$,
+            [github.com/warren-mq/warren/internal/bench$, github.com/warren-mq/warren/internal/rabbitmq/broker$,
              github.com/warren-mq/warren/client$]
           deny:
             - {pkg: github.com/warren-mq/warren, desc: "load knows bench and broker and the client library, and nothing else of Warren"}
@@ -323,37 +323,37 @@ linters:
         # Readers and the writer do not know each other, nor how a broker is spoken to.
         observe:
           list-mode: lax
-          files: ["${base-path}/internal/observe/**", "!$test"]
+          files: ["${base-path}/internal/reconciler/observe/**", "!$test"]
           deny:
-            - {pkg: github.com/warren-mq/warren/internal/apply, desc: "observe only reads"}
-            - {pkg: github.com/warren-mq/warren/internal/status, desc: "observe has shared reads only: those of a Kind are in its controller"}
-            - {pkg: github.com/warren-mq/warren/internal/gate, desc: "observe has shared reads only: those of a Kind are in its controller"}
-            - {pkg: github.com/warren-mq/warren/internal/migration, desc: "observe has shared reads only: those of a Kind are in its controller"}
-            - {pkg: github.com/warren-mq/warren/internal/split, desc: "observe has shared reads only: those of a Kind are in its controller"}
+            - {pkg: github.com/warren-mq/warren/internal/kube/apply, desc: "observe only reads"}
+            - {pkg: github.com/warren-mq/warren/internal/kube/status, desc: "observe has shared reads only: those of a Kind are in its controller"}
+            - {pkg: github.com/warren-mq/warren/internal/cluster/gate, desc: "observe has shared reads only: those of a Kind are in its controller"}
+            - {pkg: github.com/warren-mq/warren/internal/move/migration, desc: "observe has shared reads only: those of a Kind are in its controller"}
+            - {pkg: github.com/warren-mq/warren/internal/move/split, desc: "observe has shared reads only: those of a Kind are in its controller"}
             - {pkg: github.com/warren-mq/warren/internal/bench, desc: "observe has shared reads only: those of a Kind are in its controller"}
             - {pkg: github.com/warren-mq/warren/internal/reconciler, desc: "observe has shared reads only: those of a Kind are in its controller"}
-            - {pkg: github.com/warren-mq/warren/internal/broker/, desc: "observe takes a broker.Connector"}
+            - {pkg: github.com/warren-mq/warren/internal/rabbitmq/broker/, desc: "observe takes a broker.Connector"}
             - {pkg: github.com/warren-mq/warren/controllers, desc: "arrows point downwards"}
             - {pkg: net/http, desc: "brokers are spoken to through package broker"}
         apply:
           list-mode: lax
-          files: ["${base-path}/internal/apply/**", "!$test"]
+          files: ["${base-path}/internal/kube/apply/**", "!$test"]
           deny:
-            - {pkg: github.com/warren-mq/warren/internal/desired, desc: "apply takes plans and edits from object"}
-            - {pkg: github.com/warren-mq/warren/internal/broker, desc: "apply writes to Kubernetes only"}
-            - {pkg: github.com/warren-mq/warren/internal/observe, desc: "apply only writes"}
+            - {pkg: github.com/warren-mq/warren/internal/cluster/desired, desc: "apply takes plans and edits from object"}
+            - {pkg: github.com/warren-mq/warren/internal/rabbitmq/broker, desc: "apply writes to Kubernetes only"}
+            - {pkg: github.com/warren-mq/warren/internal/reconciler/observe, desc: "apply only writes"}
             - {pkg: github.com/warren-mq/warren/controllers, desc: "arrows point downwards"}
         controllers:
           list-mode: lax
-          files: ["${base-path}/controllers/**", "${base-path}/internal/reconciler/**", "${base-path}/internal/importer/**",
-                  "${base-path}/internal/backupread/**", "!$test"]
+          files: ["${base-path}/controllers/**", "${base-path}/internal/reconciler/**", "${base-path}/controllers/internal/importer/**",
+                  "${base-path}/controllers/internal/backupread/**", "!$test"]
           deny:
-            - {pkg: github.com/warren-mq/warren/internal/broker/, desc: "controllers see the interfaces of broker; cli chooses the adapter"}
+            - {pkg: github.com/warren-mq/warren/internal/rabbitmq/broker/, desc: "controllers see the interfaces of broker; cli chooses the adapter"}
             - {pkg: net/http, desc: "brokers are spoken to through package broker"}
             - {pkg: os, desc: "what a reconciler needs is in Options"}
             - {pkg: k8s.io/client-go/kubernetes, desc: "observe reads and apply writes"}
             - {pkg: k8s.io/client-go/dynamic, desc: "observe reads and apply writes"}
-            - {pkg: sigs.k8s.io/controller-runtime/pkg/controller/controllerutil, desc: "only internal/apply writes to Kubernetes"}
+            - {pkg: sigs.k8s.io/controller-runtime/pkg/controller/controllerutil, desc: "only internal/kube/apply writes to Kubernetes"}
         kinds:
           list-mode: lax
           files: ["${base-path}/controllers/*/**", "${base-path}/internal/**", "!${base-path}/internal/cli/**", "!$test"]
@@ -361,10 +361,10 @@ linters:
             - {pkg: github.com/warren-mq/warren/controllers, desc: "only cli imports a controller: what Kinds share is in reconciler"}
         adapter:
           list-mode: lax
-          files: ["$all", "!$test", "!${base-path}/internal/cli/**", "!${base-path}/internal/broker/**", "!${base-path}/test/**",
+          files: ["$all", "!$test", "!${base-path}/internal/cli/**", "!${base-path}/internal/rabbitmq/broker/**", "!${base-path}/test/**",
                   "!${base-path}/internal/advise/advisetest/**"]
           deny:
-            - {pkg: github.com/warren-mq/warren/internal/broker/management, desc: "cli chooses the adapter"}
+            - {pkg: github.com/warren-mq/warren/internal/rabbitmq/broker/management, desc: "cli chooses the adapter"}
         main:
           files: ["${base-path}/*.go"]
           allow: [embed, os$, github.com/warren-mq/warren/internal/cli]
@@ -372,18 +372,18 @@ linters:
           list-mode: lax
           files: ["${base-path}/internal/plugin/**", "!$test"]
           deny:
-            - {pkg: github.com/warren-mq/warren/internal/broker/, desc: "the plugin sees the interfaces of broker; cli chooses the adapter"}
+            - {pkg: github.com/warren-mq/warren/internal/rabbitmq/broker/, desc: "the plugin sees the interfaces of broker; cli chooses the adapter"}
             - {pkg: github.com/warren-mq/warren/controllers, desc: "the plugin writes what people may write, and controllers answer"}
         only-management-uses-rabbit-hole:
           list-mode: lax
-          files: ["$all", "!$test", "!${base-path}/internal/broker/management/**"]
+          files: ["$all", "!$test", "!${base-path}/internal/rabbitmq/broker/management/**"]
           deny:
             - {pkg: github.com/michaelklishin/rabbit-hole, desc: "rabbit-hole needs the transport of the management adapter"}
         no-fakes:
           list-mode: lax
-          files: ["$all", "!$test", "!${base-path}/internal/broker/brokertest/**", "!${base-path}/test/**"]
+          files: ["$all", "!$test", "!${base-path}/internal/rabbitmq/broker/brokertest/**", "!${base-path}/test/**"]
           deny:
-            - {pkg: github.com/warren-mq/warren/internal/broker/brokertest, desc: "the in-memory broker is for tests"}
+            - {pkg: github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest, desc: "the in-memory broker is for tests"}
             - {pkg: github.com/warren-mq/warren/internal/advise/advisetest, desc: "recordings are for tests"}
         client-no-fakes:
           list-mode: lax
@@ -442,8 +442,8 @@ linters:
         path: ^(hack|test|internal/cli)/|_test\.go$
         text: only commands print
       - linters: [forbidigo]
-        path: ^(internal/apply|hack|test)/|_test\.go$
-        text: only internal/apply writes
+        path: ^(internal/kube/apply|hack|test)/|_test\.go$
+        text: only internal/kube/apply writes
       - linters: [forbidigo, funlen, cyclop, errorlint]
         path: _test\.go$
       - linters: [errcheck]

@@ -28,7 +28,7 @@ BIN ?= $(HOME)/.local/bin
 # goroutines meet.
 RACE ?=
 DETECTOR := $(if $(shell command -v cc),-race)
-RACED := $(if $(RACE),,$(if $(DETECTOR),./internal/broker/...))
+RACED := $(if $(RACE),,$(if $(DETECTOR),./internal/rabbitmq/broker/...))
 # RELEASED is the commit that test-upgrade starts from.
 RELEASED := 67c5cd02
 # RELEASES are all released commits; test-releases and test-everything upgrade from each.

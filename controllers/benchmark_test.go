@@ -30,14 +30,14 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/controllers/benchmark"
-	"github.com/warren-mq/warren/internal/apply"
 	"github.com/warren-mq/warren/internal/bench"
 	"github.com/warren-mq/warren/internal/bench/job"
 	"github.com/warren-mq/warren/internal/bench/plan"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/broker/brokertest"
-	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/kube/apply"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest"
+	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
 
 var (

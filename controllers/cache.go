@@ -8,9 +8,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/object"
-	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/kube/object"
+	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
 
 // CacheOptions keep only what Warren made in memory: on a large cluster everybody's Secrets and ConfigMaps would not fit. Disruption budgets

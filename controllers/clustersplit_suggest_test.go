@@ -9,8 +9,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
-	"github.com/warren-mq/warren/internal/split/splittest"
-	"github.com/warren-mq/warren/internal/split/suggest"
+	"github.com/warren-mq/warren/internal/move/split/splittest"
+	"github.com/warren-mq/warren/internal/move/split/suggest"
 )
 
 func TestTheAPIServerAcceptsASuggestedClusterSplit(t *testing.T) {

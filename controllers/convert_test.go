@@ -18,7 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/warren-mq/warren/internal/textfile"
+	"github.com/warren-mq/warren/internal/base/textfile"
 )
 
 func objectsIn(t *testing.T, text string) (out []*unstructured.Unstructured) {

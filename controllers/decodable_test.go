@@ -24,7 +24,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/stored"
+	"github.com/warren-mq/warren/internal/kube/stored"
 	"github.com/warren-mq/warren/test/operator"
 )
 

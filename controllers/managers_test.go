@@ -28,13 +28,13 @@ import (
 	"github.com/warren-mq/warren/controllers/workloadbackup"
 	"github.com/warren-mq/warren/controllers/workloadcluster"
 	"github.com/warren-mq/warren/controllers/workloaduser"
-	"github.com/warren-mq/warren/internal/apply"
-	"github.com/warren-mq/warren/internal/broker/brokertest"
-	"github.com/warren-mq/warren/internal/broker/management"
-	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/kube/apply"
+	"github.com/warren-mq/warren/internal/kube/stored"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/management"
 	"github.com/warren-mq/warren/internal/reconciler"
-	"github.com/warren-mq/warren/internal/stored"
+	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
 
 const (

@@ -23,9 +23,9 @@ import (
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker/brokertest"
-	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/cluster/desired"
 	"github.com/warren-mq/warren/internal/plugin"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest"
 )
 
 // kubeconfigFor writes a kubeconfig whose context names a namespace, and returns its path.

@@ -24,9 +24,9 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker/brokertest"
-	"github.com/warren-mq/warren/internal/observe"
-	"github.com/warren-mq/warren/internal/stored"
+	"github.com/warren-mq/warren/internal/kube/stored"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest"
+	"github.com/warren-mq/warren/internal/reconciler/observe"
 	"github.com/warren-mq/warren/test/audit"
 	"github.com/warren-mq/warren/test/operator"
 )

@@ -20,10 +20,10 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/controllers/queuemigration"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/broker/brokertest"
-	"github.com/warren-mq/warren/internal/broker/management"
-	"github.com/warren-mq/warren/internal/migration"
+	"github.com/warren-mq/warren/internal/move/migration"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/management"
 )
 
 // moving is Warren with one QueueMigration between two brokers, the applications of its queues, and what their shovels do.

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 func TestAQueueIsNotQuietWhileTheStatisticsStandStill(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/broker/brokertest"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest"
 )
 
 // The broker has the policy as 67c5cd02 wrote it, and the QueuePolicy has no status, as after a restore.

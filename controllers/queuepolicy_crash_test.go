@@ -25,13 +25,13 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/controllers/queuepolicy"
-	"github.com/warren-mq/warren/internal/apply"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/broker/brokertest"
-	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/kube/apply"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 	"github.com/warren-mq/warren/internal/reconciler"
-	"github.com/warren-mq/warren/internal/topology"
+	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
 
 // life of a Warren with a clock of its own, that may die before and after each write.

@@ -13,8 +13,8 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/observe"
-	"github.com/warren-mq/warren/internal/stored"
+	"github.com/warren-mq/warren/internal/kube/stored"
+	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
 
 // ownKinds are Warren's, with the plural by which their definitions are called, and with the other Kinds without which their controllers would

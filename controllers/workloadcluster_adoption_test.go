@@ -29,14 +29,14 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/controllers/workloadcluster"
-	"github.com/warren-mq/warren/internal/adoption/adoptiontest"
-	"github.com/warren-mq/warren/internal/apply"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/broker/brokertest"
-	"github.com/warren-mq/warren/internal/broker/management"
-	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/cluster/adoption/adoptiontest"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/kube/apply"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/management"
 	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
 
 // adoptable is a RabbitmqCluster named rabbitmq, whose selector matches the pods of every WorkloadCluster.

@@ -12,8 +12,8 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/controllers/workloadcluster"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/broker/brokertest"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest"
 )
 
 // timeLapse moves a test's clock whenever the operator reads the metrics of a cluster's only node.

@@ -13,9 +13,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/broker/brokertest"
-	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest"
 )
 
 // A node that forms a cluster of its own behind the same Service is found by its own word, also while the spec is refused. A Job has it join the others if it holds nothing;

@@ -17,9 +17,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/broker/brokertest"
-	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest"
 )
 
 // nextRevision is that of the template after the rolling update.
@@ -48,7 +48,7 @@ func TestTheLargestCluster(t *testing.T) {
 	c.loseMostNodes(t)
 	c.rollOutPolicy(t)
 	c.roll(t)
-	c.scaleIn(t, 28) // internal/gate plays the way down to three
+	c.scaleIn(t, 28) // internal/cluster/gate plays the way down to three
 	c.checkStatus(t)
 }
 

@@ -16,7 +16,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker/brokertest"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest"
 )
 
 func listed(from ...v1alpha1.NetworkPeer) v1alpha1.NetworkAccess {

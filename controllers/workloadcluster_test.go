@@ -23,8 +23,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker/brokertest"
-	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest"
 )
 
 // children are all objects that a cluster consists of, by "Kind name", with their resource versions.
@@ -169,7 +169,7 @@ func flags(set *appsv1.StatefulSet) string {
 func TestAdditionsAreAppliedOnce(t *testing.T) {
 	t.Parallel()
 	c := newCluster(newNamespace(t), "edge", "4.3")
-	text, err := os.ReadFile("../internal/desired/testdata/additions.in.yaml")
+	text, err := os.ReadFile("../internal/cluster/desired/testdata/additions.in.yaml")
 	must(t, err)
 	from := &v1alpha1.WorkloadCluster{}
 	must(t, yaml.UnmarshalStrict(text, from))

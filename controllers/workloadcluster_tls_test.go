@@ -19,7 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker/brokertest"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest"
 	"github.com/warren-mq/warren/test/authority"
 )
 

@@ -17,9 +17,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/broker/brokertest"
-	"github.com/warren-mq/warren/internal/definitions"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest"
+	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
 )
 
 func newWorkloadUser(namespace, name string, c *v1alpha1.WorkloadCluster, edits ...func(*v1alpha1.WorkloadUser)) *v1alpha1.WorkloadUser {

@@ -18,9 +18,9 @@ import (
 	"github.com/warren-mq/warren/internal/bench"
 	"github.com/warren-mq/warren/internal/bench/job"
 	"github.com/warren-mq/warren/internal/bench/plan"
-	"github.com/warren-mq/warren/internal/object"
-	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/kube/object"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
 
 // IndexBenchmarkCluster is the name of the informer index of Benchmarks by their cluster's name.

@@ -10,8 +10,8 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/bench/plan"
-	"github.com/warren-mq/warren/internal/gate"
-	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/cluster/gate"
+	"github.com/warren-mq/warren/internal/kube/status"
 )
 
 // Benchmark is what one pass saw and did for a Benchmark.

@@ -7,7 +7,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/split/execution"
+	"github.com/warren-mq/warren/internal/move/split/execution"
 )
 
 // engine executes an approved plan: by QueueMigrations, or by relays.

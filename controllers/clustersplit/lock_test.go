@@ -14,9 +14,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/apply"
-	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/kube/apply"
 	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
 
 func TestTheSourceOfASplitIsReadWithoutThePlanningLock(t *testing.T) {

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/split"
-	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/kube/status"
+	"github.com/warren-mq/warren/internal/move/split"
 )
 
 // blockedOutlook tells whether a blocked split needs a user. It does not while it waits for a cluster: the other findings of a plan

@@ -9,15 +9,15 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/importer"
+	"github.com/warren-mq/warren/controllers/internal/importer"
+	"github.com/warren-mq/warren/internal/base/writelog"
+	"github.com/warren-mq/warren/internal/kube/status"
+	"github.com/warren-mq/warren/internal/kube/target"
+	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/execution"
+	"github.com/warren-mq/warren/internal/move/split/relay"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/reconciler"
-	"github.com/warren-mq/warren/internal/split"
-	"github.com/warren-mq/warren/internal/split/execution"
-	"github.com/warren-mq/warren/internal/split/relay"
-	"github.com/warren-mq/warren/internal/status"
-	"github.com/warren-mq/warren/internal/target"
-	"github.com/warren-mq/warren/internal/writelog"
 )
 
 // prepare gives the targets of an approved plan what they need, and notes what that waits for.

@@ -10,11 +10,11 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/object"
+	"github.com/warren-mq/warren/internal/kube/object"
+	"github.com/warren-mq/warren/internal/kube/target"
+	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/execution"
 	"github.com/warren-mq/warren/internal/reconciler"
-	"github.com/warren-mq/warren/internal/split"
-	"github.com/warren-mq/warren/internal/split/execution"
-	"github.com/warren-mq/warren/internal/target"
 )
 
 // Finalize delays the deletion of a split until no cutover is half done. The relays stay, unless an annotation asks to remove them.

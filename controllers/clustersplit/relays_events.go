@@ -12,9 +12,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/split/relay"
-	"github.com/warren-mq/warren/internal/writelog"
+	"github.com/warren-mq/warren/internal/base/writelog"
+	"github.com/warren-mq/warren/internal/move/split/relay"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 const (

@@ -6,11 +6,11 @@ import (
 	"slices"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/definitions"
-	"github.com/warren-mq/warren/internal/link/rehearsal"
+	"github.com/warren-mq/warren/internal/move/link/rehearsal"
+	"github.com/warren-mq/warren/internal/move/split/relay"
+	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 	"github.com/warren-mq/warren/internal/reconciler"
-	"github.com/warren-mq/warren/internal/split/relay"
-	"github.com/warren-mq/warren/internal/topology"
 )
 
 // rehearse begins or continues the rehearsal of a split. A split that is being deleted only removes its scratch objects.

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/split/relay"
-	"github.com/warren-mq/warren/internal/writelog"
+	"github.com/warren-mq/warren/internal/base/writelog"
+	"github.com/warren-mq/warren/internal/move/split/relay"
 )
 
 // narrowUsers limits link users that may read a whole vhost, as earlier releases created them, to their one queue. Their links keep

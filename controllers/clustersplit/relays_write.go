@@ -12,13 +12,13 @@ import (
 	"k8s.io/client-go/util/workqueue"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/base/writelog"
+	"github.com/warren-mq/warren/internal/kube/target"
+	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/execution"
+	"github.com/warren-mq/warren/internal/move/split/relay"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/reconciler"
-	"github.com/warren-mq/warren/internal/split"
-	"github.com/warren-mq/warren/internal/split/execution"
-	"github.com/warren-mq/warren/internal/split/relay"
-	"github.com/warren-mq/warren/internal/target"
-	"github.com/warren-mq/warren/internal/writelog"
 )
 
 const (

@@ -7,12 +7,12 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/observe"
-	"github.com/warren-mq/warren/internal/routes"
-	"github.com/warren-mq/warren/internal/split"
-	"github.com/warren-mq/warren/internal/split/execution"
-	"github.com/warren-mq/warren/internal/status"
-	"github.com/warren-mq/warren/internal/writelog"
+	"github.com/warren-mq/warren/internal/base/writelog"
+	"github.com/warren-mq/warren/internal/kube/status"
+	"github.com/warren-mq/warren/internal/move/routes"
+	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/execution"
+	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
 
 // routes tells applications where the queues of the plan are. Between two plans it follows the migrations.

@@ -9,10 +9,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/split"
-	"github.com/warren-mq/warren/internal/split/execution"
-	"github.com/warren-mq/warren/internal/split/relay"
-	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/kube/status"
+	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/execution"
+	"github.com/warren-mq/warren/internal/move/split/relay"
 )
 
 // Messages come and go all the time, and the status is not written for that: only when the plan is another one, a peak is higher, or the

@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/migration"
+	"github.com/warren-mq/warren/internal/base/writelog"
+	"github.com/warren-mq/warren/internal/move/migration"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/reconciler"
-	"github.com/warren-mq/warren/internal/writelog"
 )
 
 // probePolls is for how many poll intervals a rejection by the target is reused. Each probe creates and deletes a quorum queue.

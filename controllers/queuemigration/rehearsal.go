@@ -4,10 +4,10 @@ import (
 	"context"
 	"time"
 
-	"github.com/warren-mq/warren/internal/link/rehearsal"
-	"github.com/warren-mq/warren/internal/migration"
+	"github.com/warren-mq/warren/internal/move/link/rehearsal"
+	"github.com/warren-mq/warren/internal/move/migration"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 	"github.com/warren-mq/warren/internal/reconciler"
-	"github.com/warren-mq/warren/internal/topology"
 )
 
 // stage returns where a migration rehearses.

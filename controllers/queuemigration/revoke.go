@@ -10,10 +10,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/migration"
-	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/base/writelog"
+	"github.com/warren-mq/warren/internal/move/migration"
 	"github.com/warren-mq/warren/internal/reconciler"
-	"github.com/warren-mq/warren/internal/writelog"
+	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
 
 // revoke removes the shovels and logins of a migration whose grant was revoked: they would keep taking messages without the operator.

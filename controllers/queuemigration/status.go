@@ -10,9 +10,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/migration"
-	"github.com/warren-mq/warren/internal/numbers"
-	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/base/numbers"
+	"github.com/warren-mq/warren/internal/kube/status"
+	"github.com/warren-mq/warren/internal/move/migration"
 )
 
 // Migration is what one pass over a QueueMigration saw.

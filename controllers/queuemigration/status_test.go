@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/migration"
-	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/kube/status"
+	"github.com/warren-mq/warren/internal/move/migration"
 )
 
 // What has moved stands in few digits beside the exact figures. What is left is gone when a broker is silent: nobody knows it then.

@@ -9,14 +9,14 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/kube/status"
+	"github.com/warren-mq/warren/internal/kube/target"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/policy/rollout"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 	"github.com/warren-mq/warren/internal/reconciler"
-	"github.com/warren-mq/warren/internal/status"
-	"github.com/warren-mq/warren/internal/target"
-	"github.com/warren-mq/warren/internal/topology"
+	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
 
 // decisionAge is how old what a write is decided on may be.

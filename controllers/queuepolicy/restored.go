@@ -3,7 +3,7 @@ package queuepolicy
 import (
 	"context"
 
-	"github.com/warren-mq/warren/internal/backupread"
+	"github.com/warren-mq/warren/controllers/internal/backupread"
 )
 
 // inherit adds to the rivals the owner that the policy had in the backup of a restored cluster. A policy that is as specified is adopted

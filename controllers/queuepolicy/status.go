@@ -10,10 +10,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/kube/status"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/policy/rollout"
-	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // Policy is what one pass saw and did for a QueuePolicy.

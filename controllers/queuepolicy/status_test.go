@@ -12,9 +12,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/kube/status"
+	"github.com/warren-mq/warren/internal/kube/status/statustest"
 	"github.com/warren-mq/warren/internal/policy"
-	"github.com/warren-mq/warren/internal/status"
-	"github.com/warren-mq/warren/internal/status/statustest"
 )
 
 // inForceEverywhere is a policy that is in force on four queues, changed by edits.

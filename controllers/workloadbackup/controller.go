@@ -15,8 +15,8 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/backup"
+	"github.com/warren-mq/warren/internal/base/writelog"
 	"github.com/warren-mq/warren/internal/reconciler"
-	"github.com/warren-mq/warren/internal/writelog"
 )
 
 // Reconciler takes backups and runs their schedules. It needs no finalizer: Kubernetes deletes the objects of a backup with it.

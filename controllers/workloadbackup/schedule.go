@@ -9,10 +9,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/controllers/internal/backupread"
 	"github.com/warren-mq/warren/internal/backup"
-	"github.com/warren-mq/warren/internal/backupread"
+	"github.com/warren-mq/warren/internal/base/writelog"
 	"github.com/warren-mq/warren/internal/reconciler"
-	"github.com/warren-mq/warren/internal/writelog"
 )
 
 // schedule creates the backup that is due, and deletes those beyond the retention.

@@ -8,8 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/adoption"
-	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/cluster/adoption"
+	"github.com/warren-mq/warren/internal/kube/status"
 )
 
 // Adoption is what became of spec.adopt; the zero value without it.

@@ -8,10 +8,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/gate"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/cluster/gate"
+	"github.com/warren-mq/warren/internal/cluster/tuning"
 	"github.com/warren-mq/warren/internal/policy"
-	"github.com/warren-mq/warren/internal/tuning"
 )
 
 // changes records what has changed on the running nodes, and measures its effect. It needs no read of the broker beyond the nodes'

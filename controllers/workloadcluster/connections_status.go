@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/gate"
-	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/cluster/gate"
+	"github.com/warren-mq/warren/internal/kube/status"
 )
 
 // setConnections sets ConnectionsAvailable. Its message holds no current count, which would be written at every poll.

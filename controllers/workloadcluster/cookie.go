@@ -6,8 +6,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/writelog"
+	"github.com/warren-mq/warren/internal/base/writelog"
+	"github.com/warren-mq/warren/internal/cluster/desired"
 )
 
 // restartForNewCookie deletes the pods after a lost cookie was replaced. RabbitMQ has run in none of them, but an init container may

@@ -10,12 +10,12 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/object"
-	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/kube/object"
+	"github.com/warren-mq/warren/internal/kube/status"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/reconciler"
-	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
 
 // credentials rotates or repairs the administrator's login. After a change of its Secret the reconcile starts again.

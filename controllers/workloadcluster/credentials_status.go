@@ -2,7 +2,7 @@ package workloadcluster
 
 import (
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/kube/status"
 )
 
 // Admin is what a pass did about the administrator's credentials.

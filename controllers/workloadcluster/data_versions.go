@@ -3,7 +3,7 @@ package workloadcluster
 import (
 	"context"
 
-	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/cluster/desired"
 )
 
 // dataVersions writes on each volume claim what runs on it, and the pin of the image.

@@ -9,8 +9,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/definitions"
-	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/kube/status"
+	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
 )
 
 // Definitions is what a pass did about spec.definitionsFrom.

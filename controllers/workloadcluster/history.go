@@ -8,7 +8,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/advise"
-	"github.com/warren-mq/warren/internal/tuning"
+	"github.com/warren-mq/warren/internal/cluster/tuning"
 )
 
 // history holds the measurements of one cluster that are too volatile for its status. Only that cluster's reconcile uses it.

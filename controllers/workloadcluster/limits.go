@@ -6,11 +6,11 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/limits"
-	"github.com/warren-mq/warren/internal/migration"
-	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/move/migration"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/limits"
 	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
 
 // limits brings the broker to spec.limits unless held.

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
 
 // memory is what reconciles remember of clusters, by UID. Losing it costs only additional reads. The zero value is ready for use.

@@ -14,8 +14,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/observe"
 	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
 
 // +kubebuilder:rbac:groups="",resources=namespaces,verbs=get;list;watch

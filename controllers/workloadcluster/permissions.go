@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // permissions gives the administrator access to the vhosts in which it has none, if the nodes import definitions at boot. The user who

@@ -8,9 +8,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/gate"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/cluster/gate"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // A plugin that is added in the middle of a rolling update comes into the files of the new pods alone. The update waits for the nodes in them to run it, so that

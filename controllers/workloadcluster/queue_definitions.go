@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/topology"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
 // inferDefinitions completes the queues of one vhost. It reads the policies only if the broker left a definition unreported.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/gate"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/cluster/gate"
 )
 
 // refilling describes the refill of the nodes that are ready. It is "" if there is none, or if a separate cluster has to be reported first.

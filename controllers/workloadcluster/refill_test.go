@@ -14,8 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
 
 // memberCounts answers with the number of internal members for the pods that it has.

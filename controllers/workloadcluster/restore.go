@@ -11,9 +11,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/controllers/internal/backupread"
 	"github.com/warren-mq/warren/internal/backup"
-	"github.com/warren-mq/warren/internal/backupread"
-	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/cluster/desired"
 	"github.com/warren-mq/warren/internal/reconciler"
 )
 

@@ -9,13 +9,13 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/adoption"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/gate"
-	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/base/writelog"
+	"github.com/warren-mq/warren/internal/cluster/adoption"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/cluster/gate"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/reconciler"
-	"github.com/warren-mq/warren/internal/writelog"
+	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
 
 // +kubebuilder:rbac:groups="",resources=pods,verbs=list;watch;delete

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
 
 func TestBusyCPUsAreThoseOfTheBusiestNode(t *testing.T) {

@@ -14,13 +14,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/gate"
-	"github.com/warren-mq/warren/internal/limits"
-	"github.com/warren-mq/warren/internal/status"
-	"github.com/warren-mq/warren/internal/status/statustest"
-	"github.com/warren-mq/warren/internal/tuning"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/cluster/gate"
+	"github.com/warren-mq/warren/internal/cluster/tuning"
+	"github.com/warren-mq/warren/internal/kube/status"
+	"github.com/warren-mq/warren/internal/kube/status/statustest"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/limits"
 )
 
 var noon = time.Date(2026, 11, 30, 12, 0, 0, 0, time.UTC)

@@ -1,6 +1,6 @@
 package workloadcluster
 
-import "github.com/warren-mq/warren/internal/gate"
+import "github.com/warren-mq/warren/internal/cluster/gate"
 
 // Stop is what package gate decides by on nodes that stop together.
 func Stop(s *state) gate.Stop {

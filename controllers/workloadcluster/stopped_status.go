@@ -6,8 +6,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/gate"
-	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/cluster/gate"
+	"github.com/warren-mq/warren/internal/kube/status"
 )
 
 // IsStopped tells whether a cluster has no nodes, as its spec says.

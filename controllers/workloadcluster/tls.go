@@ -10,13 +10,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/object"
-	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/base/writelog"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/kube/object"
+	"github.com/warren-mq/warren/internal/kube/status"
+	"github.com/warren-mq/warren/internal/kube/target"
 	"github.com/warren-mq/warren/internal/reconciler"
-	"github.com/warren-mq/warren/internal/status"
-	"github.com/warren-mq/warren/internal/target"
-	"github.com/warren-mq/warren/internal/writelog"
+	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
 
 // planTLS answers what the nodes are to serve, or why they cannot.

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/gate"
+	"github.com/warren-mq/warren/internal/cluster/gate"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 func TestTheStatusSaysWhereDeliveriesStayUnlimited(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/kube/status"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // readVHosts adds the state of the vhosts to the running nodes.

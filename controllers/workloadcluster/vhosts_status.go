@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/kube/status"
 )
 
 // vhostsRunning is the verdict on the vhosts of the running nodes. Neither the readiness probe nor the list of nodes shows a stopped one.

@@ -8,9 +8,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/numbers"
-	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/base/numbers"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/kube/status"
 )
 
 // volumesReady compares the volumes with the spec. What the storage says of a growth is passed on: it is the only one who

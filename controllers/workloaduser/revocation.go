@@ -9,12 +9,12 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/base/writelog"
+	"github.com/warren-mq/warren/internal/kube/status"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/reconciler"
-	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/reconciler/observe"
 	"github.com/warren-mq/warren/internal/users"
-	"github.com/warren-mq/warren/internal/writelog"
 )
 
 // recordRevocations adds those of a plan to the next status, and reports whether the stored status lacks one.

@@ -10,10 +10,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/object"
-	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/base/writelog"
+	"github.com/warren-mq/warren/internal/kube/object"
+	"github.com/warren-mq/warren/internal/kube/status"
 	"github.com/warren-mq/warren/internal/users"
-	"github.com/warren-mq/warren/internal/writelog"
 )
 
 // publish chooses the password and writes the Secrets. It runs before the brokers are written, so that they never get a password

@@ -9,11 +9,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/test/brokers"
 )
 
-const file = "internal/broker/configkeys.txt"
+const file = "internal/rabbitmq/broker/configkeys.txt"
 
 func main() {
 	if err := run(os.Args[1:]); err != nil {

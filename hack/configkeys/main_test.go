@@ -3,7 +3,7 @@ package main
 import (
 	"testing"
 
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/test/brokers"
 )
 

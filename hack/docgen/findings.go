@@ -1,6 +1,6 @@
 package main
 
-import "github.com/warren-mq/warren/internal/split"
+import "github.com/warren-mq/warren/internal/move/split"
 
 const findingsIntro = `# Blockers and notes of a plan
 

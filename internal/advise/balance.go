@@ -3,7 +3,7 @@ package advise
 import (
 	"math"
 
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // The balance of a queue over the sample is: published = consumed + growth + missing. RabbitMQ counts for each queue only what AMQP 0-9-1

@@ -11,7 +11,7 @@ import (
 	"github.com/warren-mq/warren/internal/advise"
 	"github.com/warren-mq/warren/internal/advise/advisetest"
 	"github.com/warren-mq/warren/internal/advise/report"
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // flow describes a queue during the sample. ready and held have a value for each reading.

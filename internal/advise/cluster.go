@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/numbers"
+	"github.com/warren-mq/warren/internal/base/numbers"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // cluster is an Observation in which each object is paired with its first reading.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 const (

@@ -3,7 +3,7 @@ package advise
 import (
 	"fmt"
 
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 const (

@@ -6,8 +6,8 @@ import (
 	"math"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/numbers"
+	"github.com/warren-mq/warren/internal/base/numbers"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 const (

@@ -5,7 +5,7 @@ package advise
 import (
 	"time"
 
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // Observation is everything that was read from a cluster.

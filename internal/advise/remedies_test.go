@@ -7,10 +7,10 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/advise"
 	"github.com/warren-mq/warren/internal/advise/advisetest"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/golden"
 	"github.com/warren-mq/warren/internal/policy"
-	"github.com/warren-mq/warren/internal/topology"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
+	"github.com/warren-mq/warren/test/golden"
 )
 
 // vhostOf is the default vhost of an observation, as the operator would see it.

@@ -9,8 +9,8 @@ import (
 	"github.com/warren-mq/warren/internal/advise"
 	"github.com/warren-mq/warren/internal/advise/advisetest"
 	"github.com/warren-mq/warren/internal/advise/report"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/golden"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/test/golden"
 )
 
 const (

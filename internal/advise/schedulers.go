@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"math"
 
-	"github.com/warren-mq/warren/internal/numbers"
+	"github.com/warren-mq/warren/internal/base/numbers"
 )
 
 // maxSchedulersPerCPU is also the most that scheduler mode Auto tries by default.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 const (

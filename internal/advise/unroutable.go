@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // maxCounterLag is how many seconds the two counters of an exchange can be apart: RabbitMQ collects them separately.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // upgradeChanges names the queues and clients that a later release series would break. A change that Warren neutralises matters only for a

@@ -2,7 +2,7 @@ package advise_test
 
 import (
 	"github.com/warren-mq/warren/internal/advise"
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 func smallFrames(o *advise.Observation, _ *advise.Target) {

@@ -6,7 +6,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 const (

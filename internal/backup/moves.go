@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/split"
-	"github.com/warren-mq/warren/internal/target"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/kube/target"
+	"github.com/warren-mq/warren/internal/move/split"
 )
 
 // Moves is the part that a cluster has in splits and migrations.

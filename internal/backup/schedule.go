@@ -9,8 +9,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/schedule"
-	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/base/schedule"
+	"github.com/warren-mq/warren/internal/kube/status"
 )
 
 // keepFailed is how many failed backups a schedule keeps for diagnosis.

@@ -4,7 +4,7 @@ import (
 	"reflect"
 	"strings"
 
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // SampleOf fills each field whose JSON name is a key of the broker's table of series. Fields whose series are absent stay nil.

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/golden"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/test/golden"
 )
 
 // The files are what brokers said while two queues, one of each type, were published to faster than they were consumed.

@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"github.com/warren-mq/warren/internal/textfile"
+	"github.com/warren-mq/warren/internal/base/textfile"
 )
 
 // EncodeResult writes a result as its file has it.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // The syntax of durations and sizes, for the schema too.

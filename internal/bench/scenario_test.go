@@ -13,7 +13,7 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 	"sigs.k8s.io/yaml"
 
-	"github.com/warren-mq/warren/internal/golden"
+	"github.com/warren-mq/warren/test/golden"
 )
 
 func TestMatrix(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/warren-mq/warren/internal/broker/brokertest"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest"
 )
 
 // benched runs warren bench with arguments, and tells what it printed and the code with which the program would end.

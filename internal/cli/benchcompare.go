@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 	"sigs.k8s.io/yaml"
 
+	"github.com/warren-mq/warren/internal/base/textfile"
 	"github.com/warren-mq/warren/internal/bench"
-	"github.com/warren-mq/warren/internal/textfile"
 )
 
 // exitError ends the program with a code of its own and without another word when text is empty.

@@ -3,7 +3,7 @@ package cli
 import (
 	"testing"
 
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // The machine of a broker is this one only where that is sure.

@@ -23,7 +23,7 @@ import (
 	"github.com/warren-mq/warren/internal/bench/load"
 	"github.com/warren-mq/warren/internal/bench/report"
 	"github.com/warren-mq/warren/internal/bench/store"
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // benchFlags are the flags of bench run.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/bench/benchworker"
 	"github.com/warren-mq/warren/internal/bench/job"
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 func benchWorkerCommand() *cobra.Command {

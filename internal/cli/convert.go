@@ -11,9 +11,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/warren-mq/warren/internal/base/textfile"
 	"github.com/warren-mq/warren/internal/convert"
-	"github.com/warren-mq/warren/internal/stored/validation"
-	"github.com/warren-mq/warren/internal/textfile"
+	"github.com/warren-mq/warren/internal/kube/stored/validation"
 )
 
 // convertFlags are the flags of the convert command.

@@ -17,8 +17,8 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/warren-mq/warren/internal/base/textfile"
 	"github.com/warren-mq/warren/internal/convert"
-	"github.com/warren-mq/warren/internal/textfile"
 )
 
 var operatorAPI = schema.GroupVersion{Group: "rabbitmq.com", Version: "v1beta1"}

@@ -5,7 +5,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/leaderelection"
 
-	"github.com/warren-mq/warren/internal/lease"
+	"github.com/warren-mq/warren/internal/kube/lease"
 )
 
 const leaseName = "warren.rabbitmq.warren.dev"

@@ -8,9 +8,9 @@ import (
 	"github.com/spf13/cobra"
 	ctrl "sigs.k8s.io/controller-runtime"
 
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/broker/management"
 	"github.com/warren-mq/warren/internal/plugin"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/management"
 )
 
 // programFor is what this file does under the name by which it was called: kubectl finds its plugins, and what completes their words, by names.

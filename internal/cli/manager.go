@@ -41,15 +41,15 @@ import (
 	"github.com/warren-mq/warren/controllers/workloadbackup"
 	"github.com/warren-mq/warren/controllers/workloadcluster"
 	"github.com/warren-mq/warren/controllers/workloaduser"
-	"github.com/warren-mq/warren/internal/apply"
+	"github.com/warren-mq/warren/internal/base/egress"
 	"github.com/warren-mq/warren/internal/bench/notify"
-	"github.com/warren-mq/warren/internal/broker/management"
-	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/egress"
-	"github.com/warren-mq/warren/internal/lease"
-	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/kube/apply"
+	"github.com/warren-mq/warren/internal/kube/lease"
+	"github.com/warren-mq/warren/internal/kube/undecodable"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/management"
 	"github.com/warren-mq/warren/internal/reconciler"
-	"github.com/warren-mq/warren/internal/undecodable"
+	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
 
 // managerFlags are the flags of the manager command.

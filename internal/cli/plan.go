@@ -11,13 +11,13 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/warren-mq/warren/internal/definitions"
-	"github.com/warren-mq/warren/internal/output"
-	"github.com/warren-mq/warren/internal/printable"
-	"github.com/warren-mq/warren/internal/split"
-	"github.com/warren-mq/warren/internal/split/report"
-	"github.com/warren-mq/warren/internal/split/suggest"
-	"github.com/warren-mq/warren/internal/textfile"
+	"github.com/warren-mq/warren/internal/base/output"
+	"github.com/warren-mq/warren/internal/base/printable"
+	"github.com/warren-mq/warren/internal/base/textfile"
+	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/report"
+	"github.com/warren-mq/warren/internal/move/split/suggest"
+	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
 )
 
 // planFlags are the flags of the plan command.

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/move/split"
 )
 
 const (

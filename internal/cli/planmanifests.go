@@ -14,11 +14,11 @@ import (
 	"sync"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/object"
-	"github.com/warren-mq/warren/internal/split"
-	"github.com/warren-mq/warren/internal/stored"
-	"github.com/warren-mq/warren/internal/stored/validation"
-	"github.com/warren-mq/warren/internal/textfile"
+	"github.com/warren-mq/warren/internal/base/textfile"
+	"github.com/warren-mq/warren/internal/kube/object"
+	"github.com/warren-mq/warren/internal/kube/stored"
+	"github.com/warren-mq/warren/internal/kube/stored/validation"
+	"github.com/warren-mq/warren/internal/move/split"
 )
 
 // splitFile is a ClusterSplit and the WorkloadClusters beside it.

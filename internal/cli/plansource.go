@@ -10,12 +10,12 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/controllers/clustersplit"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/definitions"
-	"github.com/warren-mq/warren/internal/observe"
-	"github.com/warren-mq/warren/internal/printable"
-	"github.com/warren-mq/warren/internal/split"
-	"github.com/warren-mq/warren/internal/textfile"
+	"github.com/warren-mq/warren/internal/base/printable"
+	"github.com/warren-mq/warren/internal/base/textfile"
+	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
 
 // planSource is the broker to be split, from an export or live.

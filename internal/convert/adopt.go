@@ -5,7 +5,7 @@ import (
 	"regexp"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/cluster/desired"
 )
 
 // startAdoption makes the WorkloadCluster the successor of a RabbitmqCluster, with its name and Secrets. Without Options.Adopt it

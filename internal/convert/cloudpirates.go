@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 func (c *conversion) cloudPirates(v, global *node) {

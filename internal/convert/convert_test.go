@@ -10,10 +10,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/warren-mq/warren/internal/golden"
-	"github.com/warren-mq/warren/internal/stored"
-	"github.com/warren-mq/warren/internal/stored/validation"
-	"github.com/warren-mq/warren/internal/textfile"
+	"github.com/warren-mq/warren/internal/base/textfile"
+	"github.com/warren-mq/warren/internal/kube/stored"
+	"github.com/warren-mq/warren/internal/kube/stored/validation"
+	"github.com/warren-mq/warren/test/golden"
 )
 
 var (

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // renameKeys translates the lines whose keys have another name in the version of the new cluster.

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/cluster/desired"
 )
 
 var (

@@ -12,8 +12,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/validation"
 
-	"github.com/warren-mq/warren/internal/printable"
-	"github.com/warren-mq/warren/internal/textfile"
+	"github.com/warren-mq/warren/internal/base/printable"
+	"github.com/warren-mq/warren/internal/base/textfile"
 )
 
 // release is a Helm release that a deployment tool describes.

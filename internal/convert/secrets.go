@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/warren-mq/warren/internal/printable"
+	"github.com/warren-mq/warren/internal/base/printable"
 )
 
 // origin is where the user finds a value that belongs into a Secret. At most one of the three ways is set.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 func imageTag(image string) string {

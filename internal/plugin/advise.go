@@ -17,9 +17,9 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/advise/run"
 	"github.com/warren-mq/warren/internal/advise/sample"
-	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/gate"
-	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/cluster/gate"
+	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
 
 func (s session) adviseCommand() *cobra.Command {

@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/apply"
+	"github.com/warren-mq/warren/internal/kube/apply"
 )
 
 func (s session) backupCommand() *cobra.Command {

@@ -13,7 +13,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"github.com/warren-mq/warren/internal/printable"
+	"github.com/warren-mq/warren/internal/base/printable"
 )
 
 // collection is the files of an archive.

@@ -22,11 +22,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/apply"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/numbers"
+	"github.com/warren-mq/warren/internal/base/numbers"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/kube/apply"
 	"github.com/warren-mq/warren/internal/plugin/page"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // Name of the program by which kubectl finds the plugin, and that of the one that it asks to complete words.

@@ -22,11 +22,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/gate"
-	"github.com/warren-mq/warren/internal/observe"
-	"github.com/warren-mq/warren/internal/printable"
+	"github.com/warren-mq/warren/internal/base/printable"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/cluster/gate"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
 
 // brokerPatience is how long one node may take for all that is asked of it.

@@ -15,8 +15,8 @@ import (
 	streamhttp "k8s.io/streaming/pkg/httpstream"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/gate"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/cluster/gate"
 )
 
 func (s session) manageCommand() *cobra.Command {

@@ -18,8 +18,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/printable"
+	"github.com/warren-mq/warren/internal/base/printable"
+	"github.com/warren-mq/warren/internal/cluster/desired"
 )
 
 // logFlags say which lines are wanted.

@@ -12,10 +12,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/output"
+	"github.com/warren-mq/warren/internal/base/output"
+	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/report"
 	"github.com/warren-mq/warren/internal/plugin/page"
-	"github.com/warren-mq/warren/internal/split"
-	"github.com/warren-mq/warren/internal/split/report"
 )
 
 // splitName reports whether an argument names a ClusterSplit, as csplit/NAME does.

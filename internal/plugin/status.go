@@ -16,9 +16,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/output"
+	"github.com/warren-mq/warren/internal/base/output"
+	"github.com/warren-mq/warren/internal/base/printable"
 	"github.com/warren-mq/warren/internal/plugin/page"
-	"github.com/warren-mq/warren/internal/printable"
 )
 
 // watchEvery is how often a page that is watched is made anew.

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/topology"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
 // byPart warns of queues of whose names a pattern without ^ or $ matches only a part: whoever takes patterns for names does not expect them.

@@ -3,8 +3,8 @@ package policy
 import (
 	"slices"
 
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/topology"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
 // ownArgument is the queue's own value for a policy key; nil if it has none.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // Claim is one QueuePolicy's wish to own a policy of a broker cluster.

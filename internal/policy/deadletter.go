@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // MadeFor is the argument of exchanges and queues that Warren made; its value is the QueuePolicy that first wanted them. The

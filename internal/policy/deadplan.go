@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/status"
-	"github.com/warren-mq/warren/internal/topology"
+	"github.com/warren-mq/warren/internal/kube/status"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
 // DeadPlan is what has to happen so that dead messages arrive.

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/target"
+	"github.com/warren-mq/warren/internal/kube/target"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // HandOverTime is how long a departing owner waits for the next owner to record that it has taken over.

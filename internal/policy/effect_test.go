@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/golden"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/test/golden"
 )
 
 // queue is one that has the policy, all its keys and its replicas, changed by edits.

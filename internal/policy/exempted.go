@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/topology"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
 // exemptionInfix separates the name of the original policy from the hash of an exemption's pattern.

@@ -6,7 +6,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/target"
+	"github.com/warren-mq/warren/internal/kube/target"
 )
 
 func TestEachGrantCoversOnlyItsPart(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/topology"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
 // GrowQueues adds members to quorum queues that have the policy want and fewer members than it asks for, one member a queue

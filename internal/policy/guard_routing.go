@@ -3,8 +3,8 @@ package policy
 import (
 	"slices"
 
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/topology"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
 // routingKeyFor returns the key without which a queue would lose its dead letters at its own exchange; "" if it needs none.

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/topology"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
 // A keeper is the policy that removes the default delivery limit from a dead-letter queue. With that limit, RabbitMQ 4 drops the messages

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/topology"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
 func TestThePatternLeavesItsOwnDeadLetterQueueOut(t *testing.T) {

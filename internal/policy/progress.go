@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/target"
-	"github.com/warren-mq/warren/internal/topology"
+	"github.com/warren-mq/warren/internal/kube/target"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
 // RolloutOf is how far a rollout is recorded to be in the cluster with this key; nil for none.

@@ -1,8 +1,8 @@
 package policy
 
 import (
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/topology"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
 // Reach is the queues that a policy is in force on, or will be once the broker has it.

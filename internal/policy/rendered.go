@@ -2,7 +2,7 @@ package policy
 
 import (
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // Rendered is all that a QueuePolicy means for one vhost of one version of RabbitMQ.

@@ -7,9 +7,9 @@ import (
 	"fmt"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/status"
-	"github.com/warren-mq/warren/internal/topology"
+	"github.com/warren-mq/warren/internal/kube/status"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
 // Digest of what a QueuePolicy asks of a broker. It stays when only the brokers, the consent or the way there are others.

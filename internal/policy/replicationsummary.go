@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/kube/status"
 )
 
 // mostSummarised is how many policies a ReplicationSummary names. More are counted by mode.

@@ -2,8 +2,8 @@ package policy
 
 import (
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/topology"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
 // CanReach tells whether a policy with the content of want can be in force on queues of q's kind; true also when the broker

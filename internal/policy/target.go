@@ -4,8 +4,8 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/status"
-	"github.com/warren-mq/warren/internal/target"
+	"github.com/warren-mq/warren/internal/kube/status"
+	"github.com/warren-mq/warren/internal/kube/target"
 )
 
 // Targets are the broker clusters that p is for, sorted by key, out of all WorkloadClusters. The Refusal says why there are

@@ -1,8 +1,8 @@
 package policy
 
 import (
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/topology"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
 // policyOn is the name of the policy on a queue. If the broker has not reported it, as while the queue's node is down, it is the one

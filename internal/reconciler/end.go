@@ -5,10 +5,10 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/observe"
-	"github.com/warren-mq/warren/internal/routes"
-	"github.com/warren-mq/warren/internal/target"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/kube/target"
+	"github.com/warren-mq/warren/internal/move/routes"
+	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
 
 // End is one of the two clusters of a QueueMigration.

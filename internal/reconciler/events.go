@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/status"
+	"github.com/warren-mq/warren/internal/kube/status"
 )
 
 // Announce says in an event that an object became ready, stopped being so, or is unready for another reason.

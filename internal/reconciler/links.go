@@ -6,8 +6,8 @@ import (
 	"crypto/rand"
 	"errors"
 
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/link"
+	"github.com/warren-mq/warren/internal/move/link"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // LinkEnds are the clusters of a link. An End without a Client cannot be reached, and keeps its parts of a link that is removed.

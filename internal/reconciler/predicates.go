@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
 
 // ReadinessMoved lets through clusters that appear, vanish, or change their readiness.

@@ -11,12 +11,12 @@ import (
 
 	"k8s.io/client-go/util/workqueue"
 
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/link"
-	"github.com/warren-mq/warren/internal/link/rehearsal"
-	"github.com/warren-mq/warren/internal/observe"
-	"github.com/warren-mq/warren/internal/topology"
-	"github.com/warren-mq/warren/internal/writelog"
+	"github.com/warren-mq/warren/internal/base/writelog"
+	"github.com/warren-mq/warren/internal/move/link"
+	"github.com/warren-mq/warren/internal/move/link/rehearsal"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
+	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
 
 const (

@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/link/rehearsal"
-	"github.com/warren-mq/warren/internal/observe"
-	"github.com/warren-mq/warren/internal/topology"
-	"github.com/warren-mq/warren/internal/writelog"
+	"github.com/warren-mq/warren/internal/base/writelog"
+	"github.com/warren-mq/warren/internal/move/link/rehearsal"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
+	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
 
 // Clean removes the scratch objects that this reconcile has seen, as after a crash. It sends no request if there are none.

@@ -7,9 +7,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/link"
-	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/move/link"
+	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
 
 // Trust returns how the nodes of target verify a source that requires TLS. namespace is that of the object that connects them.

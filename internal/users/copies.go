@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/split"
-	"github.com/warren-mq/warren/internal/target"
+	"github.com/warren-mq/warren/internal/kube/target"
+	"github.com/warren-mq/warren/internal/move/split"
 )
 
 // Candidates returns the running targets to which a split may have copied the user of u, and on which u does not manage it yet.

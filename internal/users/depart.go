@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/kube/target"
 	"github.com/warren-mq/warren/internal/policy"
-	"github.com/warren-mq/warren/internal/target"
 )
 
 // Events that report how a WorkloadUser left a cluster, besides policy.EventOrphaned.

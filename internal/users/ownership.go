@@ -6,11 +6,11 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/kube/status"
+	"github.com/warren-mq/warren/internal/kube/target"
 	"github.com/warren-mq/warren/internal/policy"
-	"github.com/warren-mq/warren/internal/status"
-	"github.com/warren-mq/warren/internal/target"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 const markerPrefix = UserMarkerPrefix

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // RabbitMQ checks a consumer's permissions only when it subscribes, and a connection keeps the tags that it logged in with. Revoking access

@@ -6,7 +6,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/definitions"
+	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
 )
 
 func TestAnImportRevivesNoLoginOfAWorkloadUserThatIsGone(t *testing.T) {

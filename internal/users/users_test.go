@@ -14,10 +14,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/kube/status"
+	"github.com/warren-mq/warren/internal/kube/target"
 	"github.com/warren-mq/warren/internal/policy"
-	"github.com/warren-mq/warren/internal/status"
-	"github.com/warren-mq/warren/internal/target"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 var noon = time.Date(2027, 1, 1, 12, 0, 0, 0, time.UTC)

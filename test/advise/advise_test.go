@@ -22,11 +22,11 @@ import (
 	"github.com/warren-mq/warren/internal/advise/sample"
 	"github.com/warren-mq/warren/internal/bench"
 	"github.com/warren-mq/warren/internal/bench/load"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/broker/management"
-	"github.com/warren-mq/warren/internal/golden"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/management"
 	"github.com/warren-mq/warren/test/brokers"
+	"github.com/warren-mq/warren/test/golden"
 )
 
 var record = flag.Bool("record", false, "save the brokers' answers for the tests of internal/advise")

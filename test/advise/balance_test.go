@@ -17,7 +17,7 @@ import (
 	"github.com/warren-mq/warren/internal/advise/advisetest"
 	"github.com/warren-mq/warren/internal/advise/report"
 	"github.com/warren-mq/warren/internal/advise/sample"
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 func TestEveryMessageIsAccountedFor(t *testing.T) {

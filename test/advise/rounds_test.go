@@ -23,7 +23,7 @@ import (
 	"github.com/warren-mq/warren/internal/advise/advisetest"
 	"github.com/warren-mq/warren/internal/advise/report"
 	"github.com/warren-mq/warren/internal/advise/sample"
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/test/operator"
 )
 

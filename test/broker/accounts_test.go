@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // testAccounts: what the change of an administrator's password rests on. It is in force when the broker has answered, and nothing else

@@ -4,7 +4,7 @@ import (
 	"context"
 	"testing"
 
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // testQueueArguments: which type of queue takes which argument is what the table says.

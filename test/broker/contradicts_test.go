@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/warren-mq/warren/internal/nodeops"
+	"github.com/warren-mq/warren/internal/cluster/nodeops"
 	"github.com/warren-mq/warren/test/brokers"
 )
 

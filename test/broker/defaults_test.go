@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // The default queue type changes alone: the broker forgets what else is not sent along.

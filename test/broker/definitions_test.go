@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/broker/management"
-	"github.com/warren-mq/warren/internal/definitions"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/management"
+	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
 )
 
 // testDefinitions: what an import makes, what it changes, and what it leaves as it is.

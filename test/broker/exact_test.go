@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/topology"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
 // testExactNames: the pattern of a temporary policy is in force on the queue that it names, and on no other.

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/test/brokers"
 )
 

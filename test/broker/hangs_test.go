@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/cluster/desired"
 	"github.com/warren-mq/warren/test/brokers"
 )
 

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // proveLogin: the commands that set lost credentials through a node do so for a user that is there and for one that is not, whatever the

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // awkward names, which must come back byte by byte. Pairs differ only in how often they are escaped.

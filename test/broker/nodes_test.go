@@ -8,7 +8,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/warren-mq/warren/internal/broker/management"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/management"
 )
 
 func testNodes(t *testing.T, s *subject) {

@@ -14,7 +14,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/warren-mq/warren/internal/nodeops"
+	"github.com/warren-mq/warren/internal/cluster/nodeops"
 	"github.com/warren-mq/warren/test/brokers"
 )
 

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/definitions"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
 )
 
 // testPermissions covers what a WorkloadUser relies on.

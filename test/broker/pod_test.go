@@ -20,12 +20,12 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/broker/management"
-	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/golden"
-	"github.com/warren-mq/warren/internal/tuning"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/cluster/tuning"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/management"
 	"github.com/warren-mq/warren/test/brokers"
+	"github.com/warren-mq/warren/test/golden"
 )
 
 const smallNodeLimit = 5

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/warren-mq/warren/internal/gate"
+	"github.com/warren-mq/warren/internal/cluster/gate"
 	"github.com/warren-mq/warren/test/brokers"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // proveClosedVhost: what the replacement of a queue rests on. While a vhost lets nobody in, those who are there go on until they are disconnected, and not for a message longer; queues can

@@ -12,9 +12,9 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker/management"
-	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/tuning"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/cluster/tuning"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/management"
 )
 
 // proveComparison: a running node takes other numbers of schedulers in turns, says what it did with each as package tuning reads it, and has the number of before

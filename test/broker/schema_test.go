@@ -13,8 +13,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/tuning"
+	"github.com/warren-mq/warren/internal/cluster/tuning"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/test/brokers"
 )
 
@@ -29,7 +29,7 @@ func proveConfigKeys(at *brokers.Broker) func(*testing.T, *subject) {
 				t.Errorf("the node knows %s of %s: %s", key.Pattern, key.Owner, fault)
 			}
 		}
-		table, err := os.ReadFile("../../internal/broker/configkeys.txt")
+		table, err := os.ReadFile("../../internal/rabbitmq/broker/configkeys.txt")
 		must(t, err)
 		for line := range strings.Lines(string(table)) {
 			words := strings.Fields(line)

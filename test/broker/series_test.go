@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/broker/brokertest"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest"
 )
 
 // TestTheFakeRejectsWhatEachSeriesRejects runs, for the versions that the fake only pretends to be, what make versions-long checks on the

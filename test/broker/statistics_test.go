@@ -4,7 +4,7 @@ import (
 	"context"
 	"testing"
 
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // testStatisticsOff is case G2: without statistics nothing becomes zero; what is in force and the totals stay known.

@@ -12,7 +12,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/cluster/desired"
 )
 
 // repairsStreamIndex appends to an index what a volume snapshot of a busy stream contained: the first 6 bytes of a record. Without the

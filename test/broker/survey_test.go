@@ -6,8 +6,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/broker/management"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/management"
 )
 
 // where returns the objects of all pages that match.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/gate"
+	"github.com/warren-mq/warren/internal/cluster/gate"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // testUpgrades: a new broker has every stable feature flag, enabling one again is success, and one that uses nothing deprecated

@@ -15,7 +15,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // Broker is where a broker is: what hack/local prints, or a variable says.

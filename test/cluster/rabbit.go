@@ -25,7 +25,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/cluster/desired"
 )
 
 // Rabbit is one RabbitMQ cluster, seen from outside of Warren: through its pods, its ports and its own commands.

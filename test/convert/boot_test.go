@@ -26,14 +26,14 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/base/textfile"
+	"github.com/warren-mq/warren/internal/cluster/desired"
 	"github.com/warren-mq/warren/internal/convert"
-	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/golden"
-	"github.com/warren-mq/warren/internal/stored"
-	"github.com/warren-mq/warren/internal/stored/validation"
-	"github.com/warren-mq/warren/internal/textfile"
+	"github.com/warren-mq/warren/internal/kube/stored"
+	"github.com/warren-mq/warren/internal/kube/stored/validation"
 	"github.com/warren-mq/warren/test/brokers"
 	"github.com/warren-mq/warren/test/cluster"
+	"github.com/warren-mq/warren/test/golden"
 )
 
 const (

@@ -11,9 +11,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/warren-mq/warren/internal/base/textfile"
+	"github.com/warren-mq/warren/internal/cluster/desired"
 	"github.com/warren-mq/warren/internal/convert"
-	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/textfile"
 )
 
 // installation is the old cluster, as its owner knows it.

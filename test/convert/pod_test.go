@@ -15,9 +15,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/object"
-	"github.com/warren-mq/warren/internal/tuning"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/cluster/tuning"
+	"github.com/warren-mq/warren/internal/kube/object"
 	"github.com/warren-mq/warren/test/authority"
 )
 

@@ -24,7 +24,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/adoption/adoptiontest"
+	"github.com/warren-mq/warren/internal/cluster/adoption/adoptiontest"
 	"github.com/warren-mq/warren/test/cluster"
 )
 

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/cluster/desired"
 )
 
 // TestBackupsWithAQueueThatNeedsAllNodes gives a quorum queue two more members that never run, so that two restored nodes cannot elect its

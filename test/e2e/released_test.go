@@ -19,7 +19,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/hack/progress"
-	"github.com/warren-mq/warren/internal/migration"
+	"github.com/warren-mq/warren/internal/move/migration"
 	"github.com/warren-mq/warren/test/cluster"
 )
 

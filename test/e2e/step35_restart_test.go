@@ -9,7 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/cluster/desired"
 )
 
 // TestANodeThatCannotStartAgainStartsAnew: RabbitMQ stops, and fails to start again, as it may after a minority, or hangs in its start, as in a rolling update of 3.10.8.

@@ -18,9 +18,9 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime"
 
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/broker/management"
 	kubectl "github.com/warren-mq/warren/internal/plugin"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/management"
 )
 
 // kubectlWarren calls the plugin of kubectl, which writes to out until it ends.

@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/move/split"
 )
 
 // framework is an application of testdata/stock with its own vhost and user, which both have its name. One without a class connects to

@@ -28,12 +28,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/apply"
 	"github.com/warren-mq/warren/internal/bench"
 	"github.com/warren-mq/warren/internal/bench/job"
 	"github.com/warren-mq/warren/internal/bench/load"
 	"github.com/warren-mq/warren/internal/bench/plan"
 	"github.com/warren-mq/warren/internal/bench/store"
+	"github.com/warren-mq/warren/internal/kube/apply"
 )
 
 // kubernetes is an API server that holds what the pods of a run read and write.

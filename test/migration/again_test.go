@@ -9,7 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/move/split"
 )
 
 // TestAQueueMovesAgainWithoutRelays: an edit of a finished split without relays is blocked, and the blocker's advice moves the queue.

@@ -20,7 +20,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	warren "github.com/warren-mq/warren/client"
-	"github.com/warren-mq/warren/internal/migration"
+	"github.com/warren-mq/warren/internal/move/migration"
 	"github.com/warren-mq/warren/test/brokers"
 )
 

@@ -21,8 +21,8 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	warren "github.com/warren-mq/warren/client"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/broker/management"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/management"
 	"github.com/warren-mq/warren/test/brokers"
 	"github.com/warren-mq/warren/test/operator"
 )

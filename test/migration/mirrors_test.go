@@ -12,12 +12,12 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/link"
-	"github.com/warren-mq/warren/internal/observe"
+	"github.com/warren-mq/warren/internal/move/link"
+	"github.com/warren-mq/warren/internal/move/routes"
+	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/reconciler"
-	"github.com/warren-mq/warren/internal/routes"
-	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/reconciler/observe"
 	"github.com/warren-mq/warren/test/brokers"
 )
 

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // Two queues whose relays would expire or drop messages move and return. In each home, the network is cut for longer than x-expires, and

@@ -20,9 +20,9 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	warren "github.com/warren-mq/warren/client"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/split/execution"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/move/split/execution"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/test/brokers"
 	"github.com/warren-mq/warren/test/operator"
 )

@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/split"
+	"github.com/warren-mq/warren/internal/move/split"
 )
 
 func TestRelaysWaitForTheAlarmsOfTheSource(t *testing.T) {

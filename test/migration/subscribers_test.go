@@ -13,7 +13,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // crossing is a vhost on the three clusters of a settled split, by cluster.

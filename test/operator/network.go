@@ -16,10 +16,10 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/broker/brokertest"
-	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/tuning"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/cluster/tuning"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest"
 	"github.com/warren-mq/warren/test/brokers"
 )
 

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/split/relay"
-	"github.com/warren-mq/warren/internal/split/relay/record"
+	"github.com/warren-mq/warren/internal/move/split/relay"
+	"github.com/warren-mq/warren/internal/move/split/relay/record"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 func Durable(name string) broker.Queue {

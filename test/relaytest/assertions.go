@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/split/relay/snapshot"
+	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // Links are the shovels, as "queue:from>to".

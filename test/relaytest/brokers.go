@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/split/relay"
-	"github.com/warren-mq/warren/internal/split/relay/snapshot"
-	"github.com/warren-mq/warren/internal/topology"
+	"github.com/warren-mq/warren/internal/move/split/relay"
+	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
 func (w *World) send(key string, a broker.Action) {

@@ -10,14 +10,14 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/definitions"
-	"github.com/warren-mq/warren/internal/split"
-	"github.com/warren-mq/warren/internal/split/relay"
-	"github.com/warren-mq/warren/internal/split/relay/cutover"
-	"github.com/warren-mq/warren/internal/split/relay/effects"
-	"github.com/warren-mq/warren/internal/split/relay/snapshot"
-	"github.com/warren-mq/warren/internal/topology"
+	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/relay"
+	"github.com/warren-mq/warren/internal/move/split/relay/cutover"
+	"github.com/warren-mq/warren/internal/move/split/relay/effects"
+	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
 // World executes decisions on three clusters in memory. test/migration checks the same on real brokers.

@@ -18,8 +18,8 @@ import (
 	warren "github.com/warren-mq/warren/client"
 	"github.com/warren-mq/warren/client/envelope"
 	"github.com/warren-mq/warren/internal/bench"
-	"github.com/warren-mq/warren/internal/split"
-	"github.com/warren-mq/warren/internal/split/relay"
+	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/relay"
 )
 
 const fixtures = "testdata"

@@ -9,14 +9,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/warren-mq/warren/internal/split"
-	"github.com/warren-mq/warren/internal/split/report"
-	"github.com/warren-mq/warren/internal/split/splittest"
+	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/report"
+	"github.com/warren-mq/warren/internal/move/split/splittest"
 )
 
 // The plan of a split: the golden one, and one with many classes and names that cannot be broken.
 func TestPlanInABrowser(t *testing.T) {
-	example, err := filepath.Abs(filepath.Join(root, "internal/split/report/testdata/plan.html"))
+	example, err := filepath.Abs(filepath.Join(root, "internal/move/split/report/testdata/plan.html"))
 	if err != nil {
 		t.Fatal(err)
 	}

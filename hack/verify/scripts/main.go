@@ -1,4 +1,4 @@
-// Command scripts renders the scripts of internal/nodeops as pods and Jobs get them, and checks them with shellcheck and Erlang's parser.
+// Command scripts renders the scripts of internal/cluster/nodeops as pods and Jobs get them, and checks them with shellcheck and Erlang's parser.
 package main
 
 import (
@@ -63,7 +63,7 @@ func check(files []string, program string, args ...string) error {
 	command := exec.Command(program, append(args, files...)...)
 	command.Stdout, command.Stderr = os.Stdout, os.Stderr
 	if err := command.Run(); err != nil {
-		return fmt.Errorf("%s: %w; correct the source in internal/nodeops", filepath.Base(program), err)
+		return fmt.Errorf("%s: %w; correct the source in internal/cluster/nodeops", filepath.Base(program), err)
 	}
 	return nil
 }
@@ -81,7 +81,7 @@ func checkCoverage(all scripts) error {
 		}
 	}
 	for extension, text := range rendered {
-		sources, _ := filepath.Glob("internal/nodeops/*" + extension) // the pattern is valid
+		sources, _ := filepath.Glob("internal/cluster/nodeops/*" + extension) // the pattern is valid
 		for _, source := range sources {
 			content, err := os.ReadFile(source)
 			pattern := placeholder.ReplaceAllString(regexp.QuoteMeta(strings.TrimSpace(string(content))), "(?s:.*)")

@@ -11,9 +11,9 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/stored"
-	"github.com/warren-mq/warren/internal/tuning"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/cluster/tuning"
+	"github.com/warren-mq/warren/internal/kube/stored"
 )
 
 // specs together take every branch that decides the text of a pod's scripts.

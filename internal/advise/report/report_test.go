@@ -10,7 +10,7 @@ import (
 	"github.com/warren-mq/warren/internal/advise"
 	"github.com/warren-mq/warren/internal/advise/advisetest"
 	"github.com/warren-mq/warren/internal/advise/report"
-	"github.com/warren-mq/warren/internal/golden"
+	"github.com/warren-mq/warren/test/golden"
 )
 
 func render(t *testing.T, r advise.Report) map[string]string {

@@ -14,7 +14,7 @@ import (
 	"github.com/warren-mq/warren/internal/advise"
 	"github.com/warren-mq/warren/internal/advise/report"
 	"github.com/warren-mq/warren/internal/advise/sample"
-	"github.com/warren-mq/warren/internal/output"
+	"github.com/warren-mq/warren/internal/base/output"
 )
 
 // The exit codes other than 0.

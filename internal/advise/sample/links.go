@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/warren-mq/warren/internal/advise"
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // links reads the shovels and the federation links. The parameters show whether any is declared, which matters twice: the status of links

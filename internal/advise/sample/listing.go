@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/internal/advise"
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // The limits of one reading. What exceeds them is reported as not checked.

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/warren-mq/warren/internal/advise"
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 func nodeNamed(nodes []advise.Node, name string) *advise.Node {

@@ -11,7 +11,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/advise"
 	"github.com/warren-mq/warren/internal/bench"
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // Kernel reads the cgroups of nodes that run on this machine.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/advise"
-	"github.com/warren-mq/warren/internal/tuning"
+	"github.com/warren-mq/warren/internal/cluster/tuning"
 )
 
 // TargetOf holds the limits that the spec gives each node.

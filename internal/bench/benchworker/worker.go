@@ -17,12 +17,12 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/warren-mq/warren/internal/apply"
 	"github.com/warren-mq/warren/internal/bench"
 	"github.com/warren-mq/warren/internal/bench/job"
 	"github.com/warren-mq/warren/internal/bench/load"
 	"github.com/warren-mq/warren/internal/bench/store"
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/kube/apply"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // Options are what the command gives to Run.

@@ -10,7 +10,7 @@ import (
 	"github.com/warren-mq/warren/internal/bench/benchtest"
 	"github.com/warren-mq/warren/internal/bench/job"
 	"github.com/warren-mq/warren/internal/bench/load"
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // oneNode is a management API that knows one node.

@@ -24,8 +24,8 @@ import (
 	"github.com/warren-mq/warren/internal/bench/load"
 	"github.com/warren-mq/warren/internal/bench/plan"
 	"github.com/warren-mq/warren/internal/bench/report"
-	"github.com/warren-mq/warren/internal/golden"
-	"github.com/warren-mq/warren/internal/object"
+	"github.com/warren-mq/warren/internal/kube/object"
+	"github.com/warren-mq/warren/test/golden"
 )
 
 func input() Input {

@@ -6,7 +6,7 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/object"
+	"github.com/warren-mq/warren/internal/kube/object"
 )
 
 func TestTheJobHasTheMetadataOfTheGenerator(t *testing.T) {

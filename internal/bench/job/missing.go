@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/object"
+	"github.com/warren-mq/warren/internal/kube/object"
 )
 
 // Missing is what of the wanted objects is not there yet. Those that are there are not touched: pods write into them. One

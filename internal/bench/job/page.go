@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/warren-mq/warren/internal/base/textfile"
 	"github.com/warren-mq/warren/internal/bench"
 	"github.com/warren-mq/warren/internal/bench/plan"
 	"github.com/warren-mq/warren/internal/bench/report"
-	"github.com/warren-mq/warren/internal/textfile"
 )
 
 // KeyReport of the ConfigMap with the report of a run.

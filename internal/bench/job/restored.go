@@ -6,7 +6,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/object"
+	"github.com/warren-mq/warren/internal/kube/object"
 )
 
 var runIDPattern = regexp.MustCompile(`^[0-9a-f]{32}$`)

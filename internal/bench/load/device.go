@@ -11,7 +11,7 @@ import (
 	"syscall"
 
 	"github.com/warren-mq/warren/internal/bench"
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // Disk samples the disk that holds a node's data, by /proc/diskstats: how long writes take and how long the disk is busy. The

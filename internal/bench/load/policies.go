@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/warren-mq/warren/internal/bench"
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // mostPolicies that are copied for a scenario.

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/warren-mq/warren/internal/bench"
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // shelf keeps policies by vhost and name.

@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"github.com/warren-mq/warren/internal/bench"
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // Prometheus samples the Prometheus endpoints of broker nodes.

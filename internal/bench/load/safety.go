@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/internal/bench"
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // Danger is why a cluster must not be put under load.

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/warren-mq/warren/internal/bench"
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // Management samples the nodes, the alarms, and what the broker slows down in the benchmark's vhost.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/internal/bench"
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // Worker is one of several processes that make a benchmark together. The first of them makes the tenant and removes it,

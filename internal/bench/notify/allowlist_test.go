@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/warren-mq/warren/internal/egress"
+	"github.com/warren-mq/warren/internal/base/egress"
 )
 
 func TestAWebhookMustBeOnTheAllowList(t *testing.T) {

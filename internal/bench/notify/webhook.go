@@ -15,7 +15,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/warren-mq/warren/internal/egress"
+	"github.com/warren-mq/warren/internal/base/egress"
 )
 
 // Webhook posts texts.

@@ -10,8 +10,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/base/numbers"
 	"github.com/warren-mq/warren/internal/bench"
-	"github.com/warren-mq/warren/internal/numbers"
 )
 
 // Measured is one scenario of a run, and what it is held against.

@@ -14,8 +14,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/gate"
-	"github.com/warren-mq/warren/internal/schedule"
+	"github.com/warren-mq/warren/internal/base/schedule"
+	"github.com/warren-mq/warren/internal/cluster/gate"
 )
 
 // Verb is what a Benchmark does next.

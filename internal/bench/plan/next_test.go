@@ -11,8 +11,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
-	"github.com/warren-mq/warren/internal/schedule"
+	"github.com/warren-mq/warren/internal/base/schedule"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 var noon = time.Date(2027, 3, 3, 12, 0, 0, 0, time.UTC) // a Wednesday

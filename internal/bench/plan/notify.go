@@ -8,7 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/numbers"
+	"github.com/warren-mq/warren/internal/base/numbers"
 )
 
 // MostAttempts is how often a channel is told before that is given up.

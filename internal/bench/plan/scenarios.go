@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/base/schedule"
 	"github.com/warren-mq/warren/internal/bench"
-	"github.com/warren-mq/warren/internal/schedule"
 )
 
 // Scenarios are those that a spec asks for, in order, with its runs and caps; faults say what is wrong with it.

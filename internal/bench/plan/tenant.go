@@ -3,7 +3,7 @@ package plan
 import (
 	"slices"
 
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // TenantTag is on the vhosts and users of benchmarks, and begins their names.

@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/warren-mq/warren/internal/base/numbers"
 	"github.com/warren-mq/warren/internal/bench"
-	"github.com/warren-mq/warren/internal/numbers"
 )
 
 // space does not break: a number stays with its unit.

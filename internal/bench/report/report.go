@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/warren-mq/warren/internal/base/numbers"
 	"github.com/warren-mq/warren/internal/bench"
-	"github.com/warren-mq/warren/internal/numbers"
 )
 
 //go:embed page.html

@@ -11,7 +11,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/bench"
 	"github.com/warren-mq/warren/internal/bench/benchtest"
-	"github.com/warren-mq/warren/internal/golden"
+	"github.com/warren-mq/warren/test/golden"
 )
 
 func builtin(t testing.TB, name string) bench.Scenario {

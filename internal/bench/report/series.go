@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/warren-mq/warren/internal/base/numbers"
 	"github.com/warren-mq/warren/internal/bench"
-	"github.com/warren-mq/warren/internal/numbers"
 )
 
 func atSeconds(v float64) string { return numbers.Three(v) }

@@ -5,7 +5,7 @@ import (
 	"io"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/printable"
+	"github.com/warren-mq/warren/internal/base/printable"
 )
 
 // adoption writes the report that is read before an adoption is approved.

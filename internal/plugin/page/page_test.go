@@ -12,8 +12,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/golden"
 	"github.com/warren-mq/warren/internal/plugin/page"
+	"github.com/warren-mq/warren/test/golden"
 )
 
 // TestPages renders each page of testdata, which are as --output yaml writes them.

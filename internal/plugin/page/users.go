@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/target"
+	"github.com/warren-mq/warren/internal/kube/target"
 )
 
 // WithUsers adds the WorkloadUsers that have an entry for the cluster. Those that are not Ready there come first.

@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/kube/status"
 	"github.com/warren-mq/warren/internal/policy"
-	"github.com/warren-mq/warren/internal/status"
-	"github.com/warren-mq/warren/internal/topology"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
 // rollsBack tells whether the recorded rollout is to be taken back. What was rolled back stays so until the spec changes or

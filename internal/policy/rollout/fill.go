@@ -3,7 +3,7 @@ package rollout
 import (
 	"slices"
 
-	"github.com/warren-mq/warren/internal/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // mostFilled is how many queues are asked to synchronise in one pass: nobody is served by a queue that does.

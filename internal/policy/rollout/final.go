@@ -6,8 +6,8 @@ import (
 	"strconv"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // lastWrites are the writes that make the broker's policy, and operator policy, what is wanted. bounded are the queues that

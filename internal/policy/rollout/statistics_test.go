@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/topology"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
 func TestALimitWaitsForFreshStatistics(t *testing.T) {

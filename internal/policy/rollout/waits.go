@@ -1,8 +1,8 @@
 package rollout
 
 import (
-	"github.com/warren-mq/warren/internal/broker"
 	"github.com/warren-mq/warren/internal/policy"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // withoutLimits puts back all but the limits, which would drop messages that came while they were gone. They follow when the queues are

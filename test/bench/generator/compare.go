@@ -9,7 +9,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/bench"
 	"github.com/warren-mq/warren/internal/bench/load"
-	"github.com/warren-mq/warren/internal/broker/management"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/management"
 	"github.com/warren-mq/warren/test/bench/figures"
 	"github.com/warren-mq/warren/test/brokers"
 )

@@ -19,7 +19,7 @@ import (
 	"github.com/warren-mq/warren/hack/progress"
 	"github.com/warren-mq/warren/internal/bench"
 	"github.com/warren-mq/warren/internal/bench/load"
-	"github.com/warren-mq/warren/internal/desired"
+	"github.com/warren-mq/warren/internal/cluster/desired"
 	"github.com/warren-mq/warren/test/bench/figures"
 	"github.com/warren-mq/warren/test/cluster"
 )

@@ -14,7 +14,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/hack/progress"
-	"github.com/warren-mq/warren/internal/tuning"
+	"github.com/warren-mq/warren/internal/cluster/tuning"
 	"github.com/warren-mq/warren/test/bench/figures"
 )
 

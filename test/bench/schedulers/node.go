@@ -12,9 +12,9 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/hack/progress"
-	"github.com/warren-mq/warren/internal/broker/management"
-	"github.com/warren-mq/warren/internal/desired"
-	"github.com/warren-mq/warren/internal/tuning"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/cluster/tuning"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/management"
 	"github.com/warren-mq/warren/test/brokers"
 )
 

@@ -1,0 +1,76 @@
+package gate
+
+import (
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+)
+
+// Volume is what a reconcile observes of the data of one node.
+type Volume struct {
+	Pod string
+	// UID of the claim, or of the pod if it has no claim; "" if there is none.
+	UID   string
+	Ready bool
+	// Emptied: the node has no data although its volume is the same, as after a reset or when a local disk was wiped.
+	Emptied bool
+	// Refilled: the Job for the recorded refill has succeeded.
+	Refilled bool
+}
+
+// NextVolumes returns the records of the volumes. A node is first recorded when it is ready. It needs a refill when its volume is another
+// one than recorded, or was emptied. A single node has no other from which to refill.
+func NextVolumes(before []v1alpha1.NodeVolume, volumes []Volume, now time.Time) (out []v1alpha1.NodeVolume) {
+	if len(volumes) < 2 {
+		return nil
+	}
+	for _, v := range volumes {
+		record := v1alpha1.NodeVolume{Name: v.Pod, UID: v.UID}
+		i := slices.IndexFunc(before, func(r v1alpha1.NodeVolume) bool { return r.Name == v.Pod })
+		switch replaced := i >= 0 && before[i].UID != v.UID; {
+		case i >= 0 && !replaced && before[i].RefillingSince != nil && !v.Refilled:
+			record.RefillingSince = before[i].RefillingSince
+		case replaced || v.Emptied:
+			record.RefillingSince = &metav1.Time{Time: now.Truncate(time.Second)}
+		case i < 0 && (!v.Ready || v.UID == ""):
+			continue
+		}
+		out = append(out, record)
+	}
+	return out
+}
+
+// Wiped reports whether the Raft members of a pod's node show that it has started without its data: a queue's member is empty, or it lacks
+// the member of the stream coordinator that another node has. A node without a record is new, and RabbitMQ adds that member later.
+func Wiped(records []v1alpha1.NodeVolume, members map[string]broker.RaftMembers, pod string) bool {
+	own, most := members[pod], 0
+	for _, other := range members {
+		most = max(most, other.Internal)
+	}
+	return own.Empty > 0 || (own.Internal < most && slices.ContainsFunc(records, func(r v1alpha1.NodeVolume) bool { return r.Name == pod }))
+}
+
+// Refilling names the pods whose nodes need a refill.
+func Refilling(records []v1alpha1.NodeVolume) (pods []string) {
+	for _, record := range records {
+		if record.RefillingSince != nil {
+			pods = append(pods, record.Name)
+		}
+	}
+	return pods
+}
+
+// waitsForRefill reports whether a decision would stop a node that serves while another has not caught up. A pod that is not ready may be
+// replaced during its own refill, which may need the new template.
+func (f Facts) waitsForRefill(d Decision) bool {
+	own := d.Verb == Replace && slices.Contains(f.Refilling, d.Pod)
+	return len(f.Refilling) > 0 && d.Serves && !own
+}
+
+func refillCause(pods []string) string {
+	return "the queue members in " + List(pods) + " have not caught up after a loss of data"
+}

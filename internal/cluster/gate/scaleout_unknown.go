@@ -1,0 +1,38 @@
+package gate
+
+import "github.com/warren-mq/warren/internal/rabbitmq/broker"
+
+// unreported names the quorum queues on which no decision is possible; "" if there are none. Spreading does not end while there is one.
+func (f Spreading) unreported() string {
+	var withoutMembers, withoutPolicy []string
+	for i := range f.Queues {
+		q := &f.Queues[i]
+		switch {
+		case q.Type != broker.Quorum:
+		case len(q.Members) == 0 || q.Online == nil:
+			withoutMembers = append(withoutMembers, Name(q))
+		case q.EffectiveDefinition == nil && f.mayGetMember(q):
+			withoutPolicy = append(withoutPolicy, Name(q))
+		}
+	}
+
+	switch {
+	case len(withoutMembers) > 0:
+		return "the broker does not report the members of these quorum queues, so they may have too few: " + List(withoutMembers) +
+			". Check them with rabbitmq-queues quorum_status"
+	case len(withoutPolicy) > 0:
+		return "these quorum queues get no further members, because the broker does not report their policies: " + List(withoutPolicy) +
+			". If that lasts, enable its statistics, or give the operator policies distinct priorities and patterns in RE2 syntax"
+	}
+	return ""
+}
+
+// mayGetMember reports whether a queue would grow or could move, unless its policy says otherwise.
+func (f Spreading) mayGetMember(q *broker.Queue) bool {
+	if len(q.Members) >= f.Wanted {
+		return false
+	}
+
+	rebalancing := f.Recorded && !f.GrowOnly
+	return len(q.Members) < f.usualSize(q) || (rebalancing && len(q.Members) >= smallest)
+}

@@ -1,0 +1,80 @@
+package link
+
+import (
+	"math"
+	"time"
+
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
+)
+
+const (
+	// StatisticsRounds is how many of a broker's statistics intervals a wait covers. The shortest waits, of 15 s, are that many of
+	// RabbitMQ's default.
+	StatisticsRounds = 3
+	// enoughLooks at an empty queue: one may have been between two messages.
+	enoughLooks = 3
+	// LongestGap between two looks that say something of the time between them.
+	LongestGap = 45 * time.Second
+)
+
+// Patience extends a wait that relies on the statistics of a vhost to their real interval. It has no end while that is unknown.
+func Patience(v *topology.Vhost, wait time.Duration) time.Duration {
+	if v.StatisticsUnmeasured {
+		return math.MaxInt64
+	}
+	return max(wait, StatisticsRounds*v.SlowStatistics)
+}
+
+// Empty reports whether a queue is known to hold nothing. One without a leader reports 0 for everything.
+func Empty(q *broker.Queue) bool {
+	zero := func(n *int64) bool { return n != nil && *n == 0 }
+	return q.State == "running" && zero(q.Ready) && zero(q.Unacknowledged) && zero(q.Messages)
+}
+
+// Idle is how long a queue has been seen unused. It is not stored: a time that nobody observed does not count.
+type Idle struct {
+	// Since is the first of the consecutive Looks that found it unused; zero if the Last one did not.
+	Since, Last time.Time
+	Looks       int
+	events      int64
+}
+
+// Observe adds a look at a queue. It is unused if it is empty, and its statistics count no new publish or delivery.
+func (i Idle) Observe(q *broker.Queue, at time.Time) Idle {
+	known := q.Published != nil || q.Consumers != nil // the statistics have no counters before the first message
+	return i.add(known && Empty(q), count(q.Published)+count(q.Delivered), at)
+}
+
+// While adds a look for which the caller has decided whether the queue is unused.
+func (i Idle) While(unused bool, at time.Time) Idle { return i.add(unused, 0, at) }
+
+func (i Idle) add(unused bool, events int64, at time.Time) Idle {
+	switch {
+	case !unused:
+		return Idle{Last: at}
+	case at.Equal(i.Last) && events == i.events:
+		return i
+	case i.Since.IsZero() || at.Sub(i.Last) > LongestGap || events != i.events:
+		return Idle{Since: at, Last: at, Looks: 1, events: events}
+	}
+	return Idle{Since: i.Since, Last: at, Looks: i.Looks + 1, events: events}
+}
+
+// For is how long the queue has been unused.
+func (i Idle) For() time.Duration {
+	if i.Since.IsZero() {
+		return 0
+	}
+	return i.Last.Sub(i.Since)
+}
+
+// Lasted reports whether the queue has been unused for so long, in enough looks.
+func (i Idle) Lasted(long time.Duration) bool { return i.Looks >= enoughLooks && i.For() >= long }
+
+func count(n *int64) int64 {
+	if n == nil {
+		return 0
+	}
+	return *n
+}

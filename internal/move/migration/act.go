@@ -1,0 +1,232 @@
+package migration
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/warren-mq/warren/internal/move/link"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+)
+
+// act is what the recorded steps need to be done.
+func (p *pass) act() {
+	var preparing, moving []int
+	for i, step := range p.ledger {
+		name := p.name(i)
+		shovel, there := p.in.Shovels[p.shovelOf(name)]
+		p.dropStrays(i)
+		if step == Prepares {
+			preparing = append(preparing, p.downstream(i).queues...)
+		}
+		if step.InFlight() && step != Closes {
+			moving = append(moving, i)
+		}
+		fetches := (step == Flipped || step == HandsOver) && p.source[name] != nil // it would make the old queue anew
+		switch {
+		case fetches && p.shovels() && p.target[name] != nil: // without its queue the target would confirm and drop
+			if order := p.tend(name, shovel); order != nil {
+				p.out.Shovels = append(p.out.Shovels, *order)
+			}
+		case !fetches && there:
+			p.out.Shovels = append(p.out.Shovels, ShovelOrder{Verb: DeleteShovel, Name: p.shovelOf(name), Queue: name, Why: "the source queue is empty"})
+		}
+	}
+	slices.Sort(preparing)
+	p.out.Prepare = append(p.carryOver(slices.Compact(preparing)), p.provisions(moving)...)
+	if len(p.out.Prepare)+len(p.out.Mark)+len(p.out.Shovels) > 0 {
+		p.out.LookAgain = soon
+	}
+}
+
+// tend says what a shovel needs; nil for nothing.
+func (p *pass) tend(queue string, s Shovel) *ShovelOrder {
+	heard := p.out.Heard[queue]
+	put := ShovelOrder{Verb: PutShovel, Name: p.shovelOf(queue), Queue: queue, Mirrored: p.mirrored(queue)}
+	failing, again := "", false
+	if s.Declared {
+		failing, again = p.watch(queue, s)
+	}
+	switch {
+	case !s.Declared && p.long(queue) && p.in.Now.Sub(heard.fetched) < portion:
+		return nil // there was enough for now
+	case !s.Declared:
+		put.Why, put.Again = "moving the messages of the source queue", !heard.fetched.IsZero()
+	case unfitShovel(s, put) != "":
+		put.Why = unfitShovel(s, put)
+	case again && s.State == broker.ShovelTerminated:
+		put.Why, put.BrokerText = "it terminated", link.Redact(s.Reason)
+	case again:
+		put.Why = failing
+	case failing == "" && s.Most == 0 && p.tooLong(queue):
+		put.Why = "its shovel must be throttled"
+	default:
+		return nil
+	}
+	if p.long(queue) {
+		put.Most = p.portionOf(heard.fetched)
+		p.recordFetch(queue)
+	}
+	return &put
+}
+
+// recordFetch notes when the shovel of a queue got its last portion.
+func (p *pass) recordFetch(queue string) {
+	if heard, listened := p.out.Heard[queue]; listened {
+		heard.fetched = p.in.Now
+		p.out.Heard[queue] = heard
+	}
+}
+
+// unfitShovel returns why a declared shovel is not the one that an order would create; "" if it is.
+func unfitShovel(s Shovel, put ShovelOrder) string {
+	switch {
+	case s.NoInlet:
+		return "its shovel needs an exchange that preserves routing keys"
+	case put.Mirrored && !s.FailoverSafe:
+		return "its source queue has become mirrored"
+	}
+	return ""
+}
+
+// slowly explains a backlog whose shovel takes one message at a time; "" for any other.
+func (p *pass) slowly(queue string) string {
+	if p.shovels() && p.mirrored(queue) && !p.in.Target.Capabilities.ShovelsCancelOnFailover {
+		return ", which move one at a time because the queue is mirrored and the target runs RabbitMQ 4.0 to 4.2.4"
+	}
+	return ""
+}
+
+// mirrored tells whether a mirror may become the leader of an old queue.
+func (p *pass) mirrored(queue string) bool {
+	old := p.source[queue]
+	if old == nil || old.Type != broker.Classic || !p.in.Source.Capabilities.MirroredQueues {
+		return false
+	}
+	policies, known := p.ranked()[0].on(old)
+	return !known || link.Mirrored(old, policies.definition())
+}
+
+// Prefix of the names of the helper objects that a migration creates.
+func Prefix(uid string) string {
+	sum := sha256.Sum256([]byte(uid))
+	return "warren-" + hex.EncodeToString(sum[:6]) + "-"
+}
+
+func (p *pass) shovelOf(queue string) string { return p.helpers.base(p.in.Object, queue) }
+
+// short is a name for any queue name, which may be long and have any bytes.
+func short(queue string) string {
+	sum := sha256.Sum256([]byte(queue))
+	return hex.EncodeToString(sum[:8])
+}
+
+// preparations are what the target lacks so that publishers find the queue there as on the source.
+func (p *pass) preparations(i int) []broker.Action {
+	spec := p.in.Object.Spec.Queues[i]
+	has := p.source[spec.Name]
+	if has == nil {
+		return nil
+	}
+	var out []broker.Action
+	want, _ := onTarget(has, spec.Type, p.in.Target)
+	if there := p.target[spec.Name]; there == nil {
+		out = append(out, broker.Action{Verb: broker.DeclareQueue, Queue: want, Absent: true, Why: "copied from " + p.in.SourceName})
+	} else if p.silent(there) && p.ledger[i] != Prepares && p.at(i) > silentFor {
+		out = append(out, broker.Action{Verb: broker.DeclareQueue, Queue: want, Why: "it has no leader, because its declaration was interrupted"})
+	}
+	exchanges, bindings := p.into.leadTo(spec.Name, p.in.Source.Exchanges)
+	for _, e := range exchanges {
+		if !slices.ContainsFunc(p.in.Target.Exchanges, func(there broker.Exchange) bool { return there.Name == e.Name }) {
+			out = append(out, broker.Action{Verb: broker.DeclareExchange, Exchange: e, Absent: true, Why: "copied from " + p.in.SourceName})
+		}
+	}
+	for _, b := range bindings {
+		if !slices.ContainsFunc(p.there[endOf(b)], func(there broker.Binding) bool { return sameBinding(b, there) }) {
+			out = append(out, broker.Action{Verb: broker.Bind, Binding: b, Absent: true, Why: "copied from " + p.in.SourceName})
+		}
+	}
+	return out
+}
+
+// silentFor is how long a queue that was just declared may take until its broker has counts of it.
+const silentFor = 15 * time.Second
+
+// silent tells whether a quorum queue of the target has no counts where others have: it has no leader, and nobody can publish to it.
+func (p *pass) silent(q *broker.Queue) bool {
+	return q != nil && q.Type == broker.Quorum && q.Messages == nil && p.in.Target.Counted
+}
+
+// ways are bindings by where they lead: many may come from one exchange, and few lead to one queue.
+type ways map[end][]broker.Binding
+
+// end of a binding: a queue or an exchange.
+type end struct {
+	name     string
+	exchange bool
+}
+
+func endOf(b broker.Binding) end { return end{b.Destination, b.ToExchange} }
+
+func waysOf(bindings []broker.Binding) ways {
+	out := ways{}
+	for _, b := range bindings {
+		if !IsInlet(b.Source) {
+			out[endOf(b)] = append(out[endOf(b)], b)
+		}
+	}
+	return out
+}
+
+// leadTo are the bindings by which messages come to a queue, and the exchanges among all, those nearest to publishers first.
+func (w ways) leadTo(queue string, all []broker.Exchange) (exchanges []broker.Exchange, bindings []broker.Binding) {
+	seen := map[string]bool{}
+	ends := []end{{name: queue}}
+	for len(ends) > 0 {
+		to := ends[0]
+		ends = ends[1:]
+		for _, b := range w[to] {
+			if b.Source == "" {
+				continue
+			}
+			bindings = append(bindings, b)
+			if seen[b.Source] {
+				continue
+			}
+			seen[b.Source] = true
+			ends = append(ends, end{b.Source, true})
+			at := slices.IndexFunc(all, func(e broker.Exchange) bool { return e.Name == b.Source })
+			if at >= 0 && !strings.HasPrefix(b.Source, "amq.") {
+				e := all[at]
+				e.Policy = nil
+				exchanges = append(exchanges, e)
+			}
+		}
+	}
+	slices.Reverse(exchanges)
+	slices.Reverse(bindings)
+	return exchanges, bindings
+}
+
+func sameBinding(a, b broker.Binding) bool {
+	return a.Source == b.Source && a.Destination == b.Destination && a.ToExchange == b.ToExchange && a.RoutingKey == b.RoutingKey &&
+		broker.EqualDefinitions(a.Arguments, b.Arguments)
+}
+
+// unique drops what several queues need.
+func unique(actions []broker.Action) (out []broker.Action) {
+	type name struct{ queue, exchange, source, destination string }
+	seen := map[name][]broker.Action{}
+	for _, a := range actions {
+		of := name{a.Queue.Name, a.Exchange.Name, a.Binding.Source, a.Binding.Destination}
+		same := func(b broker.Action) bool {
+			return a.Verb == b.Verb && sameBinding(a.Binding, b.Binding)
+		}
+		if !slices.ContainsFunc(seen[of], same) {
+			out, seen[of] = append(out, a), append(seen[of], a)
+		}
+	}
+	return out
+}

@@ -1,0 +1,74 @@
+package migration
+
+import (
+	"fmt"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+)
+
+// Clients is what is known about the compatibility of applications with quorum queues.
+type Clients struct {
+	// GlobalQoS has one consumer for each queue that is consumed on a channel with a global prefetch limit.
+	GlobalQoS map[string]broker.Consumer
+	// Unknown is why the source did not list its channels; "" if it did, or was not asked.
+	Unknown string
+	// Redeclaration is how the target treats declarations of quorum queues; nil if it was not asked.
+	Redeclaration *broker.Redeclaration
+}
+
+// ChecksQoS reports whether Clients.GlobalQoS is needed: some queue is still to become a quorum queue.
+func ChecksQoS(m *v1alpha1.QueueMigration) bool {
+	ledger, _ := Ledger(m)
+	for i, step := range ledger {
+		pending := step == Waits || (m.Spec.InPlace() && !step.Gone())
+		if pending && m.Spec.Queues[i].Type == v1alpha1.SplitToQuorum && !m.Spec.Cancel {
+			return true
+		}
+	}
+	return false
+}
+
+// ChecksRedeclaration reports whether Clients.Redeclaration is needed. A ClusterSplit checks it in its plan, an in-place conversion
+// asks for approval instead, and a migration that has begun to convert queues is not stopped by it.
+func ChecksRedeclaration(in Input) bool {
+	m := in.Object
+	if m.Spec.InPlace() || m.Spec.ClientsDeclareQuorum || m.Spec.Cancel || ofSplit(m) {
+		return false
+	}
+	ledger, _ := Ledger(m)
+	p, waiting := pass{in: in, source: byName(in.Source)}, false
+	for i, step := range ledger {
+		if p.retypes(i) && step != Waits {
+			return false
+		}
+		waiting = waiting || p.retypes(i)
+	}
+	return waiting
+}
+
+// ProbeName is the name of the temporary queue that Clients.Redeclaration is tested with.
+func ProbeName(m *v1alpha1.QueueMigration) string {
+	return Prefix(m.Namespace+"/"+m.Name) + short("") + "-probe"
+}
+
+// incompatible reports why the applications of a queue would fail once it is a quorum queue; "" if none is known to.
+func (p *pass) incompatible(i int) string {
+	if !p.retypes(i) {
+		return ""
+	}
+	clients, can := p.in.Clients, p.in.Target.Capabilities
+	if c, found := clients.GlobalQoS[p.name(i)]; found && can.GlobalQoS {
+		return fmt.Sprintf("connection %s of user %s consumes it with a global prefetch limit (basic.qos with global=true), which "+
+			"quorum queues reject: switch the application to a per-consumer limit", c.Connection, c.User)
+	}
+	if clients.Unknown != "" && can.GlobalQoS && p.ledger[i] == Waits { // a failed read does not reverse a queue that has begun
+		return "Warren cannot check its consumers for a global prefetch limit, which quorum queues reject: " + clients.Unknown +
+			". The source needs statistics enabled"
+	}
+	if r := clients.Redeclaration; r != nil && (!r.Classic || !r.Untyped) {
+		return "the target would reject clients that declare it without a type or as classic (406): " + can.RedeclarationAdvice() +
+			"; or set spec.clientsDeclareQuorum if no application declares it that way"
+	}
+	return ""
+}

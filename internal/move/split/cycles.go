@@ -1,0 +1,124 @@
+package split
+
+import (
+	"math"
+	"slices"
+
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
+)
+
+// A shovel publishes a message again, which restarts its x-death counts: a retry loop that crossed clusters would never give up.
+
+// mostTiers is how many different delays a retry loop may have.
+const mostTiers = 32
+
+// cycles keeps every dead-letter cycle on one cluster. Of a cycle through several classes, the queues with the shortest TTL become real
+// queues on every cluster, until no such cycle is left.
+func (v *vhost) cycles() {
+	for tier := 0; ; tier++ {
+		changed, crossing := false, v.crossingCycles()
+		for _, cycle := range crossing {
+			changed = (tier < mostTiers && v.localize(cycle)) || changed
+		}
+		if changed {
+			continue
+		}
+		for _, cycle := range crossing {
+			for _, q := range cycle {
+				v.find(DeadLetterCycle, v.named(q.Name))
+				v.hold(q, Reason{Code: DeadLetterCycle})
+			}
+		}
+		return
+	}
+}
+
+// localize turns the delay queues of a cycle into local ones, and reports whether it has any.
+func (v *vhost) localize(cycle []*Queue) (found bool) {
+	delay := func(q *Queue) int64 {
+		if ttl, given := ttlOf(&v.has.Queues[v.at[q.Name]]); given && q.TargetType != "" {
+			return ttl
+		}
+		return math.MaxInt64
+	}
+	shortest := int64(math.MaxInt64)
+	for _, q := range cycle {
+		shortest = min(shortest, delay(q))
+	}
+	for _, q := range cycle {
+		if shortest == math.MaxInt64 || delay(q) != shortest {
+			continue
+		}
+		q.Relay, found = LocalCopies, true
+		if v.note(q, LocalDelayQueue, ""); q.Consumers != nil && *q.Consumers > 0 {
+			v.block(q, DeadLetterCycle, "it has a TTL, but also consumers")
+		}
+	}
+	return found
+}
+
+// hop is a queue, one of its dead-letter routes, or a group of bindings. Going through the last two keeps the graph linear.
+type hop struct {
+	queue *Queue
+	route *reach
+	fan   *topology.Fan
+}
+
+func (v *vhost) next(from hop) (out []hop) {
+	switch {
+	case from.queue != nil:
+		for _, r := range v.deadRoutes(&v.has.Queues[v.at[from.queue.Name]]) {
+			out = append(out, hop{route: r})
+		}
+	case from.route != nil:
+		for fan := range from.route.fans {
+			out = append(out, hop{fan: fan})
+		}
+	default:
+		for _, q := range v.queuesOf(from.fan) {
+			if q.Relay == Everywhere {
+				out = append(out, hop{queue: q})
+			}
+		}
+	}
+	return out
+}
+
+// crossingCycles are the strongly connected components of the dead-letter graph that have queues of several classes (Tarjan).
+func (v *vhost) crossingCycles() (out [][]*Queue) {
+	place, stack := map[hop]int{}, []hop(nil)
+	var visit func(hop) int
+	visit = func(at hop) int {
+		if known, seen := place[at]; seen {
+			return known
+		}
+		own := len(stack)
+		place[at], stack = own, append(stack, at)
+		lowest := own
+		for _, to := range v.next(at) {
+			lowest = min(lowest, visit(to))
+		}
+		if lowest < own {
+			return lowest
+		}
+		var cycle []*Queue
+		for _, member := range stack[own:] {
+			if place[member] = math.MaxInt; member.queue != nil {
+				cycle = append(cycle, member.queue)
+			}
+		}
+		stack = stack[:own]
+		if slices.ContainsFunc(cycle, func(q *Queue) bool { return q.Class != cycle[0].Class }) {
+			slices.SortFunc(cycle, func(a, b *Queue) int { return v.at[a.Name] - v.at[b.Name] })
+			out = append(out, cycle)
+		}
+		return math.MaxInt
+	}
+	for _, q := range v.queues {
+		if q.Relay == Everywhere {
+			visit(hop{queue: q})
+		}
+	}
+	slices.SortFunc(out, func(a, b []*Queue) int { return v.at[a[0].Name] - v.at[b[0].Name] })
+	return out
+}

@@ -1,0 +1,186 @@
+package split
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+)
+
+// Findings on the clients that follow a class to its target.
+const (
+	ProtocolUnsupported Code = "ProtocolUnsupported"
+
+	ClientsNeedRestart    Code = "ClientsNeedRestart"
+	PublishersUnconfirmed Code = "PublishersUnconfirmed"
+	SubscribersReconnect  Code = "SubscribersReconnect"
+)
+
+// The deprecated features that clients can need.
+const (
+	oldAddresses = "amqp_address_v1"
+	oldFilters   = "amqp_filter_set_bug"
+	oldLocator   = "queue_master_locator"
+)
+
+func init() {
+	meanings[ProtocolUnsupported] = meaning{"clients", Blocks, "The target would reject these clients, which may follow their class " +
+		"there. Add the named plugin to the target's spec.plugins, or the named setting to its spec.config."}
+	meanings[ClientsNeedRestart] = meaning{"clients", Notes, "Before RabbitMQ 4.0, closing an AMQP 1.0 connection does not make its " +
+		"client reconnect, so a cutover leaves these connections open. Restart the applications of the class once it is Draining."}
+	meanings[PublishersUnconfirmed] = meaning{"publishers", Notes, "These applications publish without confirms, so they can lose the " +
+		"messages that are in flight when the cutover closes their connections, as at a restart of the broker. Enable publisher " +
+		"confirms. To keep connections open that only publish, add Publishers to allowSeparating of the class."}
+	meanings[SubscribersReconnect] = meaning{"subscribers", Notes, "The cutover closes the connections of these applications, so their " +
+		"temporary queues miss what is published until they have reconnected, as at a restart of the broker. Give an application " +
+		"that needs every message a durable queue, or a persistent MQTT session."}
+}
+
+// departure describes how a class will leave the vhost. ok is false if it has no part in the vhost, or has begun to move.
+func (v *vhost) departure(class *Class, uses []*Use) (d Departure, ok bool) {
+	moves := func(queue string) bool { return v.classOfQueue(queue) == class && !v.queues[v.at[queue]].Unchanged }
+	d = Departure{Uses: uses, Moves: moves, Stays: func(queue string) bool { return !moves(queue) },
+		Polled: slices.ContainsFunc(PolledQueues(&v.has), moves), KeepsPublishers: class.SeparatesPublishers}
+	first := v.from == nil
+	ok, d.Partial = first && class.Rules().Claims(v.has.Name), !first
+	for _, q := range v.queues {
+		own := first && q.Class == class.Name
+		if own && v.in.Begun[Object{q.VHost, q.Name}] {
+			return d, false
+		}
+		ok = ok || moves(q.Name) || (own && q.is(AutoDelete))
+		d.Partial = d.Partial && (!moves(q.Name) || v.from.reclassifies(q))
+		d.Shared = d.Shared || (q.bit() != 0 && !moves(q.Name))
+	}
+	return d, ok && v.all != 0
+}
+
+// judgeFollowers reports the clients that a cutover would harm, or that could not use their target.
+func (v *vhost) judgeFollowers(uses []*Use) {
+	reported := map[string]bool{}
+	report := func(code Code, example string) {
+		if key := string(code) + example; !reported[key] {
+			reported[key] = true
+			v.find(code, example)
+		}
+	}
+	for i := 0; i < len(v.in.Classes) && len(uses) > 0; i++ {
+		class := &v.in.Classes[i]
+		d, departs := v.departure(class, uses)
+		if !departs {
+			continue
+		}
+		for _, u := range d.Followers() {
+			if class.Service || !d.Shared || d.Consumes(u) {
+				v.judgeFollower(u, class, report)
+			}
+			if !d.Shared && !d.Consumes(u) && !u.consumesNothing() && v.rejected(u, class) { // affectedClients has the other consumers
+				report(ClientsCannotConnect, fmt.Sprintf("%s of user %s (vhost %s)", u.Name, u.User, v.has.Name))
+			}
+		}
+	}
+}
+
+func (v *vhost) judgeFollower(u *Use, class *Class, report func(Code, string)) {
+	who := fmt.Sprintf("%s, of class %s", u.Identity(), class.Name)
+	switch {
+	case !class.Service:
+	case !v.has.Capabilities.Disconnects(u.Wire):
+		report(ClientsNeedRestart, who)
+	default:
+		if u.Unconfirmed {
+			report(PublishersUnconfirmed, who)
+		}
+		if len(u.Temporary) > len(u.Replies) {
+			report(SubscribersReconnect, who)
+		}
+	}
+	if t := v.in.Targets[class.Target]; v.in.Accepted == nil && !t.yetToBeCreated() {
+		if lacks := t.lacksFor(u.Wire.Family(), v.has.Capabilities); lacks != "" {
+			report(ProtocolUnsupported, fmt.Sprintf("%s with %s (%s needs %s)", u.Identity(), u.Wire.Family(), t.Name, lacks))
+		}
+	}
+}
+
+// rejected reports whether the version of a class's target would reject a connection. An approved plan stands.
+func (v *vhost) rejected(u *Use, class *Class) bool {
+	changes := changesOfAMove(v.has.Capabilities.Version, v.in.Targets[class.Target].Capabilities.Version)
+	return v.in.Accepted == nil && slices.ContainsFunc(changes, func(c broker.Change) bool { return c.Breaks && c.AffectsClient(u.Wire) })
+}
+
+// lacksFor returns what a target needs for the clients that use a protocol on a source of this version; "" for nothing.
+func (t Target) lacksFor(family string, source broker.Capabilities) string {
+	switch {
+	case t.Plugins != nil && !t.Capabilities.Speaks(family, t.Plugins):
+		return t.Capabilities.PluginFor(family)
+	case family == broker.ProtocolAMQP10 && !source.NativeAMQP10 && slices.Contains(t.Denied, oldAddresses): // it has no other addresses
+		return broker.PermitKey(oldAddresses) + " = true"
+	}
+	return ""
+}
+
+// judgeLocator blocks a classic queue whose applications declare it with an argument that its target rejects.
+func (v *vhost) judgeLocator(q *Queue, has *broker.Queue) {
+	t := v.in.Targets[q.Target]
+	if q.Fate == Stays || has.Arguments["x-queue-master-locator"] == nil {
+		return
+	}
+	v.plan.Features = append(v.plan.Features, oldLocator)
+	if v.in.Accepted == nil && !t.yetToBeCreated() && slices.Contains(t.Denied, oldLocator) {
+		v.find(ProtocolUnsupported, fmt.Sprintf("those that declare %s (%s needs %s = true)", v.named(q.Name), t.Name, broker.PermitKey(oldLocator)))
+	}
+}
+
+// protocols notes what the source speaks, for the targets from a template.
+func (p *planner) protocols() {
+	all := broker.ProtocolsOf(p.in.Source.Plugins)
+	if clients := p.in.Source.Clients; clients != nil {
+		for _, connections := range clients.ByVHost {
+			for _, c := range connections {
+				all = append(all, c.Wire.Family())
+			}
+		}
+	}
+	slices.Sort(all)
+	if p.plan.Protocols = slices.Compact(all); slices.Contains(all, broker.ProtocolAMQP10) {
+		p.plan.Features = append(p.plan.Features, oldAddresses, oldFilters)
+	}
+}
+
+// AcceptClients gives a cluster that is about to be created from a template the protocols of the source, and the deprecated features
+// that its clients need. A key that the template sets itself is kept.
+func (p *Plan) AcceptClients(c *v1alpha1.WorkloadCluster) {
+	resolved, faults := desired.Resolve(c, desired.VersionPlaceholder)
+	if len(faults) > 0 {
+		return
+	}
+	can := resolved.Capabilities
+	for _, family := range p.Protocols {
+		if !can.Speaks(family, c.Spec.AllPlugins()) {
+			c.Spec.Plugins = append(c.Spec.Plugins, can.PluginFor(family))
+		}
+	}
+	for _, feature := range deniedBy(c, can) {
+		if slices.Contains(p.Features, feature) {
+			enable(c, broker.PermitKey(feature))
+		}
+	}
+}
+
+// deniedBy returns the deprecated features that clients can need, and that a cluster is known to reject.
+func deniedBy(c *v1alpha1.WorkloadCluster, can broker.Capabilities) []string {
+	return slices.DeleteFunc([]string{oldAddresses, oldFilters, oldLocator}, func(feature string) bool {
+		denied, _ := can.Denies(feature)
+		return !denied || mayPermit(c, feature)
+	})
+}
+
+// mayPermit reports whether a cluster permits a deprecated feature, or may do so in configuration that its spec only references.
+func mayPermit(c *v1alpha1.WorkloadCluster, feature string) bool {
+	referenced, key := len(c.Spec.ConfigFrom) > 0 || c.Spec.AdvancedConfigFrom != nil, broker.PermitKey(feature)
+	advanced := regexp.MustCompile(`(?m)^[^%\n]*\b` + feature + `'?\s*=>\s*true`) // % begins a comment
+	return sets(c, key, "true") || advanced.MatchString(c.Spec.AdvancedConfig) || (referenced && !sets(c, key, "false"))
+}

@@ -1,0 +1,152 @@
+// Package budget bounds the disk space that a cluster spends on the messages of other clusters, and makes a relay overflow as its
+// queue does at home.
+package budget
+
+import (
+	"cmp"
+
+	"github.com/warren-mq/warren/internal/move/link"
+	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/relay/copies"
+	"github.com/warren-mq/warren/internal/move/split/relay/effects"
+	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
+)
+
+// Memory is what earlier decisions measured. Without it, the shares are read from the policies.
+type Memory struct {
+	holders map[snapshot.Place]*holder
+	// growth is that of the use of each budget, by cluster key.
+	growth map[string]gauge
+	// full are the queues that reject messages at home.
+	full map[split.Object]fullness
+}
+
+// Result is the share of each queue that holds messages for another cluster.
+type Result struct {
+	Memory Memory
+	// Budgets are those of the clusters that have relays.
+	Budgets []split.Budget
+	// Defaults are the default budgets to record, by cluster key.
+	Defaults map[string]int64
+	// Urgent are the warnings about budgets that are nearly used up.
+	Urgent []string
+	// Filling: a queue may soon need another limit.
+	Filling bool
+
+	snap     *snapshot.Snapshot
+	previous Memory
+	wanted   *copies.Result
+	health   map[string]link.Health
+	// spent are the clusters that have only the reserve of their budget left, and reported those whose overflow is a problem already.
+	spent, reported map[string]bool
+	existing        map[*snapshot.Site]ownPolicies
+}
+
+// Divide divides the budget of each cluster among its holders, and reports its use. health is that of the links at the previous decision.
+func Divide(snap *snapshot.Snapshot, previous Memory, wanted *copies.Result, health map[string]link.Health, out *effects.List) *Result {
+	r := &Result{
+		Memory:   Memory{holders: map[snapshot.Place]*holder{}, growth: map[string]gauge{}, full: map[split.Object]fullness{}},
+		Defaults: map[string]int64{},
+		snap:     snap,
+		previous: previous,
+		wanted:   wanted,
+		health:   health,
+		spent:    map[string]bool{},
+		reported: map[string]bool{},
+		existing: map[*snapshot.Site]ownPolicies{},
+	}
+
+	for _, v := range snap.VHosts {
+		for _, q := range v.Queues {
+			r.watchHome(q)
+		}
+	}
+
+	specified := split.OwnBudgets(snap.Split.Spec, snap.Split.Namespace)
+	for _, c := range snap.Clusters {
+		r.divideCluster(c, specified[c.Key], out)
+	}
+	return r
+}
+
+// account is the budget of one cluster.
+type account struct {
+	cluster *snapshot.Cluster
+	room    split.Target
+	holders []*holder
+	bytes   int64
+}
+
+func (r *Result) divideCluster(c *snapshot.Cluster, specified int64, out *effects.List) {
+	a := account{cluster: c}
+	split.Room(&a.room, c.Nodes)
+	for _, v := range r.snap.VHosts {
+		if s := v.Site(c.Key); s.Readable() {
+			a.room.Capabilities = s.Capabilities
+			a.holders = append(a.holders, r.addHolders(s)...)
+		}
+	}
+
+	byDefault := steadyDefault(a.room.DefaultBudget(a.messageBytes()), r.snap.Record.Budgets[c.Key])
+	if byDefault > 0 {
+		r.Defaults[c.Key] = byDefault
+	}
+	a.bytes = cmp.Or(specified, byDefault)
+
+	if len(a.holders) == 0 {
+		return
+	}
+	if a.bytes == 0 {
+		out.Warn("the relays on %s have no budget, because it does not report its disk space: set one in the spec", c.Name)
+		return
+	}
+
+	r.setShares(a, out)
+	r.recordUse(a)
+	r.reportSmallShares(a, out)
+	reportInFlight(a, out)
+}
+
+// steadyDefault keeps the recorded default until the free disk space has changed by a quarter. measured is 0 if that is unknown.
+func steadyDefault(measured, recorded int64) int64 {
+	similar := 4*measured > 3*recorded && 3*measured < 4*recorded
+	if measured == 0 || similar {
+		return recorded
+	}
+	return measured
+}
+
+// messageBytes is the size of the messages that the holders report.
+func (a account) messageBytes() (sum int64) {
+	for _, h := range a.holders {
+		if h.queue != nil {
+			sum += snapshot.OrZero(h.queue.MessageBytes)
+		}
+	}
+	return sum
+}
+
+// setShares measures the holders, gives them their shares, and reports those without room.
+func (r *Result) setShares(a account, out *effects.List) {
+	cost := a.room.Cost(a.bytes)
+	claims := make([]*claim, len(a.holders))
+	overflowed := make([]bool, len(a.holders))
+	for i, h := range a.holders {
+		h.measure(cost, r.snap.Now)
+		claims[i] = &h.claim
+		overflowed[i] = h.overflows()
+	}
+
+	divide(a.bytes, claims)
+
+	for i, h := range a.holders {
+		if !h.fixed && h.used > h.share/4 {
+			r.Filling = true
+		}
+		if h.overflows() {
+			r.reportUsedUp(a.cluster, h.recipient, out)
+		} else if overflowed[i] {
+			out.Notice("messages for %s were rejected or dropped on %s, until their share of its budget grew", h.recipient, a.cluster.Name)
+		}
+	}
+}

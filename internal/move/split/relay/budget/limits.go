@@ -1,0 +1,229 @@
+package budget
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/warren-mq/warren/internal/move/split/relay/effects"
+	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
+)
+
+const (
+	maxLength   = "max-length"
+	maxBytes    = "max-length-bytes"
+	overflowKey = "overflow"
+
+	dropHead      = "drop-head"
+	rejectPublish = "reject-publish"
+	rejectToDead  = "reject-publish-dlx"
+)
+
+var deadLetterKeys = []string{"dead-letter-exchange", "dead-letter-routing-key"}
+
+// AddLimits adds to the policy definition of held, which is the relay of a queue or its outbox, its share of the budget and what happens
+// to messages beyond that.
+func (r *Result) AddLimits(definition map[string]any, q *snapshot.Queue, held *broker.Queue, s *snapshot.Site, out *effects.List) {
+	h := r.holder(held.Name, s)
+	isOutbox := held.Name != q.Name
+
+	overflow, settings := r.overflowOf(q, held, s)
+	definition[overflowKey] = overflow
+	if overflow != rejectPublish {
+		copyDeadLettering(definition, settings)
+	}
+
+	switch {
+	case overflow == dropHead:
+		h.enforce(definition)
+	case held.Type == broker.Classic && !r.existing[s].rejectsAlready(h):
+		// A classic queue applies a new limit before a new overflow, so one policy with both would drop its oldest messages.
+		// The limit follows in a later decision.
+		r.Filling = true
+	case alwaysDrops(held):
+		// Its queue at home drops nothing.
+		out.Warn("the budget of %s does not bound the relay of %s, whose x-overflow would drop messages: give the queue a length limit",
+			s.Name, q)
+	case isOutbox && r.outboxMustAccept(q, s):
+		// It gets no limit.
+	case !isOutbox && r.closed(q, s):
+		h.enforce(definition)
+		definition[maxLength] = r.closedLength(q, s)
+		r.reportClosed(q, s, out)
+	default:
+		h.enforce(definition)
+	}
+}
+
+// outboxMustAccept reports whether an intake would return rejected messages to a relay that drops them in the end.
+func (r *Result) outboxMustAccept(q *snapshot.Queue, s *snapshot.Site) bool {
+	limitsDeliveries := r.wanted.CopyOn(q, s).Arguments["x-delivery-limit"] != nil
+	return limitsDeliveries || (r.closed(q, s) && r.closable(q, s))
+}
+
+// BufferLimits returns the policy definition of a queue of federation or of replies; nil for any other queue, and for one without a
+// share. Such a queue drops its oldest messages: a rejection would fail publishers for subscribers that may be gone.
+func (r *Result) BufferLimits(buffer *broker.Queue, s *snapshot.Site) map[string]any {
+	if bufferRecipient(s, buffer.Name) == "" || !r.holder(buffer.Name, s).hasShare() {
+		return nil
+	}
+
+	definition := map[string]any{}
+	if !s.Parent.Names.HoldsReplies(buffer.Name) {
+		maps.Copy(definition, s.BasePolicy(snapshot.Ordinary, buffer).Definition)
+	}
+	maps.DeleteFunc(definition, func(key string, _ any) bool { return key == overflowKey || slices.Contains(deadLetterKeys, key) })
+	r.holder(buffer.Name, s).enforce(definition)
+	return definition
+}
+
+func (h *holder) hasShare() bool { return h.share > 0 && h.cost > 0 }
+
+// enforce adds the share of a holder to a policy definition.
+func (h *holder) enforce(definition map[string]any) {
+	if h.hasShare() {
+		definition[maxBytes] = h.share
+		definition[maxLength] = max(1, h.share/h.cost)
+	}
+}
+
+func copyDeadLettering(to, from map[string]any) {
+	for _, key := range deadLetterKeys {
+		delete(to, key)
+		if from[key] != nil {
+			to[key] = from[key]
+		}
+	}
+}
+
+// alwaysDrops reports whether a queue has an argument that prevails over the overflow of its policy.
+func alwaysDrops(q *broker.Queue) bool {
+	return q.Type == broker.Classic && q.Arguments["x-overflow"] == dropHead
+}
+
+func rejecting(settings map[string]any) bool {
+	overflow, _ := settings[overflowKey].(string)
+	return strings.HasPrefix(overflow, rejectPublish)
+}
+
+// ownPolicies are the policies that this split has on a site.
+type ownPolicies struct {
+	definitions map[string]map[string]any
+	// dropping are those that do not reject, and limiting those that reject at a limit. Only classic holders need them ranked.
+	dropping, limiting *topology.Ranking
+}
+
+func readOwnPolicies(s *snapshot.Site) ownPolicies {
+	byName := map[string]map[string]any{}
+	var dropping, limiting []broker.Policy
+	for _, p := range s.Policies {
+		if !s.Parent.Names.Owns(p.Name) {
+			continue
+		}
+
+		byName[p.Name] = p.Definition
+		if !rejecting(p.Definition) {
+			dropping = append(dropping, p)
+		} else if p.Definition[maxLength] != nil {
+			limiting = append(limiting, p)
+		}
+	}
+
+	own := ownPolicies{definitions: byName}
+	if slices.ContainsFunc(s.Queues, func(q broker.Queue) bool { return q.Type == broker.Classic }) {
+		own.dropping = topology.Rank(dropping, s.Capabilities)
+		own.limiting = topology.Rank(limiting, s.Capabilities)
+	}
+	return own
+}
+
+// rejectsAlready reports whether a classic holder would reject at a new limit, or has no messages to drop because it does not exist yet.
+func (p ownPolicies) rejectsAlready(h *holder) bool {
+	if h.queue == nil {
+		return true
+	}
+
+	mayApply := func(ranking *topology.Ranking) bool {
+		found, known := ranking.OnQueue(h.queue)
+		return found != nil || !known
+	}
+	return !mayApply(p.dropping) && (rejecting(h.definition) || mayApply(p.limiting))
+}
+
+// overflowOf returns how a relay or an outbox overflows, and the settings that this follows from.
+func (r *Result) overflowOf(q *snapshot.Queue, held *broker.Queue, s *snapshot.Site) (overflow string, settings map[string]any) {
+	h := r.holder(held.Name, s)
+	settings = homeSettings(q)
+
+	// While the home does not report its settings, the last ones stay.
+	if settings == nil && h.definition[maxLength] != nil {
+		overflow, _ = h.definition[overflowKey].(string)
+		return overflow, h.definition
+	}
+	if settings == nil {
+		settings = localSettings(r.wanted.CopyOn(q, s), s)
+	}
+
+	unlimited := settings[maxLength] == nil && settings[maxBytes] == nil
+	classicRelay := held.Type == broker.Classic && held.Name == q.Name
+	switch {
+	case unlimited:
+		return rejectPublish, settings
+	case settings[overflowKey] == rejectToDead && classicRelay:
+		return rejectToDead, settings
+	case rejecting(settings):
+		return rejectPublish, settings
+	case alwaysDrops(held):
+		return dropHead, settings
+	case h.covers(settings) && !h.mayReject(): // a quorum queue that has begun to reject would never stop
+		return dropHead, settings
+	}
+	return rejectPublish, settings
+}
+
+// covers reports whether the share of a holder has room for all that a queue with these settings holds.
+func (h *holder) covers(settings map[string]any) bool {
+	if h.cost == 0 {
+		return false
+	}
+	if length, limited := settings[maxLength].(int64); limited && length <= h.share/h.messageCost() {
+		return true
+	}
+	size, limited := settings[maxBytes].(int64)
+	return limited && size <= h.share
+}
+
+// mayReject reports whether a holder is near its share or closed, under a policy that rejects.
+func (h *holder) mayReject() bool {
+	length, limited := h.definition[maxLength].(int64)
+	if !limited || !rejecting(h.definition) {
+		return false
+	}
+	return h.used > h.share/2 || length <= 1
+}
+
+// homeSettings are the limits that a queue has at home; nil if they are unknown.
+func homeSettings(q *snapshot.Queue) map[string]any {
+	home := q.AtHome()
+	names := q.VHost.Names
+
+	switch {
+	case home == nil || home.EffectiveDefinition == nil:
+		return nil
+	case names.OwnsPolicy(home.Policy) || names.OwnsPolicy(home.OperatorPolicy): // it was a relay until just now
+		return nil
+	case home.Type == broker.Stream: // its retention is no limit
+		return map[string]any{}
+	}
+	return broker.WithArguments(home.Type, home.Arguments, home.EffectiveDefinition)
+}
+
+// localSettings are the limits that a relay would have as an ordinary queue of its site.
+func localSettings(relay *broker.Queue, s *snapshot.Site) map[string]any {
+	settings := map[string]any{}
+	maps.Copy(settings, s.BasePolicy(snapshot.Ordinary, relay).Definition)
+	maps.Copy(settings, s.BasePolicy(snapshot.Operator, relay).Definition)
+	return broker.WithArguments(relay.Type, relay.Arguments, settings)
+}

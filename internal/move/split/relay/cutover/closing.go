@@ -1,0 +1,163 @@
+package cutover
+
+import (
+	"slices"
+	"time"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+)
+
+const (
+	// closeAtOnce is how many connections of a class one reconcile closes.
+	closeAtOnce = 50
+	// closeRounds is how often a client is closed that keeps its class from settling. One that returns each time does not use the Service.
+	closeRounds = 3
+	// reconnectsWithin is how long a closed client takes to reconnect, to publish, and to appear in the statistics.
+	reconnectsWithin = 20 * time.Second
+)
+
+// round is a round of closing connections.
+type round struct {
+	// number is 0 before the first round of a phase.
+	number int
+	began  time.Time
+	// open are its connections that are not known to be gone, and queued those whose turn has yet to come.
+	open, queued []connection
+}
+
+type roundKey struct {
+	class string
+	phase v1alpha1.CutoverPhase
+}
+
+func roundOf(c *snapshot.Class) roundKey { return roundKey{c.Name, c.Phase} }
+
+// connection is one of a client to a cluster.
+type connection struct{ cluster, name string }
+
+// closeConnections disconnects the clients of a class with a Service from its previous home. Their own recovery takes them to the new one.
+func (d *decider) closeConnections(c *snapshot.Class) {
+	census := d.result.Census[c.Name]
+	current := d.previous.rounds[roundOf(c)]
+	if c.Service && !d.safeToClose(c, census.Home) {
+		d.result.Memory.rounds[roundOf(c)] = current
+		return
+	}
+
+	// All followers are closed once, after the home has changed. At other times only those are closed that hold the class back.
+	allFollowers := c.Draining() && census.Closed.IsZero()
+	if c.Service && len(current.queued) == 0 {
+		if allFollowers && census.LastOpened == 0 {
+			census.LastOpened = lastOpened(d.departures(c, census.Home))
+		}
+		current = d.nextRound(c, current, allFollowers)
+	}
+	if allFollowers && len(current.open) == 0 {
+		census.Closed = d.snap.Now.Truncate(time.Second).UTC()
+	}
+
+	batch := current.queued[:min(len(current.queued), closeAtOnce)]
+	for _, closed := range batch {
+		d.result.Close[closed.cluster] = append(d.result.Close[closed.cluster], closed.name)
+	}
+	current.queued = current.queued[len(batch):]
+	d.result.Memory.rounds[roundOf(c)] = current
+}
+
+// safeToClose reports whether closed clients would reach a home, and the messages that they leave behind would follow them.
+func (d *decider) safeToClose(c *snapshot.Class, to v1alpha1.SplitHome) bool {
+	if d.snap.Split.Spec.Paused || d.in.Services[c.Name] != to {
+		return false
+	}
+	for _, old := range c.ClustersBefore(to) {
+		if d.snap.Cluster(old).Unreadable != "" || !d.linkedFrom(c, old) {
+			return false
+		}
+	}
+	return true
+}
+
+// lastOpened returns when the newest connection to the previous home was opened.
+func lastOpened(all []departure) (last int64) {
+	for _, d := range all {
+		for _, u := range d.Uses {
+			last = max(last, u.Opened)
+		}
+	}
+	return last
+}
+
+// nextRound returns a round without the connections that are gone, or another round when that is due.
+func (d *decider) nextRound(c *snapshot.Class, current round, allFollowers bool) round {
+	stillOpen, toClose := d.sortFollowers(c, current, allFollowers && current.number == 0)
+	current.open = stillOpen
+
+	switch {
+	case d.snap.Age(current.began) < d.snap.Quiet():
+		// Its clients still have time to leave.
+	case current.number == closeRounds:
+		current.open = nil
+	case len(toClose) > 0:
+		return round{number: current.number + 1, began: d.snap.Now, open: toClose, queued: toClose}
+	}
+	return current
+}
+
+// sortFollowers returns which connections of a round still exist, and which connections another round would close.
+func (d *decider) sortFollowers(c *snapshot.Class, current round, allFollowers bool) (stillOpen, toClose []connection) {
+	census := d.result.Census[c.Name]
+	inRound := map[connection]bool{}
+	for _, closed := range current.open {
+		inRound[closed] = true
+	}
+
+	for _, leaving := range d.departures(c, census.Home) {
+		holding := d.holdingBack(c, leaving)
+		for _, u := range leaving.Followers() {
+			follower := connection{leaving.old.Key, u.Name}
+			if inRound[follower] {
+				stillOpen = append(stillOpen, follower)
+			}
+
+			// A later connection is that of a client that has been closed, and has returned.
+			neverClosed := allFollowers && u.Opened <= census.LastOpened
+			due := neverClosed || inRound[follower] || holding[u]
+			if due && leaving.old.Capabilities.Disconnects(u.Wire) {
+				toClose = append(toClose, follower)
+			}
+		}
+	}
+	return stillOpen, toClose
+}
+
+// holdingBack returns the connections to the previous home that keep a class in its phase.
+func (d *decider) holdingBack(c *snapshot.Class, leaving departure) map[*split.Use]bool {
+	holding := map[*split.Use]bool{}
+
+	// Before the home changes, those are only single active consumers and the consumers of another class.
+	leavesEarly := func(q *broker.Queue) bool {
+		return leaving.Moves(q.Name) && (definitions.SingleActive(q) || leaving.old.Parent.Queue(q.Name).Reclassified())
+	}
+	for _, u := range leaving.Uses {
+		holding[u] = slices.ContainsFunc(u.Consumes, leavesEarly) || (c.Draining() && leaving.Consumes(u))
+	}
+	if c.Switching() {
+		return holding
+	}
+
+	for _, caller := range d.strandedCallers(leaving) {
+		holding[caller] = true
+	}
+	for _, q := range leaving.queues {
+		if q.Relayed(leaving.old) && d.in.Traffic.Polled(q, leaving.old) {
+			for _, poller := range leaving.old.Pollers(q.Name) {
+				holding[poller] = true
+			}
+		}
+	}
+	return holding
+}

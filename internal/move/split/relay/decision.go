@@ -1,0 +1,194 @@
+package relay
+
+import (
+	"slices"
+	"time"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/move/link/rehearsal"
+	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/relay/budget"
+	"github.com/warren-mq/warren/internal/move/split/relay/copies"
+	"github.com/warren-mq/warren/internal/move/split/relay/cutover"
+	"github.com/warren-mq/warren/internal/move/split/relay/effects"
+	"github.com/warren-mq/warren/internal/move/split/relay/expiry"
+	"github.com/warren-mq/warren/internal/move/split/relay/links"
+	"github.com/warren-mq/warren/internal/move/split/relay/record"
+	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
+	"github.com/warren-mq/warren/internal/move/split/relay/subscribers"
+	"github.com/warren-mq/warren/internal/move/split/relay/traffic"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+)
+
+// Input is all that a decision depends on.
+type Input struct {
+	Split *v1alpha1.ClusterSplit
+	// Plan that was approved.
+	Plan *split.Plan
+	// Clusters are the members of the plan.
+	Clusters []*Cluster
+	// Prepared: the targets have what the plan needs, so that the first relays can be created.
+	Prepared bool
+	// Hold is why no class may begin to move to its target; "" if one may.
+	Hold string
+	// Services is where the Service of each class leads.
+	Services map[string]v1alpha1.SplitHome
+	// Departed are the classes that the routes of applications have on their target.
+	Departed map[string]bool
+	// Rehearsal is the last one; nil if none is needed.
+	Rehearsal *rehearsal.State
+	Record    Record
+	Memory    Memory
+	Now       time.Time
+}
+
+// Memory is what earlier decisions saw. Without it, Warren waits again and removes nothing.
+type Memory struct {
+	expiry      expiry.Memory
+	copies      copies.Memory
+	traffic     traffic.Memory
+	budget      budget.Memory
+	subscribers subscribers.Memory
+	links       links.Memory
+	cutover     cutover.Memory
+	// notices are warnings about past events, and faults such problems.
+	notices, faults events
+}
+
+// Decision is what to do, in this order, and what to report.
+type Decision struct {
+	// Record has to be stored before anything is written.
+	Record Record
+	// Actions by cluster key.
+	Actions map[string][]broker.Action
+	// Unlink must succeed before Link: two links in opposite directions would pass messages back and forth.
+	Unlink, Link []Link
+	// Subscriptions follow the Actions, by cluster key. Subscribers and queues that expire come and go at any time, so nothing waits for
+	// these writes, and one that finds its queue gone has not failed. Subscribed: a cluster without events has helpers, so only polls
+	// find its subscribers.
+	Subscriptions map[string][]broker.Action
+	Subscribed    bool
+	// Expiry is the shortest x-expires of a queue; 0 if none has one.
+	Expiry time.Duration
+	// Close are connections by cluster key.
+	Close map[string][]string
+	// Rehearse is a rehearsal to begin, and RehearsalFailure why the last one holds the split back.
+	Rehearse         *rehearsal.Script
+	RehearsalFailure string
+
+	// Classes to record. It is nil while the homes cannot be determined.
+	Classes []v1alpha1.SplitClassStatus
+	// Queues counts the planned queues of each class. Those that are on their target whatever their class does are under "".
+	Queues map[string]int
+	Links  []LinkState
+	// Problems need a user, and Pending is the first thing that Warren is still working on.
+	Problems, Warnings []string
+	Pending            string
+	// Urgent are warnings that come before the others.
+	Urgent []string
+	// Budgets are those of the clusters that have relays. Filling: a queue may soon need another share.
+	Budgets []split.Budget
+	Filling bool
+	// SourceIdle: all queues have moved, and nothing uses the source. Left counts the relays that are yet to be removed, and
+	// LeftOn those of each cluster.
+	SourceIdle bool
+	Left       int
+	LeftOn     map[string]int
+	// Clusters are the members other than the source.
+	Clusters []v1alpha1.SplitClusterStatus
+	// Remains is what would be lost with the source, once all classes have moved. SourceHidden: it exists, and cannot be read.
+	Remains      []string
+	SourceHidden bool
+	// Missing names the clients that have not returned after a cutover.
+	Missing string
+	Callers Callers
+	Memory  Memory
+}
+
+// Writes reports whether the decision changes a broker.
+func (d Decision) Writes() bool {
+	return len(d.Actions)+len(d.Unlink)+len(d.Link)+len(d.Close) > 0
+}
+
+// Confirms reports whether a removal waits for another reading.
+func (d Decision) Confirms() bool { return d.Memory.copies.Confirming() }
+
+// Settled reports whether no cutover and no repair is in progress.
+func (d Decision) Settled() bool {
+	return !d.Writes() && d.Pending == "" &&
+		!slices.ContainsFunc(d.Classes, func(c v1alpha1.SplitClassStatus) bool { return c.Phase != v1alpha1.CutoverSettled })
+}
+
+// Postpone keeps the classes settled that a decision begins to move to their targets, because their Census could not be stored. A
+// rollback does not wait.
+func (d *Decision) Postpone(s *v1alpha1.ClusterSplit) {
+	for i, next := range d.Classes {
+		recorded := Recorded(s, next.Name)
+		begins := recorded != nil && recorded.Phase == v1alpha1.CutoverSettled && next.Phase == v1alpha1.CutoverSwitching
+		if begins && recorded.Home != v1alpha1.HomeTarget {
+			d.Classes[i] = *recorded
+			d.Classes[i].WaitsFor = "the census of its clients to be stored"
+		}
+	}
+}
+
+// decision puts the results of the parts together.
+func (p parts) decision(snap *snapshot.Snapshot, previous Memory, out *effects.List) Decision {
+	memory := Memory{
+		expiry:      p.leases.Memory,
+		copies:      p.copies.Memory,
+		traffic:     p.traffic.Memory,
+		budget:      p.budgets.Memory,
+		subscribers: p.subscribers.Memory,
+		links:       p.links.Memory,
+		cutover:     p.cutover.Memory,
+		notices:     previous.notices.with(out.Notices, snap.Now),
+		faults:      previous.faults.with(out.Faults, snap.Now),
+	}
+
+	warnings := slices.Concat(out.Warnings, memory.notices.texts())
+	slices.Sort(warnings)
+
+	source := snap.Cluster(Source)
+	onSource := remains(snap, source)
+	left := 0
+	for _, n := range p.links.Left {
+		left += n
+	}
+
+	return Decision{
+		Record: Record{Version: record.Version, Booted: snap.Booted, VHosts: p.copies.Entries, Census: p.cutover.Census,
+			Budgets: p.budgets.Defaults},
+		Memory: memory,
+
+		Actions:       out.Actions,
+		Subscriptions: out.Unawaited,
+		Unlink:        p.links.Remove,
+		Link:          p.links.Create,
+		Close:         p.cutover.Close,
+		Rehearse:      p.cutover.Rehearsal.Begin,
+		Classes:       p.cutover.Classes,
+
+		Subscribed: p.subscribers.NeedsPolling,
+		Expiry:     p.leases.Shortest,
+		Filling:    p.budgets.Filling,
+
+		Pending:          out.Pending,
+		Problems:         slices.Concat(out.Problems, memory.faults.texts()),
+		Warnings:         slices.Compact(warnings),
+		Urgent:           p.budgets.Urgent,
+		RehearsalFailure: p.cutover.Rehearsal.Failure,
+		Missing:          p.cutover.Missing,
+		Callers:          p.cutover.Callers,
+		Queues:           countQueues(snap.Plan),
+		Links:            p.links.States,
+		Budgets:          p.budgets.Budgets,
+
+		Left:         left,
+		LeftOn:       p.links.Left,
+		Clusters:     clusterStatuses(snap, p.links.Left),
+		Remains:      onSource,
+		SourceHidden: source.Unreadable != "" && !source.Gone,
+		SourceIdle:   p.traffic.Idle(Source) && Vacated(snap.Split, snap.Plan, Source) && len(onSource) == 0,
+	}
+}

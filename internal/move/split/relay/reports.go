@@ -1,0 +1,85 @@
+package relay
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/relay/effects"
+	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
+)
+
+// eventsLast is how long the status reports a past event.
+const eventsLast = time.Hour
+
+// events are descriptions of past events, with their time.
+type events map[string]time.Time
+
+// with returns the events that are still reported, and these new ones.
+func (e events) with(texts []string, now time.Time) events {
+	next := events{}
+	for text, at := range e {
+		if now.Sub(at) < eventsLast {
+			next[text] = at
+		}
+	}
+	for _, text := range texts {
+		next[text] = now
+	}
+	return next
+}
+
+func (e events) texts() []string { return slices.Sorted(maps.Keys(e)) }
+
+func reportMissingVHosts(snap *snapshot.Snapshot, out *effects.List) {
+	for _, v := range snap.VHosts {
+		for _, s := range v.Members() {
+			clusterResponds := s.Cluster.Unreadable == ""
+			if clusterResponds && !s.Readable() {
+				out.Fail("%s has no vhost %q: create it", s.Name, v.Name)
+			}
+		}
+	}
+}
+
+func reportUnreadable(snap *snapshot.Snapshot, out *effects.List) {
+	for _, c := range snap.Clusters {
+		if c.Unreadable == "" || snap.Retires(c) {
+			continue
+		}
+
+		advice := ""
+		if Vacated(snap.Split, snap.Plan, c.Key) {
+			advice = " (if you removed it on purpose, set spec.sourceRetention to 0s)"
+		}
+		out.Fail("cannot read %s: %s%s", c.Name, c.Unreadable, advice)
+	}
+}
+
+func reportUnrelayed(v *snapshot.VHost, out *effects.List) {
+	for _, q := range v.Unrelayed {
+		report := out.Problem
+		if q.Foreign {
+			report = out.Warn
+		}
+		report("queue %s has no relays, so messages that are published on other clusters miss it: %s", v.Describe(q.Name), q.Why)
+	}
+}
+
+// countQueues returns Decision.Queues.
+func countQueues(plan *split.Plan) map[string]int {
+	counts := map[string]int{}
+	for i := range plan.Queues {
+		q := &plan.Queues[i]
+		if q.Fate != split.Moves {
+			continue
+		}
+		if q.From == q.Target {
+			counts[""]++
+		} else {
+			counts[q.Class]++
+		}
+	}
+	return counts
+}

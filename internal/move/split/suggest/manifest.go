@@ -1,0 +1,83 @@
+package suggest
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+)
+
+// Manifest is the suggestion as a ClusterSplit in YAML, with comments for the person who edits it.
+func (s Suggestion) Manifest() []byte {
+	out := &bytes.Buffer{}
+	fmt.Fprintf(out, `# Suggested by warren plan --suggest. Review the classes, and size each target before you apply it.
+apiVersion: %s
+kind: ClusterSplit
+metadata:
+  name: split
+spec:
+  source:
+    connectionSecretRef:
+      name: source-rabbitmq # a Secret with managementUri, username and password
+  classes: # a queue belongs to the first class that matches
+`, v1alpha1.GroupVersion)
+	for _, c := range s.Classes {
+		fmt.Fprintf(out, "    - name: %s # %s\n", plain(c.Name), split.Counted(c.Queues, "queues"))
+		if len(c.Reasons) > 0 {
+			fmt.Fprintf(out, "      # Kept together by %s.\n", strings.Join(c.Reasons, ", "))
+		}
+		list(out, "      ", "vhosts", c.VHosts, strconv.Quote)
+		list(out, "      ", "queues", c.Patterns, singleQuoted)
+		fmt.Fprintf(out, "      service: true # point its applications at the Service split-%s\n", c.Name)
+		fmt.Fprintf(out, "      target:\n        template:\n%s", s.template())
+	}
+	if len(s.SharedQueues) > 0 {
+		fmt.Fprintln(out, "  # Several classes dead-letter to these queues, so every cluster gets a copy.")
+	}
+	list(out, "  ", "sharedQueues", s.SharedQueues, singleQuoted)
+	return out.Bytes()
+}
+
+// template has the plugins that ship with RabbitMQ, and a comment for the others.
+func (s Suggestion) template() string {
+	const indent = "          "
+	var shipped []string
+	comments, newest := "", split.Target{}.Suppose().Capabilities
+	for _, name := range s.Plugins {
+		if newest.PluginFault(name) == "" {
+			shipped = append(shipped, name)
+		} else {
+			comments += fmt.Sprintf("%s# Add an image that contains %s, and uncheckedPlugins: [%[2]s].\n", indent, name)
+		}
+	}
+	plugins := ""
+	if shipped != nil {
+		plugins = ", plugins: [" + strings.Join(shipped, ", ") + "]"
+	}
+	return fmt.Sprintf("%s%sspec: {replicas: 3, version: %q%s}\n", comments, indent, broker.NewestLine, plugins)
+}
+
+func list(out *bytes.Buffer, indent, key string, items []string, quoted func(string) string) {
+	if len(items) > 0 {
+		fmt.Fprintf(out, "%s%s:\n", indent, key)
+	}
+	for _, item := range items {
+		fmt.Fprintf(out, "%s  - %s\n", indent, quoted(item))
+	}
+}
+
+// singleQuoted keeps the backslashes of a pattern readable. Patterns have only printable characters.
+func singleQuoted(pattern string) string { return "'" + strings.ReplaceAll(pattern, "'", "''") + "'" }
+
+// plain quotes a class name only if YAML would not read it as a string.
+func plain(name string) string {
+	if slices.Contains([]string{"y", "n", "yes", "no", "on", "off", "true", "false", "null"}, name) {
+		return strconv.Quote(name)
+	}
+	return name
+}

@@ -1,0 +1,237 @@
+package suggest
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
+)
+
+// queue is one that needs a class.
+type queue struct {
+	*broker.Queue
+	// group is the index of its group.
+	group int
+	// deadLetters is nil if it has no dead-letter exchange.
+	deadLetters *route
+	// expires: it has a message TTL, so its dead letters may be ordinary work that was delayed.
+	expires bool
+	// keys of its bindings; anyKey if messages arrive with other routing keys too.
+	keys   []string
+	anyKey bool
+	// active: it has consumers, or receives more than dead letters.
+	active bool
+}
+
+// route of dead letters. They keep their routing key unless keyed.
+type route struct {
+	exchange, key string
+	keyed         bool
+}
+
+// fanOut is a set of queues that one exchange or one dead-letter route reaches.
+type fanOut struct {
+	// name of the exchange.
+	name     string
+	from, to []*queue
+}
+
+// graph is how the queues of a broker depend on each other, in a fixed order.
+type graph struct {
+	queues []*queue
+	// exchanges that applications publish to, routes of dead letters, and the queues of each consuming connection.
+	exchanges, deadLetters, connections []fanOut
+	// calls are the queues of each RPC caller with that of its server.
+	calls []fanOut
+	// temporary are the vhosts that applications use without a queue that needs a class.
+	temporary []string
+}
+
+func topologyOf(in Input, includes func(vhost string) bool) *graph {
+	t := &graph{}
+	consumed := map[string][]*queue{}
+	for _, v := range vhostsOf(in.Source) {
+		if !includes(v.Name) {
+			continue
+		}
+		byName := t.addQueues(v)
+		used := len(v.Queues) > 0 || (in.Source.Clients != nil && len(in.Source.Clients.ByVHost[v.Name]) > 0)
+		if len(byName) == 0 && used {
+			t.temporary = append(t.temporary, v.Name)
+		}
+		t.addRoutes(v, byName)
+		t.addCalls(in, v, byName)
+	}
+	for _, q := range t.queues {
+		for _, c := range in.Consumers[split.Object{VHost: q.VHost, Name: q.Name}] {
+			q.active = true
+			if c.Connection != "" {
+				consumed[c.Connection] = append(consumed[c.Connection], q)
+			}
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(consumed)) {
+		t.connections = append(t.connections, fanOut{to: consumed[name]})
+	}
+	return t
+}
+
+// vhostsOf divides a source into its vhosts that are in use, sorted by name.
+func vhostsOf(source split.Source) []*topology.Vhost {
+	all := map[string]*topology.Vhost{}
+	of := func(name string) *topology.Vhost {
+		if all[name] == nil {
+			all[name] = &topology.Vhost{Name: name, Capabilities: source.Capabilities, Exchanges: []broker.Exchange{
+				{Name: "amq.direct", Type: "direct"}, {Name: "amq.fanout", Type: "fanout"}, {Name: "amq.topic", Type: "topic"},
+				{Name: "amq.headers", Type: "headers"}, {Name: "amq.match", Type: "headers"}, // exports omit these
+			}}
+		}
+		return all[name]
+	}
+	if source.Clients != nil {
+		for name := range source.Clients.ByVHost {
+			of(name)
+		}
+	}
+	for _, q := range source.Has.Queues {
+		of(q.VHost).Queues = append(of(q.VHost).Queues, q)
+	}
+	for _, e := range source.Has.Exchanges {
+		if e.Name != "" && !strings.HasPrefix(e.Name, "amq.") {
+			of(e.VHost).Exchanges = append(of(e.VHost).Exchanges, e)
+		}
+	}
+	for _, b := range source.Has.Bindings {
+		of(b.VHost).Bindings = append(of(b.VHost).Bindings, b)
+	}
+	for _, p := range source.Has.Policies {
+		of(p.VHost).Policies = append(of(p.VHost).Policies, p)
+	}
+	for _, v := range all {
+		slices.SortFunc(v.Queues, func(a, b broker.Queue) int { return cmp.Compare(a.Name, b.Name) })
+		slices.SortFunc(v.Exchanges, func(a, b broker.Exchange) int { return cmp.Compare(a.Name, b.Name) })
+	}
+	return slices.SortedFunc(maps.Values(all), func(a, b *topology.Vhost) int { return cmp.Compare(a.Name, b.Name) })
+}
+
+// addQueues leaves out the queues that applications recreate on whichever cluster they connect to.
+func (t *graph) addQueues(v *topology.Vhost) map[string]*queue {
+	byName, policies := map[string]*queue{}, topology.Rank(v.Policies, v.Capabilities)
+	for i := range v.Queues {
+		q := &queue{Queue: &v.Queues[i]}
+		if definitions.Nature(q.Queue) != "" || definitions.OfWarren(q.Name) {
+			continue
+		}
+		definition := q.EffectiveDefinition
+		if definition == nil {
+			if p, _ := policies.OnQueue(q.Queue); p != nil {
+				definition = p.Definition
+			}
+		}
+		settings := broker.WithArguments(q.Type, q.Arguments, definition)
+		if exchange, given := settings["dead-letter-exchange"].(string); given {
+			key, keyed := settings["dead-letter-routing-key"].(string)
+			q.deadLetters = &route{exchange, key, keyed}
+		}
+		_, q.expires = settings["message-ttl"]
+		q.active = q.Consumers != nil && *q.Consumers > 0
+		t.queues, byName[q.Name] = append(t.queues, q), q
+	}
+	return byName
+}
+
+func (t *graph) addRoutes(v *topology.Vhost, byName map[string]*queue) {
+	router := topology.NewRouter(*v)
+	reached := func(r route) (queues []*queue) {
+		var key *string
+		if r.keyed {
+			key = &r.key
+		}
+		sure, maybe := router.Routes(r.exchange, key)
+		for _, name := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(sure, maybe)))) {
+			if q := byName[name]; q != nil {
+				queues = append(queues, q)
+			}
+		}
+		return queues
+	}
+	noteKeys(v, router, byName)
+	// rejects: only queues without a TTL dead-letter to the exchange.
+	rejects := map[string]bool{}
+	senders := map[route][]*queue{}
+	for i := range v.Queues {
+		q := byName[v.Queues[i].Name]
+		if q == nil || q.deadLetters == nil {
+			continue
+		}
+		only, seen := rejects[q.deadLetters.exchange]
+		rejects[q.deadLetters.exchange] = (only || !seen) && !q.expires
+		for _, r := range q.routes() {
+			senders[r] = append(senders[r], q)
+		}
+	}
+	for _, r := range slices.SortedFunc(maps.Keys(senders), compareRoutes) {
+		t.addDeadLetters(fanOut{name: r.exchange, from: senders[r], to: reached(r)})
+	}
+	for _, e := range v.Exchanges {
+		t.addExchange(fanOut{name: e.Name, to: reached(route{exchange: e.Name})}, rejects[e.Name])
+	}
+}
+
+func (t *graph) addDeadLetters(f fanOut) {
+	if slices.ContainsFunc(f.from, func(q *queue) bool { return q.expires }) {
+		markActive(f.to)
+	}
+	t.deadLetters = append(t.deadLetters, f)
+}
+
+// addExchange skips an exchange that only collects rejected messages: each cluster can have its own.
+func (t *graph) addExchange(f fanOut, rejects bool) {
+	if !rejects || slices.ContainsFunc(f.to, func(q *queue) bool { return q.deadLetters != nil }) {
+		markActive(f.to)
+		t.exchanges = append(t.exchanges, f)
+	}
+}
+
+func markActive(queues []*queue) {
+	for _, q := range queues {
+		q.active = true
+	}
+}
+
+func noteKeys(v *topology.Vhost, router *topology.Router, byName map[string]*queue) {
+	for _, b := range v.Bindings {
+		q, e := byName[b.Destination], router.Exchange(b.Source)
+		switch {
+		case q == nil || e == nil || b.ToExchange:
+		case e.Type == "direct" || e.Type == "topic": // read as a routing key, a topic pattern matches itself
+			q.keys = append(q.keys, b.RoutingKey)
+		default:
+			q.anyKey = true
+		}
+	}
+}
+
+// routes that the queue's dead letters take.
+func (q *queue) routes() []route {
+	if q.deadLetters.keyed || q.anyKey {
+		return []route{*q.deadLetters}
+	}
+	routes := []route{{q.deadLetters.exchange, q.Name, true}}
+	for _, key := range q.keys {
+		routes = append(routes, route{q.deadLetters.exchange, key, true})
+	}
+	return routes
+}
+
+func compareRoutes(a, b route) int {
+	if a.exchange == b.exchange && a.key == b.key && a.keyed != b.keyed {
+		return map[bool]int{false: -1, true: 1}[a.keyed]
+	}
+	return cmp.Or(cmp.Compare(a.exchange, b.exchange), cmp.Compare(a.key, b.key))
+}

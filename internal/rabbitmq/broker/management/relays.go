@@ -1,0 +1,100 @@
+package management
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"net/http"
+	"regexp"
+
+	rabbithole "github.com/michaelklishin/rabbit-hole/v2"
+
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+)
+
+// relayPriority marks the consumer of a relay's link: it has this priority, or its negative. Clients use priorities of 32 bits, and
+// RabbitMQ 3.10 rejects a shovel with a consumer argument that it does not know.
+const relayPriority int64 = 1 << 40
+
+// ofRelay reports whether a consumer with these arguments is a link. Links of earlier releases have an argument of their own.
+func ofRelay(arguments map[string]any) bool {
+	priority, _ := arguments["x-priority"].(int64)
+	return priority == relayPriority || priority == -relayPriority || arguments["warren-relay"] != nil
+}
+
+// only is the permission for exactly one name. In the broker's regular expressions, $ would also match before a final line feed.
+func only(name string) string { return "^" + regexp.QuoteMeta(name) + `\z` }
+
+// PermitPublishing implements broker.Linker.
+func (c *client) PermitPublishing(ctx context.Context, user, vhost, exchange string) error {
+	api, result := c.write(ctx, call{op: fmt.Sprintf("permit user %q to publish in vhost %q", user, vhost)})
+	return result(api.UpdatePermissionsIn(vhost, user, rabbithole.Permissions{Configure: "^$", Write: only(exchange), Read: "^$"}))
+}
+
+// PermitFederating implements broker.Linker. A link declares a queue and two exchanges on its upstream, named after both its ends.
+func (c *client) PermitFederating(ctx context.Context, user, vhost, exchange, into string) error {
+	own := "^" + regexp.QuoteMeta("federation: "+exchange+" -> ") + ".*:" + regexp.QuoteMeta(into) + `( [AB])?\z`
+	api, result := c.write(ctx, call{op: fmt.Sprintf("permit user %q to federate in vhost %q", user, vhost)})
+	return result(api.UpdatePermissionsIn(vhost, user, rabbithole.Permissions{Configure: own, Write: own, Read: own + "|" + only(exchange)}))
+}
+
+// BindExclusive implements broker.Linker.
+func (c *client) BindExclusive(ctx context.Context, vhost string, bindings []broker.Binding) error {
+	var rows []rabbithole.BindingInfo
+	for _, b := range bindings {
+		row := bindingRequest(b, "")
+		row.Vhost, row.Arguments = vhost, map[string]any{}
+		maps.Copy(row.Arguments, b.Arguments)
+		rows = append(rows, row)
+	}
+	_, err := c.do(ctx, call{op: fmt.Sprintf("import bindings into vhost %q", vhost), method: http.MethodPost,
+		path: at("definitions").named(vhost), body: map[string][]rabbithole.BindingInfo{"bindings": rows}, long: true})
+	return err
+}
+
+// CloseConnection implements broker.Linker.
+func (c *client) CloseConnection(ctx context.Context, name string) error {
+	api, result := c.write(ctx, call{op: fmt.Sprintf("close connection %q", name)})
+	return result(api.CloseConnection(name))
+}
+
+// DropExchange implements broker.Linker.
+func (c *client) DropExchange(ctx context.Context, vhost, name string) error {
+	api, result := c.write(ctx, call{op: fmt.Sprintf("delete exchange %q of vhost %q with its bindings", name, vhost)})
+	return result(api.DeleteExchange(vhost, name))
+}
+
+// Upstreams implements broker.Linker.
+func (c *client) Upstreams(ctx context.Context, vhost string) (map[string]bool, error) {
+	var declared []struct {
+		Name string `json:"name"`
+	}
+	op := fmt.Sprintf("list federation upstreams of vhost %q", vhost)
+	if err := c.list(ctx, op, at("parameters", "federation-upstream").named(vhost), nil, &declared); err != nil || len(declared) == 0 {
+		return nil, err
+	}
+	out := map[string]bool{}
+	for _, upstream := range declared {
+		out[upstream.Name] = true
+	}
+	return out, nil
+}
+
+// PutUpstream implements broker.Linker.
+func (c *client) PutUpstream(ctx context.Context, u broker.Upstream) error {
+	api, result := c.write(ctx, call{op: fmt.Sprintf("put federation upstream %q in vhost %q", u.Name, u.VHost)})
+	// By default a link that stops, as with its node, deletes its queue on the upstream with all messages.
+	return result(api.PutRuntimeParameter("federation-upstream", u.VHost, u.Name, struct {
+		rabbithole.FederationDefinition
+		Cleanup string `json:"resource-cleanup-mode"`
+	}{rabbithole.FederationDefinition{
+		Uri: u.URIs, Exchange: u.Exchange, Expires: 3_600_000,
+		MaxHops: 1, AckMode: "on-confirm", PrefetchCount: 200, ReconnectDelay: 1, TrustUserId: true,
+	}, "never"}))
+}
+
+// DeleteUpstream implements broker.Linker.
+func (c *client) DeleteUpstream(ctx context.Context, vhost, name string) error {
+	api, result := c.write(ctx, call{op: fmt.Sprintf("delete federation upstream %q of vhost %q", name, vhost)})
+	return result(api.DeleteFederationUpstream(vhost, name))
+}

@@ -1,0 +1,92 @@
+package management
+
+import (
+	"context"
+	"fmt"
+
+	rabbithole "github.com/michaelklishin/rabbit-hole/v2"
+
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+)
+
+// Clients of this package fetch too.
+var _ broker.Fetcher = (*client)(nil)
+
+// RunningShovels implements broker.Fetcher.
+func (c *client) RunningShovels(ctx context.Context, vhost string) ([]broker.ShovelRun, error) {
+	var replies []struct {
+		VHost  string `json:"vhost"`
+		Name   string `json:"name"`
+		State  string `json:"state"`
+		Reason any    `json:"reason"`
+		Since  string `json:"timestamp"`
+	}
+	op := fmt.Sprintf("list running shovels of vhost %q", vhost)
+	// Without columns, RabbitMQ 4.1 formats every message that a blocked shovel holds, which can raise its memory alarm.
+	if err := c.get(ctx, op, at("shovels").named(vhost), columns("vhost,name,state,reason,timestamp"), &replies); err != nil {
+		return nil, err
+	}
+	var out []broker.ShovelRun
+	for _, r := range replies {
+		if r.VHost != vhost {
+			return nil, misdirected(op, r.VHost)
+		}
+		run := broker.ShovelRun{VHost: vhost, Name: r.Name, State: broker.ShovelState(r.State), Since: r.Since}
+		if r.Reason != nil {
+			run.Reason = fmt.Sprint(r.Reason)
+		}
+		out = append(out, run)
+	}
+	return out, nil
+}
+
+// PutFetch implements broker.Fetcher. Messages go to the queue by a connection within the cluster, which needs no credentials.
+func (c *client) PutFetch(ctx context.Context, f broker.Fetch) error {
+	definition := map[string]any{
+		"src-protocol": "amqp091", "src-uri": f.From, "src-queue": f.Queue, "src-prefetch-count": f.Prefetch, "src-delete-after": "never",
+		"dest-protocol": "amqp091", "dest-uri": broker.Within(f.VHost), "dest-exchange": f.Exchange,
+		"ack-mode": "on-confirm", "reconnect-delay": 1,
+	}
+	if f.Most > 0 {
+		definition["src-delete-after"] = f.Most
+	}
+	if f.Target.PredeclaredShovels { // else a queue that has gone is made anew, as a classic one
+		definition["src-predeclared"], definition["dest-predeclared"] = true, true
+	} else if f.Relay { // an argument of the wrong type makes the shovel's declaration of a missing queue fail
+		definition["src-queue-args"] = map[string]int{"x-dead-letter-exchange": 0}
+	}
+	if f.To != nil {
+		definition["dest-uri"] = f.To
+	}
+	arguments := map[string]any{}
+	if f.Relay {
+		arguments["x-priority"] = -relayPriority
+	}
+	if f.First {
+		arguments["x-priority"] = relayPriority
+	}
+	if f.CancelOnFailover {
+		arguments[broker.CancelOnFailover] = true
+	}
+	if len(arguments) > 0 {
+		definition["src-consumer-args"] = arguments
+	}
+	c.shovels.Lock()
+	defer c.shovels.Unlock()
+	api, result := c.write(ctx, call{op: fmt.Sprintf("put shovel %q in vhost %q", f.Name, f.VHost)})
+	return result(api.PutRuntimeParameter("shovel", f.VHost, f.Name, definition)) // DeclareShovel cannot send src-predeclared
+}
+
+// DeleteShovel implements broker.Fetcher.
+func (c *client) DeleteShovel(ctx context.Context, vhost, name string) error {
+	c.shovels.Lock()
+	defer c.shovels.Unlock()
+	api, result := c.write(ctx, call{op: fmt.Sprintf("delete shovel %q of vhost %q", name, vhost)})
+	return result(api.DeleteShovel(vhost, name))
+}
+
+// PermitReading implements broker.Fetcher.
+func (c *client) PermitReading(ctx context.Context, user, vhost, queue string) error {
+	api, result := c.write(ctx, call{op: fmt.Sprintf("permit user %q to read in vhost %q", user, vhost)})
+	return result(api.UpdatePermissionsIn(vhost, user, rabbithole.Permissions{Configure: "^$", Write: "^$", Read: only(queue)}))
+}
