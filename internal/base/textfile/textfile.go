@@ -11,13 +11,14 @@ import (
 	"io"
 
 	"golang.org/x/text/encoding/unicode"
-
-	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
+
+// ErrTooLarge marks a text that exceeds its limit.
+var ErrTooLarge = errors.New("too large")
 
 // Limit bounds a text. broker.JSONLimits is one, and MaxBytes another.
 type Limit interface {
-	// Check reads the text in constant memory and returns its length, or an error that wraps broker.ErrTooLarge.
+	// Check reads the text in constant memory and returns its length, or an error that wraps ErrTooLarge.
 	Check(io.Reader) (length int64, err error)
 }
 
@@ -34,7 +35,7 @@ func (m MaxBytes) Check(r io.Reader) (int64, error) {
 }
 
 func (m MaxBytes) exceeded() error {
-	return fmt.Errorf("%w: the limit is %d MiB", broker.ErrTooLarge, m>>20)
+	return fmt.Errorf("%w: the limit is %d MiB", ErrTooLarge, m>>20)
 }
 
 var (
@@ -53,7 +54,7 @@ func Decode(raw []byte, limit Limit) ([]byte, error) {
 		return text, nil
 	}
 	text, err := decodeTwice(raw, limit)
-	if err != nil && !errors.Is(err, broker.ErrTooLarge) {
+	if err != nil && !errors.Is(err, ErrTooLarge) {
 		return nil, fmt.Errorf("it starts like a gzip file but cannot be unpacked: %w", err)
 	}
 	return text, err

@@ -12,8 +12,6 @@ import (
 	"strings"
 	"testing"
 	"unicode/utf16"
-
-	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 func gzipped(t *testing.T, raw []byte) []byte {
@@ -78,7 +76,7 @@ func TestALargeFileIsRejectedUnread(t *testing.T) {
 	runtime.ReadMemStats(&before)
 	_, err := Read(path, nil, 256<<20)
 	runtime.ReadMemStats(&after)
-	if allocated := after.TotalAlloc - before.TotalAlloc; !errors.Is(err, broker.ErrTooLarge) || allocated > 1<<20 {
+	if allocated := after.TotalAlloc - before.TotalAlloc; !errors.Is(err, ErrTooLarge) || allocated > 1<<20 {
 		t.Errorf("%v, after allocating %d bytes", err, allocated)
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+
+	"github.com/warren-mq/warren/internal/base/textfile"
 )
 
 // JSONLimits bound a JSON document from an untrusted source. A limit on bytes alone does not bound memory: the three bytes of "{},"
@@ -18,7 +20,7 @@ type JSONLimits struct {
 const MaxElements = 250_000
 
 // ErrTooLarge marks a document that exceeds its limits.
-var ErrTooLarge = errors.New("too large")
+var ErrTooLarge = textfile.ErrTooLarge
 
 // Check reads a document in constant memory, stops at the first limit that it exceeds, and returns its length. It checks no syntax.
 func (l JSONLimits) Check(r io.Reader) (length int64, err error) {
