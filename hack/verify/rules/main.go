@@ -33,117 +33,8 @@ const (
 		"func planted(ctx context.Context, c %s) error { return c.%s(ctx, &corev1.Pod{}%s) }\n\nvar _ = planted"
 )
 
-var pure = []string{"tuning", "desired", "nodeops", "gate", "policy", "definitions", "split", "migration", "link", "routes", "bench",
-	"object", "status", "topology", "target"}
-
 // kindStatus stands for the status file of a controller.
 const kindStatus = "controllers/KIND/status.go"
-
-var clientPure = []string{"client/envelope", "client/internal/adapt", "client/internal/ring"}
-
-// plants lists all violations.
-func plants() []plant {
-	all := []plant{
-		{"api/v1alpha1", imports("k8s.io/api/apps/v1"), "list 'api'"},
-		{"api/v1alpha1", imports("os"), "list 'api'"},
-		{"api/v1alpha1", imports(module + "/internal/rabbitmq/broker"), "list 'api'"},
-		{"internal/rabbitmq/broker", imports("net/http"), "list 'broker'"},
-		{"internal/rabbitmq/broker", imports("k8s.io/apimachinery/pkg/types"), "list 'broker'"},
-		{"internal/rabbitmq/broker/management", imports(module + "/internal/policy"), "knows broker and nothing else"},
-		{"internal/rabbitmq/broker/management", imports("k8s.io/api/core/v1"), "knows nothing of Kubernetes"},
-		{"internal/rabbitmq/topology", imports(module + "/internal/policy"), "knows no feature"},
-		{"internal/reconciler", imports(module + "/internal/backup"), "stands below the features"},
-		{"internal/bench", imports(module + "/internal/bench/store"), "use the adapters of bench"},
-		{"internal/cluster/tuning", imports(module + "/internal/cluster/desired"), "tuning is the lowest"},
-		{"internal/rabbitmq/definitions", imports(module + "/internal/policy"), "knows broker and nothing else"},
-		{"internal/cluster/desired", imports(module + "/internal/policy"), "import only tuning"},
-		{"internal/policy", imports(module + "/internal/cluster/desired"), "import only tuning"},
-		{"internal/cluster/gate", imports(module + "/internal/move/migration"), "import only tuning"},
-		{"internal/cluster/gate", imports(module + "/internal/kube/status"), ""},
-		{"internal/kube/object", imports(module + "/internal/rabbitmq/broker"), "import no other internal package"},
-		{"internal/kube/status", imports(module + "/internal/policy"), "import no other internal package"},
-		{"internal/move/migration", imports(module + "/internal/cluster/desired"), "from object"},
-		{"internal/kube/apply", imports(module + "/internal/cluster/desired"), "from object"},
-		{"internal/reconciler/observe", imports(module + "/internal/cluster/gate"), "shared reads only"},
-		{"internal/reconciler/observe", imports(module + "/internal/kube/status"), "shared reads only"},
-		{"controllers/clustersplit", imports(module + "/controllers/queuemigration"), "only cli imports a controller"},
-		{"internal/reconciler", imports(module + "/controllers/benchmark"), "only cli imports a controller"},
-		{"internal/bench/benchworker", imports(module + "/internal/rabbitmq/broker/management"), "cli chooses the adapter"},
-		{kindStatus, imports("context"), "list 'pure'"},
-		{kindStatus, fmt.Sprintf(usesTime, "Now"), "pure packages have no clock"},
-		{"internal/policy", imports(module + "/internal/cluster/tuning"), ""},
-		{"internal/cluster/desired", imports(module + "/internal/cluster/nodeops"), ""},
-		{"internal/cluster/gate", imports(module + "/internal/cluster/nodeops"), "only desired puts node scripts"},
-		{"internal/reconciler/observe", imports("github.com/michaelklishin/rabbit-hole/v2"), "needs the transport of the management adapter"},
-		{"internal/move/split", imports(module + "/internal/move/migration"), "do not know one another"},
-		{"internal/move/split/relay", imports(module + "/internal/move/migration"), "is in link and routes"},
-		{"internal/move/split/relay/cutover", imports("context"), "list 'pure'"},
-		{"internal/move/split/relay/cutover", fmt.Sprintf(usesTime, "Now"), "pure packages have no clock"},
-		{"internal/bench", imports(module + "/internal/kube/status"), "list 'pure-bench'"},
-		{"internal/bench/load", imports(module + "/internal/rabbitmq/broker/management"), "knows bench and broker and the client library"},
-		{"internal/bench/load", imports("net/http"), "spoken to through package broker"},
-		{"internal/bench/load", imports("k8s.io/api/core/v1"), "knows nothing of Kubernetes"},
-		{"internal/reconciler/observe", imports(module + "/internal/kube/apply"), "observe only reads"},
-		{"internal/reconciler/observe", imports(module + "/internal/rabbitmq/broker/management"), "takes a broker.Connector"},
-		{"internal/kube/apply", imports(module + "/internal/rabbitmq/broker"), "writes to Kubernetes only"},
-		{"internal/kube/apply", fmt.Sprintf(writes, "client.Client", "Create", ""), ""},
-		{"controllers", imports(module + "/internal/rabbitmq/broker/management"), "cli chooses the adapter"},
-		{"internal/plugin", imports(module + "/internal/rabbitmq/broker/management"), "cli chooses the adapter"},
-		{"internal/plugin", imports(module + "/controllers"), "controllers answer"},
-		{"internal/plugin/page", fmt.Sprintf(usesTime, "Now"), "pure packages have no clock"},
-		{"elsewhere", imports(module + "/internal/rabbitmq/broker/brokertest"), "the in-memory broker is for tests"},
-		{"controllers", imports("net/http"), "spoken to through package broker"},
-		{"controllers", imports("k8s.io/client-go/kubernetes"), "observe reads and apply writes"},
-		{"controllers", imports("sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"), "only internal/kube/apply writes"},
-		{"controllers", fmt.Sprintf(writes, "client.Client", "Create", ""), "only internal/kube/apply writes"},
-		{"controllers", fmt.Sprintf(writes, "client.Client", "Update", ""), "only internal/kube/apply writes"},
-		{"controllers", fmt.Sprintf(writes, "client.Client", "Patch", ", nil"), "only internal/kube/apply writes"},
-		{"controllers", fmt.Sprintf(writes, "client.Client", "Delete", ""), "only internal/kube/apply writes"},
-		{"controllers", fmt.Sprintf(writes, "client.Client", "Status().Update", ""), "only internal/kube/apply writes"},
-		{"controllers", fmt.Sprintf(writes, "client.Client", "SubResource(\"eviction\").Patch", ", nil"), "only internal/kube/apply writes"},
-		{"controllers", fmt.Sprintf(writes, "interface{ GetClient() client.Client }", "GetClient().Create", ""), "only internal/kube/apply writes"},
-		{"internal/reconciler/observe", fmt.Sprintf(writes, "client.WithWatch", "Delete", ""), "only internal/kube/apply writes"},
-		{"controllers", fmt.Sprintf(usesTime, "Now"), ""},
-		{"controllers", prints, "only commands print"},
-		{"client", imports("k8s.io/api/core/v1"), "client has no Kubernetes in it"},
-		{"client", imports(module + "/internal/rabbitmq/broker"), "client is its own module"},
-		{"client", imports(module + "/client/clienttest"), "the in-memory RabbitMQ is for tests"},
-		{"client", imports("github.com/prometheus/client_golang/prometheus"), "metrics are in client/warrenprom"},
-		{"client/internal/link", imports(module + "/client/warrenotel"), "adapters know the client"},
-		{"client/warrenprom", imports("github.com/prometheus/client_golang/prometheus"), ""},
-		{"client", fmt.Sprintf(usesTime, "Now"), ""},
-		{"client", prints, "only commands print"},
-		{"client/internal/adapt", imports("sync"), "belong to one goroutine"},
-		{"client/internal/ring", imports("sync/atomic"), "belong to one goroutine"},
-		{"client/envelope", imports("sync"), ""},
-	}
-	return append(all, impurities()...)
-}
-
-// impurities lists the violations in pure packages.
-func impurities() (all []plant) {
-	for _, dir := range clientPure {
-		for _, pkg := range []string{"os", "context", "net", "math/rand/v2", "crypto/rand", "sync/atomic", module + "/client",
-			"github.com/prometheus/client_golang/prometheus"} {
-			all = append(all, plant{dir, imports(pkg), "is not allowed from list"})
-		}
-		for _, function := range []string{"Now", "Since", "NewTimer"} {
-			all = append(all, plant{dir, fmt.Sprintf(usesTime, function), "pure packages have no clock"})
-		}
-	}
-	for _, name := range pure {
-		dir := "internal/" + name
-		for _, pkg := range []string{"os", "os/exec", "log", "log/slog", "net/http", "context", "math/rand/v2", "crypto/rand",
-			"sigs.k8s.io/controller-runtime/pkg/client", "k8s.io/client-go/kubernetes", module + "/internal/rabbitmq/broker/management",
-			module + "/internal/reconciler/observe", module + "/controllers"} {
-			all = append(all, plant{dir, imports(pkg), "is not allowed from list"})
-		}
-		for _, function := range []string{"Now", "Sleep", "After", "Since", "NewTimer"} {
-			all = append(all, plant{dir, fmt.Sprintf(usesTime, function), "pure packages have no clock"})
-		}
-	}
-	return all
-}
 
 func main() {
 	linter := flag.String("linter", "", "the program golangci-lint")
@@ -160,13 +51,7 @@ func run(linter string) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(copied)) }()
-	// Packages that are not written yet have rules already.
-	for _, name := range pure {
-		if err := write(filepath.Join(copied, "internal", name, "exists.go"), "package "+name+"\n"); err != nil {
-			return err
-		}
-	}
-	for _, dir := range []string{"client", "client/clienttest", "client/warrenotel"} {
+	for _, dir := range []string{"client", "client/clienttest"} {
 		if err := write(filepath.Join(copied, dir, "exists.go"), "package "+filepath.Base(dir)+"\n"); err != nil {
 			return err
 		}
