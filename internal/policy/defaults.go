@@ -168,7 +168,7 @@ func planDefaultDeadLetters(want DefaultDeadLetters, v topology.Vhost, plan *Dea
 		via.Binding.Source, via.Binding.RoutingKey = present.Name, catchAllKey(present.Type, want.Queue.Name)
 		if present.Type == "direct" {
 			plan.warn("the exchange %q was not created by Warren and has no alternate exchange %q: only dead-lettered messages with the routing key %q "+
-				"reach the queue, and RabbitMQ drops those that match no other binding; delete the exchange so that Warren recreates it, or choose another name",
+				"reach the queue, and RabbitMQ drops those that match no other binding; choose another name for the exchange, which Warren then creates",
 				present.Name, want.Rest.Name, want.Queue.Name)
 		}
 	}
