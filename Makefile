@@ -23,12 +23,9 @@ export KUBEBUILDER_CONTROLPLANE_START_TIMEOUT ?= 3m
 export KUBEBUILDER_CONTROLPLANE_STOP_TIMEOUT ?= 1m
 # BIN is the folder that install-plugin writes to; it has to be in PATH.
 BIN ?= $(HOME)/.local/bin
-# RACE=-race runs all unit tests with the race detector, which compiles Kubernetes' libraries a second time. Without it
-# only the broker packages and the client's modules have it, if there is the C compiler that it needs: they are where
-# goroutines meet.
+# RACE=-race runs all unit tests with the race detector, which compiles Kubernetes' libraries a second time.
 RACE ?=
 DETECTOR := $(if $(shell command -v cc),-race)
-RACED := $(if $(RACE),,$(if $(DETECTOR),./internal/rabbitmq/broker/...))
 # RELEASED is the commit that test-upgrade starts from.
 RELEASED := 67c5cd02
 # RELEASES are all released commits; test-releases and test-everything upgrade from each.
@@ -49,6 +46,7 @@ TOOL = $$($(LOCAL) tools --path $(1))
 # MODULES that have unit tests of their own: the program, the client library, and what adapts it to other libraries.
 CLIENT_MODULES := $(patsubst %/go.mod,%,$(wildcard client/go.mod client/*/go.mod))
 MODULES := . $(CLIENT_MODULES)
+PACKAGES = $(patsubst %,./%/...,$(1))
 TAGS := api,browser,broker,e2e
 OUT := out
 # golangci-lint caches findings with their absolute paths, so a cache shared by checkouts reports, and fails to exclude, another's files.
@@ -195,7 +193,7 @@ verify-image: ## Build the binary from exactly the files that the Dockerfile cop
 verify-platforms: ## Compile all packages and tests for macOS and Linux on arm64
 	@for system in darwin linux; do \
 		echo "compiling for $$system/arm64"; \
-		GOOS=$$system GOARCH=arm64 go list -export -test -tags $(TAGS) $(addprefix ./,$(addsuffix /...,$(MODULES))) >/dev/null; \
+		GOOS=$$system GOARCH=arm64 go list -export -test -tags $(TAGS) $(call PACKAGES,$(MODULES)) >/dev/null; \
 	done
 
 .PHONY: verify-modules
@@ -209,30 +207,35 @@ test: ## Run the unit tests, the linter and the API-server tests; needs no root,
 	@hack/verify/suites test-unit lint test-api
 
 .PHONY: test-integration
-test-integration: ## Run the rest of the gate: verify, the broker contract and one end-to-end path; needs Debian and root
-	@hack/verify/suites verify test-smoke+test-contract
+test-integration: ## Run the rest of the gate: verify, the race detector, the broker contract and one end-to-end path; needs Debian and root
+	@hack/verify/suites verify test-race test-smoke+test-contract
 
 .PHONY: test-all
 test-all: ## Run the gate's checks and all other tests but the long ones; continues after a failure (about two hours)
-	@hack/verify/suites --keep-going verify test-unit test-browser test-api+test-broker e2e test-upgrade
+	@hack/verify/suites --keep-going verify test-unit test-race test-browser test-api+test-broker e2e test-upgrade
 
 UPGRADES := $(addprefix test-upgrade@,$(RELEASES))
 LONG := $(shell sed -nE 's/^(faults-[a-z0-9-]+|[a-z0-9-]+-long):.*/\1/p' Makefile)
 
 .PHONY: test-everything
 test-everything: ## Run every suite in turn, also the long ones, and print a table; skips those that have passed at this commit (ARGS='e2e split-long')
-	@hack/verify/everything $(or $(ARGS),verify test-unit test-browser test-api test-broker e2e $(UPGRADES) e2e-ipv6 $(LONG))
+	@hack/verify/everything $(or $(ARGS),verify test-unit test-race test-browser test-api test-broker e2e $(UPGRADES) e2e-ipv6 $(LONG))
 
 .PHONY: test-releases
 test-releases: ## Run test-upgrade from each released commit (RELEASES)
 	@hack/verify/everything $(UPGRADES)
 
+# The linter runs the checks of go vet.
 .PHONY: test-unit
 test-unit: ## Run the unit tests
 	@mkdir -p $(OUT)
-	@($(call TEST,$(RACE)) $(ARGS) ./... || failed=1; \
-	for module in $(CLIENT_MODULES); do (cd $$module && $(call TEST,$(or $(RACE),$(DETECTOR))) $(ARGS) ./...) || failed=1; done; \
-	if [ -n "$(RACED)" ]; then $(call TEST,-race) $(ARGS) $(RACED) || failed=1; fi; [ -z "$$failed" ]) 2>&1 | tee $(OUT)/test-unit.log
+	@$(call TEST,$(RACE)) -vet off $(call PACKAGES,$(MODULES)) $(ARGS) 2>&1 | tee $(OUT)/test-unit.log
+
+.PHONY: test-race
+test-race: ## Run the unit tests of the concurrent packages with the race detector
+	@mkdir -p $(OUT)
+	@$(if $(DETECTOR),,$(LOCAL) tools cc)
+	@$(call TEST,-race) -vet off $(call PACKAGES,internal/rabbitmq/broker $(CLIENT_MODULES)) $(ARGS) 2>&1 | tee $(OUT)/test-race.log
 
 .PHONY: test-browser
 test-browser: ## Check the HTML reports in a headless browser (ARGS=-screenshots writes out/report/*.png)

@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 
 	"github.com/warren-mq/warren/hack/local/internal/cache"
@@ -97,7 +98,7 @@ func (b Builder) Assets() (string, error) {
 	programs := []string{"etcd", "kube-apiserver", "kubectl"}
 	paths := make([]string, 0, len(programs))
 	for _, program := range programs {
-		path, err := b.Path(program)
+		path, err := b.assetPath(program)
 		if err != nil {
 			return "", err
 		}
@@ -113,6 +114,16 @@ func (b Builder) Assets() (string, error) {
 		return nil
 	}}
 	return dir, entry.Ensure()
+}
+
+// assetPath is like Path, but compiles only the part of Kubernetes that API-server tests need.
+func (b Builder) assetPath(program string) (string, error) {
+	if b.Conda != "" || !slices.Contains(envtest.Links, program) {
+		return b.Path(program)
+	}
+
+	dir, err := b.Dir(envtest)
+	return filepath.Join(dir, program), err
 }
 
 // key hashes all that decides what the tool becomes: the pinned modules, its own source, flags, Go.

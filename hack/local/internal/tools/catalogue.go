@@ -49,6 +49,7 @@ var catalogue = map[string]Tool{
 	"helm":                    {Package: "helm.sh/helm/v4/cmd/helm", Takes: "about 2 minutes", Conda: []string{"kubernetes-helm=4.2.0"}},
 	"goreleaser":              {Conda: []string{"goreleaser=2.11.2"}},
 	"syft":                    {Conda: []string{"syft=1.44.0"}},
+	"cc":                      {Debian: "build-essential"},
 	"shellcheck":              {Conda: []string{"shellcheck=0.11.0"}, Debian: "shellcheck"},
 	"escript":                 {Conda: []string{"erlang=25.3.2.21"}, Debian: "erlang-base"},
 	"prometheus":              {Conda: []string{"prometheus=2.34.0"}, Debian: "prometheus"},
@@ -60,6 +61,15 @@ var catalogue = map[string]Tool{
 	"golangci-lint": {
 		Package: "github.com/golangci/golangci-lint/v2/cmd/golangci-lint", Takes: "about 5 minutes", Conda: []string{"golangci-lint=2.12.2"},
 	},
+}
+
+// envtest replaces "kube" in the API-server tests, on a machine that has to compile Kubernetes.
+var envtest = Tool{
+	Name:    "envtest",
+	Package: "./envtest",
+	LDFlags: kubeFlags(),
+	Links:   []string{"kube-apiserver", "kubectl"},
+	Takes:   "several minutes",
 }
 
 // kubeFlags are the linker flags that make Kubernetes report its version.
@@ -100,7 +110,7 @@ func Find(program string) (Tool, error) {
 func All() []Tool {
 	order := []string{"kube", "containerd", "containerd-shim-runc-v2", "ctr", "etcd", "coredns", "kube-router", "localvolumes",
 		"snapshot-controller", "blockvolumes", "controller-gen", "helm", "golangci-lint", "shellcheck", "escript", "goreleaser", "syft",
-		"certmanager", "fluxapply", "prometheus"}
+		"certmanager", "fluxapply", "prometheus", "cc"}
 	all := make([]Tool, 0, len(order))
 	for _, name := range order {
 		tool := catalogue[name]
