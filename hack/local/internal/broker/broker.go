@@ -127,6 +127,9 @@ func Start(built rabbit.Built, opts Options) (Broker, error) {
 	if err != nil {
 		return Broker{}, err
 	}
+	if err := install(rec, opts); err != nil {
+		return Broker{}, err
+	}
 	what := fmt.Sprintf("starting broker %s, RabbitMQ %s", rec.Name, rec.Version)
 	return rec.Broker, progress.Step(what, func() error { return launch(&rec, built) })
 }
@@ -145,7 +148,7 @@ func open(name string) (dir string, unlock func(), err error) {
 	return filepath.Join(parent, name), unlock, err
 }
 
-// prepare chooses ports and writes the broker's files. Nodes of one cluster find each other by one epmd, which the first of
+// prepare chooses the broker's ports, address and credentials.
 // them to start runs, and know each other by one cookie.
 func prepare(built rabbit.Built, opts Options, dir string, seed record) (record, error) {
 	free, err := freePorts(filepath.Dir(dir), 8)
@@ -183,8 +186,13 @@ func prepare(built rabbit.Built, opts Options, dir string, seed record) (record,
 	if opts.Join != "" {
 		rec.Ports.EPMD, rec.Seed, rec.Cookie = seed.Ports.EPMD, seed.node(), seed.Cookie
 	}
-	if err := folders(dir); err != nil {
-		return rec, err
+	return rec, nil
+}
+
+// install writes the broker's directory, which needs root.
+func install(rec record, opts Options) error {
+	if err := folders(rec.Dir); err != nil {
+		return err
 	}
 	if rec.Writes > 0 || opts.DiskBytes > 0 {
 		mount := ownDisk
@@ -192,10 +200,10 @@ func prepare(built rabbit.Built, opts Options, dir string, seed record) (record,
 			mount = ownTmpfs
 		}
 		if err := mount(rec, cmp.Or(opts.DiskBytes, diskBytes)); err != nil {
-			return rec, err
+			return err
 		}
 	}
-	return rec, files(rec, opts.TLS)
+	return files(rec, opts.TLS)
 }
 
 func amqpURL(scheme string, opts Options, address string, port int) string {
