@@ -12,51 +12,45 @@ type part struct {
 	run  func(*testing.T, *subject)
 }
 
-// TestContract runs the whole suite against every subject.
-func TestContract(t *testing.T) {
-	for _, one := range subjects {
-		t.Run(one.name, func(t *testing.T) {
-			t.Parallel() // each subject has a broker of its own
-			s := one.start(t)
-			for _, part := range append([]part{
-				{"policies", testPolicies},
-				{"refusals", testRefusals},
-				{"names", testNames},
-				{"errors", testErrors},
-				{"queues", testQueues},
-				{"pages", testPages},
-				{"nodes", testNodes},
-				{"guests", testGuests},
-				{"accounts", testAccounts},
-				{"limits", testLimits},
-				{"permissions", testPermissions},
-				{"protected-users", testProtectedUsers},
-				{"parameters", testParameters},
-				{"queue-arguments", testQueueArguments},
-				{"shovels", testShovels},
-				{"shovel-arguments", testShovelArguments},
-				{"missing-objects", testMissingObjects},
-				{"locked-operator-policies", testLockedOperatorPolicies},
-				{"own-permissions", testOwnPermissions},
-				{"linker", testLinker},
-				{"telling", testTelling},
-				{"consumers", testConsumers},
-				{"survey", testSurvey},
-				{"table", testTable},
-				{"operator-policies", testOperatorPolicies},
-				{"topology", testTopology},
-				{"default-queue-type", testDefaultQueueType},
-				{"upgrades", testUpgrades},
-				{"definitions", testDefinitions},
-				{"sizes", testSizes},
-				{"statistics-off", testStatisticsOff},
-				{"backlogs", testBacklogs},
-			}, s.more...) {
-				t.Run(part.name, func(t *testing.T) { part.run(t, s) })
-			}
-			t.Run("nothing-is-left-behind", func(t *testing.T) { testNothingLeft(t, s) })
-		})
+// runContract runs the whole contract against one subject.
+func runContract(t *testing.T, s *subject) {
+	for _, part := range append([]part{
+		{"policies", testPolicies},
+		{"refusals", testRefusals},
+		{"names", testNames},
+		{"errors", testErrors},
+		{"queues", testQueues},
+		{"pages", testPages},
+		{"nodes", testNodes},
+		{"guests", testGuests},
+		{"accounts", testAccounts},
+		{"limits", testLimits},
+		{"permissions", testPermissions},
+		{"protected-users", testProtectedUsers},
+		{"parameters", testParameters},
+		{"queue-arguments", testQueueArguments},
+		{"shovels", testShovels},
+		{"shovel-arguments", testShovelArguments},
+		{"missing-objects", testMissingObjects},
+		{"locked-operator-policies", testLockedOperatorPolicies},
+		{"own-permissions", testOwnPermissions},
+		{"linker", testLinker},
+		{"telling", testTelling},
+		{"consumers", testConsumers},
+		{"survey", testSurvey},
+		{"table", testTable},
+		{"operator-policies", testOperatorPolicies},
+		{"topology", testTopology},
+		{"default-queue-type", testDefaultQueueType},
+		{"upgrades", testUpgrades},
+		{"definitions", testDefinitions},
+		{"sizes", testSizes},
+		{"statistics-off", testStatisticsOff},
+		{"backlogs", testBacklogs},
+	}, s.more...) {
+		t.Run(part.name, func(t *testing.T) { part.run(t, s) })
 	}
+	t.Run("nothing-is-left-behind", func(t *testing.T) { testNothingLeft(t, s) })
 }
 
 func testNothingLeft(t *testing.T, s *subject) {

@@ -14,7 +14,7 @@ import (
 	"github.com/warren-mq/warren/test/brokers"
 )
 
-// Real brokers of both lines. They are started with hack/local, or, where that cannot run, named by environment
+// TestContract runs on real brokers of 3.10 and 4.3. They are started with hack/local, or, where that cannot run, named by environment
 // variables that hold either a URL with credentials (http://user:password@host:15672) or JSON:
 //
 //	{"management":"http://host:15672","prometheus":"http://host:15692","username":"u","password":"p",
@@ -22,18 +22,26 @@ import (
 //
 // exec is put before rabbitmqctl commands; without it the case of switched-off statistics fails. The federation,
 // federation management, sharding and shovel plugins must be on. A broker that cannot be had is a failure, never a skip.
-func init() {
-	type line struct{ version, variable string }
-	lines := []line{{"3.10.8", "WARREN_BROKER_3_10"}, {"4.3.6", "WARREN_BROKER_4_3"}}
+func TestContract(t *testing.T) {
+	runOnRealBroker(t, "3.10.8", "WARREN_BROKER_3_10")
+	runOnRealBroker(t, "4.3.6", "WARREN_BROKER_4_3")
+}
+
+// TestContractOfOtherSeries runs on the releases that WARREN_BETWEEN names.
+func TestContractOfOtherSeries(t *testing.T) {
+	if len(between()) == 0 {
+		t.Skip("needs WARREN_BETWEEN: make test-series")
+	}
 	for _, version := range between() {
-		lines = append(lines, line{version: version})
+		runOnRealBroker(t, version, "")
 	}
-	for _, line := range lines {
-		subjects = append(subjects, struct {
-			name  string
-			start func(t *testing.T) *subject
-		}{"real-" + line.version, func(t *testing.T) *subject { return real(t, line.version, line.variable) }})
-	}
+}
+
+func runOnRealBroker(t *testing.T, version, variable string) {
+	t.Run("real-"+version, func(t *testing.T) {
+		t.Parallel() // each version has a broker of its own
+		runContract(t, real(t, version, variable))
+	})
 }
 
 // between are further versions, which WARREN_BETWEEN names as "3.12.13 4.2.5"; hack/local makes these with packages of conda-forge.
@@ -134,7 +142,10 @@ func proveUnplugged(t *testing.T, s *subject) {
 
 func startLocal(t *testing.T, version string) *brokers.Broker {
 	t.Helper()
-	at, err := brokers.Start(version, fmt.Sprintf("contract-%s-%d", strings.ReplaceAll(version, ".", "-"), os.Getpid()), "--plugins", plugins)
+	// The contract waits dozens of times for the next statistics, which come every 5 seconds by default.
+	const frequentStatistics = "-rabbit collect_statistics_interval 1000"
+	name := fmt.Sprintf("contract-%s-%d", strings.ReplaceAll(version, ".", "-"), os.Getpid())
+	at, err := brokers.Start(version, name, "--plugins", plugins, "--erl-args", frequentStatistics)
 	t.Cleanup(func() {
 		if err := at.Stop(); err != nil {
 			t.Errorf("the broker is not stopped: %v", err)

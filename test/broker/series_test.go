@@ -11,6 +11,16 @@ import (
 	"github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest"
 )
 
+// TestContractOfTheFakes holds the in-memory broker to what TestContract proves of real ones.
+func TestContractOfTheFakes(t *testing.T) {
+	for _, version := range []string{brokertest.V3, brokertest.V4} {
+		t.Run("fake-"+version, func(t *testing.T) {
+			t.Parallel()
+			runContract(t, fake(t, version))
+		})
+	}
+}
+
 // TestTheFakeRejectsWhatEachSeriesRejects runs, for the versions that the fake only pretends to be, what make versions-long checks on the
 // real ones.
 func TestTheFakeRejectsWhatEachSeriesRejects(t *testing.T) {

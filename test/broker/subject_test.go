@@ -46,15 +46,6 @@ type subject struct {
 	forbidden func(t *testing.T, s *subject, vhost string) (username, password string)
 }
 
-// subjects are what TestContract runs against; start is called once per run, inside the subtest.
-var subjects = []struct {
-	name  string
-	start func(t *testing.T) *subject
-}{
-	{"fake-" + brokertest.V3, func(t *testing.T) *subject { return fake(t, brokertest.V3) }},
-	{"fake-" + brokertest.V4, func(t *testing.T) *subject { return fake(t, brokertest.V4) }},
-}
-
 func fake(t *testing.T, version string) *subject {
 	server := brokertest.New(t, version)
 	server.SetCredentials("contract", "a secret")

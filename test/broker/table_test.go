@@ -67,7 +67,12 @@ func (s *subject) takes(t *testing.T, client broker.Client, policy broker.Policy
 	if s.hasty == nil {
 		s.hasty = s.client(t, func(o *management.Options) { o.CallTimeout = 2 * time.Second })
 	}
-	err := s.hasty.PutPolicy(context.Background(), policy)
+	hasty := s.hasty
+	if _, locator := policy.Definition["queue-master-locator"]; locator && s.oldest() {
+		// Nearly every candidate sends this validator into an endless loop, which takes a core until the client gives up.
+		hasty = s.client(t, func(o *management.Options) { o.CallTimeout = 200 * time.Millisecond })
+	}
+	err := hasty.PutPolicy(context.Background(), policy)
 	if broker.KindOf(err) != broker.Unavailable {
 		return err == nil, err
 	}

@@ -15,8 +15,15 @@ import (
 )
 
 // A storm of connections is counted: how many were opened, why others were not, how long it took; the broker had as many, and
-// has none afterwards. With -long it is the built-in scenario, 5,000 connections.
+// has none afterwards. With -long it also runs the built-in scenario, 5,000 connections.
 func TestConnectionStorm(t *testing.T) {
+	t.Run("500 connections", func(t *testing.T) { storms(t, false) })
+	if *long {
+		t.Run("built-in", func(t *testing.T) { storms(t, true) })
+	}
+}
+
+func storms(t *testing.T, builtIn bool) {
 	onBoth(t, func(t *testing.T, at *brokers.Broker) {
 		client := apiOf(t, at)
 		before := census(t, client)
@@ -26,7 +33,7 @@ func TestConnectionStorm(t *testing.T) {
 				t.Fatal(err)
 			}
 			s.WarmUp, s.CoolDown, s.Runs, s.Duration = seconds(1), 0, 1, seconds(45)
-			if *long {
+			if builtIn {
 				roomFor(t, at)
 			} else {
 				s.Storm.Connections, s.Storm.Jitter, s.Duration = 500, s.Storm.Jitter/15, seconds(3)
@@ -36,10 +43,10 @@ func TestConnectionStorm(t *testing.T) {
 			if figures.OpenSeconds < s.Storm.Jitter.Seconds()*0.9 {
 				t.Errorf("%s: all were open after %.1f s, spread over %s", name, figures.OpenSeconds, s.Storm.Jitter)
 			}
-			if s.Storm.Jitter > 0 && !*long && figures.Opened != figures.Attempted { // of 5,000 a busy machine may refuse some
+			if s.Storm.Jitter > 0 && !builtIn && figures.Opened != figures.Attempted { // of 5,000 a busy machine may refuse some
 				t.Errorf("%s: %d of %d were opened, not %v", name, figures.Opened, figures.Attempted, figures.Failed)
 			}
-			if most := mostConnections(run); *long && most < 0.9*float64(figures.Opened) { // statistics are late by seconds
+			if most := mostConnections(run); builtIn && most < 0.9*float64(figures.Opened) { // statistics are late by seconds
 				t.Errorf("%s: the broker had %.0f connections at most, %d were opened", name, most, figures.Opened)
 			}
 		}

@@ -22,14 +22,27 @@ import (
 // with the same routing keys and properties. The seed also picks the move: from 3.10 to 4.3 by shovel, or in place on either version.
 func TestDifferential(t *testing.T) {
 	t.Parallel()
-	const atOnce = 9
-	seeds := uint64(3)
-	if *long {
-		seeds = 5 * atOnce
+	differentials(t, 0, gateSeeds)
+}
+
+// gateSeeds are enough for each kind of move to occur once.
+const gateSeeds = 3
+
+// TestDifferentialWithMoreSeeds continues where TestDifferential ends.
+func TestDifferentialWithMoreSeeds(t *testing.T) {
+	if !*long {
+		t.Skip("takes some minutes: make migration-long")
 	}
-	for first := uint64(0); first < seeds; first += atOnce {
+	t.Parallel()
+	differentials(t, gateSeeds, 45)
+}
+
+// differentials runs the seeds from one number up to, and without, another.
+func differentials(t *testing.T, from, to uint64) {
+	const atOnce = 9
+	for first := from; first < to; first += atOnce {
 		batch := map[string]func(*testing.T){}
-		for seed := first; seed < min(first+atOnce, seeds); seed++ {
+		for seed := first; seed < min(first+atOnce, to); seed++ {
 			way := [][2]*brokers.Broker{{old, now}, {old, old}, {now, now}}[seed%3]
 			batch[fmt.Sprint("seed-", seed)] = func(t *testing.T) { differential(t, seed, way[0], way[1]) }
 		}

@@ -95,24 +95,33 @@ var (
 // Queues move while things break, and Warren is killed after each step that it records, and in between. Each confirmed message is consumed, in its order
 // where that was asked for, and nothing is left on the brokers.
 func TestMovesOutliveFaults(t *testing.T) {
-	t.Parallel()
-	nodes, certificates := 1, certificates(t)
-	if *long {
-		nodes = 3
-	}
-	g := &ground{source: newSite(t, "3.10.8", nodes, certificates), target: newSite(t, "4.3.6", nodes, certificates)}
-	g.source.authority = filepath.Join(certificates, "ca.pem")
-	g.checks(t)
 	if !*long {
-		g.survive(t, "faults", ofScenes, v1alpha1.OrderingBestEffort)
-		return
+		t.Skip("takes many minutes: make migration-long")
 	}
+	t.Parallel()
+	g := newGround(t, 3)
 	for i, f := range append(ofClusters, ofScenes...) {
 		t.Run(f.name, func(t *testing.T) {
 			g.survive(t, fmt.Sprint("fault-", i), []fault{f}, v1alpha1.OrderingStrict, v1alpha1.OrderingBestEffort)
 		})
 	}
 	found.Add("kills of Warren", float64(g.kills.Load()), "", figures.AtLeast(20), "after each step that it recorded, and in between")
+}
+
+// One move between single nodes meets, in turn, all faults that need no cluster.
+func TestOneMoveOutlivesSeveralFaults(t *testing.T) {
+	t.Parallel()
+	newGround(t, 1).survive(t, "faults", ofScenes, v1alpha1.OrderingBestEffort)
+}
+
+// newGround starts a source of 3.10 and a target of 4.3, each with that many nodes.
+func newGround(t *testing.T, nodes int) *ground {
+	t.Helper()
+	certificates := certificates(t)
+	g := &ground{source: newSite(t, "3.10.8", nodes, certificates), target: newSite(t, "4.3.6", nodes, certificates)}
+	g.source.authority = filepath.Join(certificates, "ca.pem")
+	g.checks(t)
+	return g
 }
 
 // certificates of a broker that is called localhost.
@@ -158,7 +167,8 @@ func newSite(t *testing.T, version string, nodes int, certificates string) *site
 		if i > 0 {
 			arguments = append(arguments, "--join", s.nodes[0].Name)
 		}
-		b, err := brokers.Start(version, fmt.Sprintf("move-%s-%d-%d", strings.ReplaceAll(version, ".", "-"), i+1, os.Getpid()), arguments...)
+		name := fmt.Sprintf("move-%s-%dof%d-%d", strings.ReplaceAll(version, ".", "-"), i+1, nodes, os.Getpid())
+		b, err := brokers.Start(version, name, arguments...)
 		t.Cleanup(func() { must(t, b.Stop()) })
 		must(t, err)
 		s.nodes = append(s.nodes, b)

@@ -265,25 +265,11 @@ func TestIsolation(t *testing.T) {
 		t.Skip("takes a quiet machine: make isolation-long")
 	}
 	t.Run("split", func(t *testing.T) {
-		stranger := newTenant(t, startNode(t, "4.3.6", "isolation-stranger", nil, cappedNode...), "isolation")
-		declareNeighbours(stranger)
 		n := splitNeighbours(t, nil)
-		for range 3 {
+		if *measure {
+			n.measureBesideAStranger()
+		} else {
 			n.endure("burst", window, n.b.burst)
-			n.endure("burst outside the split", window, stranger.burst) // shows what the shared cores and disk contribute
-			n.endure("memory alarm", window, n.memoryAlarm)
-		}
-		if n.endure("stopped", longestStop, n.stop); len(n.alarms) > 0 {
-			t.Errorf("class a had alarms: %q", n.alarms)
-		}
-	})
-	t.Run("own cores", func(t *testing.T) { // as on separate hosts, the two brokers share neither a core nor a disk
-		n := splitNeighbours(t, nil, "--tmpfs")
-		pin(t, n.a.at, 0)
-		pin(t, n.b.at, 1)
-		for range 3 {
-			n.endure("burst", window, n.b.burst)
-			n.endure("no fault", window, func() func() { return func() {} }) // shows how much two calm windows differ
 			n.endure("memory alarm", window, n.memoryAlarm)
 		}
 		if n.endure("stopped", longestStop, n.stop); len(n.alarms) > 0 {
@@ -297,6 +283,36 @@ func TestIsolation(t *testing.T) {
 		n.endure("memory alarm", window, n.memoryAlarm)
 	})
 	t.Run("one stopped", func(t *testing.T) { oneCluster(t).overrun() })
+	if *measure {
+		t.Run("own cores", measureOnOwnCores)
+	}
+}
+
+// measureBesideAStranger repeats the faults. Bursts of a broker outside the split show what the shared cores and disk contribute.
+func (n *neighbours) measureBesideAStranger() {
+	stranger := newTenant(n.t, startNode(n.t, "4.3.6", "isolation-stranger", nil, cappedNode...), "isolation")
+	declareNeighbours(stranger)
+
+	for range 3 {
+		n.endure("burst", window, n.b.burst)
+		n.endure("burst outside the split", window, stranger.burst)
+		n.endure("memory alarm", window, n.memoryAlarm)
+	}
+}
+
+// measureOnOwnCores repeats the split with two brokers that share neither a core nor a disk, as on separate hosts.
+func measureOnOwnCores(t *testing.T) {
+	n := splitNeighbours(t, nil, "--tmpfs")
+	pin(t, n.a.at, 0)
+	pin(t, n.b.at, 1)
+	for range 3 {
+		n.endure("burst", window, n.b.burst)
+		n.endure("no fault", window, func() func() { return func() {} }) // shows how much two calm windows differ
+		n.endure("memory alarm", window, n.memoryAlarm)
+	}
+	if n.endure("stopped", longestStop, n.stop); len(n.alarms) > 0 {
+		t.Errorf("class a had alarms: %q", n.alarms)
+	}
 }
 
 func oneCluster(t *testing.T) *neighbours {

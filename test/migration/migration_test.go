@@ -31,8 +31,9 @@ import (
 const patience = 8 * time.Minute
 
 var (
-	long   = flag.Bool("long", false, "every fault, on clusters of three nodes")
-	report = flag.String("report", "", "file for the figures")
+	long    = flag.Bool("long", false, "every fault, on clusters of three nodes")
+	measure = flag.Bool("measure", false, "also run the rounds and controls that only measure, as the bench tasks do")
+	report  = flag.String("report", "", "file for the figures")
 
 	lab      *operator.Lab
 	old, now *brokers.Broker
@@ -47,16 +48,17 @@ func TestMain(m *testing.M) {
 			return err
 		}
 		defer func() { err = errors.Join(err, lab.Close()) }()
-		old, err = brokers.Start("3.10.8", fmt.Sprintf("move-old-%d", os.Getpid()))
-		defer func() { err = errors.Join(err, old.Stop()) }()
-		if err != nil {
+
+		var booting sync.WaitGroup
+		var oldErr, nowErr error
+		booting.Go(func() { old, oldErr = brokers.Start("3.10.8", fmt.Sprintf("move-old-%d", os.Getpid())) })
+		booting.Go(func() { now, nowErr = brokers.Start("4.3.6", fmt.Sprintf("move-new-%d", os.Getpid())) })
+		booting.Wait()
+		defer func() { err = errors.Join(err, old.Stop(), now.Stop()) }()
+		if err := errors.Join(oldErr, nowErr); err != nil {
 			return err
 		}
-		now, err = brokers.Start("4.3.6", fmt.Sprintf("move-new-%d", os.Getpid()))
-		defer func() { err = errors.Join(err, now.Stop()) }()
-		if err != nil {
-			return err
-		}
+
 		if code = m.Run(); *report != "" {
 			return found.Write(os.Stdout, *report)
 		}

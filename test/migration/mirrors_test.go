@@ -49,13 +49,15 @@ func (v *tenant) synchronised(queue string) {
 // A plain shovel loses messages to its late acknowledgements. The shovel of a mirrored queue does not, whether or not its broker lets it
 // be cancelled.
 func TestVersionsOfAShovelWhenAMirrorTakesOver(t *testing.T) {
-	needsVersions(t) // it measures rates, so it runs before the parallel tests
+	needsVersions(t) // it can measure rates, so it runs before the parallel tests
 	const early, backlog = 100, 120
 	first := startNode(t, "3.13.7", "takeover-0", split.ShovelPlugins)
 	leader := startNode(t, "3.13.7", "takeover-1", nil, "--join", first.Name)
 	startNode(t, "3.13.7", "takeover-2", nil, "--join", first.Name)
 	rejecting := startNode(t, "4.1.3", "takeover-target", split.ShovelPlugins)
-	compareRates(t, first, rejecting)
+	if *measure {
+		compareRates(t, first, rejecting)
+	}
 	for i, c := range []struct {
 		target   *brokers.Broker
 		mirrored bool

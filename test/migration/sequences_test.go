@@ -34,11 +34,23 @@ var sequenceSeeds = flag.String("seeds", "", "seeds of the simulation to run on 
 // which has to agree with the simulation's model.
 func TestSequences(t *testing.T) {
 	t.Parallel()
-	seeds := "25,93"
-	if *long {
-		seeds += ",0,5,7,43,74,163"
+	playSequences(t, cmp.Or(*sequenceSeeds, "25,93"))
+}
+
+// TestSequencesWithMoreSeeds has the sequences for which the gate has no time.
+func TestSequencesWithMoreSeeds(t *testing.T) {
+	if !*long {
+		t.Skip("takes some minutes: make migration-long")
 	}
-	for pair := range slices.Chunk(strings.Split(cmp.Or(*sequenceSeeds, seeds), ","), 2) {
+	if *sequenceSeeds != "" {
+		t.Skip("the flag -seeds belongs to TestSequences: add -run TestSequences")
+	}
+	t.Parallel()
+	playSequences(t, "0,5,7,43,74,163")
+}
+
+func playSequences(t *testing.T, seeds string) {
+	for pair := range slices.Chunk(strings.Split(seeds, ","), 2) {
 		tests := map[string]func(*testing.T){}
 		for _, text := range pair {
 			tests[text] = func(t *testing.T) {

@@ -5,8 +5,10 @@ package policy_test
 import (
 	"flag"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -119,14 +121,25 @@ func TestQueueArguments(t *testing.T) {
 					cases[one.name] = func(t *testing.T) { m.testPolicy(t, one) }
 				}
 			}
-			for name, test := range cases {
-				t.Run(name, func(t *testing.T) {
-					t.Parallel()
-					test(t)
-				})
-			}
+			runCases(t, cases)
 		})
 	}
+}
+
+// runCases runs more cases at once than -parallel would on a small machine: each has its own vhost, and mostly waits for statistics.
+func runCases(t *testing.T, cases map[string]func(*testing.T)) {
+	const atOnce = 5
+	slots := make(chan struct{}, atOnce)
+
+	var running sync.WaitGroup
+	for _, name := range slices.Sorted(maps.Keys(cases)) {
+		slots <- struct{}{}
+		running.Go(func() {
+			defer func() { <-slots }()
+			t.Run(name, cases[name])
+		})
+	}
+	running.Wait()
 }
 
 // matrix is one broker with the declarations that it supports.
