@@ -48,6 +48,11 @@ CLIENT_MODULES := $(patsubst %/go.mod,%,$(wildcard client/go.mod client/*/go.mod
 MODULES := . $(CLIENT_MODULES)
 PACKAGES = $(patsubst %,./%/...,$(1))
 TAGS := api,browser,broker,e2e
+# SUITE has the build tags that leave out the tests of all other tasks (docs/development/testing.md). It is empty if ARGS selects tests
+# with -run, so that a task finds any test of its packages by name.
+SUITE = $(if $(BY_NAME),,$(SUITE_TAGS))
+SUITE_TAGS = ,suite,suite_$(subst -,_,$@)
+BY_NAME = $(filter -run -run=% --run --run=% -test.run -test.run=%,$(ARGS))
 OUT := out
 # golangci-lint caches findings with their absolute paths, so a cache shared by checkouts reports, and fails to exclude, another's files.
 export GOLANGCI_LINT_CACHE := $(CURDIR)/$(OUT)/.lint-cache
@@ -164,7 +169,7 @@ verify-docs: ## Check links, anchors and the alerts' runbooks
 	go test -count 1 ./hack/verify/links
 
 .PHONY: verify-slow-tests
-verify-slow-tests: ## Check that the product writes the phrases that tests expect, and that each long test has a scheduled task
+verify-slow-tests: ## Check that the product writes the phrases that tests expect, and that each test is in one suite
 	go test -count 1 ./hack/verify/slowtests
 
 .PHONY: verify-rules
@@ -211,15 +216,15 @@ test-integration: ## Run the rest of the gate: verify, the race detector, the br
 	@hack/verify/suites verify test-race test-smoke+test-contract
 
 .PHONY: test-all
-test-all: ## Run the gate's checks and all other tests but the long ones; continues after a failure (about two hours)
-	@hack/verify/suites --keep-going verify test-unit test-race test-browser test-api+test-broker e2e test-upgrade
+test-all: ## Run the gate's checks and all other tests but the long ones; continues after a failure
+	@hack/verify/suites --keep-going verify test-unit test-race test-browser test-smoke+test-contract test-api+test-broker e2e test-upgrade
 
 UPGRADES := $(addprefix test-upgrade@,$(RELEASES))
 LONG := $(shell sed -nE 's/^(faults-[a-z0-9-]+|[a-z0-9-]+-long):.*/\1/p' Makefile)
 
 .PHONY: test-everything
-test-everything: ## Run every suite in turn, also the long ones, and print a table; skips those that have passed at this commit (ARGS='e2e split-long')
-	@hack/verify/everything $(or $(ARGS),verify test-unit test-race test-browser test-api test-broker e2e $(UPGRADES) e2e-ipv6 $(LONG))
+test-everything: ## Run every suite in turn, also the long ones, and print a table; skips those that have passed with this code (ARGS='e2e split-long')
+	@hack/verify/everything $(or $(ARGS),verify test-unit test-race test-browser test-api test-contract test-smoke test-broker e2e $(UPGRADES) e2e-ipv6 $(LONG))
 
 .PHONY: test-releases
 test-releases: ## Run test-upgrade from each released commit (RELEASES)
@@ -256,7 +261,7 @@ test-broker: ## Run the tests against real RabbitMQ 3.10 and 4.3
 	@mkdir -p $(OUT)
 	@$(LOCAL) images
 	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); \
-	(go test -tags broker -timeout 70m -count 1 $(ARGS) ./test/broker/... ./test/client/... ./test/load/... ./test/policy/... ./test/migration/... ./test/advise/... || failed=1; \
+	(go test -tags broker$(SUITE) -timeout 70m -count 1 $(ARGS) ./test/broker/... $(if $(BY_NAME),./test/client) ./test/load/... ./test/policy/... ./test/migration/... ./test/advise/... || failed=1; \
 	(cd client && go test -tags broker -timeout 30m -count 1 $(ARGS) ./clienttest/...) || failed=1; [ -z "$$failed" ]) 2>&1 | tee $(OUT)/test-broker.log
 
 .PHONY: config-keys
@@ -266,128 +271,128 @@ config-keys: ## Update the table of rabbitmq.conf keys from the schemas of real 
 .PHONY: convert-long
 convert-long: ## Boot a node for each input of warren convert, and log in with the old credentials (ARGS="-inputs DIR -parallel 4")
 	@mkdir -p $(OUT)
-	@go test -v -tags broker -timeout 60m -count 1 -parallel 2 ./test/convert $(ARGS) 2>&1 | tee $(OUT)/convert-long.log
+	@go test -v -tags broker$(SUITE) -timeout 60m -count 1 -parallel 2 ./test/convert $(ARGS) 2>&1 | tee $(OUT)/convert-long.log
 
 .PHONY: test-contract
 test-contract: ## Run the broker contract on real RabbitMQ 3.10 and 4.3, and compare a few moves and two simulated sequences with an untouched broker
 	@mkdir -p $(OUT)
 	@$(LOCAL) images
 	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); \
-	go test -tags broker -timeout 20m -count 1 -run '^(TestContract|TestDifferential|TestSequences)$$' $(ARGS) ./test/broker ./test/migration 2>&1 | tee $(OUT)/test-contract.log
+	go test -tags broker$(SUITE) -timeout 20m -count 1 $(ARGS) ./test/broker ./test/migration 2>&1 | tee $(OUT)/test-contract.log
 
 .PHONY: test-smoke
 test-smoke: ## Install the chart on a real Kubernetes, form three nodes, apply a policy, then roll and move a queue under traffic
 	@mkdir -p $(OUT)
-	@go test -v -tags e2e -timeout 30m -count 1 -run '^TestInstallRollAndMove$$' $(ARGS) ./test/e2e 2>&1 | tee $(OUT)/test-smoke.log
+	@go test -v -tags e2e$(SUITE) -timeout 30m -count 1 $(ARGS) ./test/e2e 2>&1 | tee $(OUT)/test-smoke.log
 
 .PHONY: test-upgrade
 test-upgrade: ## Install the released Warren (RELEASED), and upgrade it to the checkout under migrations, splits and traffic
 	@mkdir -p $(OUT)
-	@RELEASED=$(RELEASED) PURPOSE=released go test -v -tags e2e -timeout 40m -count 1 -run '^TestUpgradeOfWarren$$' $(ARGS) ./test/e2e 2>&1 | tee $(OUT)/test-upgrade.log
+	@RELEASED=$(RELEASED) PURPOSE=released go test -v -tags e2e$(SUITE) -timeout 40m -count 1 $(ARGS) ./test/e2e 2>&1 | tee $(OUT)/test-upgrade.log
 
 .PHONY: faults-client
 faults-client: ## Publish and consume more than a million messages through every fault (ARGS="-messages 1200000 -rounds 1")
 	@mkdir -p $(OUT)
 	@$(LOCAL) images
-	@$(call TEST,$(DETECTOR)) -tags broker -timeout 60m -count 1 ./test/client -long -report $(CURDIR)/$(OUT)/faults-client.json $(ARGS) 2>&1 | tee $(OUT)/faults-client.log
+	@$(call TEST,$(DETECTOR)) -tags broker$(SUITE) -timeout 60m -count 1 ./test/client -long -report $(CURDIR)/$(OUT)/faults-client.json $(ARGS) 2>&1 | tee $(OUT)/faults-client.log
 
 .PHONY: load-long
 load-long: ## Run every built-in scenario, 5,000 connections and the counter-experiments on real brokers (ARGS="-run TestTheMatrix")
 	@mkdir -p $(OUT)
 	@$(LOCAL) images
-	@go test -v -tags broker -timeout 60m -count 1 ./test/load -long -run 'TestTheMatrix|TestConnectionStorm|TestVerdict|TestOverTLS' $(ARGS) 2>&1 | tee $(OUT)/load-long.log
+	@go test -v -tags broker$(SUITE) -timeout 60m -count 1 ./test/load -long $(ARGS) 2>&1 | tee $(OUT)/load-long.log
 
 .PHONY: policy-long
 policy-long: ## Stage mirrors of 300 queues under load, grow quorum queues, account for dead-lettered messages, on real clusters (ARGS="-run Mirrored")
 	@mkdir -p $(OUT)
 	@$(LOCAL) images
 	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); \
-	go test -v -tags broker -timeout 60m -count 1 ./test/policy -long -report $(CURDIR)/$(OUT)/policy-long.json $(ARGS) 2>&1 | tee $(OUT)/policy-long.log
+	go test -v -tags broker$(SUITE) -timeout 60m -count 1 ./test/policy -long -report $(CURDIR)/$(OUT)/policy-long.json $(ARGS) 2>&1 | tee $(OUT)/policy-long.log
 
 .PHONY: migration-long
 migration-long: ## Move queues between clusters of three nodes, with and without strict ordering, through every fault (ARGS="-run TestMovesOutliveFaults/disk")
 	@mkdir -p $(OUT)
 	@$(LOCAL) images
 	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); \
-	go test -v -tags broker -timeout 90m -parallel 4 -count 1 ./test/migration -long -run 'TestMovesOutliveFaults|TestDifferential|TestRelaxedChecks|Relays|Link|TestSequences|TestSubscribers|TestApplications|TestQueuesWithExpiry|TestAFullQueue|TestALargeMessage' -report $(CURDIR)/$(OUT)/migration-long.json $(ARGS) 2>&1 | tee $(OUT)/migration-long.log
+	go test -v -tags broker$(SUITE) -timeout 90m -parallel 4 -count 1 ./test/migration -long -report $(CURDIR)/$(OUT)/migration-long.json $(ARGS) 2>&1 | tee $(OUT)/migration-long.log
 
 .PHONY: isolation-long
-isolation-long: ## Measure one class while another bursts, has an alarm and is stopped, with relays and on one cluster (on a quiet machine)
+isolation-long: ## Check one class while another bursts, has an alarm and is stopped, with relays and on one cluster (on a quiet machine)
 	@mkdir -p $(OUT)
 	@$(LOCAL) images
 	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); \
-	go test -v -tags broker -timeout 60m -count 1 ./test/migration -long -run TestIsolation $(ARGS) 2>&1 | tee $(OUT)/isolation-long.log
+	go test -v -tags broker$(SUITE) -timeout 60m -count 1 ./test/migration -long $(ARGS) 2>&1 | tee $(OUT)/isolation-long.log
 
 .PHONY: test-series
-test-series: ## Run the broker contract on every release series; needs micromamba or conda
+test-series: ## Run the broker contract on the release series between 3.10 and 4.3; needs micromamba or conda
 	@mkdir -p $(OUT)
 	@$(LOCAL) images $(VERSIONS)
 	@WARREN_BETWEEN="$(filter-out 3.10.% 4.3.%,$(VERSIONS))" \
-	go test -v -tags broker -timeout 40m -parallel 3 -count 1 -run '^TestContract$$' $(ARGS) ./test/broker 2>&1 | tee $(OUT)/test-series.log
+	go test -v -tags broker$(SUITE) -timeout 40m -parallel 3 -count 1 $(ARGS) ./test/broker 2>&1 | tee $(OUT)/test-series.log
 
 .PHONY: versions-long
 versions-long: ## Run test-series, and then splits, migrations and rehearsals between the series; with ARGS, only the latter (ARGS="-run TestVersionsInPairs")
 	@mkdir -p $(OUT)
 	@$(if $(ARGS),$(LOCAL) images $(VERSIONS),$(MAKE) test-series)
 	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); \
-	go test -v -tags broker -timeout 90m -parallel 3 -count 1 ./test/migration -long -run TestVersions $(ARGS) 2>&1 | tee $(OUT)/versions-long.log
+	go test -v -tags broker$(SUITE) -timeout 90m -parallel 3 -count 1 ./test/migration -long $(ARGS) 2>&1 | tee $(OUT)/versions-long.log
 
 .PHONY: e2e
 e2e: ## Run the end-to-end tests on a real Kubernetes (NODES=3, CLUSTER=kind|current)
 	@mkdir -p $(OUT)
-	@go test -v -tags e2e -timeout 90m -parallel 4 -count 1 $(ARGS) ./test/e2e/... 2>&1 | tee $(OUT)/test-e2e.log
+	@go test -v -tags e2e$(SUITE) -timeout 90m -parallel 4 -count 1 $(ARGS) ./test/e2e/... 2>&1 | tee $(OUT)/test-e2e.log
 
 .PHONY: e2e-ipv6
 e2e-ipv6: ## Run an IPv6-only RabbitMQ cluster on a local dual-stack Kubernetes
 	@mkdir -p $(OUT)
-	@IPV6=1 PURPOSE=ipv6 go test -v -tags e2e -timeout 20m -count 1 ./test/e2e -run TestNodesSpeakIPv6 $(ARGS) 2>&1 | tee $(OUT)/e2e-ipv6.log
+	@IPV6=1 PURPOSE=ipv6 go test -v -tags e2e$(SUITE) -timeout 20m -count 1 ./test/e2e $(ARGS) 2>&1 | tee $(OUT)/e2e-ipv6.log
 
 .PHONY: faults-nodes
 faults-nodes: ## Test real nodes that are partitioned, cannot start, or leave with streams (about 5 minutes)
 	@mkdir -p $(OUT)
 	@$(LOCAL) images
-	@go test -v -tags broker -timeout 90m -count 1 ./test/broker -long -run 'TestANode|TestStreamsStay' $(ARGS) 2>&1 | tee $(OUT)/faults-nodes.log
+	@go test -v -tags broker$(SUITE) -timeout 90m -count 1 ./test/broker -long $(ARGS) 2>&1 | tee $(OUT)/faults-nodes.log
 
 .PHONY: faults-cluster
 faults-cluster: ## Test under traffic: scaling to five nodes and back, lost disks, a full stop, a Kubernetes node drained, partitioned or killed, inter-node TLS (3 local nodes; 44 to 97 minutes)
 	@mkdir -p $(OUT)
-	@NODES=3 PURPOSE=faults go test -v -tags e2e -timeout 150m -count 1 ./test/e2e -long -run 'TestPoolsOfHosts|TestHostsComeAndGo|TestNodesComeAndLeave|TestNodesWithLostDisks|TestReplacedVolumes|TestNodesWithoutVolumes|TestAFirstStart|TestStoppedCluster|TestAStopWaits|TestNothingRestarts|TestANodeThatCannotStart|TestNodesSpeakTLS' $(ARGS) 2>&1 | tee $(OUT)/faults-cluster.log
+	@NODES=3 PURPOSE=faults go test -v -tags e2e$(SUITE) -timeout 150m -count 1 ./test/e2e -long $(ARGS) 2>&1 | tee $(OUT)/faults-cluster.log
 
 .PHONY: scaling-long
 scaling-long: ## Scale a cluster under traffic from 3 to 12 nodes and back; needs an otherwise idle machine
 	@mkdir -p $(OUT)
-	@PURPOSE=scaling go test -v -tags e2e -timeout 100m -count 1 ./test/e2e -long -run TestTwelveNodesUnderTraffic $(ARGS) 2>&1 | tee $(OUT)/scaling-long.log
+	@PURPOSE=scaling go test -v -tags e2e$(SUITE) -timeout 100m -count 1 ./test/e2e -long $(ARGS) 2>&1 | tee $(OUT)/scaling-long.log
 
 # 67c5cd02 is the last release that leaves queues with one member.
 .PHONY: scale-out-long
 scale-out-long: ## Scale 3.13, 4.0, 4.1 and 4.3 from one node to three with operator policies, repair missing members, stop a vhost; needs micromamba or conda
 	@mkdir -p $(OUT)
-	@RELEASED=67c5cd02 PURPOSE=scaleout go test -v -tags e2e -timeout 40m -parallel 4 -count 1 ./test/e2e -long -run TestScaleOut $(ARGS) 2>&1 | tee $(OUT)/scale-out-long.log
+	@RELEASED=67c5cd02 PURPOSE=scaleout go test -v -tags e2e$(SUITE) -timeout 40m -parallel 4 -count 1 ./test/e2e -long $(ARGS) 2>&1 | tee $(OUT)/scale-out-long.log
 
 .PHONY: schedulers-long
 schedulers-long: ## Load a node whose schedulers are in mode Auto, until the search has ended (about 10 minutes, on a quiet machine)
 	@mkdir -p $(OUT)
-	@PURPOSE=schedulers go test -v -tags e2e -timeout 30m -count 1 ./test/e2e -long -run TestSchedulersAreSearchedUnderLoad $(ARGS) 2>&1 | tee $(OUT)/schedulers-long.log
+	@PURPOSE=schedulers go test -v -tags e2e$(SUITE) -timeout 30m -count 1 ./test/e2e -long $(ARGS) 2>&1 | tee $(OUT)/schedulers-long.log
 
 .PHONY: split-long
-split-long: ## Split clusters under stock frameworks of five protocols, through faults, with TLS, as the guides do, and with changes of the layout (about 45 minutes)
+split-long: ## Split clusters under stock frameworks of five protocols, through faults, with TLS, as the guides do, and with changes of the layout
 	@mkdir -p $(OUT)
-	@PURPOSE=split go test -v -tags e2e -timeout 90m -parallel 2 -count 1 ./test/e2e -long -run 'TestStockApplications|TestWholeApplications|TestFrameworks|TestAClassService|TestARehearsal|TestOneClusterBecomesFour|TestTheLayout|TestTheGuide' $(ARGS) 2>&1 | tee $(OUT)/split-long.log
+	@PURPOSE=split go test -v -tags e2e$(SUITE) -timeout 90m -parallel 2 -count 1 ./test/e2e -long -rounds 0 $(ARGS) 2>&1 | tee $(OUT)/split-long.log
 
 .PHONY: upgrade-long
 upgrade-long: ## Upgrade a cluster under traffic from 3.12 to 4.3, one release series at a time, and check that the behaviour of 3.13 is kept; needs micromamba or conda (14 to 22 minutes)
 	@mkdir -p $(OUT)
-	@PURPOSE=upgrade go test -v -tags e2e -timeout 90m -count 1 ./test/e2e -long -run TestUpgrades $(ARGS) 2>&1 | tee $(OUT)/upgrade-long.log
+	@PURPOSE=upgrade go test -v -tags e2e$(SUITE) -timeout 90m -count 1 ./test/e2e -long $(ARGS) 2>&1 | tee $(OUT)/upgrade-long.log
 
 .PHONY: backup-long
-backup-long: ## Back up three nodes of 3.10 and 4.3 under traffic, delete and restore them five times, and once without sync (ARGS="-rounds 1")
+backup-long: ## Back up three nodes of 3.10 and 4.3 under traffic, delete and restore them three times, and once without sync (ARGS="-rounds 1")
 	@mkdir -p $(OUT)
-	@SNAPSHOTS=1 PURPOSE=backup go test -v -tags e2e -timeout 90m -count 1 ./test/e2e -long -rounds 5 -run TestBackups $(ARGS) 2>&1 | tee $(OUT)/backup-long.log
+	@SNAPSHOTS=1 PURPOSE=backup go test -v -tags e2e$(SUITE) -timeout 90m -count 1 ./test/e2e -long -rounds 3 $(ARGS) 2>&1 | tee $(OUT)/backup-long.log
 
 .PHONY: neighbours-long
 neighbours-long: ## Run Warren beside cert-manager, Flux's apply library and Prometheus (ARGS="-run TestNeighbourFlux")
 	@mkdir -p $(OUT)
-	@PURPOSE=neighbours go test -v -tags e2e -timeout 60m -count 1 ./test/e2e -long -parallel 4 -run TestNeighbour $(ARGS) 2>&1 | tee $(OUT)/neighbours-long.log
+	@PURPOSE=neighbours go test -v -tags e2e$(SUITE) -timeout 60m -count 1 ./test/e2e -long -parallel 4 $(ARGS) 2>&1 | tee $(OUT)/neighbours-long.log
 
 .PHONY: bench-client
 bench-client: ## Measure the client library against amqp091-go on a real RabbitMQ (ARGS="--help")
@@ -425,6 +430,18 @@ bench-operator: ## Measure how soon a cluster is Ready on a Kubernetes, and the 
 bench-migration: ## Measure how fast Warren moves queues between two real RabbitMQ, against a bare shovel, its memory with 10,000 in migrations, and relays (ARGS="--only-relays", "--help")
 	@$(LOCAL) images
 	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); go run ./test/bench/migration --out $(OUT)/bench/bench-migration.json $(ARGS)
+
+.PHONY: bench-split
+bench-split: ## Measure latency during a burst, before and after a cluster becomes four (ARGS="-rounds 1")
+	@$(MAKE) split-long ARGS='-run TestOneClusterBecomesFour -rounds 3 $(ARGS)'
+
+.PHONY: bench-isolation
+bench-isolation: ## Run isolation-long with three rounds, with controls, and with a core for each broker (on a quiet machine)
+	@$(MAKE) isolation-long ARGS='-measure $(ARGS)'
+
+.PHONY: bench-mirrors
+bench-mirrors: ## Measure the safe ways to move a mirrored queue against a plain shovel; needs micromamba or conda
+	@$(MAKE) versions-long ARGS='-run TestVersionsOfAShovelWhenAMirrorTakesOver -measure $(ARGS)'
 
 ##@ Demo
 

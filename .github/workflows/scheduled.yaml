@@ -1,4 +1,4 @@
-# Runs the suites that are too slow for the gate, each on a machine of its own. make verify checks that no long task is missing here.
+# Runs the suites that are too slow for the gate, each on a machine of its own. make verify checks that none is missing here.
 name: Scheduled suites
 
 on:
@@ -12,9 +12,13 @@ permissions:
 jobs:
   # Without RABBITMQ_IMAGE, kind pulls the chart's default: the official RabbitMQ images.
   official-images:
+    strategy:
+      fail-fast: false
+      matrix:
+        task: [test-smoke, e2e]
     uses: ./.github/workflows/task.yaml
     with:
-      task: e2e
+      task: ${{ matrix.task }}
       cluster: kind
 
   suite:
@@ -22,7 +26,9 @@ jobs:
       fail-fast: false
       matrix:
         task:
-          - test-all
+          - test-browser
+          - test-broker
+          - e2e
           - test-releases
           - e2e-ipv6
           - backup-long

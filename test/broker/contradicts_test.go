@@ -1,15 +1,13 @@
-//go:build broker
+//go:build broker && (!suite || suite_faults_nodes)
 
 package broker_test
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/warren-mq/warren/internal/cluster/nodeops"
-	"github.com/warren-mq/warren/test/brokers"
 )
 
 // A node has lost its disk, and chose itself as the leader of a new metadata store before the others reached it, who still have it as a member. Without what looks after it, its
@@ -73,14 +71,4 @@ func TestANodeWhoseNewStoreContradictsTheOldOneJoins(t *testing.T) {
 	if got := evaluate(t, lost, "length(rabbit_nodes:list_running())."); got != "3" {
 		t.Errorf("%s nodes run as one cluster, want 3", got)
 	}
-}
-
-// evaluate Erlang in a node.
-func evaluate(t *testing.T, node *brokers.Broker, code string) string {
-	t.Helper()
-	out, err := node.Run("rabbitmqctl", "-q", "eval", code)
-	if err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
-	return strings.TrimSpace(string(out))
 }

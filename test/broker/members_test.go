@@ -1,4 +1,4 @@
-//go:build broker
+//go:build broker && (!suite || suite_faults_nodes)
 
 package broker_test
 

@@ -1,10 +1,9 @@
-//go:build broker
+//go:build broker && (!suite || suite_faults_nodes)
 
 package broker_test
 
 import (
 	"context"
-	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -17,8 +16,6 @@ import (
 	"github.com/warren-mq/warren/internal/cluster/nodeops"
 	"github.com/warren-mq/warren/test/brokers"
 )
-
-var long = flag.Bool("long", false, "run the tests of faults between nodes, which take minutes each")
 
 // takesLong leaves a test to make faults-nodes, where it runs beside the others.
 func takesLong(t *testing.T) {

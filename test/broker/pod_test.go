@@ -1,4 +1,4 @@
-//go:build broker
+//go:build broker && (!suite || suite_test_broker)
 
 package broker_test
 

@@ -1,12 +1,10 @@
-//go:build broker
+//go:build broker && (!suite || suite_test_broker)
 
 package broker_test
 
 import (
 	"fmt"
-	"os"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -15,7 +13,6 @@ import (
 	"github.com/warren-mq/warren/internal/cluster/desired"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker/management"
-	"github.com/warren-mq/warren/test/brokers"
 )
 
 // Nodes are asked what Warren's pods ask them when they are to stop. One waits while a queue needs it, hands over when none does, and goes at once when all
@@ -76,24 +73,4 @@ func TestNodesSeeWhetherAllOfThemStop(t *testing.T) {
 			says(first, "go")
 		})
 	}
-}
-
-// clusters that were started, so that each has names of its own.
-var clusters atomic.Int32
-
-// threeNodes of one cluster.
-func threeNodes(t *testing.T, version string) (nodes []*brokers.Broker) {
-	t.Helper()
-	cluster := clusters.Add(1)
-	for i := range 3 {
-		arguments := []string{"--plugins", "rabbitmq_management"}
-		if i > 0 {
-			arguments = append(arguments, "--join", nodes[0].Name)
-		}
-		node, err := brokers.Start(version, fmt.Sprintf("three-%d-%d-%d", cluster, i, os.Getpid()), arguments...)
-		t.Cleanup(func() { _ = node.Stop() })
-		must(t, err)
-		nodes = append(nodes, node)
-	}
-	return nodes
 }

@@ -1,3 +1,5 @@
+//go:build !suite
+
 package client_test
 
 import (

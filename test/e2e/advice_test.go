@@ -1,4 +1,4 @@
-//go:build e2e
+//go:build e2e && (!suite || suite_e2e)
 
 package e2e_test
 
@@ -222,16 +222,6 @@ func checkedNodes(t *testing.T, r *cluster.Rabbit) []cluster.Node {
 		}
 	}
 	return nodes
-}
-
-func onFirstNode(t *testing.T, r *cluster.Rabbit, command ...string) string {
-	t.Helper()
-	return kubectlIn(t, r.Namespace, append([]string{"exec", r.Name + "-0", "-c", "rabbitmq", "--"}, command...)...)
-}
-
-func evalOnFirstNode(t *testing.T, r *cluster.Rabbit, code string) string {
-	t.Helper()
-	return onFirstNode(t, r, "rabbitmqctl", "-q", "eval", code)
 }
 
 // runPrinted gives a command line to a shell, as a user would.

@@ -1,9 +1,8 @@
-//go:build e2e
+//go:build e2e && (!suite || suite_split_long)
 
 package e2e_test
 
 import (
-	"flag"
 	"fmt"
 	"os"
 	"slices"
@@ -14,9 +13,6 @@ import (
 	"github.com/warren-mq/warren/test/applications/ledger"
 	"github.com/warren-mq/warren/test/bench/figures"
 )
-
-// rounds of a calm time and a burst, so that what else happens on the machine meets both.
-var rounds = flag.Int("rounds", 1, "how often a burst is measured before and after a split (0 skips it), or a backup is restored")
 
 const (
 	// window in which latencies are measured; a burst takes longer.

@@ -4,6 +4,7 @@ package e2e_test
 
 import (
 	"context"
+	"flag"
 	"fmt"
 	"os"
 	"regexp"
@@ -154,3 +155,8 @@ func lastLines(text string, n int) string {
 	}
 	return strings.Join(lines, "\n")
 }
+
+// rounds of a calm time and a burst, so that what else happens on the machine meets both.
+var rounds = flag.Int("rounds", 1, "how often a burst is measured before and after a split (0 skips it), or a backup is restored")
+
+var long = flag.Bool("long", false, "also what takes many minutes: five nodes, and what happens to hosts")

@@ -1,4 +1,4 @@
-//go:build e2e
+//go:build e2e && (!suite || suite_neighbours_long)
 
 package e2e_test
 

@@ -1,4 +1,4 @@
-//go:build e2e
+//go:build e2e && (!suite || suite_e2e)
 
 package e2e_test
 
@@ -14,28 +14,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
-
-	"k8s.io/apimachinery/pkg/runtime"
-
-	kubectl "github.com/warren-mq/warren/internal/plugin"
-	"github.com/warren-mq/warren/internal/rabbitmq/broker"
-	"github.com/warren-mq/warren/internal/rabbitmq/broker/management"
 )
-
-// kubectlWarren calls the plugin of kubectl, which writes to out until it ends.
-func kubectlWarren(ctx context.Context, out io.Writer, args ...string) error {
-	command := kubectl.Command(kubectl.Options{
-		NewScheme: func() (*runtime.Scheme, error) { return k.Client.Scheme(), nil },
-		Connector: func(dial kubectl.Dial) broker.Connector {
-			return management.NewConnector(management.Options{Dial: dial})
-		},
-		Now: time.Now,
-	})
-	command.SetOut(out)
-	command.SetArgs(append(args, "--kubeconfig", k.Kubeconfig))
-	return command.ExecuteContext(ctx)
-}
 
 // TestThePluginReachesNodes: logs of all nodes, the management pages from this machine, and an archive in which each node says how it sees the cluster.
 func TestThePluginReachesNodes(t *testing.T) {

@@ -1,4 +1,4 @@
-//go:build e2e
+//go:build e2e && (!suite || suite_e2e)
 
 package e2e_test
 
@@ -12,7 +12,6 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"regexp"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -131,17 +130,6 @@ func startExtended(t *testing.T, namespace, name string) *appsv1.StatefulSet {
 		return "it has none", k.Client.Delete(ctx, pod, client.GracePeriodSeconds(0), client.Preconditions{UID: &pod.UID})
 	})
 	return set
-}
-
-// rabbitMQImage is the image that the installed operator uses for a version.
-func rabbitMQImage(t *testing.T, version string) string {
-	t.Helper()
-	args := kubectlIn(t, cluster.Namespace, "get", "deployment", cluster.Release, "-o", "jsonpath={.spec.template.spec.containers[0].args}")
-	template := regexp.MustCompile(`--rabbitmq-image=([^"]+)`).FindStringSubmatch(args)
-	if template == nil {
-		t.Fatalf("the operator's arguments name no image: %s", args)
-	}
-	return strings.ReplaceAll(template[1], desired.VersionPlaceholder, version)
 }
 
 // pluginArchive is the smallest plugin: an application that depends on rabbit.

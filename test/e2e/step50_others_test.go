@@ -1,4 +1,4 @@
-//go:build e2e
+//go:build e2e && (!suite || suite_e2e)
 
 package e2e_test
 
@@ -13,7 +13,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -184,26 +183,6 @@ func labelNode(t *testing.T, key, value string) string {
 		}
 	})
 	return nodes.Items[i].Name
-}
-
-// goneLimit is how long a deleted cluster may take to leave nothing: a node may see late that all others stop, and has a minute then.
-const goneLimit = 5 * time.Minute
-
-// deleteCluster deletes a WorkloadCluster and waits until the object is gone.
-func deleteCluster(t *testing.T, object *v1alpha1.WorkloadCluster) {
-	t.Helper()
-	began := time.Now()
-	if err := k.Client.Delete(t.Context(), object); err != nil {
-		t.Fatal(err)
-	}
-	eventually(t, goneLimit, "WorkloadCluster "+object.Name+" goes", func(ctx context.Context) (string, error) {
-		_, err := k.Rabbit(object.Namespace, object.Name).Object(ctx)
-		if apierrors.IsNotFound(err) {
-			return "", nil
-		}
-		return "still there", err
-	})
-	t.Logf("WorkloadCluster %s is gone after %.0f s", object.Name, time.Since(began).Seconds())
 }
 
 // leaves waits until nothing of a cluster (or, with "", of anything) is left in a namespace but what is named.

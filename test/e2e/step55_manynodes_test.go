@@ -1,4 +1,4 @@
-//go:build e2e
+//go:build e2e && (!suite || suite_scaling_long)
 
 package e2e_test
 
@@ -66,13 +66,6 @@ func TestTwelveNodesUnderTraffic(t *testing.T) {
 			}
 			return "", nil
 		})
-	}
-}
-
-func declareAll(t *testing.T, r *cluster.Rabbit, queueType string, names ...string) {
-	t.Helper()
-	if err := r.Declare(t.Context(), queueType, names...); err != nil {
-		t.Fatal(err)
 	}
 }
 

@@ -1,24 +1,20 @@
-//go:build e2e
+//go:build e2e && (!suite || suite_faults_cluster)
 
 package e2e_test
 
 import (
 	"context"
 	"errors"
-	"flag"
 	"fmt"
 	"slices"
 	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/test/cluster"
 )
-
-var long = flag.Bool("long", false, "also what takes many minutes: five nodes, and what happens to hosts")
 
 // TestNodesComeAndLeaveUnderTraffic: a cluster goes from three nodes to five and back while clients publish and consume. The nodes
 // that join get their share of the queues' members and leaders (B6). No confirmed message is lost, and nothing of the nodes that left is
@@ -110,29 +106,6 @@ func scaleInDuringBoot(t *testing.T, r *cluster.Rabbit) {
 		}
 		return "it boots", nil
 	})
-}
-
-// onlyThree says what is left of further nodes: a volume, a name in the broker, or a queue with another number of members.
-func onlyThree(ctx context.Context, r *cluster.Rabbit) (string, error) {
-	var claims corev1.PersistentVolumeClaimList
-	if err := k.Client.List(ctx, &claims, client.InNamespace(r.Namespace)); err != nil || len(claims.Items) != 3 {
-		return fmt.Sprintf("%d volume claims", len(claims.Items)), err
-	}
-	var nodes []struct{ Name string }
-	if err := r.Call(ctx, "GET", "nodes", nil, &nodes); err != nil || len(nodes) != 3 {
-		return fmt.Sprintf("nodes: %v", nodes), err
-	}
-	var queues []struct {
-		Name, Type string
-		Members    []string
-	}
-	err := r.Call(ctx, "GET", "queues", nil, &queues)
-	for _, q := range queues {
-		if q.Type != "classic" && len(q.Members) != 3 {
-			return fmt.Sprintf("queue %s has members %v", q.Name, q.Members), err
-		}
-	}
-	return "", err
 }
 
 // mirroredFrom is a new classic queue of 3.10 with its leader in a pod, and two mirrors.

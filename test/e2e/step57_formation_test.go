@@ -1,4 +1,4 @@
-//go:build e2e
+//go:build e2e && (!suite || suite_faults_cluster)
 
 package e2e_test
 
@@ -13,7 +13,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/test/cluster"
@@ -228,29 +227,6 @@ rabbitmqctl -q eval 'code:purge(rabbit_peer_discovery_k8s), code:load_file(rabbi
 	if out, err := k.Kubectl(t.Context(), "exec", "-n", namespace, name+"-0", "-c", "rabbitmq", "--", "sh", "-ec", script); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-}
-
-// loseDisk deletes a pod and its volume claim, and waits until both are gone.
-func loseDisk(t *testing.T, namespace, pod string, options ...client.DeleteOption) {
-	t.Helper()
-	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "data-" + pod}}
-	if err := k.Client.Get(t.Context(), client.ObjectKeyFromObject(claim), claim); err != nil {
-		t.Fatal(err)
-	}
-	was := claim.UID
-	if err := k.Client.Delete(t.Context(), claim); err != nil {
-		t.Fatal(err)
-	}
-	if err := k.Client.Delete(t.Context(), &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: pod}}, options...); err != nil {
-		t.Fatal(err)
-	}
-	eventually(t, 3*time.Minute, "the volume of "+pod+" is gone", func(ctx context.Context) (string, error) {
-		err := k.Client.Get(ctx, client.ObjectKeyFromObject(claim), claim)
-		if err == nil && claim.UID == was {
-			return "it is there", nil
-		}
-		return "", client.IgnoreNotFound(err)
-	})
 }
 
 // whole says what a quorum queue lacks: all nodes run in one cluster, and it has a member on each of so many, online.

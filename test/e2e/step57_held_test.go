@@ -1,11 +1,10 @@
-//go:build e2e
+//go:build e2e && (!suite || suite_faults_cluster)
 
 package e2e_test
 
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -117,13 +116,4 @@ func noPodStops(t *testing.T, r *cluster.Rabbit, do func()) {
 	if fewest, replaced := pods.seen(); fewest < all || len(replaced) > 0 {
 		t.Fatalf("%d of %d nodes were ready at some time, and %v were replaced", fewest, all, replaced)
 	}
-}
-
-func kubectlIn(t *testing.T, namespace string, args ...string) string {
-	t.Helper()
-	out, err := k.Kubectl(t.Context(), append([]string{"-n", namespace}, args...)...)
-	if err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
-	return strings.TrimSpace(out)
 }

@@ -1,4 +1,4 @@
-//go:build e2e
+//go:build e2e && (!suite || suite_faults_cluster)
 
 package e2e_test
 
@@ -11,7 +11,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 )
@@ -28,21 +27,6 @@ func three(t *testing.T, namespace, version string) *v1alpha1.WorkloadCluster {
 	}
 	waitCluster(t, namespace, c.Name)
 	return c
-}
-
-// noPods waits until a namespace has none, and answers how long that took.
-func noPods(t *testing.T, limit time.Duration, namespace string) time.Duration {
-	t.Helper()
-	began := time.Now()
-	eventually(t, limit, "no pod is left in "+namespace, func(ctx context.Context) (string, error) {
-		var pods corev1.PodList
-		err := k.Client.List(ctx, &pods, client.InNamespace(namespace))
-		if len(pods.Items) > 0 {
-			return fmt.Sprintf("%d pods", len(pods.Items)), err
-		}
-		return "", err
-	})
-	return time.Since(began)
 }
 
 // TestStoppedClusterKeepsItsMessages: with replicas 0 all nodes stop together, and the same cluster comes back with every message of

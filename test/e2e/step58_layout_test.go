@@ -1,4 +1,4 @@
-//go:build e2e
+//go:build e2e && (!suite || suite_split_long)
 
 package e2e_test
 
@@ -189,18 +189,6 @@ func (s *serviceSplit) alias(name, class string) {
 	createAll(s.t, service)
 }
 
-func (s *serviceSplit) edit(change func([]v1alpha1.SplitClass) []v1alpha1.SplitClass) {
-	s.t.Helper()
-	eventually(s.t, time.Minute, "the classes are edited", func(ctx context.Context) (string, error) {
-		var is v1alpha1.ClusterSplit
-		if err := k.Client.Get(ctx, s.key, &is); err != nil {
-			return "", err
-		}
-		is.Spec.Classes = change(is.Spec.Classes)
-		return "", k.Client.Update(ctx, &is)
-	})
-}
-
 // rejectsAsTarget checks that the retired source is recognised as a WorkloadCluster, although the split knows it only by a Secret.
 func (s *serviceSplit) rejectsAsTarget(source *cluster.Rabbit) {
 	s.t.Helper()
@@ -215,18 +203,6 @@ func (s *serviceSplit) rejectsAsTarget(source *cluster.Rabbit) {
 		return classes
 	})
 	s.settles()
-}
-
-// await waits for the status of the latest spec.
-func (s *serviceSplit) await(what string, holds func(*v1alpha1.ClusterSplit) bool) {
-	s.t.Helper()
-	eventually(s.t, patience, what, func(ctx context.Context) (string, error) {
-		var is v1alpha1.ClusterSplit
-		if err := k.Client.Get(ctx, s.key, &is); err != nil || is.Status.ObservedGeneration != is.Generation || !holds(&is) {
-			return fmt.Sprintf("%+v %+v %s", is.Status.Classes, is.Status.Clusters, readiness(&is, is.Status.Conditions)), err
-		}
-		return "", nil
-	})
 }
 
 func (s *serviceSplit) killInCutover() {

@@ -1,4 +1,4 @@
-//go:build e2e
+//go:build e2e && (!suite || suite_split_long)
 
 package e2e_test
 
@@ -99,17 +99,6 @@ func TestStockApplicationsFollowASplit(t *testing.T) {
 	}
 }
 
-// serviceSplit is a ClusterSplit whose classes all have a Service.
-type serviceSplit struct {
-	t      *testing.T
-	source *cluster.Rabbit
-	key    client.ObjectKey
-
-	mu sync.Mutex
-	// phases that each class has been in, in their order.
-	phases map[string][]v1alpha1.SplitClassStatus
-}
-
 // newServiceSplit waits for the source, and gives it the users of the applications and of Warren.
 func newServiceSplit(t *testing.T, source *cluster.Rabbit, users ...string) *serviceSplit {
 	t.Helper()
@@ -149,10 +138,6 @@ func templateOf(nodes int) v1alpha1.SplitTarget {
 	spec := fmt.Appendf(nil, `{"replicas": %d, "version": "4.3", "storage": {"size": "1Gi", "deletionPolicy": "Delete"},
 		"resources": {"limits": {"cpu": "1", "memory": "1Gi"}, "requests": {"cpu": "50m", "memory": "256Mi"}}}`, nodes)
 	return v1alpha1.SplitTarget{Template: &v1alpha1.ClusterTemplate{Spec: runtime.RawExtension{Raw: spec}}}
-}
-
-func existing(target *cluster.Rabbit) v1alpha1.SplitTarget {
-	return v1alpha1.SplitTarget{ClusterRef: &v1alpha1.PolicyClusterReference{Name: target.Name}}
 }
 
 // classWithService has the queues whose names begin with its own.
@@ -210,32 +195,6 @@ func (s *serviceSplit) watch() {
 			}
 		}
 	})
-}
-
-func (s *serviceSplit) patch(kind types.PatchType, text string) {
-	s.t.Helper()
-	split := &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Namespace: s.key.Namespace, Name: s.key.Name}}
-	if err := k.Client.Patch(s.t.Context(), split, client.RawPatch(kind, []byte(text))); err != nil {
-		s.t.Fatal(err)
-	}
-}
-
-// approve the first executable plan that moves all queues of the applications.
-func (s *serviceSplit) approve(queues int32) *v1alpha1.SplitPlan {
-	s.t.Helper()
-	var split v1alpha1.ClusterSplit
-	eventually(s.t, 3*time.Minute, "an executable plan", func(ctx context.Context) (string, error) {
-		err := k.Client.Get(ctx, s.key, &split)
-		if is := condition(&split, split.Status.Conditions, v1alpha1.ConditionExecutable); !strings.HasPrefix(is, "True") || split.Status.Plan.Move != queues {
-			return fmt.Sprintf("%s; %+v", is, split.Status.Plan), err
-		}
-		return "", err
-	})
-	for _, f := range split.Status.Plan.Findings {
-		s.t.Logf("finding %s: %v", f.Reason, f.Examples)
-	}
-	s.patch(types.MergePatchType, fmt.Sprintf(`{"spec": {"approvedPlan": %q}}`, split.Status.Plan.Hash))
-	return split.Status.Plan
 }
 
 func (s *serviceSplit) isTrue(conditions ...string) {
@@ -390,16 +349,4 @@ func (s *serviceSplit) cutLink(moved stockApplication) {
 		return "", err
 	})
 	s.t.Logf("the link from the source to %s was cut for %s", moved.class, time.Since(began).Round(time.Second))
-}
-
-func podAddresses(t *testing.T, r *cluster.Rabbit) (addresses []string) {
-	t.Helper()
-	pods, err := r.Pods(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, pod := range pods {
-		addresses = append(addresses, pod.Status.PodIP)
-	}
-	return addresses
 }

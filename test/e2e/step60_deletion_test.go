@@ -1,4 +1,4 @@
-//go:build e2e
+//go:build e2e && (!suite || suite_e2e)
 
 package e2e_test
 
@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/test/cluster"
 )
 
 // TestDeletionKeepsWhatItShouldAndNothingElse goes through the life of a cluster's data. It is deleted while Warren is away, and waits for nobody: its nodes
@@ -115,38 +114,4 @@ func (l *line) onDeletion(t *testing.T, policy string) (object *v1alpha1.Workloa
 		return strings.Join(object.Finalizers, ", "), err
 	})
 	return object
-}
-
-// withoutWarren does something while no Warren runs.
-func withoutWarren(t *testing.T, do func()) {
-	t.Helper()
-	scale := func(ctx context.Context, replicas string) {
-		if out, err := k.Kubectl(ctx, "scale", "-n", cluster.Namespace, "deployment/"+cluster.Release, "--replicas", replicas); err != nil {
-			t.Errorf("%v: %s", err, out)
-		}
-	}
-	scale(t.Context(), "0")
-	defer scale(context.WithoutCancel(t.Context()), "1")
-	eventually(t, time.Minute, "Warren is away", func(ctx context.Context) (string, error) {
-		return k.Kubectl(ctx, "get", "pods", "-n", cluster.Namespace, "-o", "name", "--ignore-not-found")
-	})
-	do()
-}
-
-const (
-	// freeze stops the Erlang VM of a node where it is, until thaw.
-	freeze    = "kill -STOP " + erlangPID
-	thaw      = "kill -CONT " + erlangPID
-	erlangPID = `"$(cat "/var/lib/rabbitmq/mnesia/$RABBITMQ_NODENAME.pid")"`
-	// hangInShutdown gives RabbitMQ a process that never ends, and that it waits for.
-	hangInShutdown = `rabbitmqctl -q eval 'Start = fun() -> {ok, spawn_link(fun() -> process_flag(trap_exit, true), timer:sleep(infinity) end)} end,
-{ok, _} = supervisor:start_child(rabbit_sup, {hangs, {erlang, apply, [Start, []]}, temporary, infinity, worker, []}).'`
-)
-
-// shell runs a script beside a node.
-func shell(t *testing.T, namespace, pod, script string) {
-	t.Helper()
-	if out, err := k.Exec(t.Context(), namespace, pod, "rabbitmq", "sh", "-c", script); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
 }

@@ -1,4 +1,4 @@
-//go:build e2e
+//go:build e2e && (!suite || suite_e2e)
 
 package e2e_test
 
@@ -8,19 +8,11 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
-	"k8s.io/client-go/tools/clientcmd"
-
 	"github.com/warren-mq/warren/test/cluster"
-)
-
-var (
-	shellBlock = regexp.MustCompile("(?s)```sh\n(.*?)```")
-	forwarding = regexp.MustCompile(`^Forwarding from (127\.0\.0\.1:\d+) `)
 )
 
 // TestQuickStart runs the shell blocks of the quick start, from helm install to helm uninstall. It differs from a reader in two ways:
@@ -78,39 +70,6 @@ func TestQuickStart(t *testing.T) {
 		left, err := objects(ctx, namespace, "")
 		return strings.Join(names(left), ", "), err
 	})
-}
-
-// readersTerminal returns shells in the checkout that have kubectl and helm, with the namespace as the default.
-func readersTerminal(t *testing.T, namespace string) func(script string) *exec.Cmd {
-	t.Helper()
-	config, err := clientcmd.LoadFromFile(k.Kubeconfig)
-	if err != nil {
-		t.Fatal(err)
-	}
-	config.Contexts[config.CurrentContext].Namespace = namespace
-	directory := t.TempDir()
-	kubeconfig := filepath.Join(directory, "kubeconfig")
-	if err := clientcmd.ResolveLocalPaths(config); err != nil {
-		t.Fatal(err)
-	}
-	if err := clientcmd.WriteToFile(*config, kubeconfig); err != nil {
-		t.Fatal(err)
-	}
-	for _, tool := range []string{"kubectl", "helm"} {
-		path, err := k.ToolPath(t.Context(), tool)
-		if err == nil {
-			err = os.Symlink(path, filepath.Join(directory, tool))
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-	return func(script string) *exec.Cmd {
-		shell := exec.CommandContext(t.Context(), "bash", "-euo", "pipefail", "-c", script)
-		shell.Dir = k.Root
-		shell.Env = append(os.Environ(), "KUBECONFIG="+kubeconfig, "PATH="+directory+":"+os.Getenv("PATH"), "no_proxy=127.0.0.1")
-		return shell
-	}
 }
 
 // startForward starts kubectl port-forward, which ends with the test, and returns the address that it listens on.

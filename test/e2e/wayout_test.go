@@ -1,4 +1,4 @@
-//go:build e2e
+//go:build e2e && (!suite || suite_e2e)
 
 package e2e_test
 
@@ -13,7 +13,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/test/cluster"
 )
 
 // TestTheCureOfALockoutRollsOut: the administrator can log in only from the loopback interface, until the spec changes that. RabbitMQ 3.10
@@ -154,13 +153,4 @@ func TestALimitThatAnEmptyNodeExceeds(t *testing.T) {
 	waitSays(t, r, v1alpha1.ConditionAlarmsClear, "False "+v1alpha1.ReasonAlarm, "raise resources.limits.memory", "144 MiB")
 	patch(t, c.Namespace, c.Name, `{"resources": {"limits": {"memory": "320Mi"}}}`)
 	waitCluster(t, c.Namespace, c.Name)
-}
-
-// drainAndRevive puts a node into maintenance mode until the status has the text and the command that ends it.
-func drainAndRevive(t *testing.T, r *cluster.Rabbit, pod, text string) {
-	t.Helper()
-	kubectlIn(t, r.Namespace, "exec", pod, "-c", "rabbitmq", "--", "rabbitmq-upgrade", "drain")
-	waitSays(t, r, v1alpha1.ConditionNodesReady, "False "+v1alpha1.ReasonNodeNotReady, text, pod, "rabbitmq-upgrade revive")
-	kubectlIn(t, r.Namespace, "exec", pod, "-c", "rabbitmq", "--", "rabbitmq-upgrade", "revive")
-	waitCluster(t, r.Namespace, r.Name)
 }

@@ -1,4 +1,4 @@
-//go:build broker
+//go:build broker && (!suite || suite_test_broker)
 
 package load_test
 
@@ -8,7 +8,6 @@ import (
 	"encoding/json"
 	"os"
 	"os/exec"
-	"os/signal"
 	"slices"
 	"strings"
 	"syscall"
@@ -20,10 +19,6 @@ import (
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/test/brokers"
 )
-
-func signalled() (context.Context, context.CancelFunc) {
-	return signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-}
 
 // startChild starts a benchmark as a process of its own and waits until it measures.
 func startChild(t *testing.T, at *brokers.Broker) *exec.Cmd {

@@ -1,4 +1,4 @@
-//go:build broker
+//go:build broker && (!suite || suite_load_long)
 
 package load_test
 

@@ -1,4 +1,4 @@
-//go:build broker
+//go:build broker && (!suite || suite_test_broker)
 
 package load_test
 
@@ -81,16 +81,6 @@ func (k kubernetes) kubeconfig(t *testing.T, account string) string {
 	}, path)
 	if err != nil {
 		t.Fatal(err)
-	}
-	return path
-}
-
-// program is warren as it is built.
-func program(t *testing.T) string {
-	t.Helper()
-	path := filepath.Join(t.TempDir(), "warren")
-	if out, err := exec.Command("go", "build", "-buildvcs=false", "-o", path, "../..").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
 	}
 	return path
 }

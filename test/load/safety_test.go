@@ -1,10 +1,9 @@
-//go:build broker
+//go:build broker && (!suite || suite_test_broker)
 
 package load_test
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 	"time"
 
@@ -15,31 +14,6 @@ import (
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/test/brokers"
 )
-
-// wantDanger waits until the broker's statistics show what must be seen, or no longer do: after a storm 3.10 goes on telling of
-// connections that are gone, for the two minutes until it cleans up.
-func wantDanger(t *testing.T, client api, want string, production bool, scenarios ...bench.Scenario) {
-	t.Helper()
-	deadline := time.Now().Add(150 * time.Second)
-	for {
-		dangers, err := load.Dangers(t.Context(), client, scenarios)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, d := range dangers {
-			if want != "" && strings.Contains(d.Reason, want) && d.Production == production {
-				return
-			}
-		}
-		if want == "" && len(dangers) == 0 {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("got %+v, want %q", dangers, want)
-		}
-		time.Sleep(200 * time.Millisecond)
-	}
-}
 
 func TestWhatMustNotBePutUnderLoad(t *testing.T) {
 	onBoth(t, func(t *testing.T, at *brokers.Broker) {

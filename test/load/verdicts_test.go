@@ -1,4 +1,4 @@
-//go:build broker
+//go:build broker && (!suite || suite_load_long)
 
 package load_test
 
@@ -21,56 +21,6 @@ import (
 
 // record writes what was measured to where internal/bench judges it again (TestJudgeRecorded).
 var record = flag.String("record", "", "folder for recorded runs, as ../../internal/bench/testdata/recorded")
-
-// provoked runs one scenario, with what happens meanwhile.
-func provoked(t *testing.T, at *brokers.Broker, s bench.Scenario, change func(*load.Benchmark)) bench.Run {
-	t.Helper()
-	b, err := benchmark(at, s)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if change != nil {
-		change(&b)
-	}
-	results, err := b.Do(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	run := results[0].Runs[0]
-	t.Logf("%s: %.0f %s, %s by %v, besides %v; valid %v %v", s.Name, run.Figures.Throughput, run.Figures.ThroughputUnit,
-		run.Verdict.Bottleneck, rowsOf(run.Verdict), run.Verdict.Others, run.Validity.Valid, run.Validity.Reasons)
-	return run
-}
-
-func rowsOf(v bench.Verdict) (rows []string) {
-	for _, e := range v.Evidence {
-		rows = append(rows, e.Series)
-	}
-	return rows
-}
-
-// wantVerdict sees that a rule holds, with the rows that speak for it, and that it is the verdict unless a rule that comes first
-// holds as well: on a machine whose cores others use, those of the generator and of the broker's CPU do.
-func wantVerdict(t *testing.T, run bench.Run, want bench.Bottleneck, rows ...string) {
-	t.Helper()
-	v := run.Verdict
-	if v.Bottleneck != want && slices.Contains(v.Others, want) && (v.Bottleneck == bench.GeneratorBound || v.Bottleneck == bench.BrokerCPUBound) {
-		t.Logf("%s comes before %s: others use the cores of this machine", v.Bottleneck, want)
-		return
-	}
-	if v.Bottleneck != want {
-		t.Errorf("the verdict is %s by %v, besides %v; want %s. Missing are %v", v.Bottleneck, rowsOf(v), v.Others, want, v.Missing)
-		return
-	}
-	for _, row := range rows {
-		if !slices.Contains(rowsOf(v), row) {
-			t.Errorf("%s is not among the evidence %v", row, rowsOf(v))
-		}
-	}
-	if v.CounterExperiment == "" {
-		t.Error("nothing would refute it")
-	}
-}
 
 // keep writes the steady part of a run, without histograms and without the names of this machine.
 func keep(t *testing.T, s bench.Scenario, run bench.Run) {
@@ -110,8 +60,6 @@ func keep(t *testing.T, s bench.Scenario, run bench.Run) {
 		t.Fatal(err)
 	}
 }
-
-func seconds(n int) bench.Duration { return bench.Duration(time.Duration(n) * time.Second) }
 
 // A broker behind a link of 20 Mbit is limited by it, and bodies of half the size make the messages more.
 func TestVerdictNetwork(t *testing.T) {

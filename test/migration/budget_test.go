@@ -1,4 +1,4 @@
-//go:build broker
+//go:build broker && (!suite || suite_versions_long)
 
 package migration
 
@@ -112,13 +112,6 @@ func (s *budgetScene) offer(queue string, most int) (confirmed int) {
 	confirmed = s.away.offer(queue, s.sent[queue], most)
 	s.sent[queue] += confirmed
 	return confirmed
-}
-
-func (m *mesh) warns(text string) {
-	m.t.Helper()
-	m.await("a warning with "+text, func(is *v1alpha1.ClusterSplitStatus) bool {
-		return is.Relays != nil && slices.ContainsFunc(is.Relays.Warnings, func(w string) bool { return strings.Contains(w, text) })
-	})
 }
 
 // fillHome fills a queue that rejects, and waits until its relay does so too.

@@ -1,4 +1,4 @@
-//go:build broker
+//go:build broker && (!suite || suite_test_broker)
 
 package migration
 
@@ -23,8 +23,6 @@ import (
 	"github.com/warren-mq/warren/test/brokers"
 )
 
-type table = map[string]any
-
 // The field cases of moves. Each has its own vhost and operator on the shared brokers.
 func TestAMoveChangesNothing(t *testing.T) {
 	t.Parallel()
@@ -43,22 +41,6 @@ func TestAMoveChangesNothing(t *testing.T) {
 		"lost-binding":          lostBinding,
 		"shortfall-is-reported": shortfallIsReported,
 	})
-}
-
-// tenants on two brokers, or one tenant twice.
-func tenants(t *testing.T, source, target *brokers.Broker) (from, to *tenant) {
-	if from = newTenant(t, source, nameOf(t)); source == target {
-		return from, from
-	}
-	return from, newTenant(t, target, nameOf(t))
-}
-
-// orders is a queue q behind a topic exchange, whose dead letters find queue dead only by their routing key.
-func (v *tenant) orders(arguments table) {
-	v.exchange("ev", "topic", nil)
-	v.exchange("dlx", "topic", nil)
-	v.queue("q", arguments, "ev", "order.*")
-	v.queue("dead", nil, "dlx", "order.*")
 }
 
 var toDLX = table{"x-dead-letter-exchange": "dlx"}

@@ -18,24 +18,8 @@ import (
 	"github.com/warren-mq/warren/test/brokers"
 )
 
-// The same generated topology and traffic run in an untouched vhost and through a move. Every queue must end with the same messages,
-// with the same routing keys and properties. The seed also picks the move: from 3.10 to 4.3 by shovel, or in place on either version.
-func TestDifferential(t *testing.T) {
-	t.Parallel()
-	differentials(t, 0, gateSeeds)
-}
-
 // gateSeeds are enough for each kind of move to occur once.
 const gateSeeds = 3
-
-// TestDifferentialWithMoreSeeds continues where TestDifferential ends.
-func TestDifferentialWithMoreSeeds(t *testing.T) {
-	if !*long {
-		t.Skip("takes some minutes: make migration-long")
-	}
-	t.Parallel()
-	differentials(t, gateSeeds, 45)
-}
 
 // differentials runs the seeds from one number up to, and without, another.
 func differentials(t *testing.T, from, to uint64) {

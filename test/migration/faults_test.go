@@ -92,28 +92,6 @@ var (
 	}
 )
 
-// Queues move while things break, and Warren is killed after each step that it records, and in between. Each confirmed message is consumed, in its order
-// where that was asked for, and nothing is left on the brokers.
-func TestMovesOutliveFaults(t *testing.T) {
-	if !*long {
-		t.Skip("takes many minutes: make migration-long")
-	}
-	t.Parallel()
-	g := newGround(t, 3)
-	for i, f := range append(ofClusters, ofScenes...) {
-		t.Run(f.name, func(t *testing.T) {
-			g.survive(t, fmt.Sprint("fault-", i), []fault{f}, v1alpha1.OrderingStrict, v1alpha1.OrderingBestEffort)
-		})
-	}
-	found.Add("kills of Warren", float64(g.kills.Load()), "", figures.AtLeast(20), "after each step that it recorded, and in between")
-}
-
-// One move between single nodes meets, in turn, all faults that need no cluster.
-func TestOneMoveOutlivesSeveralFaults(t *testing.T) {
-	t.Parallel()
-	newGround(t, 1).survive(t, "faults", ofScenes, v1alpha1.OrderingBestEffort)
-}
-
 // newGround starts a source of 3.10 and a target of 4.3, each with that many nodes.
 func newGround(t *testing.T, nodes int) *ground {
 	t.Helper()

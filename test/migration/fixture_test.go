@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"net/url"
+	"os"
 	"regexp"
 	"strings"
 	"sync"
@@ -350,4 +351,41 @@ func (m *move) hasEvent(reason string) {
 		must(m.t, lab.Kube.List(m.t.Context(), &events, client.InNamespace(m.object.Namespace), client.MatchingFields{"reason": reason}))
 		return len(events.Items) > 0
 	})
+}
+
+type table = map[string]any
+
+// tenants on two brokers, or one tenant twice.
+func tenants(t *testing.T, source, target *brokers.Broker) (from, to *tenant) {
+	if from = newTenant(t, source, nameOf(t)); source == target {
+		return from, from
+	}
+	return from, newTenant(t, target, nameOf(t))
+}
+
+// orders is a queue q behind a topic exchange, whose dead letters find queue dead only by their routing key.
+func (v *tenant) orders(arguments table) {
+	v.exchange("ev", "topic", nil)
+	v.exchange("dlx", "topic", nil)
+	v.queue("q", arguments, "ev", "order.*")
+	v.queue("dead", nil, "dlx", "order.*")
+}
+
+// subscribe consumes from a new exclusive queue with one binding.
+func (v *tenant) subscribe(exchange, key string) (channel *amqp.Channel, queue string, deliveries <-chan amqp.Delivery, done func()) {
+	channel, done = v.channel()
+	q, err := channel.QueueDeclare("", false, true, true, false, nil)
+	must(v.t, err)
+	must(v.t, channel.QueueBind(q.Name, key, exchange, false, nil))
+	deliveries, err = channel.Consume(q.Name, "", false, false, false, false, nil)
+	must(v.t, err)
+	return channel, q.Name, deliveries, done
+}
+
+func start(t *testing.T, version, name string) *brokers.Broker {
+	t.Helper()
+	b, err := brokers.Start(version, fmt.Sprintf("move-%s-%d", name, os.Getpid()))
+	t.Cleanup(func() { must(t, b.Stop()) })
+	must(t, err)
+	return b
 }

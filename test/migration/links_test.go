@@ -1,4 +1,4 @@
-//go:build broker
+//go:build broker && (!suite || suite_migration_long)
 
 package migration
 
@@ -6,15 +6,12 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
-	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
@@ -33,20 +30,6 @@ func linked(t *testing.T, namespace string, queues map[string]table) (m *mesh, f
 	m.apply()
 	m.awaitTrue(v1alpha1.ConditionExecutable)
 	return m, from, m.on("a", from)
-}
-
-// degraded waits until RelaysHealthy and Ready are False, and name a queue with the cause.
-func (m *mesh) degraded(queue, cause string) {
-	m.t.Helper()
-	began := time.Now()
-	m.await("the link of "+queue+" is reported with "+cause, func(s *v1alpha1.ClusterSplitStatus) bool {
-		return !slices.ContainsFunc([]string{v1alpha1.ConditionRelaysHealthy, v1alpha1.ConditionReady}, func(condition string) bool {
-			c := meta.FindStatusCondition(s.Conditions, condition)
-			return c.Status != metav1.ConditionFalse || c.Reason != v1alpha1.ReasonRelaysDegraded ||
-				!strings.Contains(c.Message, queue) || !strings.Contains(c.Message, cause)
-		})
-	})
-	m.t.Logf("%s was reported after %s", queue, time.Since(began).Round(time.Second))
 }
 
 // users returns the permissions of the link users of a cluster.

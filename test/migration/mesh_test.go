@@ -3,11 +3,13 @@
 package migration
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
 	"os"
+	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -242,4 +244,39 @@ func (m *mesh) resolve(ctx context.Context, namespace, class string) string {
 	_ = lab.Kube.Get(ctx, client.ObjectKey{Namespace: namespace, Name: "split-" + class}, &service)
 	cluster, _, _ := strings.Cut(service.Spec.ExternalName, "."+namespace+".svc.cluster.local")
 	return cluster
+}
+
+func (m *mesh) warns(text string) {
+	m.t.Helper()
+	m.await("a warning with "+text, func(is *v1alpha1.ClusterSplitStatus) bool {
+		return is.Relays != nil && slices.ContainsFunc(is.Relays.Warnings, func(w string) bool { return strings.Contains(w, text) })
+	})
+}
+
+// degraded waits until RelaysHealthy and Ready are False, and name a queue with the cause.
+func (m *mesh) degraded(queue, cause string) {
+	m.t.Helper()
+	began := time.Now()
+	m.await("the link of "+queue+" is reported with "+cause, func(s *v1alpha1.ClusterSplitStatus) bool {
+		return !slices.ContainsFunc([]string{v1alpha1.ConditionRelaysHealthy, v1alpha1.ConditionReady}, func(condition string) bool {
+			c := meta.FindStatusCondition(s.Conditions, condition)
+			return c.Status != metav1.ConditionFalse || c.Reason != v1alpha1.ReasonRelaysDegraded ||
+				!strings.Contains(c.Message, queue) || !strings.Contains(c.Message, cause)
+		})
+	})
+	m.t.Logf("%s was reported after %s", queue, time.Since(began).Round(time.Second))
+}
+
+// plan runs warren plan against the live source.
+func (s *wholeScene) plan(input []byte, arguments ...string) []byte {
+	s.t.Helper()
+	at := s.from.target
+	arguments = append([]string{"plan", "--management", at.URL, "--username", at.Username}, arguments...)
+	command := exec.CommandContext(s.t.Context(), lab.Binary(), arguments...)
+	command.Env, command.Stdin = append(os.Environ(), "WARREN_BENCH_PASSWORD="+at.Password), bytes.NewReader(input)
+	text, err := command.Output()
+	if len(text) == 0 { // a blocked plan has an exit code too
+		must(s.t, err)
+	}
+	return text
 }

@@ -1,13 +1,10 @@
-//go:build broker
+//go:build broker && (!suite || suite_migration_long)
 
 package migration
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
-	"os"
-	"os/exec"
 	"regexp"
 	"slices"
 	"strings"
@@ -38,20 +35,6 @@ func readingTheStream(_ context.Context, a *plainApp, channel *amqp.Channel) {
 			a.done.Add(1)
 		}
 	}
-}
-
-// plan runs warren plan against the live source.
-func (s *wholeScene) plan(input []byte, arguments ...string) []byte {
-	s.t.Helper()
-	at := s.from.target
-	arguments = append([]string{"plan", "--management", at.URL, "--username", at.Username}, arguments...)
-	command := exec.CommandContext(s.t.Context(), lab.Binary(), arguments...)
-	command.Env, command.Stdin = append(os.Environ(), "WARREN_BENCH_PASSWORD="+at.Password), bytes.NewReader(input)
-	text, err := command.Output()
-	if len(text) == 0 { // a blocked plan has an exit code too
-		must(s.t, err)
-	}
-	return text
 }
 
 // suggested returns the class of each queue that warren plan --suggest prints for the live source.

@@ -30,25 +30,6 @@ import (
 
 var sequenceSeeds = flag.String("seeds", "", "seeds of the simulation to run on real brokers, with commas between them")
 
-// The sequences of the simulation run on real brokers under the real operator. The applications also act on an untouched real broker,
-// which has to agree with the simulation's model.
-func TestSequences(t *testing.T) {
-	t.Parallel()
-	playSequences(t, cmp.Or(*sequenceSeeds, "25,93"))
-}
-
-// TestSequencesWithMoreSeeds has the sequences for which the gate has no time.
-func TestSequencesWithMoreSeeds(t *testing.T) {
-	if !*long {
-		t.Skip("takes some minutes: make migration-long")
-	}
-	if *sequenceSeeds != "" {
-		t.Skip("the flag -seeds belongs to TestSequences: add -run TestSequences")
-	}
-	t.Parallel()
-	playSequences(t, "0,5,7,43,74,163")
-}
-
 func playSequences(t *testing.T, seeds string) {
 	for pair := range slices.Chunk(strings.Split(seeds, ","), 2) {
 		tests := map[string]func(*testing.T){}

@@ -1,4 +1,4 @@
-//go:build broker
+//go:build broker && (!suite || suite_migration_long)
 
 package migration
 

@@ -1,4 +1,4 @@
-//go:build broker
+//go:build broker && (!suite || suite_migration_long)
 
 package migration
 
@@ -57,17 +57,6 @@ func TestSubscribersAndRepliesCrossClusters(t *testing.T) {
 			t.Errorf("%s still has %q", cluster, left)
 		}
 	}
-}
-
-// subscribe consumes from a new exclusive queue with one binding.
-func (v *tenant) subscribe(exchange, key string) (channel *amqp.Channel, queue string, deliveries <-chan amqp.Delivery, done func()) {
-	channel, done = v.channel()
-	q, err := channel.QueueDeclare("", false, true, true, false, nil)
-	must(v.t, err)
-	must(v.t, channel.QueueBind(q.Name, key, exchange, false, nil))
-	deliveries, err = channel.Consume(q.Name, "", false, false, false, false, nil)
-	must(v.t, err)
-	return channel, q.Name, deliveries, done
 }
 
 func (a *tally) follow(name string, deliveries <-chan amqp.Delivery) {

@@ -1,4 +1,4 @@
-//go:build broker
+//go:build broker && (!suite || suite_migration_long)
 
 package migration
 
@@ -7,8 +7,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -19,26 +17,6 @@ import (
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
-
-// plainApp is an application with one connection, which reconnects to its one address.
-type plainApp struct {
-	// done counts the messages or replies that it has received, and missed its calls without a reply.
-	done, missed atomic.Int64
-	// cluster is where it last connected, and reason why the broker last closed its connection.
-	cluster, reason atomic.Value
-	// closes counts how often the broker has closed its connection.
-	closes atomic.Int64
-	stop   context.CancelFunc
-}
-
-// behaviour runs until its channel fails.
-type behaviour func(ctx context.Context, a *plainApp, channel *amqp.Channel)
-
-type wholeScene struct {
-	*mesh
-	from    *tenant
-	running sync.WaitGroup
-}
 
 // newWholeScene has a source of 3.10, and a class a without a Service.
 func newWholeScene(t *testing.T, namespace string) *wholeScene {
@@ -52,40 +30,6 @@ func newWholeScene(t *testing.T, namespace string) *wholeScene {
 		s.from.queue(name, nil, "ev", name)
 	}
 	return s
-}
-
-// start runs an application that dials a cluster, or the Service of class a if cluster is "".
-func (s *wholeScene) start(name, cluster string, run behaviour) *plainApp {
-	ctx, stop := context.WithCancel(s.t.Context())
-	a := &plainApp{stop: stop}
-	s.running.Go(func() {
-		for ; ctx.Err() == nil; sleep(ctx, 200*time.Millisecond) {
-			at := cluster
-			if at == "" {
-				if at = s.resolve(ctx, s.from.vhost, "a"); at == "" {
-					at = source // until the class has its Service
-				}
-			}
-			connection, err := amqp.DialConfig((&relayScene{mesh: s.mesh}).address(at, s.from),
-				amqp.Config{Heartbeat: time.Minute, Properties: amqp.Table{"connection_name": name}})
-			if err != nil {
-				continue
-			}
-			a.cluster.Store(at)
-			closed := connection.NotifyClose(make(chan *amqp.Error, 1))
-			release := context.AfterFunc(ctx, func() { _ = connection.Close() })
-			if channel, err := connection.Channel(); err == nil {
-				run(ctx, a, channel)
-			}
-			release()
-			_ = connection.Close()
-			if why := <-closed; why != nil {
-				a.reason.Store(why.Reason)
-				a.closes.Add(1)
-			}
-		}
-	})
-	return a
 }
 
 func polling(ctx context.Context, a *plainApp, channel *amqp.Channel) {
@@ -117,11 +61,6 @@ func serving(_ context.Context, _ *plainApp, channel *amqp.Channel) {
 	}
 }
 
-func publishing(ctx context.Context, _ *plainApp, channel *amqp.Channel) {
-	for sleep(ctx, 500*time.Millisecond) && channel.Publish("ev", "stays", false, false, amqp.Publishing{}) == nil {
-	}
-}
-
 // calling waits for replies in a queue, which is a new exclusive one for "".
 func calling(replyTo string) behaviour {
 	return func(ctx context.Context, a *plainApp, channel *amqp.Channel) {
@@ -145,20 +84,6 @@ func calling(replyTo string) behaviour {
 }
 
 const directReplyTo = "amq.rabbitmq.reply-to"
-
-// reports waits until a cluster tells the applications apart.
-func (s *wholeScene) reports(cluster string, holds func(map[string]broker.ClientConnection) bool) {
-	s.t.Helper()
-	api := admin(s.t, s.brokers[cluster])
-	until(s.t, cluster+" reports what its clients do", func() bool {
-		all, err := api.Clients(s.t.Context(), true)
-		named := map[string]broker.ClientConnection{}
-		for _, c := range all.ByVHost[s.from.vhost] {
-			named[c.ClientName] = c
-		}
-		return err == nil && holds(named)
-	})
-}
 
 func tellsApart(all map[string]broker.ClientConnection) bool {
 	direct, publisher := all["direct"].DirectReplies, all["publisher"].DirectReplies

@@ -274,3 +274,10 @@ func eventually(t *testing.T, patience time.Duration, check func() error) {
 }
 
 func ptr[T any](v T) *T { return &v }
+
+func unless(holds bool, failure string) error {
+	if holds {
+		return nil
+	}
+	return errors.New(failure)
+}

@@ -1,4 +1,4 @@
-//go:build broker
+//go:build broker && (!suite || suite_policy_long)
 
 package policy_test
 

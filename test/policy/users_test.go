@@ -1,4 +1,4 @@
-//go:build broker
+//go:build broker && (!suite || suite_test_broker)
 
 package policy_test
 
@@ -188,13 +188,6 @@ func userSecret(t *testing.T, name string) map[string]string {
 	var secret corev1.Secret
 	must(t, lab.Kube.Get(t.Context(), client.ObjectKey{Namespace: userNamespace, Name: name}, &secret))
 	return map[string]string{"username": string(secret.Data["username"]), "password": string(secret.Data["password"])}
-}
-
-func unless(holds bool, failure string) error {
-	if holds {
-		return nil
-	}
-	return errors.New(failure)
 }
 
 func (c *cluster) login(password, vhost string) (*amqp.Connection, error) {

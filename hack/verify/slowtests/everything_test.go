@@ -15,7 +15,8 @@ import (
 const standIns = `first:
 second:
 test-upgrade:
-first second test-upgrade:
+split-long:
+first second test-upgrade split-long:
 	@echo $@$(RELEASED)$(ARGS) >>out/ran
 	@test ! -e out/interrupt-$@ || kill -INT 0
 	@test ! -e out/fail-$@
@@ -83,6 +84,7 @@ func TestEverythingContinuesAfterAFailureAndResumes(t *testing.T) {
 	c.run(all, 0, "first", first, upgrade, second)
 	c.run(all, 0, "", first, upgrade, second)
 
+	c.shell("touch main.go")
 	next := c.commit()
 	c.run("second", 0, "second", first, upgrade, "second "+next+" passed")
 	c.run(all, 0, "first test-upgradev1", "first "+next+" passed", "test-upgrade@v1 "+next+" passed", "second "+next+" passed")
@@ -110,11 +112,40 @@ func TestEverythingRejectsAnUnknownSuiteBeforeItRunsOne(t *testing.T) {
 	newCheckout(t).run("first third", 2, "")
 }
 
-func TestEverythingHasEveryLongTask(t *testing.T) {
-	printed := checkout{t, root}.shell("make --dry-run test-everything ARGS=")
-	for _, name := range append(longTasks(read(t, "Makefile")), "e2e", "e2e-ipv6", "test-upgrade@a881408") {
-		if !slices.Contains(strings.Fields(printed), name) {
-			t.Errorf("make test-everything does not run %s: %s", name, printed)
+func TestEverythingKeepsAResultWhileOnlyOtherDocumentsChange(t *testing.T) {
+	c := newCheckout(t)
+	c.shell(`mkdir docs test && printf %s "$1" >test/guide_test.go && printf %s "$2" >test/fixture_test.go`,
+		"//go:build e2e && (!suite || suite_split_long)\nopen(\"../docs/guide.md\")\n", `open("docs/shared.md")`)
+
+	const all = "first split-long test-upgrade"
+	testedAt := map[string]string{}
+	for _, step := range []struct{ changed, runs string }{
+		{"main.go", all},
+		{"README.md docs/other.md", "first"},
+		{"docs/guide.md", "first split-long"},
+		{"docs/shared.md", all},
+		{"test/golden.md", all},
+	} {
+		c.shell("touch " + step.changed)
+		at := c.commit()
+		for suite := range strings.FieldsSeq(step.runs) {
+			testedAt[suite] = at
 		}
+
+		var rows []string
+		for suite := range strings.FieldsSeq(all) {
+			rows = append(rows, suite+" "+testedAt[suite]+" passed")
+		}
+		c.run(all, 0, step.runs, rows...)
+	}
+}
+
+func TestEverythingHasEverySuiteOnce(t *testing.T) {
+	printed := checkout{t, root}.shell("make --dry-run test-everything ARGS= RELEASES=v1")
+	got := strings.Fields(strings.Replace(printed, "test-upgrade@v1", "test-upgrade", 1))[1:]
+	slices.Sort(got)
+
+	if want := suiteNames(t, "verify", "test-unit", "test-race", "test-api"); !slices.Equal(got, want) {
+		t.Errorf("make test-everything runs %q, want %q", got, want)
 	}
 }

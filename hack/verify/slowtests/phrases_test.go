@@ -150,7 +150,7 @@ func (s *suite) expected() map[string]token.Position {
 
 // tagged is false for the files that make test-unit runs.
 func tagged(file *ast.File) bool {
-	return len(file.Comments) > 0 && strings.HasPrefix(file.Comments[0].List[0].Text, "//go:build")
+	return !unitTests.builds(file)
 }
 
 func constant(node ast.Node) string {

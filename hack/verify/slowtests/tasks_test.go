@@ -3,6 +3,8 @@ package slowtests
 import (
 	"fmt"
 	"go/ast"
+	"go/build/constraint"
+	"go/token"
 	"go/types"
 	"regexp"
 	"slices"
@@ -10,41 +12,66 @@ import (
 	"testing"
 )
 
-// task is a target of the Makefile that runs go test.
+// task is a target of the Makefile that runs go test on packages of test/.
 type task struct {
 	name, recipe string
-	// run is the argument of -run, or "" for all tests.
-	run  string
-	long bool
+	tags         []string
 }
 
 var (
 	target    = regexp.MustCompile(`(?m)^([a-z0-9-]+):.*\n((?:\t.*\n)+)`)
-	runFlag   = regexp.MustCompile(` -run '?([^' ]+)`)
+	tagsFlag  = regexp.MustCompile(` -tags (\S+) .*\./test/`)
 	namedTask = regexp.MustCompile(`make ([a-z0-9-]+)$`)
+
+	unitTests = task{name: "test-unit", recipe: "go test ./..."}
 )
 
+// tasksOf returns the tasks that pass build tags.
 func tasksOf(makefile string) (tasks []task) {
 	for _, found := range target.FindAllStringSubmatch(makefile, -1) {
-		one := task{name: found[1], recipe: found[2], long: strings.Contains(found[2], " -long ")}
-		if run := runFlag.FindStringSubmatch(one.recipe); run != nil {
-			one.run = strings.ReplaceAll(run[1], "$$", "$")
+		name, recipe := found[1], found[2]
+		if flag := tagsFlag.FindStringSubmatch(recipe); flag != nil {
+			tags := strings.Replace(flag[1], "$(SUITE)", ",suite,suite_"+strings.ReplaceAll(name, "-", "_"), 1)
+			tasks = append(tasks, task{name, recipe, strings.Split(tags, ",")})
 		}
-		tasks = append(tasks, one)
 	}
 	return tasks
 }
 
-func (k task) covers(s *suite) bool {
-	return strings.Contains(k.recipe, "./"+s.directory+" ") || strings.Contains(k.recipe, "./"+s.directory+"/...")
+func (k task) passes(argument string) bool {
+	return slices.Contains(strings.Fields(k.recipe), argument)
 }
 
-func (k task) selects(s *suite, test string) bool {
-	return k.covers(s) && regexp.MustCompile(k.run).MatchString(test)
+func (k task) covers(s *suite) bool {
+	return k.passes("./...") || k.passes("./"+s.directory) || k.passes("./"+s.directory+"/...")
+}
+
+// builds reports whether the task's tags satisfy the file's build constraint.
+func (k task) builds(file *ast.File) bool {
+	if len(file.Comments) == 0 {
+		return true
+	}
+	condition, err := constraint.Parse(file.Comments[0].List[0].Text)
+	if err != nil { // it is an ordinary comment
+		return true
+	}
+	return condition.Eval(func(tag string) bool { return slices.Contains(k.tags, tag) })
+}
+
+// fileAt returns nil for the position of a predeclared name.
+func (s *suite) fileAt(position token.Pos) *ast.File {
+	for _, file := range s.files {
+		if file.FileStart <= position && position < file.FileEnd {
+			return file
+		}
+	}
+	return nil
 }
 
 // needs is what a test requires of the task that runs it.
 type needs struct {
+	// file declares the test.
+	file *ast.File
 	// long: the test, or a helper that it calls, reads the flag -long.
 	long bool
 	// tasks are named by the messages with which it skips.
@@ -69,6 +96,7 @@ func (s *suite) tests() map[string]needs {
 }
 
 func (s *suite) needsOf(test *ast.FuncDecl, functions map[types.Object]*ast.FuncDecl) (n needs) {
+	n.file = s.fileAt(test.Pos())
 	reached := []*ast.FuncDecl{test}
 	for i := 0; i < len(reached); i++ {
 		ast.Inspect(reached[i], func(node ast.Node) bool {
@@ -103,81 +131,130 @@ func onlyParallel(condition *ast.IfStmt) bool {
 	return ok && types.ExprString(call.X) == "t.Parallel()"
 }
 
-// selectionFaults finds the tests that no task runs in full, and the names in the Makefile that select no test.
-func selectionFaults(tasks []task, all []*suite) (faults []string) {
-	covered := map[string][]string{}
-	for _, s := range all {
-		for test, n := range s.tests() {
-			if n.long && !slices.ContainsFunc(tasks, func(k task) bool { return k.long && k.selects(s, test) }) {
-				faults = append(faults, fmt.Sprintf("%s of %s reads -long, and no task runs it with that flag", test, s.directory))
-			}
-			for _, name := range n.tasks {
-				if !slices.ContainsFunc(tasks, func(k task) bool { return k.name == name && k.selects(s, test) }) {
-					faults = append(faults, fmt.Sprintf("%s of %s refers to make %s, which does not select it", test, s.directory, name))
-				}
-			}
-			for _, k := range tasks {
-				if k.covers(s) {
-					covered[k.name] = append(covered[k.name], test)
-				}
+// selectionFaults finds the tests that are not run in full by exactly one of the tasks, which all cover the package.
+func (s *suite) selectionFaults(tasks []task) (faults []string) {
+	for test, n := range s.tests() {
+		running := slices.DeleteFunc(slices.Clone(tasks), func(k task) bool { return !k.builds(n.file) })
+		if len(running) != 1 {
+			faults = append(faults, fmt.Sprintf("%s is in %d suites: name one in its file's build constraint", test, len(running)))
+			continue
+		}
+
+		own := running[0]
+		if n.long && !own.passes("-long") {
+			faults = append(faults, fmt.Sprintf("%s reads -long, which make %s does not pass", test, own.name))
+		}
+		for _, name := range n.tasks {
+			if name != own.name {
+				faults = append(faults, fmt.Sprintf("%s refers to make %s, but is in %s", test, name, own.name))
 			}
 		}
 	}
-	for _, k := range tasks {
-		for name := range strings.SplitSeq(strings.Trim(k.run, "^()$"), "|") {
-			if name != "" && len(covered[k.name]) > 0 && !slices.ContainsFunc(covered[k.name], regexp.MustCompile(name).MatchString) {
-				faults = append(faults, fmt.Sprintf("make %s selects %s, which matches no test", k.name, name))
-			}
-		}
-	}
-	slices.Sort(faults)
 	return faults
 }
 
-func TestEveryLongTestHasATask(t *testing.T) {
-	for _, fault := range selectionFaults(tasksOf(read(t, "Makefile")), suites(t)) {
-		t.Error(fault)
+// missingHelpers finds what a task could not compile. The linter does not notice it, because it builds all suites together.
+func (s *suite) missingHelpers(k task) (faults []string) {
+	built := map[*ast.File]bool{}
+	for _, file := range s.files {
+		built[file] = k.builds(file)
+	}
+
+	for use, object := range s.Uses {
+		declaring := s.fileAt(object.Pos())
+		if declaring != nil && !built[declaring] && built[s.fileAt(use.Pos())] {
+			faults = append(faults, fmt.Sprintf("make %s needs %s: move it to a file that suites share", k.name, use.Name))
+		}
+	}
+	return faults
+}
+
+func (s *suite) faults(makefile string) []string {
+	tasks := slices.DeleteFunc(append(tasksOf(makefile), unitTests), func(k task) bool { return !k.covers(s) })
+
+	faults := s.selectionFaults(tasks)
+	for _, k := range tasks {
+		faults = append(faults, s.missingHelpers(k)...)
+		if strings.Contains(k.recipe, " -run") || strings.Contains(k.recipe, " -skip") {
+			faults = append(faults, fmt.Sprintf("make %s selects tests by name: use a build tag", k.name))
+		}
+	}
+
+	slices.Sort(faults)
+	return slices.Compact(faults)
+}
+
+func TestEveryTestIsInOneSuite(t *testing.T) {
+	makefile := read(t, "Makefile")
+	for _, s := range suites(t) {
+		for _, fault := range s.faults(makefile) {
+			t.Errorf("%s: %s", s.directory, fault)
+		}
 	}
 }
 
-func TestMissedTestsAreFound(t *testing.T) {
-	s := parse(t, "test/planted", map[string]string{"planted_test.go": `package planted
-func size() bool { return *long }
-func TestSelected(t *testing.T) { if !*long { t.Skip("takes minutes: make slow") } }
-func TestMissed(t *testing.T) { size() }
-func TestMisdirected(t *testing.T) { t.Skip("needs IPv6: make slow") }
-func TestShort(t *testing.T) { if !*long { t.Parallel() } }`})
-	tasks := tasksOf("quick:\n\tgo test ./test/planted/...\n" +
-		"slow: ## help\n\tgo test ./test/planted -long -run 'TestSel|TestRenamed' $(ARGS)\n")
-	want := []string{
-		"TestMisdirected of test/planted refers to make slow, which does not select it",
-		"TestMissed of test/planted reads -long, and no task runs it with that flag",
-		"make slow selects TestRenamed, which matches no test",
+func TestMisplacedTestsAreFound(t *testing.T) {
+	in := func(suite string) string {
+		return "//go:build e2e && (!suite || suite_" + suite + ")\n\npackage planted\n"
 	}
-	if got := selectionFaults(tasks, []*suite{s}); !slices.Equal(got, want) {
+	s := parse(t, "test/planted", map[string]string{
+		"shared_test.go": "//go:build e2e\n\npackage planted\nfunc size() bool { return *long }\nfunc TestTwice(t *testing.T) {}",
+		"typo_test.go":   in("sloe") + `func TestNever(t *testing.T) {}`,
+		"slow_test.go": in("slow") + `func helper() {}
+func TestSelected(t *testing.T) { if !*long { t.Skip("takes minutes: make slow") } }`,
+		"quick_test.go": in("quick") + `func TestHalf(t *testing.T) { size(); helper() }
+func TestMisdirected(t *testing.T) { t.Skip("needs IPv6: make slow") }
+func TestShort(t *testing.T) { if !*long { t.Parallel() } }`,
+	})
+	const makefile = "quick:\n\tgo test -tags e2e$(SUITE) ./test/planted/...\n" +
+		"slow: ## help\n\tgo test -tags e2e$(SUITE) ./test/planted -long -run TestSelected $(ARGS)\n"
+
+	want := []string{
+		"TestHalf reads -long, which make quick does not pass",
+		"TestMisdirected refers to make slow, but is in quick",
+		"TestNever is in 0 suites: name one in its file's build constraint",
+		"TestTwice is in 2 suites: name one in its file's build constraint",
+		"make quick needs helper: move it to a file that suites share",
+		"make slow selects tests by name: use a build tag",
+	}
+	if got := s.faults(makefile); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
-// longTasks pass the flag -long, or are named like the tasks that do.
-func longTasks(makefile string) (names []string) {
-	for _, k := range tasksOf(makefile) {
-		if k.long || strings.HasSuffix(k.name, "-long") || strings.HasPrefix(k.name, "faults-") {
+func TestATaskPassesItsTagsUnlessATestIsNamed(t *testing.T) {
+	for arguments, want := range map[string]string{
+		"-v":         " -tags e2e,suite,suite_split_long ",
+		"-run TestA": " -tags e2e ",
+		"-run=TestA": " -tags e2e ",
+	} {
+		printed := checkout{t, root}.shell(`make --dry-run split-long "ARGS=$1"`, arguments)
+		if !strings.Contains(printed, want) {
+			t.Errorf("with ARGS=%s, the command lacks %q: %s", arguments, want, printed)
+		}
+	}
+}
+
+// suiteNames adds the tasks that pass build tags to the names, and sorts them. It leaves out test-series, which versions-long calls.
+func suiteNames(t *testing.T, names ...string) []string {
+	for _, k := range tasksOf(read(t, "Makefile")) {
+		if k.name != "test-series" {
 			names = append(names, k.name)
 		}
 	}
+	slices.Sort(names)
 	return names
 }
 
-func TestTheScheduleHasEveryLongTask(t *testing.T) {
-	var scheduled []string
-	workflow := read(t, ".github/workflows/scheduled.yaml")
+func TestTheScheduleHasEverySuiteOutsideTheGateOnce(t *testing.T) {
+	got := []string{"test-contract", "test-smoke"} // the gate's
+	workflow := strings.ReplaceAll(read(t, ".github/workflows/scheduled.yaml"), "test-releases", "test-upgrade")
 	for _, found := range regexp.MustCompile(`(?m)^ +- ([a-z0-9-]+)$`).FindAllStringSubmatch(workflow, -1) {
-		scheduled = append(scheduled, found[1])
+		got = append(got, found[1])
 	}
-	want := append(longTasks(read(t, "Makefile")), "test-all", "test-releases", "e2e-ipv6")
-	slices.Sort(scheduled)
-	if slices.Sort(want); !slices.Equal(scheduled, want) {
-		t.Errorf("the workflow runs %q, want %q", scheduled, want)
+	slices.Sort(got)
+
+	if want := suiteNames(t); !slices.Equal(got, want) {
+		t.Errorf("the workflows run %q, want %q", got, want)
 	}
 }
