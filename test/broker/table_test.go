@@ -65,14 +65,10 @@ func compare(t *testing.T, s *subject, client broker.Client, vhost string, defin
 func (s *subject) takes(t *testing.T, client broker.Client, policy broker.Policy) (bool, error) {
 	t.Helper()
 	if s.hasty == nil {
-		s.hasty = s.client(t, func(o *management.Options) { o.CallTimeout = 2 * time.Second })
+		// ListTimeout, and not CallTimeout, bounds the write of a policy.
+		s.hasty = s.client(t, func(o *management.Options) { o.ListTimeout = 2 * time.Second })
 	}
-	hasty := s.hasty
-	if _, locator := policy.Definition["queue-master-locator"]; locator && s.oldest() {
-		// Nearly every candidate sends this validator into an endless loop, which takes a core until the client gives up.
-		hasty = s.client(t, func(o *management.Options) { o.CallTimeout = 200 * time.Millisecond })
-	}
-	err := hasty.PutPolicy(context.Background(), policy)
+	err := s.hasty.PutPolicy(context.Background(), policy)
 	if broker.KindOf(err) != broker.Unavailable {
 		return err == nil, err
 	}
