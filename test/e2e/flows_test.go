@@ -25,12 +25,15 @@ type flow struct {
 	name, title string
 	// transient messages go to a queue or an address that ends with its connection, so any reconnect can lose some.
 	transient bool
-	// newCallers: its caller keeps opening connections, so it reaches the next home migration.quiet before its server is closed.
+	// newCallers: its caller keeps opening connections, so it reaches the next home during Switching, before its server is closed.
 	newCallers bool
 }
 
 // returnsWithin is how long a closed subscriber may take to get messages again.
 const returnsWithin = 30 * time.Second
+
+// restartsWithin is how long a killed operator may take to get its Lease back and read the brokers.
+const restartsWithin = 30 * time.Second
 
 // period of a test. A message belongs to the period in which it was sent.
 type period struct {
@@ -156,12 +159,7 @@ func (l *flowLog) missing(f flow, p period) int {
 
 // lostWhileConnected counts the lost messages of a period that were not sent between the close of their subscriber and its return.
 func (l *flowLog) lostWhileConnected(f flow, p period) (n int) {
-	longest := returnsWithin
-	if f.newCallers {
-		longest += shortestQuiet.Duration
-	}
-
-	for _, m := range outage.Unexplained(l.messages(f), l.split.cutovers(), longest) {
+	for _, m := range outage.Unexplained(l.messages(f), l.split.cutovers(f), returnsWithin) {
 		if !m.Sent.Before(p.from) && m.Sent.Before(p.until) {
 			n++
 		}
@@ -183,22 +181,35 @@ func (l *flowLog) messages(f flow) (all []outage.Message) {
 	return all
 }
 
-// cutovers returns those that have ended, of all classes.
-func (s *serviceSplit) cutovers() (all []outage.Cutover) {
+// cutovers returns those that have ended, of all classes, with the delays that they explain for a flow.
+func (s *serviceSplit) cutovers(f flow) (all []outage.Cutover) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
 	for _, phases := range s.phases {
-		var began time.Time
-		for _, phase := range phases {
-			settled := phase.Phase == v1alpha1.CutoverSettled
-			switch {
-			case !settled && began.IsZero():
-				began = phase.Since.Time
-			case settled && !began.IsZero():
-				all = append(all, outage.Cutover{From: began, Until: phase.Since.Time})
-				began = time.Time{}
+		var cutover outage.Cutover
+		for i := 1; i < len(phases); i++ {
+			ended, next := phases[i-1], phases[i]
+			if ended.Phase == v1alpha1.CutoverSettled {
+				continue
 			}
+			if cutover.From.IsZero() {
+				cutover.From = ended.Since.Time
+			}
+			if f.newCallers && ended.Phase == v1alpha1.CutoverSwitching {
+				cutover.Delay += next.Since.Sub(ended.Since.Time)
+			}
+			if next.Phase != v1alpha1.CutoverSettled {
+				continue
+			}
+
+			// A subscriber returns only when the operator has seen its new queue, and a parallel test can kill the operator.
+			cutover.Until = next.Since.Time
+			kills := warrenKills.between(cutover.From, cutover.Until)
+			cutover.Delay += time.Duration(kills) * restartsWithin
+
+			all = append(all, cutover)
+			cutover = outage.Cutover{}
 		}
 	}
 	return all

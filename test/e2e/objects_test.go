@@ -160,6 +160,7 @@ func killWarren(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	warrenKills.record()
 	t.Logf("deleted pod %s", pods[0].Name)
 }
 

@@ -24,13 +24,26 @@ type Message struct {
 }
 
 // Cutover is the time in which a class was not settled.
-type Cutover struct{ From, Until time.Time }
+type Cutover struct {
+	From, Until time.Time
+	// Delay is how much longer than a reconnect its outages may last, for a reason that the test has observed.
+	Delay time.Duration
+}
+
+func (c Cutover) explains(lost []Message, longest time.Duration) bool {
+	began := lost[0].Sent
+	lasted := lost[len(lost)-1].Sent.Sub(began)
+	beganInIt := began.After(c.From.Add(-margin)) && began.Before(c.Until.Add(margin))
+	return beganInIt && lasted <= longest+c.Delay
+}
 
 // Unexplained returns the lost messages that belong to no outage. messages are in the order in which they were sent, and longest is
 // how long the subscriber may take to return.
 func Unexplained(messages []Message, cutovers []Cutover, longest time.Duration) (unexplained []Message) {
 	// Each element explains one outage.
 	closes := slices.Repeat(cutovers, perCutover)
+	// An outage that fits two cutovers counts against the earlier one, which cannot explain the later outages.
+	slices.SortFunc(closes, func(a, b Cutover) int { return a.Until.Compare(b.Until) })
 
 	var lost []Message
 	for _, m := range messages {
@@ -42,10 +55,8 @@ func Unexplained(messages []Message, cutovers []Cutover, longest time.Duration) 
 			continue
 		}
 
-		began := lost[0].Sent
-		lasted := lost[len(lost)-1].Sent.Sub(began)
-		at := slices.IndexFunc(closes, func(c Cutover) bool { return began.After(c.From.Add(-margin)) && began.Before(c.Until.Add(margin)) })
-		if at >= 0 && lasted <= longest {
+		at := slices.IndexFunc(closes, func(c Cutover) bool { return c.explains(lost, longest) })
+		if at >= 0 {
 			closes = slices.Delete(closes, at, at+1)
 		} else {
 			unexplained = append(unexplained, lost...)
