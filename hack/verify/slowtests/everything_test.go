@@ -115,15 +115,15 @@ func TestEverythingRejectsAnUnknownSuiteBeforeItRunsOne(t *testing.T) {
 func TestEverythingKeepsAResultWhileOnlyOtherDocumentsChange(t *testing.T) {
 	c := newCheckout(t)
 	c.shell(`mkdir docs test && printf %s "$1" >test/guide_test.go && printf %s "$2" >test/fixture_test.go`,
-		"//go:build e2e && (!suite || suite_split_long)\nopen(\"../docs/guide.md\")\n", `open("docs/shared.md")`)
+		"//go:build e2e && (!suite || suite_split_long)\nopen(\"../docs/guide.txt\")\n", `open("docs/shared.txt")`)
 
 	const all = "first split-long test-upgrade"
 	testedAt := map[string]string{}
 	for _, step := range []struct{ changed, runs string }{
 		{"main.go", all},
-		{"README.md docs/other.md", "first"},
-		{"docs/guide.md", "first split-long"},
-		{"docs/shared.md", all},
+		{"README.md docs/other.txt", "first"},
+		{"docs/guide.txt", "first split-long"},
+		{"docs/shared.txt", all},
 		{"test/golden.md", all},
 	} {
 		c.shell("touch " + step.changed)
