@@ -121,6 +121,8 @@ const (
 	ReasonBudgetsCollide = "BudgetsCollide"
 	// ReasonSpreadingQueues: all is well, and quorum queues get members and leaders on nodes that have few of them.
 	ReasonSpreadingQueues = "SpreadingQueues"
+	// ReasonReplicationUnknown: a quorum queue may have too few members, and the broker does not report enough to add them.
+	ReasonReplicationUnknown = "ReplicationUnknown"
 	// ReasonSeparateCluster: a node has formed a cluster of its own behind the same Service.
 	ReasonSeparateCluster = "SeparateCluster"
 	ReasonNodeDown        = "NodeDown"

@@ -87,6 +87,10 @@ type ScalingStatus struct {
 	// SteppedAt is when members or leaders were last moved to added nodes.
 	// +optional
 	SteppedAt *metav1.Time `json:"steppedAt,omitempty"`
+	// UnknownSince is since when the broker has not reported the members or the policy of a quorum queue that may have too few members.
+	// Ready becomes False two minutes later.
+	// +optional
+	UnknownSince *metav1.Time `json:"unknownSince,omitempty"`
 	// Lost lists the first of the objects that would be lost.
 	// +optional
 	// +listType=atomic

@@ -3164,6 +3164,10 @@ func (in *ScalingStatus) DeepCopyInto(out *ScalingStatus) {
 		in, out := &in.SteppedAt, &out.SteppedAt
 		*out = (*in).DeepCopy()
 	}
+	if in.UnknownSince != nil {
+		in, out := &in.UnknownSince, &out.UnknownSince
+		*out = (*in).DeepCopy()
+	}
 	if in.Lost != nil {
 		in, out := &in.Lost, &out.Lost
 		*out = make([]string, len(*in))

@@ -71,6 +71,7 @@ func spreading(in state, now time.Time) *v1alpha1.ScalingStatus {
 	if before != nil {
 		out.From, out.SteppedAt = min(have, before.From), before.SteppedAt
 	}
+	out.UnknownSince = unknownSince(d.Replication, before, now)
 	if joins {
 		out.Message = fmt.Sprintf("%d nodes are joining", to-have)
 	}

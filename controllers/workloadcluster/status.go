@@ -86,7 +86,7 @@ func ForCluster(in state, now time.Time) v1alpha1.WorkloadClusterStatus {
 	setRestore(s, in, &out)
 	setConnections(s, in)
 	counts := setDefinitions(s, in)
-	s.Summarize(ready(in, out), append([]string{
+	s.Summarize(ready(in, out, now), append([]string{
 		v1alpha1.ConditionReconciled, v1alpha1.ConditionSchedulable, v1alpha1.ConditionNodesReady,
 		v1alpha1.ConditionBrokerReachable, v1alpha1.ConditionAlarmsClear, v1alpha1.ConditionVHostsRunning,
 		v1alpha1.ConditionTuned, v1alpha1.ConditionVolumesReady,
@@ -115,7 +115,10 @@ func setInForce(s status.Setter, in state, ownsLimits bool) {
 	}
 }
 
-func ready(in state, out v1alpha1.WorkloadClusterStatus) status.Verdict {
+func ready(in state, out v1alpha1.WorkloadClusterStatus, now time.Time) status.Verdict {
+	if staysUnknown(out.Scaling, now) {
+		return status.No(v1alpha1.ReasonReplicationUnknown, "a quorum queue may have too few members, so replace no volume: "+out.Scaling.Message)
+	}
 	says := fmt.Sprintf("%d nodes of RabbitMQ %s are running and tuned", in.Object.Spec.Nodes(), out.Version)
 	if out.Scaling != nil && in.Spreading.Verb != "" {
 		return status.Yes(v1alpha1.ReasonSpreadingQueues, says+"; "+out.Scaling.Message)

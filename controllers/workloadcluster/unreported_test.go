@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/cluster/gate"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest"
 	"github.com/warren-mq/warren/internal/reconciler"
@@ -80,5 +81,32 @@ func TestQueuesHaveDefinitionsWithoutStatistics(t *testing.T) {
 	queues, err := Queues(t.Context(), reader, &s, false)
 	if err != nil || !limit.Defines(queues[0].EffectiveDefinition) {
 		t.Errorf("got %+v, %v", queues, err)
+	}
+}
+
+func TestLastingUnknownReplicationIsNotReady(t *testing.T) {
+	s := healthy()
+	s.HaveNodes = 3
+
+	for _, step := range []struct {
+		minute      int
+		replication gate.Replication
+		ready       bool
+	}{
+		{0, gate.ReplicationUnknown, true},
+		{1, gate.ReplicationKnown, true},
+		{2, gate.ReplicationUnknown, true},
+		{3, gate.ReplicationUnknown, true},
+		{4, gate.ReplicationUnknown, false},
+		{5, "", false},
+		{6, gate.ReplicationKnown, true},
+	} {
+		s.Spreading = gate.ScaleDecision{Verb: gate.ScaleWait, Why: "orders", Replication: step.replication}
+		s.Object.Status = ForCluster(s, noon.Add(time.Duration(step.minute)*time.Minute))
+
+		got := meta.FindStatusCondition(s.Object.Status.Conditions, v1alpha1.ConditionReady)
+		if (got.Status == metav1.ConditionTrue) != step.ready || !strings.Contains(got.Message, "orders") {
+			t.Errorf("minute %d: Ready is %s: %s", step.minute, got.Status, got.Message)
+		}
 	}
 }

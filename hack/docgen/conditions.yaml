@@ -434,6 +434,9 @@ reasons:
   Removing:
     - "Source queues are being deleted, or the source of a split still has what the message names."
     - "Wait for the queues. Move or delete what else the message names, and point its clients at their class."
+  ReplicationUnknown:
+    - "For two minutes, the broker has not reported the members or the policy of a quorum queue that may have too few members."
+    - "Replace no volume. See [Scaling out](../clusters/scaling.md#scaling-out)."
   RepliesDropped:
     - "A consumer publishes to no queue while its messages come from another cluster. It may serve callers there by direct reply-to."
     - "If it does, connect them to its cluster."

@@ -90,6 +90,8 @@ type ScaleDecision struct {
 	Volumes []string
 	// Left is how many queues still have a member on the node.
 	Left int
+	// Replication is set only by NextSpreading.
+	Replication Replication
 }
 
 // moves that are made in one pass: a new member copies what the queue holds.

@@ -52,6 +52,7 @@ const leadersAtOnce = 8
 // last one.
 func NextSpreading(f Spreading) ScaleDecision {
 	d := f.nextStep()
+	d.Replication = f.replication()
 	if f.Held && (d.Verb == ScaleMove || d.Verb == ScaleLead) {
 		d.Verb, d.Why = ScaleWait, OnHold(f.HeldBy)
 	}

@@ -36,3 +36,33 @@ func (f Spreading) mayGetMember(q *broker.Queue) bool {
 	rebalancing := f.Recorded && !f.GrowOnly
 	return len(q.Members) < f.usualSize(q) || (rebalancing && len(q.Members) >= smallest)
 }
+
+// Replication says whether the broker has reported enough to give every quorum queue its members. It is "" if it was not asked.
+type Replication string
+
+// The results of a check.
+const (
+	ReplicationKnown   Replication = "known"
+	ReplicationUnknown Replication = "unknown"
+)
+
+// replication ignores unreported queues that already have enough members: only their balance is in doubt.
+func (f Spreading) replication() Replication {
+	switch {
+	case f.Wanted < 2:
+		return ReplicationKnown
+	case f.QueuesSilent != "":
+		return ReplicationUnknown
+	case !f.QueuesRead:
+		return ""
+	}
+
+	for i := range f.Queues {
+		q := &f.Queues[i]
+		unreported := len(q.Members) == 0 || q.Online == nil || q.EffectiveDefinition == nil
+		if q.Type == broker.Quorum && unreported && len(q.Members) < min(f.usualSize(q), f.Wanted) {
+			return ReplicationUnknown
+		}
+	}
+	return ReplicationKnown
+}

@@ -135,3 +135,24 @@ func TestAnUpgradeWaitsForWhatItCannotCheck(t *testing.T) {
 		})
 	}
 }
+
+func TestReplicationIsUnknownOnlyIfAQueueMayBeShort(t *testing.T) {
+	for name, c := range map[string]struct {
+		members int
+		hide    func(*Spreading)
+		want    Replication
+	}{
+		"all is reported":          {1, func(*Spreading) {}, ReplicationKnown},
+		"one member, no policy":    {1, func(f *Spreading) { f.Queues[0].EffectiveDefinition = nil }, ReplicationUnknown},
+		"three members, no policy": {3, func(f *Spreading) { f.Queues[0].EffectiveDefinition = nil }, ReplicationKnown},
+		"no members":               {3, func(f *Spreading) { f.Queues[0].Members = nil }, ReplicationUnknown},
+		"the listing fails":        {3, func(f *Spreading) { f.QueuesSilent = "timeout" }, ReplicationUnknown},
+		"not listed":               {1, func(f *Spreading) { f.QueuesRead = false }, ""},
+	} {
+		f := newGrowing(5, c.members, 1).facts()
+		c.hide(&f)
+		if got := NextSpreading(f).Replication; got != c.want {
+			t.Errorf("%s: %q, want %q", name, got, c.want)
+		}
+	}
+}

@@ -6189,6 +6189,13 @@ spec:
                     maximum: 2147483647
                     minimum: -2147483648
                     type: integer
+                  unknownSince:
+                    description: UnknownSince is since when the broker has not reported
+                      the members or the policy of a quorum queue that may have too
+                      few members. Ready becomes False two minutes later.
+                    format: date-time
+                    pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
                   verdict:
                     description: Verdict is Safe if nothing would be lost, Refused
                       if something would be, and Waiting while that is unknown.
