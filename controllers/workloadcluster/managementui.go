@@ -61,7 +61,8 @@ func (r *Reconciler) routeUI(ctx context.Context, s *state) (*status.Verdict, er
 		return nil, err
 	}
 	// A missing certificate holds nothing here: cert-manager may issue it for this very Ingress.
-	held := c.Spec.Paused || s.holds.Objects && s.Problem.Reason != v1alpha1.ReasonCertificateRefused
+	awaitsCertificate := s.Problem != nil && s.Problem.Reason == v1alpha1.ReasonCertificateRefused
+	held := c.Spec.Paused || s.holds.Objects && !awaitsCertificate
 	switch problem := planProblem(plan); {
 	case problem != nil:
 		return new(status.No(problem.Reason, problem.Message)), nil

@@ -1,6 +1,7 @@
 package workloadcluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -39,10 +40,11 @@ func (r *Reconciler) objects(ctx context.Context, s *state) (err error) {
 	s.Object = s.effective // the objects are built from it, and the status is written to the stored one
 	s.Problem, err = r.reconcileObjects(ctx, s, volumes)
 	s.Object = c
-	if s.Problem != nil && err == nil {
+	skipped := !s.applied && (s.Problem != nil || s.Update.HeldEdits)
+	if skipped && err == nil {
 		s.changed, err = r.renew(ctx, s)
 	}
-	if s.Problem != nil || err != nil {
+	if skipped || err != nil {
 		err = errors.Join(err, r.guardRefill(ctx, s))
 	}
 	if apierrors.IsConflict(err) {
@@ -55,23 +57,23 @@ func (r *Reconciler) objects(ctx context.Context, s *state) (err error) {
 	s.holds = gate.HoldsOf(gate.HoldFacts{
 		Paused: c.Spec.Paused, Stopped: c.Spec.Stopped(), Stop: s.Stop, Problem: s.Problem, Shrinking: desired.ShrinksTo(c) != 0,
 		CutOff: s.TLS.CutOff(r.Now()), RolledBack: s.Configuration.TakenBack, Changed: len(s.changed) > 0, Backup: s.RunningBackup,
-		Refilling: s.refillsAwaited(),
+		Refilling: s.refillsAwaited(), Applied: s.applied, Unapproved: s.Update.HeldEdits,
 	})
 	return err
 }
 
-// reconcileObjects brings the objects to what the spec says, or answers what is in the way. Nothing is applied then. An update
-// that is answered waits, and what it would change stays.
+// reconcileObjects brings the objects to what the spec says, or answers what is in the way. s.applied tells whether the rest
+// of the spec was applied despite that. An update that waits for approval leaves what it would change.
 func (r *Reconciler) reconcileObjects(ctx context.Context, s *state, volumes desired.Volumes) (problem *status.Problem, err error) {
 	resolved, problem, err := r.resolve(ctx, s, volumes)
 	if problem != nil || err != nil || s.Object.Spec.Paused {
 		return problem, err
 	}
-	if problem := r.beginUpgrade(ctx, s, resolved); problem != nil {
-		return problem, nil
-	}
 	if err := ConfigSecret(ctx, r.Reader, s); err != nil {
 		return nil, err
+	}
+	if blocked := r.beginUpgrade(ctx, s, resolved); blocked != nil {
+		return r.applyOnCurrentVersion(ctx, s, volumes, blocked)
 	}
 	return r.applyObjects(ctx, s, resolved, volumes)
 }
@@ -111,7 +113,7 @@ func (r *Reconciler) applyObjects(ctx context.Context, s *state, resolved desire
 		return nil, err
 	}
 	if !s.Configuration.TakenBack { // to go back waits for nobody
-		s.Update = desired.PlanUpdate(c, wanted, s.StatefulSet, r.Now())
+		s.Update = desired.PlanUpdate(c, wanted, s.StatefulSet, stopsPods(s), r.Now())
 	}
 	plan, err := desired.PlanObjects(c, wanted, s.Live, s.Update.Holds(c))
 	if err != nil {
@@ -124,7 +126,17 @@ func (r *Reconciler) applyObjects(ctx context.Context, s *state, resolved desire
 	if err := r.Writer.Edits(ctx, edits); err != nil {
 		return nil, err
 	}
-	if err := r.discardClaims(ctx, s, volumes.Growth.Discard); err != nil {
+	return r.writeObjects(ctx, s, plan, volumes.Growth, inTheWay)
+}
+
+// writeObjects carries out the plan and expands the volumes. inTheWay is what blocks a scale-out; nil if nothing does.
+func (r *Reconciler) writeObjects(
+	ctx context.Context, s *state, plan object.Plan, growth desired.Growth, inTheWay *status.Problem,
+) (_ *status.Problem, err error) {
+	if s.Update.HeldEdits {
+		plan = object.Plan{} // a Service, for example, must not get ports that the pods do not have
+	}
+	if err := r.discardClaims(ctx, s, growth.Discard); err != nil {
 		return nil, err
 	}
 	s.changed, err = r.Writer.Objects(ctx, plan)
@@ -134,14 +146,15 @@ func (r *Reconciler) applyObjects(ctx context.Context, s *state, resolved desire
 		return nil, err
 	}
 	if s.Update.Pending != "" {
-		volumes.Growth.Replace = false // the StatefulSet would be made anew with the update
+		growth.Replace = false // the StatefulSet would be made anew with the update
 	}
-	grown, problem, err := r.growVolumes(ctx, s, volumes.Growth)
-	if problem == nil {
-		problem = inTheWay
-	}
+	grown, refusal, err := r.growVolumes(ctx, s, growth)
 	s.changed = append(s.changed, grown...)
-	return problem, err
+
+	harmful := diskLimitProblem(s, refusal)
+	s.applied = err == nil && harmful == nil && !s.Update.HeldEdits
+	// A blocked scale-out comes first: while the broker is unreachable, only the status remembers it.
+	return cmp.Or(inTheWay, harmful, refusal), err
 }
 
 // planProblem says which objects of other owners are in the way; nil for none.

@@ -58,7 +58,7 @@ func missing(field string, sources []desired.Source) *status.Problem {
 		return nil
 	}
 	return &status.Problem{Reason: v1alpha1.ReasonSourceMissing, Message: field + ": " + strings.Join(names, " and ") + " does not exist in this " +
-		"namespace. Changes to the pods are on hold until you create it; running nodes keep their configuration"}
+		"namespace: create it, or correct the reference. Running nodes keep their configuration"}
 }
 
 // Sources are what the configuration of the nodes is taken from, at most a poll old; one that does not exist is asked for each time.

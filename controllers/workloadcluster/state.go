@@ -34,6 +34,8 @@ type state struct {
 	effective *v1alpha1.WorkloadCluster
 	// changed names the objects that this reconcile wrote.
 	changed []string
+	// applied: the objects have the spec, except for a blocked version, volume size or number of nodes.
+	applied bool
 	// holds say what the later steps must not change.
 	holds gate.Holds
 	// errs of steps. The later steps still run.

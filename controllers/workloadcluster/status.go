@@ -133,11 +133,13 @@ const PolicyNamespacesWarning = "spec.policyNamespaces is deprecated, and also l
 func reconciled(in state, c *v1alpha1.ConfigurationStatus) status.Verdict {
 	switch {
 	case in.Problem != nil:
-		return status.No(in.Problem.Reason, in.Problem.Message)
+		return status.No(in.Problem.Reason, problemMessage(in, c))
 	case c != nil && c.TakenBack != nil:
 		return takenBack(c.TakenBack)
 	case in.Object.Spec.Paused:
 		return status.Yes(v1alpha1.ReasonPaused, "on hold: spec.paused is true, so spec changes are not applied")
+	case in.Update.HeldEdits:
+		return status.No(v1alpha1.ReasonWaitingForApproval, updatePending(in).Message)
 	case len(in.Exposed) > 0:
 		return status.Yes(v1alpha1.ReasonAsExpected, "all objects of the cluster match the spec; "+desired.ExposedMessage(in.Exposed))
 	case len(in.Object.Spec.PolicyNamespaces) > 0:
@@ -152,8 +154,12 @@ func updatePending(in state) status.Verdict {
 	if u.Pending == "" {
 		return status.No(v1alpha1.ReasonAsExpected, "no restart is waiting for approval")
 	}
-	message := fmt.Sprintf("the operator upgrade changes the pod template; approve the rolling restart with: kubectl annotate -n %s workloadcluster %s --overwrite %s=%s",
-		in.Object.Namespace, in.Object.Name, v1alpha1.AnnotationApproveUpdate, u.Pending)
+	cause := "changes the pod template"
+	if u.HeldEdits {
+		cause = "releases spec edits that were on hold"
+	}
+	message := fmt.Sprintf("the operator upgrade %s; approve the rolling restart with: kubectl annotate -n %s workloadcluster %s --overwrite %s=%s",
+		cause, in.Object.Namespace, in.Object.Name, v1alpha1.AnnotationApproveUpdate, u.Pending)
 	if u.Window != "" {
 		message += "; otherwise it starts in the window " + u.Window
 	}

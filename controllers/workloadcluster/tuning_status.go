@@ -19,7 +19,7 @@ var limitFields = map[string]string{tuning.CPULimit: "resources.limits.cpu", tun
 
 // overridden describes a limit that the pods lack although they have the template of the spec; "" if the check is of no such limit.
 func overridden(in state, check tuning.Check) string {
-	applied := in.StatefulSet != nil && in.Problem == nil && !in.Object.Spec.Paused && in.Update.Pending == ""
+	applied := in.StatefulSet != nil && (in.Problem == nil || in.applied) && !in.Object.Spec.Paused && in.Update.Pending == ""
 	if limitFields[check.Name] == "" || check.InForce != metav1.ConditionFalse || !applied || unseen(in) || in.Rollout.Rolling {
 		return ""
 	}

@@ -51,7 +51,7 @@ func (r *Reconciler) growVolumes(ctx context.Context, s *state, growth desired.G
 			return changed, nil, nil
 		case apierrors.IsForbidden(err) || apierrors.IsInvalid(err):
 			return changed, &status.Problem{Reason: v1alpha1.ReasonGrowthRefused, Message: fmt.Sprintf(
-				"the PersistentVolumeClaims cannot be expanded: %v. Other changes still apply. Revert storage.size, or correct the cause, "+
+				"the PersistentVolumeClaims cannot be expanded: %v. Revert storage.size, or correct the cause, "+
 					"such as allowVolumeExpansion of the StorageClass or a quota", err)}, nil
 		case err != nil:
 			return changed, nil, err

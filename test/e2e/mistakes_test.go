@@ -39,6 +39,29 @@ func TestEveryMistakeHasAWayBack(t *testing.T) {
 	}
 }
 
+// TestMoreMemoryArrivesWhileAVersionIsRefused asks for a downgrade and for more memory in one edit.
+func TestMoreMemoryArrivesWhileAVersionIsRefused(t *testing.T) {
+	t.Parallel()
+	const backlog = 50
+	c := single("e2e-mistakes-version", "orders", "4.3")
+	ownNamespace(t, c.Namespace)
+	explainFailure(t, c.Namespace)
+	createAll(t, c)
+	waitCluster(t, c.Namespace, c.Name)
+	r := k.Rabbit(c.Namespace, c.Name)
+	declareClassic(t, r, backlog, "classic")
+
+	patch(t, r.Namespace, r.Name, `{"version": "3.13", "resources": {"limits": {"memory": "1100Mi"}}}`)
+	waitSays(t, r, v1alpha1.ConditionReady, "False "+v1alpha1.ReasonUpgradeRefused, "Other edits are applied on RabbitMQ 4.3")
+	awaitMemoryLimit(t, r, "1100Mi")
+
+	before := brokerPods(t, r)
+	patch(t, r.Namespace, r.Name, `{"version": "4.3"}`)
+	waitCluster(t, r.Namespace, r.Name)
+	wantSamePods(t, before, r)
+	wantBacklog(t, r, backlog, "classic")
+}
+
 func makeMistakes(t *testing.T, c *v1alpha1.WorkloadCluster) {
 	const backlog = 50
 	ownNamespace(t, c.Namespace)
@@ -104,7 +127,13 @@ func misspellConfigMap(t *testing.T, r *cluster.Rabbit) {
 	waitSays(t, r, v1alpha1.ConditionNodesReady, "False "+v1alpha1.ReasonNodeNotReady, "has not started", "typo")
 
 	patch(t, r.Namespace, r.Name, mount, "extra", "key")
-	eventually(t, 5*time.Minute, "the correction has rolled out", func(ctx context.Context) (string, error) {
+	awaitMemoryLimit(t, r, "1100Mi")
+}
+
+// awaitMemoryLimit waits for the rolling update of a cluster that is not Ready for another reason.
+func awaitMemoryLimit(t *testing.T, r *cluster.Rabbit, want string) {
+	t.Helper()
+	eventually(t, 5*time.Minute, "the edit has rolled out", func(ctx context.Context) (string, error) {
 		object, err := r.Object(ctx)
 		if said := condition(object, object.Status.Conditions, v1alpha1.ConditionNodesReady); !strings.HasPrefix(said, "True") {
 			return said, err
@@ -113,7 +142,7 @@ func misspellConfigMap(t *testing.T, r *cluster.Rabbit) {
 	})
 	for pod := range uids(t, r) {
 		limit := kubectlIn(t, r.Namespace, "get", "pod", pod, "-o", "jsonpath={.spec.containers[0].resources.limits.memory}")
-		if limit != "1100Mi" {
+		if limit != want {
 			t.Errorf("pod %s has a memory limit of %s", pod, limit)
 		}
 	}

@@ -74,7 +74,10 @@ func PlanConfiguration(in Input, set *appsv1.StatefulSet, live map[object.Key]ob
 	if before := in.Cluster.Status.Configuration; before != nil {
 		current, refused = cmp.Or(current, before.Revision), before.RestartsFor
 	}
-	if want := in.Cluster.Spec.Nodes(); in.nodes() > want && ShrinksTo(in.Cluster) != want { // no node restarts for a number that may be refused
+	want := in.Cluster.Spec.Nodes()
+	awaitsScaleIn := in.nodes() > want && ShrinksTo(in.Cluster) != want
+	awaitsScaleOut := in.nodes() > 0 && in.nodes() < want
+	if awaitsScaleIn || awaitsScaleOut { // no node restarts for a number that may be refused
 		has, _ := there.files(current)
 		in.partitions = has.value(keyPartitions)
 	}

@@ -19,6 +19,8 @@ import (
 type Update struct {
 	// Pending is what is to be approved; "" if nothing waits.
 	Pending string
+	// HeldEdits: the update includes edits that another build has held, so no object changes and no pod stops until it is approved.
+	HeldEdits bool
 	// Window says that it will go on in the maintenance window, too.
 	Window string
 	// Remember has the StatefulSet that stays say what this version makes of the same spec, or any later edit would seem to be one of the pods.
@@ -52,12 +54,11 @@ func OfAnotherBuild(set *appsv1.StatefulSet, build string) bool {
 	return known && was.build != build
 }
 
-// withSpec is the change by which the StatefulSet of r has another digest of the spec; none if it has that.
-func (r rendering) withSpec(spec string, set *appsv1.StatefulSet) []object.Edit {
-	if r.spec == spec {
+// recordOn is the change by which a StatefulSet has this rendering; none if it has it.
+func (r rendering) recordOn(set *appsv1.StatefulSet) []object.Edit {
+	if set.Annotations[v1alpha1.AnnotationRendering] == r.String() {
 		return nil
 	}
-	r.spec = spec
 	after := set.DeepCopy()
 	after.Annotations[v1alpha1.AnnotationRendering] = r.String()
 	return []object.Edit{{Before: set, After: after}}
@@ -94,20 +95,15 @@ func digest(value any) string {
 }
 
 // PlanUpdate tells whether the pods would restart for nothing but another version of Warren, and what that waits for. Whether
-// a person changed the spec is told by its generation as well as its content: a new version fills in new defaults.
-func PlanUpdate(c *v1alpha1.WorkloadCluster, wanted []object.Object, live *appsv1.StatefulSet, now time.Time) Update {
+// a person changed the spec is told by its generation as well as its content: a new version fills in new defaults. stopsPods says that
+// a pod is due to stop even without another template.
+func PlanUpdate(c *v1alpha1.WorkloadCluster, wanted []object.Object, live *appsv1.StatefulSet, stopsPods bool, now time.Time) Update {
 	update := c.Spec.Update
 	if live == nil || taken(c, live) != "" || update.Approval == v1alpha1.ApproveNever {
 		return Update{}
 	}
-	is, known := renderingIn(wanted)
-	was, remembered := renderingOf(live)
-	edited := was.generation != is.generation && was.spec != is.spec
-	if !known || !remembered || was.build == is.build || was.template == is.template || edited {
-		return Update{}
-	}
-	out := Update{Pending: is.template, Remember: was.withSpec(is.spec, live)}
-	if c.Annotations[v1alpha1.AnnotationApproveUpdate] == out.Pending {
+	out := unrequestedUpdate(c, statefulSetIn(wanted), live, stopsPods)
+	if out.Pending == "" || c.Annotations[v1alpha1.AnnotationApproveUpdate] == out.Pending {
 		return Update{}
 	}
 	if w := update.Window; w != nil {
@@ -120,14 +116,39 @@ func PlanUpdate(c *v1alpha1.WorkloadCluster, wanted []object.Object, live *appsv
 	return out
 }
 
-// renderingIn is that of the StatefulSet among the objects.
-func renderingIn(wanted []object.Object) (rendering, bool) {
+// unrequestedUpdate is the update that only the change of the build would start; the zero value if there is none.
+func unrequestedUpdate(c *v1alpha1.WorkloadCluster, wanted, live *appsv1.StatefulSet, stopsPods bool) Update {
+	next, known := renderingOf(wanted)
+	deployed, remembered := renderingOf(live)
+	if !known || !remembered || deployed.build == next.build {
+		return Update{}
+	}
+
+	held, specWasHeld := heldEdits(c, deployed)
+	edited := deployed.generation != next.generation && deployed.spec != next.spec && !specWasHeld
+	// Every build starts an upgrade of RabbitMQ once its blockers are gone.
+	series := live.Annotations[v1alpha1.AnnotationLine]
+	unblocked := held && series != "" && series != wanted.Annotations[v1alpha1.AnnotationLine]
+	restarts := deployed.template != next.template || (held && stopsPods)
+	if edited || unblocked || !restarts {
+		return Update{}
+	}
+
+	deployed.spec = next.spec
+	if held {
+		deployed.build = buildHeld
+	}
+	return Update{Pending: next.template, HeldEdits: held, Remember: deployed.recordOn(live)}
+}
+
+// statefulSetIn is the StatefulSet among the objects; an empty one if there is none.
+func statefulSetIn(wanted []object.Object) *appsv1.StatefulSet {
 	for _, object := range wanted {
 		if set, ok := object.(*appsv1.StatefulSet); ok {
-			return renderingOf(set)
+			return set
 		}
 	}
-	return rendering{}, false
+	return &appsv1.StatefulSet{}
 }
 
 // Holds are the objects that stay as they are while an update waits: the pods' template, and the files that a pod which restarts

@@ -83,7 +83,7 @@ func TestPlanUpdate(t *testing.T) {
 				now = c.now
 			}
 			wanted := []object.Object{made(c.build, obj, another)}
-			got := PlanUpdate(obj, wanted, live, now)
+			got := PlanUpdate(obj, wanted, live, false, now)
 			if (got.Pending != "") != c.pending || got.Window != c.window {
 				t.Fatalf("got %+v", got)
 			}
@@ -98,15 +98,15 @@ func TestPlanUpdate(t *testing.T) {
 			}
 			obj.Generation, obj.Spec.PolicyNamespaces = obj.Generation+1, []string{"more"}
 			wanted = []object.Object{made(c.build, obj, another)}
-			if later := PlanUpdate(obj, wanted, live, now); later.Pending == "" || len(later.Remember) > 0 {
+			if later := PlanUpdate(obj, wanted, live, false, now); later.Pending == "" || len(later.Remember) > 0 {
 				t.Errorf("after an edit that no pod knows of: %+v", later)
 			}
 			obj.Annotations = map[string]string{v1alpha1.AnnotationApproveUpdate: "an earlier one"}
-			if PlanUpdate(obj, wanted, live, now).Pending == "" {
+			if PlanUpdate(obj, wanted, live, false, now).Pending == "" {
 				t.Error("the approval of an earlier update counts")
 			}
 			obj.Annotations[v1alpha1.AnnotationApproveUpdate] = got.Pending
-			if PlanUpdate(obj, wanted, live, now).Pending != "" {
+			if PlanUpdate(obj, wanted, live, false, now).Pending != "" {
 				t.Error("it waits although it is approved")
 			}
 		})

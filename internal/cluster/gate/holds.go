@@ -25,6 +25,10 @@ type HoldFacts struct {
 	Stop            StopDecision
 	// Problem that blocks the spec; nil if none.
 	Problem *status.Problem
+	// Applied: the objects have the spec, except that what the Problem blocks keeps its previous value.
+	Applied bool
+	// Unapproved: edits that another build of the operator has held wait for approval.
+	Unapproved bool
 	// Shrinking: a scale-in has begun. CutOff: a restarted node could not join the others, because of its certificate.
 	Shrinking, CutOff bool
 	// RolledBack: the configuration was. Changed: this reconcile wrote an object.
@@ -42,11 +46,12 @@ func HoldsOf(f HoldFacts) Holds {
 		f.Problem = nil // it is the cause of no hold
 	}
 
-	stays := f.Paused || f.CutOff || f.Backup != ""
+	frozen := f.Paused || f.Unapproved
+	stays := frozen || f.CutOff || f.Backup != ""
 	unsettled := f.RolledBack || f.Changed || len(f.Refilling) > 0
 	return Holds{
 		Spec:    f.Paused || byProblem.Spec,
-		Objects: f.Paused || byProblem.Objects,
+		Objects: frozen || byProblem.Objects,
 		Pods:    stays || byProblem.Pods || f.Stopped,
 		Nodes:   stays || byProblem.Nodes || unsettled,
 		Strays:  f.Paused || f.Stop.Verb != StopNone,
@@ -54,21 +59,18 @@ func HoldsOf(f HoldFacts) Holds {
 	}
 }
 
-// problemHolds returns the changes that depend on the problem.
+// problemHolds returns the changes that depend on the problem. None does if the rest of the spec could be applied without it.
 func (f HoldFacts) problemHolds() Holds {
-	if f.Problem == nil {
+	if f.Problem == nil || f.Applied {
 		return Holds{}
 	}
 
 	switch f.Problem.Reason {
-	case v1alpha1.ReasonGrowthRefused, v1alpha1.ReasonVolumeInTheWay:
-		// All objects were applied, with the previous volume size or number of nodes.
-		return Holds{}
 	case v1alpha1.ReasonUpgradeWaits:
 		// An upgrade waits until all nodes run, so it must not hold those that have begun to leave.
 		return Holds{Objects: true, Pods: true, Nodes: !f.Shrinking}
 	case v1alpha1.ReasonUpgradeRefused, v1alpha1.ReasonSourceMissing, v1alpha1.ReasonSecretMissing, v1alpha1.ReasonCertificateRefused,
-		v1alpha1.ReasonApplyFailed:
+		v1alpha1.ReasonApplyFailed, v1alpha1.ReasonGrowthRefused, v1alpha1.ReasonVolumeInTheWay:
 		// The pod template is not the one of the spec, and a restarted pod may not return.
 		return Holds{Objects: true, Pods: true, Nodes: true}
 	}
@@ -82,6 +84,8 @@ func (f HoldFacts) cause() string {
 	switch {
 	case f.Paused:
 		return "spec.paused is true"
+	case f.Unapproved:
+		return "the update is waiting for approval (UpdatePending)"
 	case f.Problem != nil:
 		return "the Reconciled condition is False (" + f.Problem.Reason + ")"
 	case f.CutOff:

@@ -67,9 +67,6 @@ type UpgradeDecision struct {
 	Why  string
 }
 
-// repairFirst is for an upgrade that waits for the broker: no other change of the pods is applied meanwhile.
-const repairFirst = ". If another change of the spec repairs that, apply it with the current version first"
-
 const instead = "or create a second WorkloadCluster and move the queues"
 
 // NextUpgrade decides whether the nodes may get the version that the spec says. Nothing is asked of the broker while the line stays.
@@ -92,13 +89,18 @@ func NextUpgrade(f Upgrade) UpgradeDecision {
 			"cluster: create the cluster with version %s, and upgrade it when it is ready",
 			found[0].Claim, found[0].Version, f.Target.Version.Line(), found[0].Version.Line())}
 	case f.BrokerSilent != "":
-		return UpgradeDecision{UpgradeWait, "cannot check for upgrade blockers: " + f.BrokerSilent + repairFirst}
+		return UpgradeDecision{UpgradeWait, "cannot check for upgrade blockers: " + f.BrokerSilent}
 	case f.FoundSilent != "":
-		return UpgradeDecision{UpgradeWait, "cannot check for upgrade blockers: " + f.FoundSilent + repairFirst}
+		return UpgradeDecision{UpgradeWait, "cannot check for upgrade blockers: " + f.FoundSilent}
 	case f.Found == nil:
 		return UpgradeDecision{UpgradeAsk, "checking the broker for upgrade blockers"}
 	}
 	return f.judge(found)
+}
+
+// Complete reports whether every node and volume of a known version has the target's release series.
+func (f Upgrade) Complete() bool {
+	return !slices.ContainsFunc(f.versions(), func(one DataVersion) bool { return one.Version.Line() != f.Target.Version.Line() })
 }
 
 // versions that the cluster's data has been used by.
@@ -122,10 +124,10 @@ func (f Upgrade) judge(found []DataVersion) UpgradeDecision {
 	line, to := found[0].Version.Line(), f.Target.Version.Line()
 	if n := slices.IndexFunc(f.Nodes, func(n broker.Node) bool { return !n.Running }); n >= 0 {
 		return UpgradeDecision{UpgradeWait, fmt.Sprintf("node %s is not running: all nodes must be running before the upgrade starts",
-			f.Nodes[n].Name) + repairFirst}
+			f.Nodes[n].Name)}
 	}
 	if why := vhostFault(f.Nodes...); why != "" {
-		return UpgradeDecision{UpgradeWait, why + "; all vhosts must be running before the upgrade starts" + repairFirst}
+		return UpgradeDecision{UpgradeWait, why + "; all vhosts must be running before the upgrade starts"}
 	}
 	if reasons := f.refusals(line); len(reasons) > 0 {
 		return UpgradeDecision{UpgradeRefuse, strings.Join(reasons, "; ") + "; " + instead}
@@ -134,7 +136,7 @@ func (f Upgrade) judge(found []DataVersion) UpgradeDecision {
 		return UpgradeDecision{UpgradeWait, why}
 	}
 	if reasons := f.unchecked(); len(reasons) > 0 {
-		return UpgradeDecision{UpgradeWait, strings.Join(reasons, "; ") + repairFirst}
+		return UpgradeDecision{UpgradeWait, strings.Join(reasons, "; ")}
 	}
 	return UpgradeDecision{Verb: UpgradeGo, Why: fmt.Sprintf("%s to %s: no blockers; see status.upgrade.changes", line, to)}
 }
