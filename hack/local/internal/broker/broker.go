@@ -148,7 +148,7 @@ func open(name string) (dir string, unlock func(), err error) {
 	return filepath.Join(parent, name), unlock, err
 }
 
-// prepare chooses the broker's ports, address and credentials.
+// prepare chooses ports and credentials. Nodes of one cluster find each other by one epmd, which the first of
 // them to start runs, and know each other by one cookie.
 func prepare(built rabbit.Built, opts Options, dir string, seed record) (record, error) {
 	free, err := freePorts(filepath.Dir(dir), 8)
