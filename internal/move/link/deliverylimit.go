@@ -81,15 +81,6 @@ func liftDefault(queue *broker.Queue, source *topology.Vhost) string {
 
 // applied returns the one among policies that applies to a queue, or the zero value. The name that the broker reports takes precedence.
 func applied(queue *broker.Queue, reported *string, policies []broker.Policy, can broker.Capabilities) broker.Policy {
-	var found *broker.Policy
-	if reported != nil {
-		found = topology.Find(policies, *reported)
-	} else {
-		found, _ = topology.Rank(policies, can).OnQueue(queue)
-	}
-
-	if found == nil {
-		return broker.Policy{}
-	}
-	return *found
+	policy, _ := topology.Rank(policies, can).Applying(queue, reported)
+	return policy
 }
