@@ -261,7 +261,7 @@ test-broker: ## Run the tests against real RabbitMQ 3.10 and 4.3
 	@mkdir -p $(OUT)
 	@$(LOCAL) images
 	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); \
-	(go test -tags broker$(SUITE) -timeout 70m -count 1 $(ARGS) ./test/broker/... $(if $(BY_NAME),./test/client) ./test/load/... ./test/policy/... ./test/migration/... ./test/advise/... || failed=1; \
+	(go test -tags broker$(SUITE) -timeout 70m -count 1 $(ARGS) ./test/broker/... $(if $(BY_NAME),./test/client) ./test/load/... ./test/policy/... ./test/migration/... ./test/advise/... ./test/flow || failed=1; \
 	(cd client && go test -tags broker -timeout 30m -count 1 $(ARGS) ./clienttest/...) || failed=1; [ -z "$$failed" ]) 2>&1 | tee $(OUT)/test-broker.log
 
 .PHONY: config-keys

@@ -141,6 +141,7 @@ type Client interface {
 	Definer
 	Guest
 	Surveyor
+	TrafficReader
 	Replacer
 	Linker
 	LoginStore

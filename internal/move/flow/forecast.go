@@ -1,0 +1,176 @@
+package flow
+
+import "slices"
+
+// The work of a cluster for one message. Publishing a message to one local queue and delivering it costs 1.
+// docs/design/traffic.md derives these numbers from measurements.
+const (
+	publishCost = 0.4
+	queueCost   = 0.6
+	// A copy that crosses costs relayCost on the publisher's cluster and arrivalCost on the queue's, instead of queueCost.
+	relayCost   = 1.0
+	arrivalCost = 2.4
+)
+
+// Layout places queues on clusters, which are numbered from 0.
+type Layout struct {
+	Clusters int
+	// Homes lacks the temporary queues, which are wherever their consumer connects.
+	Homes map[Queue]int
+	// Pinned applications use one of the given clusters. Another one uses the cluster of the queues that it consumes, or else the one
+	// that receives most of its messages.
+	Pinned map[Application][]int
+}
+
+// Forecast is the traffic of a Model in a Layout.
+type Forecast struct {
+	// Today is the work for each cluster's queues on the undivided broker. After is the cluster's work in the layout.
+	Today, After []float64
+	// Messages has the rate from the publishers on each cluster to the queues on each cluster.
+	Messages [][]float64
+	// Uses has the clusters of each application, as far as the sample shows them.
+	Uses map[Application][]int
+}
+
+// Gain estimates how many times the traffic of the one broker the clusters can carry, if each is as large as that broker.
+// It is 1 without traffic.
+func (f Forecast) Gain() float64 {
+	if busiest := slices.Max(f.After); busiest > 0 {
+		return total(f.Today) / busiest
+	}
+	return 1
+}
+
+// Shares returns a cluster's work before and after, as shares of the work of the one broker. The model must have traffic.
+func (f Forecast) Shares(cluster int) (today, after float64) {
+	whole := total(f.Today)
+	return f.Today[cluster] / whole, f.After[cluster] / whole
+}
+
+// Crossing is the share of messages whose queue is on another cluster than their publisher.
+func (f Forecast) Crossing() float64 {
+	var all, local float64
+	for from, rates := range f.Messages {
+		all += total(rates)
+		local += rates[from]
+	}
+	if all == 0 {
+		return 0
+	}
+	return (all - local) / all
+}
+
+// Forecast assumes that each unknown publisher uses the cluster that is best for its flow.
+func (m *Model) Forecast(layout Layout) Forecast {
+	f := Forecast{Today: make([]float64, layout.Clusters), After: make([]float64, layout.Clusters), Uses: m.place(layout)}
+	for range layout.Clusters {
+		f.Messages = append(f.Messages, make([]float64, layout.Clusters))
+	}
+
+	subscribers := m.subscribers(layout)
+	for _, one := range m.Flows {
+		from := layout.bestFor(one.Copies, f.Uses[one.Publisher])
+		copies := sumOf(one.Copies)
+
+		for _, c := range one.Copies {
+			home, lasting := layout.Homes[c.Queue]
+			if !lasting {
+				home = f.settle(subscribers[c.Queue], from)
+			}
+			f.charge(from, home, c.Messages, one.Messages*c.Messages/copies)
+		}
+	}
+	return f
+}
+
+// settle returns the cluster of a temporary queue's consumer. A consumer that has none yet joins the publisher.
+func (f Forecast) settle(consumer Application, publisher int) int {
+	if !consumer.Known() || slices.Contains(f.Uses[consumer], publisher) {
+		return publisher
+	}
+	if len(f.Uses[consumer]) == 0 {
+		f.Uses[consumer] = []int{publisher}
+	}
+	return f.Uses[consumer][0]
+}
+
+// charge adds the work for the copies in one queue, and for that queue's share of the publishes.
+func (f Forecast) charge(from, home int, copies, publishes float64) {
+	f.Messages[from][home] += copies
+	f.Today[home] += publishCost*publishes + queueCost*copies
+	if from == home {
+		f.After[home] += publishCost*publishes + queueCost*copies
+		return
+	}
+
+	f.After[from] += publishCost*publishes + relayCost*copies
+	f.After[home] += arrivalCost * copies
+}
+
+// subscribers returns one consumer of each temporary queue.
+func (m *Model) subscribers(layout Layout) map[Queue]Application {
+	consumers := map[Queue]Application{}
+	for application, activity := range m.Applications {
+		for _, queue := range activity.Consumes {
+			_, lasting := layout.Homes[queue]
+			if !lasting && compareApplications(application, consumers[queue]) > 0 {
+				consumers[queue] = application
+			}
+		}
+	}
+	return consumers
+}
+
+// place returns the clusters of each application.
+func (m *Model) place(layout Layout) map[Application][]int {
+	sends := map[Application][]Copy{}
+	for _, f := range m.Flows {
+		if f.Publisher.Known() && len(f.Copies) > 0 {
+			sends[f.Publisher] = append(sends[f.Publisher], f.Copies...)
+		}
+	}
+
+	uses := map[Application][]int{}
+	for application, copies := range sends {
+		uses[application] = []int{layout.bestFor(copies, nil)}
+	}
+	for application, activity := range m.Applications {
+		if homes := layout.homesOf(activity.Consumes); len(homes) > 0 {
+			uses[application] = homes
+		}
+	}
+	for application, clusters := range layout.Pinned {
+		uses[application] = clusters
+	}
+	return uses
+}
+
+func (l Layout) homesOf(queues []Queue) (homes []int) {
+	for _, queue := range queues {
+		if home, lasting := l.Homes[queue]; lasting && !slices.Contains(homes, home) {
+			homes = append(homes, home)
+		}
+	}
+	return homes
+}
+
+// bestFor returns the cluster that receives most of the copies, among the allowed ones if there are any.
+func (l Layout) bestFor(copies []Copy, allowed []int) int {
+	received := make([]float64, l.Clusters)
+	for _, c := range copies {
+		if home, lasting := l.Homes[c.Queue]; lasting {
+			received[home] += c.Messages
+		}
+	}
+	if len(allowed) == 0 {
+		return slices.Index(received, slices.Max(received))
+	}
+
+	best := allowed[0]
+	for _, cluster := range allowed {
+		if received[cluster] > received[best] {
+			best = cluster
+		}
+	}
+	return best
+}
