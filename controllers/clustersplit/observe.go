@@ -28,6 +28,7 @@ import (
 func (r *Reconciler) observeSplit(ctx context.Context, st *state) (in split.Input, err error) {
 	s, notOlderThan := st.Object, r.Now().Add(-planPolls*r.PollInterval)
 	in = split.Read(s.Spec, s.Namespace)
+	in.Name = s.Name
 	clusters, err := r.Reader.Clusters(ctx, nil)
 	if err != nil {
 		return in, err

@@ -25,6 +25,7 @@ type planFlags struct {
 	definitions, vhost, sourceVersion string
 	live                              place
 	split, output, html               string
+	sample                            sampleFlags
 	suggest                           bool
 	maxClasses                        int
 }
@@ -39,6 +40,7 @@ const planHelp = `Plan how the queues of one RabbitMQ cluster move to several. T
 
 The source is a definitions export ("rabbitmqctl export_definitions", GET /api/definitions), or with --management a running broker.
 An export has no exclusive queues, message counts or consumers, so values that depend on them are shown as "?".
+The traffic of a running broker is sampled, to estimate how much capacity the split adds.
 
 The --split file holds a ClusterSplit, and may hold the WorkloadClusters that it names, from which versions and sizes are read. A target
 that is not in the file is assumed to run the newest RabbitMQ. Manifests are validated as the API server would validate them.
@@ -67,6 +69,7 @@ func planCommand() *cobra.Command {
 			if command.Flags().Changed("max-classes") && !f.suggest {
 				return exitError{2, "--max-classes applies only to --suggest"}
 			}
+			f.sample.requested = command.Flags().Changed("sample") || command.Flags().Changed("prometheus")
 			return runPlan(command.Context(), planStreams{command.InOrStdin(), command.OutOrStdout(), command.ErrOrStderr()}, f, time.Now())
 		},
 	}
@@ -75,8 +78,9 @@ func planCommand() *cobra.Command {
 	flags.StringVar(&f.vhost, "vhost", "", `name of the vhost, for the export of a single one (default: the name in the export, or "/")`)
 	flags.StringVar(&f.sourceVersion, "source-version", "", "plan as if the source ran this RabbitMQ version (default: the one it reports)")
 	f.live.flags(command)
+	f.sample.add(command)
 	flags.StringVar(&f.split, "split", "", "file with a ClusterSplit; - reads standard input")
-	flags.BoolVar(&f.suggest, "suggest", false, "print a ClusterSplit based on queue names, bindings and, with --management, consumers")
+	flags.BoolVar(&f.suggest, "suggest", false, "print a ClusterSplit based on queue names, bindings and, with --management, consumers and load")
 	flags.IntVar(&f.maxClasses, "max-classes", 4, "maximum number of classes for --suggest")
 	flags.StringVarP(&f.output, "output", "o", output.Text, "text, json or yaml; json and yaml have every queue")
 	flags.StringVar(&f.html, "html", "", "also write the plan as one page of HTML to this file")
@@ -95,7 +99,7 @@ func (f *planFlags) checkSource() error {
 	case f.definitions == "-" && f.split == "-":
 		return errors.New("only one of --definitions and --split can read standard input")
 	}
-	return nil
+	return f.sample.check(f.live.management != "")
 }
 
 func (f *planFlags) check() (err error) {
@@ -177,6 +181,10 @@ func suggestedPlan(ctx context.Context, streams planStreams, f planFlags) (*spli
 	if err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", source.Name, err)
 	}
+	fmt.Fprintln(streams.log, printable.Line(suggestion.Basis))
+	if len(suggestion.Classes) == 1 && suggestion.Classes[0].Size == nil {
+		fmt.Fprintln(streams.log, "Only one class was found: queue names, vhosts and consumers suggest no division. Add classes by hand.")
+	}
 	manifest := suggestion.Manifest()
 	in, _, err := splitOf(ctx, manifest)
 	if err != nil {
@@ -191,8 +199,8 @@ func printSuggestion(streams planStreams, plan *split.Plan, manifest []byte) err
 		return err
 	}
 	fmt.Fprintln(streams.log, printable.Line(report.Headline(plan)))
-	if len(plan.Targets) == 1 {
-		fmt.Fprintln(streams.log, "Only one class was found: queue names, vhosts and consumers suggest no division. Add classes by hand.")
+	for _, caveat := range report.Caveats(plan) {
+		fmt.Fprintln(streams.log, printable.Line(caveat))
 	}
 	fmt.Fprintln(streams.log, "Save and edit the ClusterSplit, then pass it with --split to see the whole plan.")
 	return nil

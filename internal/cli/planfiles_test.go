@@ -175,6 +175,8 @@ func TestPlanRejectsContradictoryFlags(t *testing.T) {
 		"--max-classes must be 2 to 32":        "--definitions x --suggest --max-classes 33",
 		"applies only to --suggest":            "--definitions x --split y --max-classes 3",
 		"can read standard input":              "--definitions - --split -",
+		"--sample must be 10s to 1h":           "--management x --suggest --sample 1s",
+		"--sample and --prometheus apply":      "--definitions x --suggest --sample 10s",
 		"unknown flag: --password":             "--password x",
 	} {
 		if r := planned(t, strings.Fields(args)...); r.code != 2 || !strings.Contains(r.log, want) {
@@ -233,6 +235,9 @@ func TestASuggestionFromALiveBrokerCanBePlanned(t *testing.T) {
 	r := planned(t, "--management", server.URL(), "--suggest")
 	if r.code != 0 || !strings.Contains(r.out, "Kept together by a connection") || server.Writes() != 0 {
 		t.Fatalf("got %+v", r)
+	}
+	if !strings.Contains(r.out, "The load is unknown") || strings.Contains(r.log, "Sampling") {
+		t.Errorf("an idle broker must not be sampled: %+v", r)
 	}
 	p := planned(t, "--management", server.URL(), "--split", files(t, "", r.out).split, "-o", "json").plan(t)
 	if !p.Executable || len(p.Classes) != 2 || p.Classes[0].Queues != 3 {

@@ -39,6 +39,7 @@ func splitOf(ctx context.Context, text []byte) (in split.Input, warnings []strin
 		return in, nil, err
 	}
 	in = split.Read(spec, file.namespace())
+	in.Name = file.split.Name
 	for i, class := range spec.Classes {
 		key := split.KeyOf(split.RefOf(class), file.namespace())
 		// A template describes the target, whichever other classes refer to it.

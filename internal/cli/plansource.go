@@ -96,6 +96,9 @@ func readBroker(ctx context.Context, log io.Writer, f planFlags) (planSource, er
 	}
 	s := planSource{Source: split.Source{Name: address.Host}}
 	err = s.read(ctx, log, api)
+	if err == nil {
+		s.Traffic, err = f.sample.take(ctx, log, api, &s.Source)
+	}
 	if broker.KindOf(err) == broker.Unauthorized {
 		return s, fmt.Errorf("%s: %w; check the password of user %q, and that it has the administrator tag", s.Name, err, api.username)
 	} else if err != nil {

@@ -37,6 +37,12 @@ type Application struct {
 	Afterwards []string `json:"afterwards,omitempty"`
 	// Anywhere: it is known to do nothing but publish, and relays carry its messages from every cluster.
 	Anywhere bool `json:"anywhere,omitempty"`
+	// Recommended is the cluster on which the fewest of its sampled messages cross. It is set only if Afterwards is empty.
+	Recommended string `json:"recommended,omitempty"`
+	// Services are the class Services that it should use.
+	Services []string `json:"services,omitempty"`
+	// Sends is nil unless it published during a sample.
+	Sends *Sending `json:"sends,omitempty"`
 }
 
 // Activity is one thing that an application may do.
@@ -144,20 +150,22 @@ func (v *vhost) application(uses []*Use, servers map[*Use][]Served, polled []str
 	}
 	out := Application{Identity: uses[0].Identity(), VHost: v.has.Name, Connections: len(uses), Consumes: consumes.activity(),
 		Polls: polls.activity(), PublishesTo: publishes.activity(), Calls: calls.activity()}
-	if out.Afterwards = v.homesOf(lasting); len(lasting) == 0 {
-		out.Afterwards = v.needs(polls, calls)
+	if len(lasting) == 0 {
+		lasting = v.needs(polls, calls)
 	}
+	out.Afterwards = v.homesOf(lasting)
+	out.Services = v.servicesOf(lasting)
 	out.Anywhere = v.plan.Relays != nil && publishes.does && consumes.none() && polls.none() && calls.none()
 	return out
 }
 
 func (e *evidence) none() bool { return !e.does && !e.unknown }
 
-// needs returns the clusters of the queues that an application polls or calls, unless inferred queues leave that open.
+// needs returns the queues that an application polls or calls, unless they are inferred and on several clusters.
 func (v *vhost) needs(polls, calls evidence) []string {
 	for _, e := range []evidence{polls, calls} {
 		if homes := v.homesOf(e.names); len(homes) == 1 || (len(homes) > 1 && !e.inferred) {
-			return homes
+			return e.names
 		}
 	}
 	return nil

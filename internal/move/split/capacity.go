@@ -75,7 +75,7 @@ func check(of string, needed float64, unknown string, has *float64, missing stri
 	return out
 }
 
-// needs of the target number i on each node, as queues spread evenly.
+// needs of the target number i on its fullest node.
 func (p *planner) needs(i int) needs {
 	target := p.in.Targets[p.plan.Targets[i].Key]
 	var n needs
@@ -95,26 +95,29 @@ func (p *planner) needs(i int) needs {
 	}
 	nodes := float64(*target.Nodes)
 	n.memory = p.relayMemoryOn(i, nodes)
+	var disk, memory []replicated
 	for at := range p.plan.Queues {
 		q := &p.plan.Queues[at]
 		if q.target != i || q.stays() {
 			continue
 		}
-		share := 1 / nodes
+		copies := 1
 		if q.TargetType == broker.Quorum {
-			share = min(quorumCopies, nodes) / nodes
+			copies = quorumCopies
 			if q.Messages != nil {
-				n.memory += headroom * share * quorumMetadata * float64(*q.Messages)
+				memory = append(memory, replicated{quorumMetadata * float64(*q.Messages), copies})
 			}
 		}
 		switch {
 		case q.Messages == nil:
 			n.noDisk, n.noMemory = "the queue lengths are unknown", "the queue lengths are unknown"
 		case q.Bytes != nil:
-			n.disk += headroom * share * float64(*q.Bytes)
+			disk = append(disk, replicated{float64(*q.Bytes), copies})
 		case *q.Messages > 0:
 			n.noDisk = "the message sizes are unknown"
 		}
 	}
+	n.disk = headroom * fullestNode(disk, *target.Nodes)
+	n.memory += headroom * fullestNode(memory, *target.Nodes)
 	return n
 }

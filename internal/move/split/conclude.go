@@ -37,6 +37,7 @@ func (p *planner) conclude() {
 		p.concludeRelays()
 	}
 	p.applications()
+	p.load()
 	p.protocols()
 	p.abilities()
 	p.exportFindings()

@@ -7,6 +7,8 @@ import (
 
 // noteOrder lists the notes by how much they matter to the reader of a plan.
 var noteOrder = []Code{
+	// The split defeats its purpose.
+	LosesCapacity,
 	// Messages can be lost, or miss a queue.
 	SubscriberElsewhere, DeadLettersMayLeave, AssumedDeadLettersOnly, OnlyOnTheirTarget, NotRelayedEverywhere, SubscribersStayLocal,
 	DelayedMessages, PublishersUnconfirmed, SubscribersReconnect, RelayLimited, DeadLettersVanish, FederatedExchange, OfFederation,

@@ -29,6 +29,8 @@ type Plan struct {
 	Relays *Relays `json:"relays,omitempty"`
 	// Applications is nil for a plan from an export.
 	Applications *Applications `json:"applications,omitempty"`
+	// Load is nil for a plan from an export, and for the operator's.
+	Load *Load `json:"load,omitempty"`
 	// MessageSize is what the targets have to accept, in bytes. A plan that was stored has none.
 	MessageSize int64 `json:"-"`
 	// Protocols of the source, and the deprecated Features that its clients need. A plan that was stored has none.

@@ -3,12 +3,15 @@
 package split
 
 import (
+	"github.com/warren-mq/warren/internal/move/flow"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
 )
 
 // Input is all that a plan is made of.
 type Input struct {
+	// Name of the ClusterSplit.
+	Name   string
 	Source Source
 	// Classes in their order: a queue belongs to the first that matches.
 	Classes []Class
@@ -68,6 +71,8 @@ type Source struct {
 	// Consumers by queue, and Clients; nil if they were not read.
 	Consumers map[Object][]broker.Consumer
 	Clients   *broker.Clients
+	// Traffic is nil if it was not sampled.
+	Traffic *flow.Model
 }
 
 // Class is one class of work.

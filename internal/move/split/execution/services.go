@@ -19,12 +19,15 @@ import (
 	"github.com/warren-mq/warren/internal/kube/object"
 	"github.com/warren-mq/warren/internal/kube/status"
 	"github.com/warren-mq/warren/internal/move/routes"
+	"github.com/warren-mq/warren/internal/move/split"
 )
 
 // The Service of a class is a DNS alias. That reaches any namespace and any host, and needs no permission to write EndpointSlices.
 
 // ServiceName of a class.
-func ServiceName(s *v1alpha1.ClusterSplit, class string) string { return s.Name + "-" + class }
+func ServiceName(s *v1alpha1.ClusterSplit, class string) string {
+	return split.ServiceName(s.Name, class)
+}
 
 // Alias returns the fully qualified name of a cluster's first host, as applications in a namespace resolve it.
 func Alias(hosts []string, namespace, domain string) string {

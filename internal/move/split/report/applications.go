@@ -40,9 +40,9 @@ func applicationsOf(p *split.Plan, rows, names int) *applicationsView {
 		row := applicationRow{Name: or(a.Name, "-"), User: or(a.User, unknown), Address: or(a.Address, unknown), VHost: a.VHost,
 			Connections: a.Connections, Consumes: activity(a.Consumes, names), Polls: activity(a.Polls, names),
 			PublishesTo: activity(a.PublishesTo, names), Calls: activity(a.Calls, names),
-			Afterwards: or(strings.Join(a.Afterwards, ", "), unknown)}
-		if a.Anywhere {
-			row.Afterwards = "any cluster"
+			Afterwards: destination(a)}
+		if a.Sends != nil {
+			row.PublishesTo += " (" + perSecond(a.Sends.Messages) + ")"
 		}
 		out.Rows = append(out.Rows, row)
 	}

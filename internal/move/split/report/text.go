@@ -38,7 +38,10 @@ func Text(into io.Writer, p *split.Plan) error {
 }
 
 func text(out io.Writer, p *split.Plan) error {
-	fmt.Fprintf(out, "%s\n\n", printable.Line(Headline(p)))
+	fmt.Fprintf(out, "%s\n", printable.Line(Headline(p)))
+	if err := load(out, p); err != nil {
+		return err
+	}
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprint(w, "CLASS\tTARGET\tQUEUES\tMOVE\tSTAY\tBLOCKED\tTO QUORUM\tMESSAGES\tSIZE\tEST. TIME")
 	if p.Live {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/base/printable"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
@@ -15,7 +16,8 @@ import (
 // Manifest is the suggestion as a ClusterSplit in YAML, with comments for the person who edits it.
 func (s Suggestion) Manifest() []byte {
 	out := &bytes.Buffer{}
-	fmt.Fprintf(out, `# Suggested by warren plan --suggest. Review the classes, and size each target before you apply it.
+	fmt.Fprintf(out, `# Suggested by warren plan --suggest. Review the classes and the size of each target before you apply it.
+# %s
 apiVersion: %s
 kind: ClusterSplit
 metadata:
@@ -25,16 +27,16 @@ spec:
     connectionSecretRef:
       name: source-rabbitmq # a Secret with managementUri, username and password
   classes: # a queue belongs to the first class that matches
-`, v1alpha1.GroupVersion)
+`, strings.ReplaceAll(printable.Line(s.Basis), ". ", ".\n# "), v1alpha1.GroupVersion)
 	for _, c := range s.Classes {
-		fmt.Fprintf(out, "    - name: %s # %s\n", plain(c.Name), split.Counted(c.Queues, "queues"))
+		fmt.Fprintf(out, "    - name: %s # %s%s\n", plain(c.Name), split.Counted(c.Queues, "queues"), c.Size.comment())
 		if len(c.Reasons) > 0 {
 			fmt.Fprintf(out, "      # Kept together by %s.\n", strings.Join(c.Reasons, ", "))
 		}
 		list(out, "      ", "vhosts", c.VHosts, strconv.Quote)
 		list(out, "      ", "queues", c.Patterns, singleQuoted)
 		fmt.Fprintf(out, "      service: true # point its applications at the Service split-%s\n", c.Name)
-		fmt.Fprintf(out, "      target:\n        template:\n%s", s.template())
+		fmt.Fprintf(out, "      target:\n        template:\n%s", s.template(c.Size))
 	}
 	if len(s.SharedQueues) > 0 {
 		fmt.Fprintln(out, "  # Several classes dead-letter to these queues, so every cluster gets a copy.")
@@ -44,7 +46,7 @@ spec:
 }
 
 // template has the plugins that ship with RabbitMQ, and a comment for the others.
-func (s Suggestion) template() string {
+func (s Suggestion) template(size *Size) string {
 	const indent = "          "
 	var shipped []string
 	comments, newest := "", split.Target{}.Suppose().Capabilities
@@ -59,7 +61,7 @@ func (s Suggestion) template() string {
 	if shipped != nil {
 		plugins = ", plugins: [" + strings.Join(shipped, ", ") + "]"
 	}
-	return fmt.Sprintf("%s%sspec: {replicas: 3, version: %q%s}\n", comments, indent, broker.NewestLine, plugins)
+	return fmt.Sprintf("%s%sspec: {replicas: 3, version: %q%s%s}\n", comments, indent, broker.NewestLine, size.fields(), plugins)
 }
 
 func list(out *bytes.Buffer, indent, key string, items []string, quoted func(string) string) {

@@ -29,9 +29,8 @@ type partition struct {
 // maxReasons that a class lists.
 const maxReasons = 3
 
-// partitionOf merges what one connection consumes or calls, and then, while the result is still a split, what dead letters and
-// exchanges connect.
-func partitionOf(t *graph, groups []*group) *partition {
+// clientsTogether merges what one connection consumes or calls.
+func clientsTogether(t *graph, groups []*group) *partition {
 	p := &partition{groups: groups, reasons: make([][]string, len(groups)), shared: sharedQueues(t, groups)}
 	for i, g := range groups {
 		p.parent, p.size = append(p.parent, i), append(p.size, len(g.queues))
@@ -43,6 +42,13 @@ func partitionOf(t *graph, groups []*group) *partition {
 	for _, f := range t.calls {
 		p.merge(link{groupsOf(f.to), "an RPC caller and its server"}, total)
 	}
+	return p
+}
+
+// partitionOf merges what clients tie together, and then, while the result is still a split, what dead letters and exchanges connect.
+func partitionOf(t *graph, groups []*group) *partition {
+	p := clientsTogether(t, groups)
+	total := len(t.queues)
 	// A set may grow to three quarters of all queues. One that is larger by itself may still take in small ones.
 	limit := min(max(total*3/4, slices.Max(p.size)+total/10), total-1)
 	var deadLetters, exchanges []link

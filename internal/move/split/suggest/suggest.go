@@ -2,6 +2,8 @@
 //
 // Queues are grouped by vhost, or else by the first word of their names. Groups that one connection consumes from are merged, then groups
 // that dead letters or an exchange connect, as long as the result is still a split. The largest sets become classes.
+//
+// With a sample of a busy broker, load.go assigns the groups by their load instead.
 package suggest
 
 import (
@@ -27,6 +29,8 @@ type Suggestion struct {
 	SharedQueues []string
 	// Plugins are those that the types of the exchanges need.
 	Plugins []string
+	// Basis states in sentences what the classes are based on.
+	Basis string
 }
 
 // Class is one suggested class.
@@ -37,6 +41,8 @@ type Class struct {
 	Queues int
 	// Reasons why it has more than one prefix or vhost; at most three.
 	Reasons []string
+	// Size is nil if the load is unknown.
+	Size *Size
 }
 
 // ErrNoQueues is returned for a source that has nothing to split.
@@ -48,6 +54,20 @@ func Make(in Input) (Suggestion, error) {
 	if len(t.queues) == 0 {
 		return Suggestion{}, ErrNoQueues
 	}
+
+	var s Suggestion
+	if why := whyNoLoad(in.Source); why == "" {
+		s = byLoad(in, t)
+	} else {
+		s = byCount(in, t)
+		s.Basis = "The load is unknown, so the classes divide the queues by number: " + why + "."
+	}
+	s.Plugins = split.PluginsFor(in.Source.Has.Exchanges)
+	return s, nil
+}
+
+// byCount gives the classes similar numbers of queues.
+func byCount(in Input, t *graph) Suggestion {
 	vhosts := groupBy(t.queues, func(q *queue) string { return q.VHost })
 	s := suggestionOf(t, vhosts, in.MaxClasses, matchVHosts)
 	if s.largest()*4 > len(t.queues)*3 { // whole vhosts give no useful classes
@@ -57,8 +77,7 @@ func Make(in Input) (Suggestion, error) {
 		}
 	}
 	s.add(t.temporary, 0, in.MaxClasses)
-	s.Plugins = split.PluginsFor(in.Source.Has.Exchanges)
-	return s, nil
+	return s
 }
 
 // divide makes classes of the names in the largest vhost, and keeps the others whole. temporary: there are vhosts beside these.

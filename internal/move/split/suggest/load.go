@@ -1,0 +1,203 @@
+package suggest
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/warren-mq/warren/internal/move/flow"
+	"github.com/warren-mq/warren/internal/move/split"
+)
+
+const (
+	// worthwhile is the factor by which more clusters, or the division of a vhost, must raise the gain.
+	worthwhile = 1.1
+	// mostUnits that are placed by their load. The lighter ones stay in the last class.
+	mostUnits = 512
+)
+
+// whyNoLoad returns why a source cannot be divided by load; "" if it can.
+func whyNoLoad(source split.Source) string {
+	switch model := source.Traffic; {
+	case model == nil && !source.Live:
+		return "an export shows no traffic"
+	case model == nil:
+		return "the traffic was not sampled"
+	case model.Unknown != "":
+		return model.Unknown
+	case model.Rate() < flow.LightRate:
+		return fmt.Sprintf("the sample has fewer than %d messages per second", flow.LightRate)
+	}
+	return ""
+}
+
+// division is one way to cut a broker into units: by vhost, or by the names in one vhost.
+type division struct {
+	graph *graph
+	ties  *partition
+	units []unit
+	match matcher
+}
+
+func divisionOf(t *graph, groups []*group, load rates, match matcher) division {
+	ties, collectors := tiesOf(t, groups)
+	units := busyUnits(ties, collectors, load)
+	return division{t, ties, units[:min(len(units), mostUnits)], match}
+}
+
+// divisionsOf a broker, from the coarsest to the finest.
+func divisionsOf(in Input, whole *graph, load rates) []division {
+	vhosts := groupBy(whole.queues, func(q *queue) string { return q.VHost })
+	divisions := []division{divisionOf(whole, vhosts, load, matchVHosts)}
+
+	busiest := load.busiest(vhosts).prefix
+	matchNames := func(groups []*group) Class {
+		class := matchPrefixes(groups)
+		if len(vhosts)+len(whole.temporary) > 1 {
+			class.VHosts = []string{busiest}
+		}
+		return class
+	}
+
+	total := load.of(whole.queues)
+	for _, most := range []float64{total, total / float64(2*in.MaxClasses)} {
+		t := topologyOf(in, func(vhost string) bool { return vhost == busiest })
+		groups := apartFromTheirOrigins(t, load.refine(byPrefix(t.queues, 0), most))
+		divisions = append(divisions, divisionOf(t, companionsApart(groups), load, matchNames))
+	}
+	return divisions
+}
+
+// byLoad makes the busiest cluster as light as it can. It returns one class if no split is worthwhile.
+func byLoad(in Input, whole *graph) Suggestion {
+	model := in.Source.Traffic
+	load := ratesOf(model, whole.queues)
+	divisions := divisionsOf(in, whole, load)
+
+	undivided := newSearch(model, nil, whole.queues, load).evaluate(nil, 1)
+	best := Suggestion{Classes: []Class{restOf(whole.queues, undivided.forecast)}}
+	gain := 1.0
+	unwritable := false
+	for count := 2; count <= in.MaxClasses; count++ {
+		for _, d := range divisions {
+			if count > len(d.units)+1 {
+				continue
+			}
+
+			found := newSearch(model, d.units, whole.queues, load).best(count)
+			if found.forecast.Gain() < worthwhile*gain || !d.restWorks(found, whole, load) {
+				continue
+			}
+
+			suggestion, fits := d.suggestion(found, whole, load)
+			unwritable = unwritable || !fits
+			if fits {
+				best = suggestion
+				gain = found.forecast.Gain()
+			}
+		}
+	}
+
+	switch {
+	case len(best.Classes) > 1:
+		best.Basis = basisOf(model, gain)
+	case unwritable:
+		best.Basis = "A split would add capacity, but its classes need more patterns or vhosts than a class can list. " +
+			"Raise --max-classes, or write the classes by hand."
+	default:
+		best.Basis = "No split would add capacity. " + remedy(divisions[len(divisions)-1].units, load, model.Rate())
+	}
+	return best
+}
+
+func basisOf(model *flow.Model, gain float64) string {
+	basis := fmt.Sprintf("The classes divide the load of a sample of %.0f s, for an estimated gain of %.2f.", model.Seconds, gain)
+	if _, unattributed := model.Uncertainty(); unattributed > 0 {
+		basis += " That is the best case, because some publishers are unknown."
+	}
+	return basis
+}
+
+// restWorks reports whether the last class would have more than idle, delay and error queues.
+func (d division) restWorks(found assignment, whole *graph, load rates) bool {
+	if slices.Contains(found.clusters, 0) || len(d.units) == mostUnits {
+		return true
+	}
+
+	return d.graph != whole && slices.ContainsFunc(whole.queues, func(q *queue) bool {
+		return q.VHost != d.graph.queues[0].VHost && load[q.key()] > 0 && !q.auxiliary()
+	})
+}
+
+// suggestion writes an assignment as classes, unless they exceed the limits of a ClusterSplit.
+func (d division) suggestion(found assignment, whole *graph, load rates) (s Suggestion, fits bool) {
+	members := make([]unit, len(found.forecast.After))
+	for i, u := range d.units {
+		member := &members[found.clusters[i]]
+		member.groups = append(member.groups, u.groups...)
+		member.queues = append(member.queues, u.queues...)
+		member.reasons = append(member.reasons, u.reasons...)
+	}
+
+	taken := map[string]bool{restName: true}
+	classOf := map[int]string{}
+	placed := map[flow.Queue]bool{}
+	for cluster, member := range members {
+		if cluster == 0 || len(member.groups) == 0 {
+			continue
+		}
+
+		class := d.match(member.groups)
+		if class.Patterns == nil {
+			return s, false
+		}
+
+		reasons := slices.Compact(slices.Sorted(slices.Values(member.reasons)))
+		class.Reasons = reasons[:min(len(reasons), maxReasons)]
+		class.Name = className(load.busiest(member.groups).prefix, taken)
+		class.Queues = len(member.queues)
+		class.Size = sizeOf(member.queues, found.forecast, cluster)
+		s.Classes = append(s.Classes, class)
+
+		for _, q := range member.queues {
+			placed[q.key()] = true
+			classOf[d.ties.root(q.group)] = class.Name
+		}
+	}
+
+	rest := slices.DeleteFunc(slices.Clone(whole.queues), func(q *queue) bool { return placed[q.key()] })
+	s.Classes = append(s.Classes, restOf(rest, found.forecast))
+	s.SharedQueues = d.ties.sharedPatterns(d.graph, classOf)
+	return s, true
+}
+
+func restOf(queues []*queue, forecast flow.Forecast) Class {
+	return Class{Name: restName, Patterns: []string{".*"}, Queues: len(queues), Size: sizeOf(queues, forecast, 0)}
+}
+
+// remedy names what keeps the load together, and what would help instead of a split.
+func remedy(units []unit, load rates, total float64) string {
+	const scaleUp = ", or give the broker more CPUs."
+
+	movable := 0.0
+	for _, u := range units {
+		movable += u.rate
+	}
+	if movable < total/2 {
+		return "Most messages go to temporary, delay or error queues, or to streams, which get no class of their own. " +
+			"Move whole applications to another cluster" + scaleUp
+	}
+
+	busiest := units[0]
+	for _, q := range busiest.queues {
+		if rate := load[q.key()]; worthwhile*rate > total {
+			return fmt.Sprintf("Queue %q receives %.0f%% of the messages. Spread them over several queues%s", q.Name, 100*rate/total, scaleUp)
+		}
+	}
+	if worthwhile*busiest.rate > total && len(busiest.reasons) > 0 {
+		return "The busy queues are kept together by " + strings.Join(busiest.reasons, ", ") +
+			". Give each workload its own connections and retry queues" + scaleUp
+	}
+	return "The same publishers feed the busy queues, so their messages would cross clusters. " +
+		"Publish each workload on a named connection of its own, bind fewer queues to each event" + scaleUp
+}
