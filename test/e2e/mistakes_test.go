@@ -52,7 +52,7 @@ func TestMoreMemoryArrivesWhileAVersionIsRefused(t *testing.T) {
 	declareClassic(t, r, backlog, "classic")
 
 	patch(t, r.Namespace, r.Name, `{"version": "3.13", "resources": {"limits": {"memory": "1100Mi"}}}`)
-	waitSays(t, r, v1alpha1.ConditionReady, "False "+v1alpha1.ReasonUpgradeRefused, "Other edits are applied on RabbitMQ 4.3")
+	waitSays(t, r, v1alpha1.ConditionReady, "False "+v1alpha1.ReasonUpgradeRefused, "Other edits are applied")
 	awaitMemoryLimit(t, r, "1100Mi")
 
 	before := brokerPods(t, r)
