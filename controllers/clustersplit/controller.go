@@ -77,7 +77,10 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 			break
 		}
 	}
-	if err := cmp.Or(st.failure, r.execute(ctx, st)); err != nil { // relays are maintained also if the planning failed
+
+	// Relays are maintained also if the planning failed.
+	executeErr := r.execute(ctx, st)
+	if err := cmp.Or(st.failure, executeErr); err != nil {
 		return reconciler.AfterWrite(err)
 	}
 	return r.report(ctx, st)

@@ -32,7 +32,8 @@ func (d *decider) departures(c *snapshot.Class, to v1alpha1.SplitHome) (all []de
 		for _, v := range d.snap.VHosts {
 			leaving := departure{old: v.Site(origin), next: v.Site(c.Target), queues: queues[v]}
 			if to != v1alpha1.HomeTarget {
-				leaving.old, leaving.next = leaving.next, leaving.old
+				leaving.old = v.Site(c.Target)
+				leaving.next = v.Site(origin)
 			}
 
 			if len(leaving.queues) > 0 || (origin == c.Move.From && d.hasClientsWithoutQueues(c, leaving.old)) {

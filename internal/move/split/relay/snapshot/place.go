@@ -174,7 +174,8 @@ func (q *Queue) join(c *Class) {
 	// The consumers of a queue that comes from another class may still use the Service of that class. A change of home would leave them
 	// with a relay, and the messages of other clusters without a consumer. So such a queue changes its home when its consumers do.
 	if q.Reclassified() && c.Switching() && q.consumersHaveMoved() {
-		q.Home, q.Away = q.Away, q.Home
+		q.Home = q.SiteAt(c.Other(c.Home))
+		q.Away = q.SiteAt(c.Home)
 	}
 }
 
