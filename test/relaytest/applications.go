@@ -39,7 +39,9 @@ var App = []broker.Consumer{{Connection: "c1", User: "app"}}
 
 // Connect adds a connection of the application that its name begins with, and its consumers.
 func (w *World) Connect(key string, c broker.ClientConnection, queues ...string) {
-	c.User, c.Host, c.Counted = cmp.Or(c.User, "app"), cmp.Or(c.Host, "10.0.0.1"), c.Wire.Protocol == ""
+	c.User = cmp.Or(c.User, "app")
+	c.Host = cmp.Or(c.Host, "10.0.0.1")
+	c.Counted = c.Wire.Protocol == ""
 	c.Wire.Protocol = cmp.Or(c.Wire.Protocol, "AMQP 0-9-1")
 	c.ClientName, _, _ = strings.Cut(c.Name, "/")
 	at := w.Cluster(key)
@@ -65,7 +67,8 @@ func (w *World) Disconnect(key, name string) {
 func (w *World) Subscribe(key, queue, routingKey string) {
 	q := Durable(queue)
 	q.Exclusive = true
-	w.On(key).Queues, w.On(key).Bindings = append(w.On(key).Queues, q), append(w.On(key).Bindings, Bound(queue, routingKey))
+	w.On(key).Queues = append(w.On(key).Queues, q)
+	w.On(key).Bindings = append(w.On(key).Bindings, Bound(queue, routingKey))
 }
 
 // DeclareMany adds queues of class a to the source. Each gets one link.
@@ -81,7 +84,9 @@ func Speaking(name, protocol string) broker.ClientConnection {
 
 func (w *World) Fill(key, queue string, messages, size int64) {
 	q := w.Queue(key, queue)
-	q.Messages, q.Ready, q.MessageBytes = new(messages), new(messages), new(messages*size)
+	q.Messages = new(messages)
+	q.Ready = new(messages)
+	q.MessageBytes = new(messages * size)
 }
 
 // Declare adds a classic queue to a cluster, and returns it.

@@ -39,7 +39,8 @@ func (w *World) sendTopology(key string, a broker.Action) {
 			return
 		}
 		q := Durable(a.Queue.Name)
-		q.Type, q.Arguments = a.Queue.Type, a.Queue.Arguments
+		q.Type = a.Queue.Type
+		q.Arguments = a.Queue.Arguments
 		v.Queues = append(v.Queues, q)
 	case broker.DeleteQueue:
 		w.checkDeletion(key, a)
@@ -87,17 +88,20 @@ func (w *World) relink() {
 	for _, l := range w.Last.Link {
 		runner, _ := l.Ends()
 		if l.Federation {
-			w.On(runner).Upstreams[l.Name], w.On(l.From).Consumers["federation: "+l.Name] = true, []broker.Consumer{{User: l.Name}}
+			w.On(runner).Upstreams[l.Name] = true
+			w.On(l.From).Consumers["federation: "+l.Name] = []broker.Consumer{{User: l.Name}}
 			continue
 		}
-		if w.On(runner).Shovels[l.Name] = running(l); l.Queue == "" {
+		w.On(runner).Shovels[l.Name] = running(l)
+		if l.Queue == "" {
 			continue
 		}
 		if emptied := w.Queue(l.From, l.Shovel().Queue); (!emptied.IsRelay() && l.From != l.To) || w.Queue(l.To, l.Shovel().Into) == nil {
 			w.t.Fatalf("link %+v has no home, or a relay without its policy", l)
 		}
 		inlet, binding := l.Inlet()
-		w.On(l.To).Exchanges, w.On(l.To).Bindings = append(w.On(l.To).Exchanges, inlet), append(w.On(l.To).Bindings, binding)
+		w.On(l.To).Exchanges = append(w.On(l.To).Exchanges, inlet)
+		w.On(l.To).Bindings = append(w.On(l.To).Bindings, binding)
 	}
 }
 
@@ -113,6 +117,7 @@ func (w *World) match(v *relay.VHost) {
 			found, _ := topology.Rank(all, v.Capabilities).OnQueue(q)
 			return &cmp.Or(found, &broker.Policy{}).Name
 		}
-		q.Policy, q.OperatorPolicy = new(*name(v.Policies)), new(*name(v.OperatorPolicies))
+		q.Policy = new(*name(v.Policies))
+		q.OperatorPolicy = new(*name(v.OperatorPolicies))
 	}
 }

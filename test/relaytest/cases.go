@@ -28,7 +28,7 @@ func Run(t *testing.T, cases []Case, shared ...func(*World)) {
 			for _, step := range shared {
 				step(w)
 			}
-			w.written = nil
+			w.Forget()
 
 			c.Do(w)
 			w.Step()
@@ -44,6 +44,9 @@ func Run(t *testing.T, cases []Case, shared ...func(*World)) {
 	}
 }
 
+// Forget leaves the actions so far out of the outcome.
+func (w *World) Forget() { w.written = nil }
+
 func (w *World) outcome() string {
 	lines := slices.Clone(w.written)
 	add := func(kind string, texts ...string) {
@@ -57,6 +60,8 @@ func (w *World) outcome() string {
 	d := w.Last
 	add("problem", d.Problems...)
 	add("warning", d.Warnings...)
+	add("urgent", d.Urgent...)
+	add("remains", d.Remains...)
 	add("pending", d.Pending)
 	add("missing", d.Missing)
 	add("separated", d.Callers.Separated...)

@@ -51,7 +51,8 @@ func New(t *testing.T, service bool) *World {
 	w.Split.Spec.Migration.Quiet.Duration = time.Minute
 	w.Record.Budgets = map[string]int64{relay.Source: 1 << 30, "a": 1 << 30, "b": 1 << 30} // they stay while no disk space is reported
 	old := w.On(relay.Source)
-	old.Queues, old.Bindings = []broker.Queue{Durable("a.q"), Durable("b.q")}, []broker.Binding{Bound("a.q", "k"), Bound("b.q", "k")}
+	old.Queues = []broker.Queue{Durable("a.q"), Durable("b.q")}
+	old.Bindings = []broker.Binding{Bound("a.q", "k"), Bound("b.q", "k")}
 	old.Exchanges = []broker.Exchange{{VHost: "/", Name: "events", Type: "topic", Durable: true}}
 	old.Policies = []broker.Policy{{VHost: "/", Name: "p", Pattern: ".*", ApplyTo: broker.ApplyToQueues,
 		Definition: map[string]any{"message-ttl": int64(9), "ha-mode": "all", "dead-letter-exchange": "dlx"}}}
@@ -91,7 +92,9 @@ func (w *World) Step() {
 		}
 	}
 	w.Last = relay.Next(in)
-	if w.Memory, w.Record = w.Last.Memory, w.Last.Record; w.Last.Classes != nil {
+	w.Memory = w.Last.Memory
+	w.Record = w.Last.Record
+	if w.Last.Classes != nil {
 		w.Split.Status.Classes = w.Last.Classes
 	}
 	for _, c := range w.Clusters {
@@ -115,7 +118,8 @@ func (w *World) Pass(d time.Duration) {
 // Settle runs for long enough for any cutover, and expects no more writes then.
 func (w *World) Settle() {
 	w.t.Helper()
-	if w.Pass(5 * time.Minute); w.Last.Writes() {
+	w.Pass(5 * time.Minute)
+	if w.Last.Writes() {
 		w.t.Fatalf("it still writes: %+v", w.Last)
 	}
 }
@@ -129,7 +133,8 @@ func (w *World) Move(classes ...int) {
 // Restart leaves only what the operator has stored.
 func (w *World) Restart() {
 	packed, err := w.Record.Encode()
-	if w.Memory = (relay.Memory{}); err == nil {
+	w.Memory = (relay.Memory{})
+	if err == nil {
 		w.Record, err = relay.DecodeRecord(packed)
 	}
 	if err != nil {
@@ -145,7 +150,8 @@ func (w *World) Reclassify(queues ...string) {
 			Relay: split.Everywhere, From: "a", Reclassified: true})
 	}
 	w.Plan.Queues[slices.IndexFunc(w.Plan.Queues, func(q split.Queue) bool { return q.Name == "b.q" })].From = "b"
-	w.Plan.Relays.Classes[0].Patterns, w.Plan.Relays.Classes[1].Patterns = []string{"stays"}, append(queues, "^b")
+	w.Plan.Relays.Classes[0].Patterns = []string{"stays"}
+	w.Plan.Relays.Classes[1].Patterns = append(queues, "^b")
 	w.Plan.Relays.Moves = map[string]split.Move{"b": {Number: 1, From: "b", Origins: []string{"a"}}}
 }
 
@@ -165,10 +171,46 @@ func (w *World) Spare(key string, links int64) *broker.Node {
 
 // CutOver moves class a, and takes the connections that Warren closes off the source.
 func (w *World) CutOver() {
-	for w.Move(0); w.Record.Census["a"] == nil || w.Record.Census["a"].Closed.IsZero(); {
+	w.Move(0)
+	deadline := w.Now.Add(time.Hour)
+	for w.Record.Census["a"] == nil || w.Record.Census["a"].Closed.IsZero() {
+		if w.Now.After(deadline) {
+			w.t.Fatalf("the connections of class a are not closed: %+v", w.Split.Status.Classes)
+		}
+
 		w.Step()
 		for _, name := range w.Last.Close[relay.Source] {
 			w.Disconnect(relay.Source, name)
+		}
+	}
+}
+
+// CloseFirst moves class a until Warren has closed a connection.
+func (w *World) CloseFirst() {
+	w.t.Helper()
+	w.Move(0)
+	for range 100 {
+		w.Step()
+		if len(w.Closed) > 0 {
+			return
+		}
+	}
+	w.t.Fatalf("no connection is closed: %+v", w.Split.Status.Classes)
+}
+
+// MoveAll moves both classes to their targets.
+func (w *World) MoveAll() {
+	w.Move(0, 1)
+	w.Settle()
+}
+
+// StopLink makes the shovel of a queue between two clusters report that it is still starting, if it exists.
+func (w *World) StopLink(queue, from, to string) {
+	name := w.Names().Link(queue, from, to)
+	for _, c := range w.Clusters {
+		if shovel, exists := w.On(c.Key).Shovels[name]; exists {
+			shovel.State = broker.ShovelStarting
+			w.On(c.Key).Shovels[name] = shovel
 		}
 	}
 }

@@ -1,11 +1,13 @@
 package relay_test
 
 import (
+	"maps"
 	"testing"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
@@ -57,6 +59,10 @@ func TestWhatTheDeletionOfAPreviousHomeWaitsFor(t *testing.T) {
 			w.Split.Spec.SourceRetention = &metav1.Duration{Duration: time.Hour}
 			w.Settle()
 		}},
+		{Name: "its relays", Want: "cluster b: its relays to be empty and unused", Not: "cluster a:", Do: func(w *relaytest.World) {
+			w.Settle()
+			w.Split.Spec.SourceRetention = &metav1.Duration{}
+		}},
 		{Name: "an answer", Want: "cluster b: it to respond", Do: func(w *relaytest.World) {
 			w.Settle()
 			w.Cluster("b").Unreadable = "down"
@@ -66,4 +72,37 @@ func TestWhatTheDeletionOfAPreviousHomeWaitsFor(t *testing.T) {
 			w.Settle()
 		}},
 	}, moveFromBToA)
+}
+
+func TestWhatRemainsIsNamedOnlyOnAClusterThatTheClassesHaveLeft(t *testing.T) {
+	relaytest.Run(t, []relaytest.Case{
+		{Name: "before they move", Not: "remains:", Do: (*relaytest.World).Step},
+		{Name: "afterwards", Want: "remains: 1 connection", Do: (*relaytest.World).MoveAll},
+	}, func(w *relaytest.World) {
+		w.Cluster(relay.Source).Connections = []broker.Connection{{VHost: "/", User: "app"}}
+	})
+}
+
+func TestOnlyQueuesThatMoveCountForTheirClass(t *testing.T) {
+	w := relaytest.New(t, false)
+	w.Plan.Queues = append(w.Plan.Queues,
+		split.Queue{VHost: "/", Name: "a.stays", Class: "a", Fate: split.Stays},
+		split.Queue{VHost: "/", Name: "a.there", Class: "a", Fate: split.Moves, From: "a", Target: "a"})
+
+	w.Step()
+
+	want := map[string]int{"": 1, "a": 1, "b": 1}
+	if !maps.Equal(w.Last.Queues, want) {
+		t.Errorf("got %v, want %v", w.Last.Queues, want)
+	}
+}
+
+func TestTheWantedHomeFollowsRollBack(t *testing.T) {
+	w := relaytest.New(t, false)
+	w.Move(0)
+	for class, want := range []v1alpha1.SplitHome{v1alpha1.HomeTarget, v1alpha1.HomeSource} {
+		if got := relay.Wanted(w.Split, w.Split.Status.Classes[class]); got != want {
+			t.Errorf("class %d wants %s instead of %s", class, got, want)
+		}
+	}
 }

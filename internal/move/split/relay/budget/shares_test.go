@@ -4,6 +4,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+	"time"
 )
 
 // Some of 1,000 queues fill as far as their shares let them. The shares never exceed the budget, and seldom change.
@@ -49,5 +50,39 @@ func TestSharesKeepWhatExceedsTheBudget(t *testing.T) {
 	all := []*claim{{used: 5000}, {}, {fixed: true}}
 	if divide(1000, all); all[0].share < 5000 || all[1].share == 0 || all[2].share != 0 {
 		t.Errorf("the shares are %+v, %+v and %+v", all[0], all[1], all[2])
+	}
+}
+
+func TestWhenSharesChange(t *testing.T) {
+	for _, c := range []struct {
+		name    string
+		before  claim
+		changes bool
+	}{
+		{"much room", claim{share: 400, used: 10}, false},
+		{"little room", claim{share: 100, used: 90}, true},
+		{"beyond the budget", claim{share: 5000}, true},
+		{"more messages than the budget", claim{share: 900, used: 2000}, false},
+	} {
+		after := c.before
+		divide(1000, []*claim{&after})
+		if (after != c.before) != c.changes {
+			t.Errorf("%s: %+v becomes %+v", c.name, c.before, after)
+		}
+	}
+}
+
+func TestARateIsMeasuredOverTheLagOfStatistics(t *testing.T) {
+	start := time.Unix(0, 0)
+	var g gauge
+	for _, c := range []struct {
+		after time.Duration
+		value int64
+		rate  float64
+	}{{0, 100, 0}, {time.Second, 150, 0}, {10 * time.Second, 200, 10}} {
+		g = g.after(c.value, start.Add(c.after))
+		if g.rate != c.rate {
+			t.Errorf("%+v: the rate is %v", c, g.rate)
+		}
 	}
 }

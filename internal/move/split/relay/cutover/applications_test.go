@@ -97,10 +97,7 @@ func TestADirectCallerThatReturnsIsClosedAgain(t *testing.T) {
 	w.Connect(relay.Source, broker.ClientConnection{Name: "other"}, "b.q")
 	w.Connect(relay.Source, broker.ClientConnection{Name: "caller:0", Published: 9, DirectReplies: new(true)})
 	w.Cluster(relay.Source).Clients.ByVHost["/"][2].User = "caller"
-	w.Move(0)
-	for len(w.Closed) == 0 {
-		w.Step()
-	}
+	w.CloseFirst()
 	w.Disconnect(relay.Source, "server")
 	w.Disconnect(relay.Source, "caller:0")
 	w.Pass(10 * time.Second)

@@ -3,6 +3,7 @@ package cutover_test
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
@@ -57,4 +58,29 @@ func TestWhyAClientIsMissing(t *testing.T) {
 		w.CutOver()
 		w.Settle()
 	})
+}
+
+func TestWhichServersAreNotSuspected(t *testing.T) {
+	relaytest.Run(t, []relaytest.Case{
+		{Name: "one that drops nothing", Not: "suspected:", Do: func(w *relaytest.World) {
+			w.Connect(relay.Source, broker.ClientConnection{Name: "server", Delivered: 9, Published: 9, PublishRate: 1}, "a.q")
+		}},
+		{Name: "one whose direct replies only count as dropped", Not: "suspected:", Do: func(w *relaytest.World) {
+			w.Connect(relay.Source, broker.ClientConnection{Name: "server", Delivered: 9, Published: 9, PublishRate: 1, DropRate: 1}, "a.q")
+			w.Connect(relay.Source, broker.ClientConnection{Name: "caller", Published: 9, DirectReplies: new(true)})
+		}},
+	}, func(w *relaytest.World) { w.Queue("b", "a.q").PublishRate = new(1.0) })
+}
+
+func TestAPublisherIsNotTakenForACallerOfItsHost(t *testing.T) {
+	w := relaytest.New(t, true)
+	w.Connect(relay.Source, broker.ClientConnection{Name: "server", Host: "10.0.0.9", Delivered: 9, Published: 9}, "a.q")
+	w.Connect(relay.Source, broker.ClientConnection{Name: "caller", Published: 9, DirectReplies: new(true)})
+	w.Connect("b", publisher("sender", "", false))
+
+	w.Pass(time.Minute)
+
+	if got := w.Last.Callers.Separated; len(got) > 0 {
+		t.Errorf("the separated callers are %q", got)
+	}
 }

@@ -138,3 +138,34 @@ func TestAServerWithAnAutoDeleteQueueIsExpected(t *testing.T) {
 	w.Settle()
 	w.Expect(relaytest.Half, relaytest.LinksHalf)
 }
+
+func TestWhichClientsAreStillExpected(t *testing.T) {
+	serve := func(w *relaytest.World, key, queue string) {
+		w.Declare(key, queue).AutoDelete = true
+		w.Connect(key, broker.ClientConnection{Name: "server"}, queue)
+	}
+	relaytest.Run(t, []relaytest.Case{
+		{Name: "a poller whose user is unknown", Want: "the consumer of a.q has not reconnected", Do: func(w *relaytest.World) {
+			w.Connect(relay.Source, broker.ClientConnection{Name: "first", User: "first", Polls: 1})
+			w.Connect(relay.Source, broker.ClientConnection{Name: "second", User: "second", Polls: 1})
+			w.Queue(relay.Source, "a.q").Polled = new(int64(1))
+			w.Queue(relay.Source, "a.q").PolledLately = true
+			w.Reach(v1alpha1.CutoverSwitching)
+			w.Queue(relay.Source, "a.q").PolledLately = false
+			w.CutOver()
+			w.Settle()
+		}},
+		{Name: "a user of whose two queues one is empty", Want: "the consumer of a.q (user app) has not reconnected", Do: func(w *relaytest.World) {
+			w.Declare(relay.Source, "a.empty")
+			w.Connect(relay.Source, broker.ClientConnection{Name: "worker"}, "a.q", "a.empty")
+			w.CutOver()
+			w.Settle()
+		}},
+		{Name: "not a server whose auto-delete queue has a new name", Want: "class a: Target/Settled", Do: func(w *relaytest.World) {
+			serve(w, relay.Source, "rpc.first")
+			w.CutOver()
+			serve(w, "a", "rpc.second")
+			w.Settle()
+		}},
+	}, func(w *relaytest.World) { w.Queue("a", "a.q").Unacknowledged = new(int64(1)) })
+}

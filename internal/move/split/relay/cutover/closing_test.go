@@ -78,9 +78,7 @@ func TestConnectionsAreClosedInSteps(t *testing.T) {
 		w.Connect(relay.Source, publisher(fmt.Sprint("publisher ", i), "", false))
 	}
 	w.Connect(relay.Source, broker.ClientConnection{Name: "z consumer"}, "a.q")
-	for w.Move(0); len(w.Closed) == 0; {
-		w.Step()
-	}
+	w.CloseFirst()
 	if len(w.Closed) != closeAtOnce || w.Closed[0] != "z consumer" {
 		t.Errorf("the first step closes %q", w.Closed)
 	}

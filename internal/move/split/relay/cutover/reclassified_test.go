@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/warren-mq/warren/internal/move/link/rehearsal"
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/test/relaytest"
@@ -61,5 +62,27 @@ func TestAQueueFromAnotherClassWaitsForItsClosedConsumer(t *testing.T) {
 		w.Pass(2 * time.Minute)
 		w.HasClosed("worker")
 		w.Disconnect("a", "worker")
+	})
+}
+
+func TestTheMoveOfAQueueFromAnotherClass(t *testing.T) {
+	relaytest.Run(t, []relaytest.Case{
+		{Name: "has its own rehearsal", Want: "the cutover of class b (move 1)", Do: func(w *relaytest.World) {
+			w.Rehearsal = &rehearsal.State{}
+			w.Settle()
+		}},
+		{Name: "needs no Service", Want: "class b: Target/", Do: func(w *relaytest.World) {
+			w.Plan.Relays.Classes[1].Service = false
+			w.On("a").Consumers["a.q"] = []broker.Consumer{{Connection: "c1", Exclusive: true}}
+			w.Settle()
+		}},
+		{Name: "keeps its home while consumers are on both clusters", Want: "a.q:b>a a.q:old>a", Do: func(w *relaytest.World) {
+			w.On("a").Consumers["a.q"] = relaytest.App
+			w.On("b").Consumers["a.q"] = relaytest.App
+			w.Pass(30 * time.Second)
+		}},
+	}, func(w *relaytest.World) {
+		w.MoveAll()
+		w.Reclassify("a.q")
 	})
 }

@@ -110,3 +110,27 @@ func TestAnOutboxIsRehearsedWithItsIntake(t *testing.T) {
 		t.Errorf("it rehearses %s", got)
 	}
 }
+
+func TestThePlanIsRehearsedWithOperatorPoliciesAndAWaiverForTheSource(t *testing.T) {
+	w := relaytest.New(t, true)
+	w.Rehearsal = &rehearsal.State{}
+	w.Split.Status.Classes = nil
+	w.On(relay.Source).Exchanges = w.On(relay.Source).Exchanges[:1]
+	clear(w.On("a").Shovels)
+	clear(w.On("b").Shovels)
+	w.Declare(relay.Source, "without-a-class")
+	w.Cluster(relay.Source).Federation = true
+	w.Subscribe(relay.Source, "listener", "#")
+
+	w.Step()
+
+	trials := w.Last.Rehearse.Trials
+	if !slices.ContainsFunc(trials, func(trial rehearsal.Trial) bool { return strings.Contains(trial.Waiver, "allowSeparating") }) {
+		t.Errorf("no trial has a waiver: %+v", trials)
+	}
+	for _, trial := range trials {
+		if !trial.Federation && len(trial.From.Operator) == 0 {
+			t.Errorf("a relay is tried without its operator policy: %+v", trial)
+		}
+	}
+}

@@ -36,6 +36,10 @@ func consumed(key string) change {
 	return func(w *relaytest.World) { w.On(key).Consumers["a.q"] = relaytest.App }
 }
 
+func polled(key string) change {
+	return func(w *relaytest.World) { w.Queue(key, "a.q").Polled = new(int64(1)) }
+}
+
 func outbox(key string, messages int64) change {
 	return func(w *relaytest.World) { w.Fill(key, w.Declare(key, w.Names().Outbox("a.q")).Name, messages, 1) }
 }
@@ -86,6 +90,7 @@ func TestTheNextStage(t *testing.T) {
 		want   string
 	}{
 		{"a consumer ends any test", past{Stage: "local"}, changes{consumed("b")}, "inUse"},
+		{"so does a poll at home", past{Stage: "local"}, changes{polled(home)}, "inUse"},
 		{"a delay queue needs no links", past{Stage: "inUse"}, changes{delays}, "local"},
 		{"messages wait", past{Stage: "inUse"}, changes{holds(home)}, "bridged"},
 		{"the empty home expires", past{Stage: "inUse"}, changes{expired(home)}, "local"},
@@ -136,6 +141,8 @@ func TestTheNextStage(t *testing.T) {
 }
 
 func TestWhichCopiesAreRenewed(t *testing.T) {
+	deadLettered := func(w *relaytest.World) { w.Queue("a", "a.q").Delivered = new(int64(9)) }
+	former := func(w *relaytest.World) { w.Cluster("b").Former = true }
 	quorum := func(w *relaytest.World) { w.Queue(relay.Source, "a.q").Type = broker.Quorum }
 	for _, c := range []struct {
 		name   string
@@ -150,8 +157,13 @@ func TestWhichCopiesAreRenewed(t *testing.T) {
 		{"a quorum queue", past{Stage: "bridged"}, changes{quorum}, ""},
 		{"the fed copy is tested last", past{Stage: "local", Fed: "a"}, nil, "a"},
 		{"so is one of unknown length", past{Stage: "local"}, changes{unreported("a")}, "a"},
+		{"and one that was fed long ago", past{Stage: "local", FedEarlier: "a"}, nil, "a"},
 		{"its turn has come", past{Stage: "local", Fed: "a", Cleared: "old b"}, nil, "old b"},
 		{"two fed copies", past{Stage: "local", Fed: "a b", Cleared: "old"}, nil, "old a b"},
+		{"a copy that has expired once waits for the others", past{Stage: "local", Cleared: "a"}, nil, "a"},
+		{"a copy that has just expired is no suspect", past{Stage: "local", Fed: "a", Cleared: "old"}, changes{expired("b")}, "old"},
+		{"dead letters feed a copy", past{Stage: "local"}, changes{deadLettered}, "a"},
+		{"an empty copy on a former target", past{Stage: "local"}, changes{former}, ""},
 		{"all have expired once", past{Stage: "local", Cleared: "old a b"}, nil, ""},
 		{"a cutover repeats the tests", past{Stage: "local", Cleared: "a"}, changes{inCutover}, ""},
 		{"a delay queue with messages", past{Stage: "local", Fed: "a"}, changes{delays}, "old a b"},

@@ -17,6 +17,8 @@ type Past struct {
 	For   time.Duration
 	// Fed copies have just had a message, and Cleared ones have expired once. Lost ones have done so with messages.
 	Fed, Cleared, Lost string
+	// FedEarlier copies had their last message an hour ago.
+	FedEarlier string
 	// Survivors were renewed an hour ago, and the other copies 20 seconds ago.
 	Survivors string
 }
@@ -30,6 +32,9 @@ func (p Past) Memory(q *snapshot.Queue, now time.Time) Memory {
 		t := trial{cleared: among(p.Cleared), arrivals: 1} // one message in a queue is not a new one
 		if among(p.Fed) {
 			t.fed = now
+		}
+		if among(p.FedEarlier) {
+			t.fed = now.Add(-time.Hour)
 		}
 		if among(p.Lost) {
 			t.dropped = 2

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
@@ -93,4 +94,54 @@ func TestALinkIsCreatedAgainWhenItsRelayGetsMirrors(t *testing.T) {
 		t.Errorf("the links are %+v", w.Last.Link)
 	}
 	w.Settle()
+}
+
+func TestTheIntakeOfAnOutbox(t *testing.T) {
+	relaytest.Run(t, []relaytest.Case{
+		{Name: "is reported if it stalls", Want: "the outbox link of a.q from b to b has a backlog", Do: func(w *relaytest.World) {
+			w.Fill("b", "a.q", 5, 1)
+			w.Pass(25 * time.Second)
+		}},
+		{Name: "has to run before consumers are closed", Want: "the links from old to run", Not: "closed:", Do: func(w *relaytest.World) {
+			w.Reach(v1alpha1.CutoverDraining)
+			for range 5 {
+				w.Step()
+				w.StopLink("a.q", relay.Source, relay.Source)
+			}
+		}},
+		{Name: "starts in a cutover despite an alarm", Want: "a.q:old>old", Do: func(w *relaytest.World) {
+			w.Reach(v1alpha1.CutoverDraining)
+			w.Spare(relay.Source, 0).MemoryAlarm = new(true)
+		}},
+		{Name: "needs its relay", Not: "a.q:b>b", Do: func(w *relaytest.World) {
+			w.Drop("b", "a.q")
+			w.Cluster("a").Unreadable = "down"
+			w.Cluster(relay.Source).Unreadable = "down"
+		}},
+		{Name: "ends when a consumer arrives", Not: "a.q:a>a", Do: func(w *relaytest.World) {
+			w.Reach(v1alpha1.CutoverDraining)
+			w.On("a").Consumers["a.q"] = relaytest.App
+		}},
+		{Name: "leaves the link as it is in an outage", Want: "out:old>a", Not: "is down", Do: func(w *relaytest.World) {
+			w.CloseFirst()
+			w.Cluster(relay.Source).Unreadable = "down"
+			w.Pass(time.Minute)
+		}},
+	}, func(w *relaytest.World) {
+		w.Redeclare("a.q", map[string]any{"x-expires": int64(86_400_000)})
+		w.Cluster(relay.Source).Shovelling = true
+		w.On(relay.Source).Consumers["a.q"] = relaytest.App
+		w.Settle()
+	})
+}
+
+func TestAnOutboxWithMessagesKeepsItsSplit(t *testing.T) {
+	w := relaytest.New(t, false)
+	w.Fill("b", w.Declare("b", w.Names().Outbox("gone")).Name, 1, 1)
+
+	w.Leave()
+
+	if w.Last.Left != 1 {
+		t.Errorf("%d queues are left, want the outbox", w.Last.Left)
+	}
 }

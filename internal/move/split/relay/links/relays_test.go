@@ -1,9 +1,11 @@
 package links_test
 
 import (
+	"reflect"
 	"testing"
 	"time"
 
+	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/test/relaytest"
@@ -90,6 +92,46 @@ func TestTheSizeOfAPortion(t *testing.T) {
 		}
 		if got != c.want {
 			t.Errorf("%s: the portion is %d, want %d", c.name, got, c.want)
+		}
+	}
+}
+
+func TestWhatALinkThatDoesNotRunHoldsBack(t *testing.T) {
+	relaytest.Run(t, []relaytest.Case{
+		{Name: "one that starts is awaited", Want: "pending: the link of a.q from b to old", Do: func(w *relaytest.World) { w.StopLink("a.q", "b", relay.Source) }},
+		{Name: "one for subscribers needs no fix before a cutover", Want: "is down: unknown CA", Not: "a fix:", Do: func(w *relaytest.World) {
+			w.Cluster("a").Federation = true
+			w.Cluster("a").Untrusted = map[string]string{"b": "unknown CA"}
+			w.Subscribe("a", "listener", "k")
+			w.Pass(time.Minute)
+			w.Move(0)
+		}},
+		{Name: "one without its home is not created", Not: "a.q:b>old", Do: func(w *relaytest.World) {
+			w.Drop(relay.Source, "a.q")
+			clear(w.On("b").Shovels)
+		}},
+		{Name: "messages that do not fit are a problem", Want: "problem: queue a.q has overflow", Do: func(w *relaytest.World) { deadLettersBeyond(w, "max-length", 100) }},
+		{Name: "a portion with the whole backlog ends a cutover", Want: "class a: Target/Settled", Do: func(w *relaytest.World) {
+			w.Reach(v1alpha1.CutoverDraining)
+			w.Step()
+			w.Queue("a", "a.q").Type = broker.Classic
+			w.Queue("a", "a.q").EffectiveDefinition = map[string]any{"max-length": int64(100), "overflow": "reject-publish-dlx", "dead-letter-exchange": "dlx"}
+			w.Fill(relay.Source, "a.q", 5, 1)
+			w.Keep(func(w *relaytest.World) { delete(w.On("a").Shovels, w.Names().Link("a.q", relay.Source, "a")) })
+		}},
+	})
+}
+
+func TestTheBacklogOfALinkIsKnownOnlyWhileItsRelayRuns(t *testing.T) {
+	for state, want := range map[string]*int64{"running": new(int64(5)), "down": nil} {
+		w := relaytest.New(t, false)
+		w.Fill("a", "a.q", 5, 1)
+		w.Queue("a", "a.q").State = state
+
+		w.Step()
+
+		if got := w.Last.Links[0]; !reflect.DeepEqual(got.Backlog, want) {
+			t.Errorf("%s: the link is %+v", state, got)
 		}
 	}
 }

@@ -86,3 +86,17 @@ func TestAnAlarmOfTheSourceStopsNeitherACutoverNorARepair(t *testing.T) {
 	w.Settle()
 	w.Expect("Target/Settled Source/Settled", links)
 }
+
+func TestAStoppedNodeDoesNotKeepAnAlarmThatHasEnded(t *testing.T) {
+	w := relaytest.New(t, false)
+	w.Spare("a", 100)
+	w.Cluster("a").Nodes = append(w.Cluster("a").Nodes, broker.Node{Name: "stopped"})
+	w.On("a").Alarms = []string{"memory alarm of an earlier reading"}
+	w.DeclareMany(1)
+
+	w.Settle()
+
+	if w.NewLinks() != 1 {
+		t.Errorf("the link waits for %q", w.Last.Pending)
+	}
+}

@@ -1,6 +1,7 @@
 package policies_test
 
 import (
+	"cmp"
 	"testing"
 
 	"github.com/warren-mq/warren/internal/move/split/relay"
@@ -39,4 +40,25 @@ func TestNoMessageEntersAnOutboxThatAnOperatorPolicyLimits(t *testing.T) {
 	old.OperatorPolicies = limit // a limit that is added later stops the intake
 	w.Settle()
 	w.Expect("Target/Settled Source/Settled", "a.q:b>a b.q:a>old b.q:b>old out:old>a")
+}
+
+func TestWhatLockedOperatorPoliciesPrevent(t *testing.T) {
+	lock := func(key, name string) func(*relaytest.World) {
+		return func(w *relaytest.World) {
+			w.On(key).Capabilities.OperatorPoliciesLocked = true
+			w.On(key).OperatorPolicies = []broker.Policy{{Name: cmp.Or(name, w.Names().Policy("earlier")), Pattern: "^a", ApplyTo: broker.ApplyToQueues,
+				Definition: map[string]any{"max-length": int64(5)}}}
+		}
+	}
+	relaytest.Run(t, []relaytest.Case{
+		{Name: "lifting the limit of a relay", Want: "problem: operator policy cap on b sets max-length", Do: lock("b", "cap")},
+		{Name: "deleting Warren's own", Want: "on old overrides yours", Do: lock(relay.Source, "")},
+	})
+}
+
+func TestClassesShareNoPolicy(t *testing.T) {
+	w := relaytest.New(t, false)
+	if name := *w.Queue("a", "a.q").OperatorPolicy; name == *w.Queue("a", "b.q").OperatorPolicy {
+		t.Errorf("the cutover of either class would replace %s", name)
+	}
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"strings"
 	"testing"
 	"time"
 
@@ -73,5 +74,35 @@ func TestTheHashesOfARecordStay(t *testing.T) {
 		" ", record.QueueShape(&q, false))
 	if got != "33a2a81b4f9fa61b 5737eb634fbe7397 859dbac89ef1f440 6296c4ce 0ce80aaa" {
 		t.Errorf("the hashes are %s", got)
+	}
+}
+
+func TestADamagedRecordIsRejectedWithItsCause(t *testing.T) {
+	for cause, packed := range map[string][]byte{
+		"gzip":             []byte("this is not compressed"),
+		"cannot unmarshal": gzipped(t, `{"version":1,"vhosts":7}`),
+	} {
+		if _, err := record.Decode(packed); err == nil || !strings.Contains(err.Error(), cause) {
+			t.Errorf("got %v, want %q", err, cause)
+		}
+	}
+}
+
+func TestWhichArgumentsMakeExchangesDiffer(t *testing.T) {
+	for _, c := range []struct {
+		kind, argument string
+		differ         bool
+	}{{"topic", "comment", false}, {"topic", "alternate-exchange", true}, {"x-consistent-hash", "hash-header", true}} {
+		with := record.ExchangeShape(&broker.Exchange{Type: c.kind, Arguments: map[string]any{c.argument: "x"}})
+		without := record.ExchangeShape(&broker.Exchange{Type: c.kind})
+		if (with != without) != c.differ {
+			t.Errorf("%+v: the shapes are %s and %s", c, with, without)
+		}
+	}
+}
+
+func TestBindingsToAQueueAndToAnExchangeOfOneNameDiffer(t *testing.T) {
+	if record.BindingID(broker.Binding{Destination: "x"}) == record.BindingID(broker.Binding{Destination: "x", ToExchange: true}) {
+		t.Error("they have the same entry")
 	}
 }

@@ -3,7 +3,11 @@ package subscribers_test
 import (
 	"fmt"
 	"testing"
+	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/test/relaytest"
@@ -46,5 +50,38 @@ func TestATapHasTheBindingOfItsSubscriber(t *testing.T) {
 	}
 	if !w.Last.Subscribed {
 		t.Error("a cluster without events is not polled for its subscribers")
+	}
+}
+
+func TestWhenAHelperAndItsLinksAreNotCreated(t *testing.T) {
+	relaytest.Run(t, []relaytest.Case{
+		{Name: "before the subscribers of an auto-delete exchange arrive", Want: "-helper on a", Not: "-helper on old", Do: func(w *relaytest.World) {
+			listen(w, broker.Exchange{Name: "x", Type: "fanout", AutoDelete: true}, "")
+			w.Split.Spec.Classes[0].RollBack = true
+			w.Pass(30 * time.Second)
+		}},
+		{Name: "for a subscriber that has just gone", Not: "-helper", Do: func(w *relaytest.World) { w.Bind("a", "events", "gone", "k") }},
+		{Name: "for a queue with relays", Not: "-helper", Do: func(w *relaytest.World) { w.Redeclare("a.q", map[string]any{"x-expires": int64(86_400_000)}) }},
+		{Name: "on a retired source", Not: "-helper", Do: func(w *relaytest.World) {
+			w.Split.Spec.SourceRetention = &metav1.Duration{}
+			w.Subscribe(relay.Source, "listener", "k")
+		}},
+	}, func(w *relaytest.World) {
+		w.MoveAll()
+		w.Cluster("a").Federation = true
+		w.Cluster(relay.Source).Federation = true
+	})
+}
+
+func TestAFederationLinkWaitsForItsUpstreamExchange(t *testing.T) {
+	w := relaytest.New(t, false)
+	w.Cluster("a").Federation = true
+	w.DropExchange("b", "events")
+	w.Subscribe("a", "listener", "k")
+
+	w.Step()
+
+	if got := w.Last.Link; len(got) != 1 || got[0].From != relay.Source {
+		t.Errorf("the new links are %+v", got)
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/test/relaytest"
 )
@@ -48,5 +50,15 @@ func TestWhichExchangesForwardReplies(t *testing.T) {
 			listen(w, direct, "listener")
 			w.Cluster("b").Unreadable = "down"
 		}},
+	})
+}
+
+func TestThePathOfRepliesEndsWithTheRelays(t *testing.T) {
+	relaytest.Run(t, []relaytest.Case{
+		{Name: "on a retired source", Want: "DeletePolicy ^warren-", Not: "-reply:old>", Do: func(w *relaytest.World) { w.Split.Spec.SourceRetention = &metav1.Duration{} }},
+		{Name: "with the split", Not: "links:", Do: (*relaytest.World).Leave},
+	}, func(w *relaytest.World) {
+		w.Split.Spec.ReplyExchanges = []string{"events"}
+		w.MoveAll()
 	})
 }
