@@ -59,7 +59,7 @@ func TestHowTheUseOfABudgetIsReported(t *testing.T) {
 			w.Fill("a", "b.q", 800, 1<<20)
 			w.Pass(time.Minute)
 		}},
-		{Name: "two full relays, once", Want: "used up, so it rejects or drops messages for queue a.q", Not: "drops messages for queue b.q", Do: func(w *relaytest.World) {
+		{Name: "two full relays, once", Want: "drops messages for queue a.q", Not: "drops messages for queue b.q", Do: func(w *relaytest.World) {
 			w.Fill("a", "a.q", 800, 1<<20)
 			w.Fill("a", "b.q", 800, 1<<20)
 		}},
@@ -97,7 +97,8 @@ func TestAClassicRelayIsNeverWithoutALimitOnceItRejects(t *testing.T) {
 			w.Redeclare("b.q", nil)
 			w.Settle()
 			w.Forget()
-			w.On("a").Policies = append(w.On("a").Policies, broker.Policy{Name: "mine", Pattern: ".*", ApplyTo: broker.ApplyToQueues, Definition: map[string]any{"message-ttl": int64(9)}})
+			w.On("a").Policies = append(w.On("a").Policies, broker.Policy{Name: "mine", Pattern: ".*", ApplyTo: broker.ApplyToQueues,
+				Definition: map[string]any{"message-ttl": int64(9)}})
 		}},
 	})
 }

@@ -77,7 +77,9 @@ func TestTheSizeOfAPortion(t *testing.T) {
 		{name: "an unknown size of the backlog", key: "max-length-bytes", limit: 10_000, want: noLink, change: func(w *relaytest.World) {
 			w.Queue("a", "a.q").MessageBytes = nil
 		}},
-		{name: "an unknown length", key: "max-length", limit: 1e6, want: noLink, change: func(w *relaytest.World) { w.Queue(relay.Source, "a.q").Ready = nil }},
+		{name: "an unknown length", key: "max-length", limit: 1e6, want: noLink, change: func(w *relaytest.World) {
+			w.Queue(relay.Source, "a.q").Ready = nil
+		}},
 	} {
 		w := relaytest.New(t, false)
 		deadLettersBeyond(w, c.key, c.limit)
@@ -98,7 +100,9 @@ func TestTheSizeOfAPortion(t *testing.T) {
 
 func TestWhatALinkThatDoesNotRunHoldsBack(t *testing.T) {
 	relaytest.Run(t, []relaytest.Case{
-		{Name: "one that starts is awaited", Want: "pending: the link of a.q from b to old", Do: func(w *relaytest.World) { w.StopLink("a.q", "b", relay.Source) }},
+		{Name: "one that starts is awaited", Want: "pending: the link of a.q from b to old", Do: func(w *relaytest.World) {
+			w.StopLink("a.q", "b", relay.Source)
+		}},
 		{Name: "one for subscribers needs no fix before a cutover", Want: "is down: unknown CA", Not: "a fix:", Do: func(w *relaytest.World) {
 			w.Cluster("a").Federation = true
 			w.Cluster("a").Untrusted = map[string]string{"b": "unknown CA"}
@@ -110,7 +114,9 @@ func TestWhatALinkThatDoesNotRunHoldsBack(t *testing.T) {
 			w.Drop(relay.Source, "a.q")
 			clear(w.On("b").Shovels)
 		}},
-		{Name: "messages that do not fit are a problem", Want: "problem: queue a.q has overflow", Do: func(w *relaytest.World) { deadLettersBeyond(w, "max-length", 100) }},
+		{Name: "messages that do not fit are a problem", Want: "problem: queue a.q has overflow", Do: func(w *relaytest.World) {
+			deadLettersBeyond(w, "max-length", 100)
+		}},
 		{Name: "a portion with the whole backlog ends a cutover", Want: "class a: Target/Settled", Do: func(w *relaytest.World) {
 			w.Reach(v1alpha1.CutoverDraining)
 			w.Step()

@@ -61,7 +61,9 @@ func TestWhenAHelperAndItsLinksAreNotCreated(t *testing.T) {
 			w.Pass(30 * time.Second)
 		}},
 		{Name: "for a subscriber that has just gone", Not: "-helper", Do: func(w *relaytest.World) { w.Bind("a", "events", "gone", "k") }},
-		{Name: "for a queue with relays", Not: "-helper", Do: func(w *relaytest.World) { w.Redeclare("a.q", map[string]any{"x-expires": int64(86_400_000)}) }},
+		{Name: "for a queue with relays", Not: "-helper", Do: func(w *relaytest.World) {
+			w.Redeclare("a.q", map[string]any{"x-expires": int64(86_400_000)})
+		}},
 		{Name: "on a retired source", Not: "-helper", Do: func(w *relaytest.World) {
 			w.Split.Spec.SourceRetention = &metav1.Duration{}
 			w.Subscribe(relay.Source, "listener", "k")

@@ -55,7 +55,9 @@ func TestWhichExchangesForwardReplies(t *testing.T) {
 
 func TestThePathOfRepliesEndsWithTheRelays(t *testing.T) {
 	relaytest.Run(t, []relaytest.Case{
-		{Name: "on a retired source", Want: "DeletePolicy ^warren-", Not: "-reply:old>", Do: func(w *relaytest.World) { w.Split.Spec.SourceRetention = &metav1.Duration{} }},
+		{Name: "on a retired source", Want: "DeletePolicy ^warren-", Not: "-reply:old>", Do: func(w *relaytest.World) {
+			w.Split.Spec.SourceRetention = &metav1.Duration{}
+		}},
 		{Name: "with the split", Not: "links:", Do: (*relaytest.World).Leave},
 	}, func(w *relaytest.World) {
 		w.Split.Spec.ReplyExchanges = []string{"events"}
