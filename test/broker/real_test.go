@@ -119,10 +119,7 @@ func proveUnplugged(t *testing.T, s *subject) {
 
 func startLocal(t *testing.T, version string) *brokers.Broker {
 	t.Helper()
-	// The contract waits dozens of times for the next statistics, which come every 5 seconds by default.
-	const frequentStatistics = "-rabbit collect_statistics_interval 1000"
-	name := fmt.Sprintf("contract-%s-%d", strings.ReplaceAll(version, ".", "-"), os.Getpid())
-	at, err := brokers.Start(version, name, "--plugins", plugins, "--erl-args", frequentStatistics)
+	at, err := brokers.Start(version, fmt.Sprintf("contract-%s-%d", strings.ReplaceAll(version, ".", "-"), os.Getpid()), "--plugins", plugins)
 	t.Cleanup(func() {
 		if err := at.Stop(); err != nil {
 			t.Errorf("the broker is not stopped: %v", err)
