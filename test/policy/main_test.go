@@ -261,14 +261,10 @@ func must(t *testing.T, err error) {
 func eventually(t *testing.T, patience time.Duration, check func() error) {
 	t.Helper()
 	var last error
-	// The first pauses are short, because the probes wait hundreds of times for a message that is milliseconds away.
-	pause := 10 * time.Millisecond
-	for end := time.Now().Add(patience); time.Now().Before(end); {
+	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(500 * time.Millisecond) {
 		if last = check(); last == nil {
 			return
 		}
-		time.Sleep(pause)
-		pause = min(2*pause, 500*time.Millisecond)
 	}
 	t.Fatalf("not within %s: %v", patience, last)
 }
