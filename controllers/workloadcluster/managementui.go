@@ -60,13 +60,10 @@ func (r *Reconciler) routeUI(ctx context.Context, s *state) (*status.Verdict, er
 	if err != nil {
 		return nil, err
 	}
-	// A missing certificate holds nothing here: cert-manager may issue it for this very Ingress.
-	awaitsCertificate := s.Problem != nil && s.Problem.Reason == v1alpha1.ReasonCertificateRefused
-	held := c.Spec.Paused || s.holds.Objects && !awaitsCertificate
 	switch problem := planProblem(plan); {
 	case problem != nil:
 		return new(status.No(problem.Reason, problem.Message)), nil
-	case held && len(plan.Apply)+len(plan.Delete) > 0:
+	case holdsUI(s) && len(plan.Apply)+len(plan.Delete) > 0:
 		return new(status.Unknown(v1alpha1.ReasonPending, "the change of managementUI is on hold: see the Reconciled condition")), nil
 	}
 	changed, err := r.Writer.Objects(ctx, plan)
@@ -97,4 +94,10 @@ func (r *Reconciler) routes(ctx context.Context, c *v1alpha1.WorkloadCluster) (l
 		}
 	}
 	return live, true, nil
+}
+
+// holdsUI reports whether the route stays as it is. A missing certificate does not hold it: cert-manager may issue it for this very Ingress.
+func holdsUI(s *state) bool {
+	awaitsCertificate := s.Problem != nil && s.Problem.Reason == v1alpha1.ReasonCertificateRefused
+	return s.Object.Spec.Paused || (s.holds.Objects && !awaitsCertificate)
 }
