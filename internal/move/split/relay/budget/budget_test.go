@@ -210,7 +210,8 @@ func TestAClassicRelayRejectsBeforeItGetsALimit(t *testing.T) {
 	w.Queue("a", "b.q").Type = broker.Classic
 	for i, p := range w.On("a").Policies { // as a release without budgets left them
 		if broker.OfRelay(p.Name) {
-			w.On("a").Policies[i].Name, w.On("a").Policies[i].Definition = relay.Owner(w.Split)+fmt.Sprint(i, "-relay"), link.Unlimited(broker.Classic, broker.Capabilities{})
+			w.On("a").Policies[i].Name = w.Names().Policy("earlier", p.Name)
+			w.On("a").Policies[i].Definition = link.Unlimited(broker.Classic, broker.Capabilities{})
 			w.On("a").Policies[i].ApplyTo = broker.ApplyToQueues
 		}
 	}

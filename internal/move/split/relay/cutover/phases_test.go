@@ -10,6 +10,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/link/rehearsal"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/relay"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/test/relaytest"
 )
 
@@ -47,6 +48,14 @@ func TestWhatAClassWaitsFor(t *testing.T) {
 		{Name: "a CA for its rehearsal", Want: "Source/Settled a fix: unknown CA", Do: func(w *relaytest.World) {
 			w.Rehearsal = &rehearsal.State{}
 			w.Cluster("a").Untrusted = map[string]string{"b": "unknown CA"}
+		}},
+		{Name: "nothing, with a global prefetch limit on a classic queue", Want: "class a: Source/Switching", Do: func(w *relaytest.World) {
+			w.Hold = "the policies of the classic relays"
+			w.Redeclare("a.q", nil)
+			w.Settle()
+			w.Hold = ""
+			w.On("a").Capabilities.GlobalQoS = true
+			w.On(relay.Source).GlobalQoS = map[string]broker.Consumer{"a.q": relaytest.App[0]}
 		}},
 		{Name: "nothing, without a move", Want: "class a: Target/Settled", Do: nothingToMove},
 		{Name: "a hold, without a move", Want: "class a: Source/Settled a backup", Do: func(w *relaytest.World) {
