@@ -65,6 +65,7 @@ func (r *Result) deliverPortion(l snapshot.Link, q *snapshot.Queue, fit int64, o
 	backlog := snapshot.OrZero(q.On(from).Messages)
 	began := r.previous.portions[from.Place(q.Name)]
 
+	observed := observeRelayLink(l, q, from)
 	delivering := runner.Shovels[l.Name].Most > 0
 	lastIsCounted := r.snap.Age(began) >= link.Patience(q.Home.Vhost, link.StalledAfter)
 	switch {
@@ -76,6 +77,13 @@ func (r *Result) deliverPortion(l snapshot.Link, q *snapshot.Queue, fit int64, o
 		if r.snap.Age(began) >= snapshot.LinkStartsWithin {
 			out.Problem("the link of %s from %s does not finish its delivery: check the log of %s", q, from.Name, runner.Name)
 		}
+
+	case observed.untrusted() != "":
+		out.Fail("%s is down: %s", observed.title, observed.untrusted())
+
+	case fit > 0 && !observed.creatable:
+		// Until the relay has its policies, a delivery limit could drop the messages that an ending shovel returns.
+		out.Wait("%s", observed.title)
 
 	case fit > 0 && lastIsCounted:
 		began = r.snap.Now

@@ -77,6 +77,9 @@ func TestTheSizeOfAPortion(t *testing.T) {
 		{name: "an unknown size of the backlog", key: "max-length-bytes", limit: 10_000, want: noLink, change: func(w *relaytest.World) {
 			w.Queue("a", "a.q").MessageBytes = nil
 		}},
+		{name: "an untrusted peer", key: "max-length", limit: 100, want: noLink, change: func(w *relaytest.World) {
+			w.Cluster("a").Untrusted = map[string]string{relay.Source: "unknown CA"}
+		}},
 		{name: "an unknown length", key: "max-length", limit: 1e6, want: noLink, change: func(w *relaytest.World) {
 			w.Queue(relay.Source, "a.q").Ready = nil
 		}},
@@ -117,9 +120,14 @@ func TestWhatALinkThatDoesNotRunHoldsBack(t *testing.T) {
 		{Name: "messages that do not fit are a problem", Want: "problem: queue a.q has overflow", Do: func(w *relaytest.World) {
 			deadLettersBeyond(w, "max-length", 100)
 		}},
+		{Name: "a portion waits for the policies of its relay", Want: "pending: the write of policy", Not: "a.q:a>old",
+			Do: func(w *relaytest.World) {
+				deadLettersBeyond(w, "max-length", 100)
+				clear(w.On("a").Shovels)
+				w.On("a").Policies = nil
+			}},
 		{Name: "a portion with the whole backlog ends a cutover", Want: "class a: Target/Settled", Do: func(w *relaytest.World) {
 			w.Reach(v1alpha1.CutoverDraining)
-			w.Step()
 			w.Queue("a", "a.q").Type = broker.Classic
 			w.Queue("a", "a.q").EffectiveDefinition = map[string]any{"max-length": int64(100), "overflow": "reject-publish-dlx", "dead-letter-exchange": "dlx"}
 			w.Fill(relay.Source, "a.q", 5, 1)
