@@ -42,8 +42,21 @@ func TestEveryMistakeHasAWayBack(t *testing.T) {
 // TestMoreMemoryArrivesWhileAVersionIsRefused asks for a downgrade and for more memory in one edit.
 func TestMoreMemoryArrivesWhileAVersionIsRefused(t *testing.T) {
 	t.Parallel()
+	for _, version := range []string{"4.3", "4.1", "3.13"} {
+		if err := k.HaveRabbitMQ(t.Context(), version); err != nil {
+			t.Fatal(err)
+		}
+
+		t.Run(version, func(t *testing.T) {
+			t.Parallel()
+			downgradeWithMoreMemory(t, version)
+		})
+	}
+}
+
+func downgradeWithMoreMemory(t *testing.T, version string) {
 	const backlog = 50
-	c := single("e2e-mistakes-version", "orders", "4.3")
+	c := single("e2e-downgrade-"+strings.ReplaceAll(version, ".", "-"), "orders", version)
 	ownNamespace(t, c.Namespace)
 	explainFailure(t, c.Namespace)
 	createAll(t, c)
@@ -51,12 +64,12 @@ func TestMoreMemoryArrivesWhileAVersionIsRefused(t *testing.T) {
 	r := k.Rabbit(c.Namespace, c.Name)
 	declareClassic(t, r, backlog, "classic")
 
-	patch(t, r.Namespace, r.Name, `{"version": "3.13", "resources": {"limits": {"memory": "1100Mi"}}}`)
+	patch(t, r.Namespace, r.Name, `{"version": "3.12", "resources": {"limits": {"memory": "1100Mi"}}}`)
 	waitSays(t, r, v1alpha1.ConditionReady, "False "+v1alpha1.ReasonUpgradeRefused, "Other edits are applied")
 	awaitMemoryLimit(t, r, "1100Mi")
 
 	before := brokerPods(t, r)
-	patch(t, r.Namespace, r.Name, `{"version": "4.3"}`)
+	patch(t, r.Namespace, r.Name, `{"version": %q}`, version)
 	waitCluster(t, r.Namespace, r.Name)
 	wantSamePods(t, before, r)
 	wantBacklog(t, r, backlog, "classic")
