@@ -175,6 +175,7 @@ func TestPlanRejectsContradictoryFlags(t *testing.T) {
 		"--max-classes must be 2 to 32":        "--definitions x --suggest --max-classes 33",
 		"applies only to --suggest":            "--definitions x --split y --max-classes 3",
 		"can read standard input":              "--definitions - --split -",
+		"--prometheus needs a sample":          "--management x --suggest --sample 0 --prometheus y",
 		"--sample must be 10s to 1h":           "--management x --suggest --sample 1s",
 		"--sample and --prometheus apply":      "--definitions x --suggest --sample 10s",
 		"unknown flag: --password":             "--password x",

@@ -36,6 +36,8 @@ func (f *sampleFlags) check(live bool) error {
 	switch {
 	case f.requested && !live:
 		return errors.New("--sample and --prometheus apply only to --management")
+	case f.length == 0 && len(f.prometheus) > 0:
+		return errors.New("--prometheus needs a sample; remove it or --sample 0")
 	case f.length != 0 && (f.length < sample.Shortest || f.length > sample.Longest):
 		return errors.New("--sample must be 10s to 1h, or 0 for no sample")
 	}

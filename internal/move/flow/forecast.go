@@ -1,6 +1,9 @@
 package flow
 
-import "slices"
+import (
+	"maps"
+	"slices"
+)
 
 // The work of a cluster for one message. Publishing a message to one local queue and delivering it costs 1.
 // docs/design/traffic.md derives these numbers from measurements.
@@ -62,25 +65,53 @@ func (f Forecast) Crossing() float64 {
 
 // Forecast assumes that each unknown publisher uses the cluster that is best for its flow.
 func (m *Model) Forecast(layout Layout) Forecast {
-	f := Forecast{Today: make([]float64, layout.Clusters), After: make([]float64, layout.Clusters), Uses: m.place(layout)}
+	subscribers := m.subscribers(layout)
+	f := Forecast{Today: make([]float64, layout.Clusters), After: make([]float64, layout.Clusters), Uses: m.place(layout, subscribers)}
 	for range layout.Clusters {
 		f.Messages = append(f.Messages, make([]float64, layout.Clusters))
 	}
 
-	subscribers := m.subscribers(layout)
 	for _, one := range m.Flows {
 		from := layout.bestFor(one.Copies, f.Uses[one.Publisher])
 		copies := sumOf(one.Copies)
 
+		// If nothing ties a flow to a cluster, its cluster is arbitrary, and no advice for its subscribers.
+		tied := len(f.Uses[one.Publisher]) > 0 || slices.ContainsFunc(one.Copies, layout.hasHome)
+		if !tied {
+			from = f.besideSubscriber(one.Copies, subscribers)
+		}
+
 		for _, c := range one.Copies {
 			home, lasting := layout.Homes[c.Queue]
-			if !lasting {
-				home = f.settle(subscribers[c.Queue], from)
+			switch consumer := subscribers[c.Queue]; {
+			case lasting:
+			case tied || len(f.Uses[consumer]) > 0:
+				home = f.settle(consumer, from)
+			default:
+				home = from
 			}
 			f.charge(from, home, c.Messages, one.Messages*c.Messages/copies)
 		}
 	}
 	return f
+}
+
+// GainWithUnknownOn returns the gain if all unknown publishers use one cluster.
+func (m *Model) GainWithUnknownOn(layout Layout, cluster int) float64 {
+	pinned := map[Application][]int{{}: {cluster}}
+	maps.Copy(pinned, layout.Pinned)
+	layout.Pinned = pinned
+	return m.Forecast(layout).Gain()
+}
+
+// besideSubscriber returns the cluster of the first subscriber that has one, or else the first cluster.
+func (f Forecast) besideSubscriber(copies []Copy, subscribers map[Queue]Application) int {
+	for _, c := range copies {
+		if uses := f.Uses[subscribers[c.Queue]]; len(uses) > 0 {
+			return uses[0]
+		}
+	}
+	return 0
 }
 
 // settle returns the cluster of a temporary queue's consumer. A consumer that has none yet joins the publisher.
@@ -121,28 +152,45 @@ func (m *Model) subscribers(layout Layout) map[Queue]Application {
 	return consumers
 }
 
-// place returns the clusters of each application.
-func (m *Model) place(layout Layout) map[Application][]int {
-	sends := map[Application][]Copy{}
-	for _, f := range m.Flows {
-		if f.Publisher.Known() && len(f.Copies) > 0 {
-			sends[f.Publisher] = append(sends[f.Publisher], f.Copies...)
-		}
-	}
-
+// place returns the clusters of each application that its queues tie to any.
+func (m *Model) place(layout Layout, subscribers map[Queue]Application) map[Application][]int {
 	uses := map[Application][]int{}
-	for application, copies := range sends {
-		uses[application] = []int{layout.bestFor(copies, nil)}
-	}
 	for application, activity := range m.Applications {
 		if homes := layout.homesOf(activity.Consumes); len(homes) > 0 {
 			uses[application] = homes
 		}
 	}
-	for application, clusters := range layout.Pinned {
-		uses[application] = clusters
+	maps.Copy(uses, layout.Pinned)
+
+	sends := map[Application][]float64{}
+	for _, f := range m.Flows {
+		if !f.Publisher.Known() || len(uses[f.Publisher]) > 0 {
+			continue
+		}
+		if sends[f.Publisher] == nil {
+			sends[f.Publisher] = make([]float64, layout.Clusters)
+		}
+
+		for _, c := range f.Copies {
+			if home, lasting := layout.Homes[c.Queue]; lasting {
+				sends[f.Publisher][home] += c.Messages
+			} else if consumer := subscribers[c.Queue]; consumer.Known() && len(uses[consumer]) > 0 {
+				sends[f.Publisher][uses[consumer][0]] += c.Messages
+			}
+		}
+	}
+
+	for application, rates := range sends {
+		if most := slices.Max(rates); most > 0 {
+			uses[application] = []int{slices.Index(rates, most)}
+		}
 	}
 	return uses
+}
+
+func (l Layout) hasHome(c Copy) bool {
+	_, lasting := l.Homes[c.Queue]
+	return lasting
 }
 
 func (l Layout) homesOf(queues []Queue) (homes []int) {

@@ -33,6 +33,8 @@ type Forecast struct {
 	Rate float64 `json:"rate"`
 	// Gain is how many times the source's traffic the clusters can carry, if each is as large as the source.
 	Gain float64 `json:"estimatedGain"`
+	// LowestGain is the gain if all unknown publishers use the least suitable target. Without any, it equals Gain.
+	LowestGain float64 `json:"lowestGain"`
 	// Crossing is the share of messages whose queue is on another cluster than their publisher.
 	Crossing float64 `json:"crossingShare"`
 	// Inferred is the share of messages whose publisher is estimated, and Unattributed that of those whose publisher is unknown.
@@ -82,9 +84,16 @@ func (p *planner) load() {
 	}
 	names = append(names, p.plan.Source)
 
-	forecast := model.Forecast(p.flowLayout(names))
+	layout := p.flowLayout(names)
+	forecast := model.Forecast(layout)
 	p.plan.Load = &Load{Forecast: forecastOf(model, forecast, names)}
 	p.placeApplications(model, forecast, names)
+
+	lowest := forecast.Gain()
+	for target := range p.plan.Targets {
+		lowest = min(lowest, model.GainWithUnknownOn(layout, target))
+	}
+	p.plan.Load.Forecast.LowestGain = lowest
 
 	const visiblyMore = 1.005 // the gain is shown with two decimals
 	for _, cluster := range p.plan.Load.Forecast.Clusters {

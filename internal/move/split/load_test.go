@@ -73,3 +73,41 @@ func TestAQueueMustFitOnOneNode(t *testing.T) {
 		}
 	}
 }
+
+func TestUnknownPublishersGiveALowestGain(t *testing.T) {
+	s := newClientScene(t)
+	s.Source.Traffic = &flow.Model{Flows: []flow.Flow{
+		flowTo(flow.Application{}, "runtime.a"), flowTo(flow.Application{}, "worker.jobs"),
+	}}
+
+	if f := Make(s.Input).Load.Forecast; f.Gain != 2 || f.LowestGain < 0.83 || f.LowestGain > 0.84 {
+		t.Errorf("the gain is %v to %v, want 0.83 to 2", f.LowestGain, f.Gain)
+	}
+}
+
+func flowTo(publisher flow.Application, queue string) flow.Flow {
+	to := flow.Copy{Queue: flow.Queue{VHost: "/", Name: queue}, Messages: 100}
+	return flow.Flow{Publisher: publisher, Messages: 100, Copies: []flow.Copy{to}}
+}
+
+func TestThePublisherOfATemporaryQueueFollowsItsConsumer(t *testing.T) {
+	publisher := flow.Application{VHost: "/", User: "app", Address: "10.0.0.1", Name: "publisher"}
+	temporary := flow.Queue{VHost: "/", Name: "amq.gen-1"}
+
+	for want, consumes := range map[string][]flow.Queue{
+		"worker": {temporary, {VHost: "/", Name: "worker.jobs"}},
+		"":       {temporary},
+	} {
+		s := newClientScene(t)
+		s.connect(broker.ClientConnection{Name: "publisher", Published: 9, DirectReplies: new(false)})
+		s.Source.Traffic = &flow.Model{
+			Flows:        []flow.Flow{flowTo(publisher, temporary.Name)},
+			Applications: map[flow.Application]flow.Activity{{Name: "consumer"}: {Consumes: consumes}},
+		}
+
+		plan := Make(s.Input)
+		if got := plan.Applications.List[0].Recommended; got != want || plan.Load.Forecast.Crossing != 0 {
+			t.Errorf("the plan recommends %q with the forecast %+v, want %q", got, plan.Load.Forecast, want)
+		}
+	}
+}

@@ -64,8 +64,9 @@ func Caveats(p *split.Plan) []string {
 		caveats = append(caveats, "The publishers of "+percent(f.Inferred)+" of the messages are inferred from rates.")
 	}
 	if f.Unattributed > 0 {
-		caveats = append(caveats, "The publishers of "+percent(f.Unattributed)+" of the messages are unknown, and assumed to use the "+
-			"cluster of their queues. The gain is lower if they do not. A sample with --prometheus can identify more publishers.")
+		caveats = append(caveats, fmt.Sprintf("The publishers of %s of the messages are unknown, and assumed to use the cluster of "+
+			"their queues. If they all use one cluster, the gain can be as low as %.2f. --prometheus identifies publishers unless "+
+			"their rates are equal or their connections are short.", percent(f.Unattributed), f.LowestGain))
 	}
 	return slices.Concat(caveats, f.Gaps)
 }

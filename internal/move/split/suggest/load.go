@@ -115,7 +115,7 @@ func basisOf(model *flow.Model, gain float64) string {
 	if _, unattributed := model.Uncertainty(); unattributed > 0 {
 		basis += " That is the best case, because some publishers are unknown."
 	}
-	return basis
+	return basis + " The templates are sized only for the sample; for that gain, make each target as large as the source."
 }
 
 // restWorks reports whether the last class would have more than idle, delay and error queues.

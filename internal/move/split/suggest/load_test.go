@@ -72,7 +72,9 @@ func TestTemplatesHaveHeadroom(t *testing.T) {
 	in.Source.Has.Queues[0].MessageBytes = new(int64(20 << 30))
 
 	s, err := Make(*in)
-	for _, want := range []string{`{cpu: "3"}}, storage: {size: 40Gi}}`, `{cpu: "1"}}}`, "23% of the load; its backlog is unknown"} {
+	for _, want := range []string{
+		`{cpu: "3"}}, storage: {size: 40Gi}}`, `{cpu: "1"}}}`, "23% of the load; its backlog is unknown", "sized only for the sample",
+	} {
 		if err != nil || !strings.Contains(string(s.Manifest()), want) {
 			t.Errorf("the manifest lacks %q: %v\n%s", want, err, s.Manifest())
 		}
