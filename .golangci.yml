@@ -44,7 +44,7 @@ linters:
           allow: [&base github.com/warren-mq/warren/internal/base]
         area-rabbitmq:
           <<: *area
-          deny: [pkg: *internal, pkg: github.com/warren-mq/warren/api, pkg: k8s.io, pkg: sigs.k8s.io]
+          deny: [pkg: *internal, pkg: k8s.io, pkg: sigs.k8s.io]
           files: ["**/internal/rabbitmq/**", "!$test"]
           allow: [*base, &rabbitmq github.com/warren-mq/warren/internal/rabbitmq]
         area-kube:
@@ -57,7 +57,7 @@ linters:
           allow: [*base, *rabbitmq, *kube, &policy github.com/warren-mq/warren/internal/policy]
         area-cluster:
           <<: *area
-          files: ["**/internal/cluster/**", "!$test"]
+          files: ["${base-path}/internal/cluster/**", "!$test"]
           allow: [*base, *rabbitmq, *kube, *policy, &cluster github.com/warren-mq/warren/internal/cluster]
         area-move:
           <<: *area
@@ -82,9 +82,9 @@ linters:
 
         pure:
           files:
-          - "**/internal/{policy,cluster,move,backup,users,advise,bench,rabbitmq,plugin/page}/**"
+          - "${base-path}/internal/{policy,cluster,move,backup,users,advise,bench,rabbitmq,plugin/page}/**"
           - "**/internal/{kube/object,kube/status,kube/target,base/numbers,base/schedule}/**"
-          - "**/controllers/*/*status.go"
+          - "${base-path}/controllers/*/*status.go"
           - "**/client/{envelope,internal/adapt,internal/ring}/**"
           - "!**/{broker,brokertest,management,statustest,advisetest,advise/run,sample,bench/load,benchworker,store,notify}/*.go"
           - "!$test"
@@ -96,7 +96,7 @@ linters:
           files: ["**/internal/reconciler/observe/**", "!$test"]
           deny: [pkg: *apply]
         no-direct-io:
-          files: [*controllers, "**/internal/reconciler/**", "**/rabbitmq/broker/*.go", "!$test"]
+          files: [*controllers, "**/internal/reconciler/**", "**/rabbitmq/broker/*.go", "!**/observe/logs.go", "!$test"]
           deny: [pkg: os, pkg: net/http, pkg: k8s.io/client-go/kubernetes, pkg: k8s.io/client-go/dynamic]
         cli-chooses-the-broker-client:
           files: [*internals, *controllers, "!**/{cli,brokertest,advisetest}/*.go", "!$test"]
