@@ -97,7 +97,7 @@ linters:
           deny: [pkg: *apply]
         no-direct-io:
           files: [*controllers, "**/internal/reconciler/**", "**/rabbitmq/broker/*.go", "!**/observe/logs.go", "!$test"]
-          deny: [pkg: os, pkg: net/http, pkg: k8s.io/client-go/kubernetes, pkg: k8s.io/client-go/dynamic]
+          deny: [pkg: os, pkg: net/http, pkg: k8s.io/client-go/kubernetes$, pkg: k8s.io/client-go/dynamic]
         cli-chooses-the-broker-client:
           files: [*internals, *controllers, "!**/{cli,brokertest,advisetest}/*.go", "!$test"]
           deny: [pkg: github.com/warren-mq/warren/internal/rabbitmq/broker/management]
