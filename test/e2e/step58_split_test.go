@@ -51,6 +51,9 @@ func TestOneClusterBecomesFour(t *testing.T) {
 	if !*long {
 		t.Skip("takes a quarter of an hour: make split-long")
 	}
+	if *rounds == 0 {
+		t.Parallel() // only the measurements need the machine to themselves
+	}
 	s := &wholeSplit{applications: newApplications(t, "e2e-split"), strict: "runtime"}
 	s.old = k.Rabbit(s.namespace, "legacy")
 	t.Cleanup(func() {
@@ -156,6 +159,14 @@ func (s *wholeSplit) targets() {
 		split, err := s.object(ctx)
 		if said := condition(split, split.Status.Conditions, v1alpha1.ConditionExecutable); err != nil || !strings.HasPrefix(said, "True") {
 			return said, err
+		}
+		// The applications declare queues of their own, which would make an earlier plan stale.
+		var queues []json.RawMessage
+		if err := s.old.Call(ctx, http.MethodGet, "queues", nil, &queues); err != nil {
+			return "", err
+		}
+		if planned := int(split.Status.Plan.Queues); planned != len(queues) {
+			return fmt.Sprintf("the plan has %d of %d queues", planned, len(queues)), nil
 		}
 		if plan := split.Status.Plan; plan.Stay > 0 || slices.ContainsFunc(plan.Targets, func(to v1alpha1.SplitTargetPlan) bool { return to.Version == "" && to.Name != "admin" }) {
 			return fmt.Sprintf("the plan is %+v", plan), nil
