@@ -59,13 +59,45 @@ func FoldExemptions(v *topology.Vhost) *topology.Vhost {
 
 	policyKeys := exemptKeys(v.Policies)
 	operatorKeys := exemptKeys(v.OperatorPolicies)
+	operatorExemptions := exemptionsByQueue(v.OperatorPolicies)
 	for i := range folded.Queues {
 		queue := &folded.Queues[i]
+
+		// Before 4.2, only the statistics name a queue's operator policy. For some seconds after an exemption is written, they still show
+		// the original or the previous exemption.
+		original, _ := OriginalOf(nameOf(queue.OperatorPolicy))
+		if exemption, listed := operatorExemptions[exemptQueue{original, queue.Name}]; listed {
+			queue.OperatorPolicy = &exemption
+		}
+
 		queue.Exempt = slices.Concat(policyKeys[nameOf(queue.Policy)], operatorKeys[nameOf(queue.OperatorPolicy)])
 		queue.Policy = originalName(queue.Policy, policyKeys)
 		queue.OperatorPolicy = originalName(queue.OperatorPolicy, operatorKeys)
 	}
 	return &folded
+}
+
+// exemptQueue is a queue that is exempt from the policy with the name original.
+type exemptQueue struct{ original, queue string }
+
+// exemptionsByQueue returns the name of the exemption that takes precedence over its original on each queue.
+func exemptionsByQueue(policies []broker.Policy) map[exemptQueue]string {
+	exemptions := map[exemptQueue]string{}
+	for _, exemption := range policies {
+		name, is := OriginalOf(exemption.Name)
+		if !is {
+			continue
+		}
+		if original := topology.Find(policies, name); original != nil && original.Priority >= exemption.Priority {
+			continue
+		}
+
+		queues, _ := topology.ExactNames(exemption.Pattern)
+		for _, queue := range queues {
+			exemptions[exemptQueue{name, queue}] = exemption.Name
+		}
+	}
+	return exemptions
 }
 
 // exemptKeys returns, by the name of each exemption, the keys in which it differs from its original.

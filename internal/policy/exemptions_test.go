@@ -232,3 +232,20 @@ func TestABatchOfARolloutHasItsOwnExemption(t *testing.T) {
 		t.Errorf("before the batch: %+v", plan.Before)
 	}
 }
+
+func TestLateStatisticsDoNotEndAnExemption(t *testing.T) {
+	p := queuePolicy(v1alpha1.ReplicationNone, hardLength)
+	v := vhostOf(t, "4.1", held("orders.1", broker.Quorum, 0, keepsNewest))
+	reconcile(t, p, &v)
+	want := renderIn(t, p, &v)
+
+	// The statistics still show the original, or an exemption that has been replaced.
+	for _, reported := range []string{want.Operator.Name, want.Operator.Name + exemptionInfix + shortHash("previous")} {
+		v.Queues[0].OperatorPolicy = &reported
+		v.Queues[0].EffectiveDefinition = want.Operator.Definition
+
+		if plan := PlanExemptions(ExemptionInput{Object: p, Want: want, Vhost: &v, OwnsOperator: true}); plan.Pending() {
+			t.Errorf("with %s reported, the plan is %+v", reported, plan)
+		}
+	}
+}
