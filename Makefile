@@ -307,7 +307,7 @@ policy-long: ## Stage mirrors of 300 queues under load, grow quorum queues, acco
 	@mkdir -p $(OUT)
 	@$(LOCAL) images
 	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); \
-	go test -v -tags broker$(SUITE) -timeout 60m -count 1 ./test/policy -long -report $(CURDIR)/$(OUT)/policy-long.json $(ARGS) 2>&1 | tee $(OUT)/policy-long.log
+	go test -v -tags broker$(SUITE) -timeout 60m -parallel 3 -count 1 ./test/policy -long -report $(CURDIR)/$(OUT)/policy-long.json $(ARGS) 2>&1 | tee $(OUT)/policy-long.log
 
 .PHONY: migration-long
 migration-long: ## Move queues between clusters of three nodes, with and without strict ordering, through every fault (ARGS="-run TestMovesOutliveFaults/disk")

@@ -108,6 +108,7 @@ func TestQueueArguments(t *testing.T) {
 
 	for _, version := range versions {
 		t.Run(version, func(t *testing.T) {
+			t.Parallel()
 			c := newCluster(t, version, 1)
 			m := matrix{cluster: c, version: version, queues: declarationsOn(version)}
 			m.untouched = m.behaviourWithoutPolicy(t)
@@ -166,7 +167,7 @@ func declarationsOn(version string) []declaration {
 }
 
 func (m matrix) scene(t *testing.T, name string) (*scene, application) {
-	s := newScene(t, m.cluster, name+"-"+strings.ReplaceAll(m.version, ".", "-"))
+	s := newScene(t, m.cluster, "args-"+name+"-"+strings.ReplaceAll(m.version, ".", "-"))
 	return s, newApplication(t, m.cluster.amqp(0, s.vhost))
 }
 
