@@ -375,6 +375,10 @@ type ClusterSplitStatus struct {
 	// Relays summarizes the relays, if the approved plan has any.
 	// +optional
 	Relays *SplitRelayStatus `json:"relays,omitempty"`
+
+	// Traffic reports the expected gain, the traffic before and after each cutover, and the messages that cross clusters.
+	// +optional
+	Traffic *SplitTrafficStatus `json:"traffic,omitempty"`
 }
 
 // SplitPlan summarises how many queues move where, and the blockers.

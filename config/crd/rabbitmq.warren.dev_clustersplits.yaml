@@ -1118,6 +1118,183 @@ spec:
                 - readAt
                 - running
                 type: object
+              traffic:
+                description: Traffic reports the expected gain, the traffic before
+                  and after each cutover, and the messages that cross clusters.
+                properties:
+                  crossings:
+                    description: Crossings are the five heaviest flows from a publisher
+                      to the queues of another cluster.
+                    items:
+                      description: SplitCrossing is the messages that one publisher
+                        sends through relays to one class. Both clusters queue each
+                        of them.
+                      properties:
+                        estimated:
+                          description: Estimated is true if the publisher was inferred
+                            from equal rates.
+                          type: boolean
+                        from:
+                          description: From is the cluster that the publisher is connected
+                            to.
+                          type: string
+                        publisher:
+                          description: Publisher is unset if the broker's counters
+                            do not identify it.
+                          type: string
+                        queues:
+                          description: Queues names the first three queues, and counts
+                            the others.
+                          type: string
+                        rate:
+                          description: Rate counts a message once for each queue.
+                          type: number
+                        remedy:
+                          description: Remedy is the change that keeps these messages
+                            on one cluster.
+                          type: string
+                        to:
+                          description: To is the home of the queues.
+                          type: string
+                      required:
+                      - from
+                      - queues
+                      - rate
+                      - remedy
+                      - to
+                      type: object
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  crossingsReadAt:
+                    description: CrossingsReadAt is when the crossings were measured.
+                    format: date-time
+                    pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
+                  cutovers:
+                    description: Cutovers compares the traffic before and after the
+                      latest cutover of each class.
+                    items:
+                      description: CutoverTraffic compares the steady traffic of a
+                        class before and after its cutover.
+                      properties:
+                        class:
+                          description: Class is the name of the class.
+                          type: string
+                        flows:
+                          description: 'Flows lists up to ten of them: the missing
+                            ones, and then the heaviest.'
+                          items:
+                            description: CutoverFlow is the messages that one user
+                              publishes, or that one queue receives or has acknowledged.
+                            properties:
+                              after:
+                                description: After is the rate after the cutover.
+                                  It is unset while it is unknown.
+                                type: number
+                              before:
+                                description: Before is the rate before the cutover.
+                                type: number
+                              name:
+                                description: Name describes the flow.
+                                type: string
+                              state:
+                                description: State is Awaited, Resumed, or Released
+                                  if the cutover no longer waits for the flow.
+                                type: string
+                            required:
+                            - before
+                            - name
+                            - state
+                            type: object
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        resumed:
+                          description: Resumed is the number of them that have been
+                            seen again.
+                          format: int32
+                          maximum: 2147483647
+                          minimum: -2147483648
+                          type: integer
+                        steady:
+                          description: Steady is the number of flows that were steady
+                            before the cutover.
+                          format: int32
+                          maximum: 2147483647
+                          minimum: -2147483648
+                          type: integer
+                        unknown:
+                          description: Unknown is which traffic could not be compared,
+                            and why.
+                          type: string
+                      required:
+                      - class
+                      - resumed
+                      - steady
+                      type: object
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - class
+                    x-kubernetes-list-type: map
+                  forecast:
+                    description: Forecast estimates from the source's traffic whether
+                      the plan adds capacity. It is unset until messages have been
+                      counted.
+                    properties:
+                      crossingPercent:
+                        description: CrossingPercent is the share of messages whose
+                          queue will be on another cluster than their publisher.
+                        format: int32
+                        maximum: 2147483647
+                        minimum: -2147483648
+                        type: integer
+                      gain:
+                        description: Gain is how many times the source's traffic the
+                          clusters can carry, if each is as large as the source.
+                        type: number
+                      lowestGain:
+                        description: LowestGain is the gain if all publishers that
+                          could not be identified use the least suitable target.
+                        type: number
+                      publishers:
+                        description: Publishers are the ten busiest publishers for
+                          which the plan names a Service or a cluster.
+                        items:
+                          description: SplitPublisher names the address that a publisher
+                            should use.
+                          properties:
+                            application:
+                              description: Application is its connection name, user
+                                and address.
+                              type: string
+                            use:
+                              description: Use is the Service that it should connect
+                                to, or the cluster if its class has no Service.
+                              type: string
+                          required:
+                          - application
+                          - use
+                          type: object
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      readAt:
+                        description: ReadAt is when the traffic was measured.
+                        format: date-time
+                        pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                        type: string
+                    required:
+                    - crossingPercent
+                    - gain
+                    - lowestGain
+                    - readAt
+                    type: object
+                  unconsumed:
+                    description: Unconsumed names up to ten moved queues that have
+                      a backlog and no consumer at their home.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                type: object
               waitsFor:
                 description: WaitsFor shows what the longest-moving queue is waiting
                   for, or why no queue starts.

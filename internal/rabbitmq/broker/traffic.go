@@ -13,6 +13,11 @@ type TrafficReader interface {
 	// Traffic reads the counters of all vhosts, up to 5 s late. If the broker's rates_mode is detailed, it also reads up to
 	// MostChannelDetails channels, and as many exchanges, one by one.
 	Traffic(ctx context.Context) (TrafficReading, error)
+	// PollTraffic is Traffic without the requests for single objects. It takes one request if the cluster still has the Mark of an
+	// earlier reading.
+	PollTraffic(ctx context.Context, mark string) (TrafficReading, error)
+	// FailedLogins counts the logins of all protocols that the running nodes have rejected since they started, with a request for each.
+	FailedLogins(ctx context.Context) (Number, error)
 }
 
 // TrafficReading is the state of a cluster's counters at one time.
@@ -23,6 +28,10 @@ type TrafficReading struct {
 	Counters      map[Counter]float64
 	Connections   []Connection
 	Subscriptions []Subscription
+
+	// Mark stands for the cluster's totals of messages, connections, consumers and queues. If they are Unchanged, nothing else is set.
+	Mark      string
+	Unchanged bool
 }
 
 // Counter identifies a number that only grows until it is reset. Its kind determines which of the names are set.

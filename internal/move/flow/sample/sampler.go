@@ -27,7 +27,9 @@ const (
 
 // Sampler takes samples of one cluster.
 type Sampler struct {
-	Broker broker.TrafficReader
+	Broker interface {
+		Traffic(context.Context) (broker.TrafficReading, error)
+	}
 	// Prometheus has the endpoint of each node, which Scraper reads. It may be empty.
 	Prometheus []string
 	Scraper    broker.Scraper

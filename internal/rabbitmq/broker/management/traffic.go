@@ -18,12 +18,22 @@ func (c *client) Traffic(ctx context.Context) (broker.TrafficReading, error) {
 		return broker.TrafficReading{Unknown: why}, nil
 	}
 
-	steps := []func(context.Context, *broker.TrafficReading) error{c.countQueues, c.countExchanges, c.countChannels, c.countConnections}
+	steps := c.bulkCounts()
 	if totals.RatesMode == "detailed" {
 		steps = append(steps, c.countChannelDetails, c.countExchangeDetails)
 	}
+	return c.count(ctx, broker.TrafficReading{}, steps)
+}
 
-	reading := broker.TrafficReading{Counters: map[broker.Counter]float64{}}
+// countStep adds some counters to a reading.
+type countStep func(context.Context, *broker.TrafficReading) error
+
+func (c *client) bulkCounts() []countStep {
+	return []countStep{c.countQueues, c.countExchanges, c.countChannels, c.countConnections}
+}
+
+func (c *client) count(ctx context.Context, reading broker.TrafficReading, steps []countStep) (_ broker.TrafficReading, err error) {
+	reading.Counters = map[broker.Counter]float64{}
 	for _, step := range steps {
 		if err := step(ctx, &reading); err != nil {
 			return broker.TrafficReading{}, err
