@@ -48,6 +48,8 @@ type ClientConnection struct {
 	// DirectReplies is whether it receives replies by direct reply-to; nil if that is unknown. No broker lists such a consumer, so
 	// it is inferred from the bytes that a connection without consumers receives.
 	DirectReplies *bool
+	// UnexplainedWrites is a lower bound for how often the broker has sent it something that no channel counts, such as a direct reply.
+	UnexplainedWrites int64
 	// Detailed: Exchanges are all that it has published to, and Polled all queues that it has polled.
 	Detailed          bool
 	Exchanges, Polled []string

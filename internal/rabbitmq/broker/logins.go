@@ -33,6 +33,8 @@ type Login struct {
 type LoginStore interface {
 	// Logins returns all users by name, in three requests.
 	Logins(ctx context.Context) (map[string]Login, error)
+	// AllPermissions is Logins with only the permissions and topic permissions, so it reads no password hash.
+	AllPermissions(ctx context.Context) (map[string]Login, error)
 	// PermissionsOf returns those of one user, or an error of kind NotFound.
 	PermissionsOf(ctx context.Context, user string) ([]Permission, error)
 	// PutUserHash is PutUser with the hash of a password. An empty hash leaves the user without a password.

@@ -131,6 +131,7 @@ func (r connectionReply) client(channels []channelReply, counted bool, now time.
 		out.Unconfirmed = out.Unconfirmed || (s.Published > 0 && s.Confirmed == 0 && !channel.Confirm && !channel.Transactional)
 		confirms, messages = confirms+s.Confirmed, messages+channel.Consumers+s.Delivered+s.Returned+s.polls()
 	}
+	out.UnexplainedWrites = r.unexplainedWrites(channels, now)
 	if messages == 0 && out.Published > 0 && r.Sent.Known { // other messages would hide the replies
 		out.DirectReplies = r.directReplies(out.Published, confirms, int64(len(channels)), now)
 	}
@@ -152,14 +153,12 @@ const (
 
 // directReplies compares what a connection has received, besides heartbeats and confirms, with one reply for each publish.
 func (r connectionReply) directReplies(published, confirms, channels int64, now time.Time) *bool {
-	var record, heartbeats int64
+	var record int64
 	handshake := int64(mostHandshake)
 	if r.TLS {
 		record, handshake = tlsRecord, mostTLSHandshake
 	}
-	if r.Heartbeat > 0 && r.ConnectedAt > 0 { // an idle connection gets two in each timeout
-		heartbeats = max(0, now.UnixMilli()-r.ConnectedAt) / (500 * r.Heartbeat)
-	}
+	heartbeats := r.mostHeartbeats(now)
 	rest := int64(r.Sent.Value) - confirms*(confirmFrame+record) - channels*(channelFrames+2*record)
 	switch idle := max(0, heartbeats-published); {
 	case int64(r.Writes.Value) > 2*published+confirms+heartbeats+setupWrites*(1+channels): // channels that are closed had traffic too

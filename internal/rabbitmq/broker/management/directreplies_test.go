@@ -23,3 +23,24 @@ func TestOnlyRepliesMakeACaller(t *testing.T) {
 		}
 	}
 }
+
+func TestUnexplainedWrites(t *testing.T) {
+	now := time.Now()
+	counters := countersReply{Published: 100, Confirmed: 100, Delivered: 50}
+	for name, c := range map[string]struct {
+		writes        float64
+		age           time.Duration
+		transactional bool
+		want          int64
+	}{
+		"deliveries and confirms": {writes: 158},
+		"replies too":             {writes: 258, want: 88},
+		"heartbeats":              {writes: 258, age: time.Hour},
+		"commits":                 {writes: 258, transactional: true},
+	} {
+		connection := connectionReply{Writes: broker.Number{Value: c.writes, Known: true}, Heartbeat: 60, ConnectedAt: now.Add(-c.age).UnixMilli()}
+		if got := connection.unexplainedWrites([]channelReply{{Stats: counters, Transactional: c.transactional}}, now); got != c.want {
+			t.Errorf("%s: got %d, want %d", name, got, c.want)
+		}
+	}
+}

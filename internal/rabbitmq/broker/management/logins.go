@@ -19,6 +19,21 @@ func (c *client) Logins(ctx context.Context) (map[string]broker.Login, error) {
 	if err != nil {
 		return nil, err
 	}
+	permitted, err := c.AllPermissions(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for name, login := range logins {
+		login.Permissions = permitted[name].Permissions
+		login.TopicPermissions = permitted[name].TopicPermissions
+		logins[name] = login
+	}
+	return logins, nil
+}
+
+// AllPermissions implements broker.LoginStore.
+func (c *client) AllPermissions(ctx context.Context) (map[string]broker.Login, error) {
+	logins := map[string]broker.Login{}
 	var permissions []rabbithole.PermissionInfo
 	if err := c.get(ctx, "list permissions", at("permissions"), nil, &permissions); err != nil {
 		return nil, err
@@ -28,16 +43,14 @@ func (c *client) Logins(ctx context.Context) (map[string]broker.Login, error) {
 		return nil, err
 	}
 	for _, p := range permissions {
-		if login, listed := logins[p.User]; listed {
-			login.Permissions = append(login.Permissions, broker.Permission{VHost: p.Vhost, Configure: p.Configure, Write: p.Write, Read: p.Read})
-			logins[p.User] = login
-		}
+		login := logins[p.User]
+		login.Permissions = append(login.Permissions, broker.Permission{VHost: p.Vhost, Configure: p.Configure, Write: p.Write, Read: p.Read})
+		logins[p.User] = login
 	}
 	for _, p := range topics {
-		if login, listed := logins[p.User]; listed {
-			login.TopicPermissions = append(login.TopicPermissions, broker.TopicPermission{VHost: p.Vhost, Exchange: p.Exchange, Write: p.Write, Read: p.Read})
-			logins[p.User] = login
-		}
+		login := logins[p.User]
+		login.TopicPermissions = append(login.TopicPermissions, broker.TopicPermission{VHost: p.Vhost, Exchange: p.Exchange, Write: p.Write, Read: p.Read})
+		logins[p.User] = login
 	}
 	return logins, nil
 }
