@@ -45,6 +45,9 @@ type Action struct {
 	Binding  Binding
 	// Bindings of BindExclusive, of which Binding is one.
 	Bindings []Binding
+	// Untyped declares a classic queue without x-queue-type, unless its vhost would then give it another type. The caller has to know
+	// that the nodes set no default_queue_type, because the management API does not report it.
+	Untyped bool
 	// Node of GrowQueue.
 	Node string
 	// Why, in words a person can read.
@@ -65,7 +68,7 @@ func Send(ctx context.Context, api Client, a Action) error {
 	case DeclareExchange:
 		return api.PutExchange(ctx, a.Exchange)
 	case DeclareQueue:
-		return api.PutQueue(ctx, a.Queue)
+		return declareQueue(ctx, api, a)
 	case Bind:
 		return api.PutBinding(ctx, a.Binding)
 	case BindExclusive:
@@ -78,6 +81,21 @@ func Send(ctx context.Context, api Client, a Action) error {
 		return api.SetDefaultQueueType(ctx, a.Queue.VHost, a.Queue.Type)
 	}
 	return UnlessGone(remove(ctx, api, a))
+}
+
+func declareQueue(ctx context.Context, api Client, a Action) error {
+	if !a.Untyped {
+		return api.PutQueue(ctx, a.Queue)
+	}
+
+	defaultType, err := api.DefaultQueueType(ctx, a.Queue.VHost)
+	if err != nil {
+		return err
+	}
+	if defaultType == "" {
+		a.Queue.Type = ""
+	}
+	return api.PutQueue(ctx, a.Queue)
 }
 
 // remove executes an action that deletes something.

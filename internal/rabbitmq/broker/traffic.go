@@ -65,10 +65,15 @@ const (
 	// ProcessToExchange and ProcessToQueue come from the Prometheus endpoint, which names a channel by its Erlang process.
 	ProcessToExchange
 	ProcessToQueue
+
+	// ChannelReductions and ProcessReductions are the same count of a channel's work, from the management API and from the Prometheus
+	// endpoint. Equal values show which process a channel is. ProcessReductions has no vhost.
+	ChannelReductions
+	ProcessReductions
 )
 
 // ProcessFamilies is the query of /metrics/detailed for the page that ProcessCounters reads.
-const ProcessFamilies = "family=channel_exchange_metrics&family=channel_queue_exchange_metrics"
+const ProcessFamilies = "family=channel_exchange_metrics&family=channel_queue_exchange_metrics&family=channel_process_metrics"
 
 // ProcessCounters returns what each channel of a node has published. Process ids are unique only on one node, so each gets the prefix.
 func (m Metrics) ProcessCounters(prefix string) map[Counter]float64 {
@@ -87,5 +92,6 @@ func (m Metrics) ProcessCounters(prefix string) map[Counter]float64 {
 
 	read(ProcessToExchange, "rabbitmq_channel_messages_published_total", "vhost")
 	read(ProcessToQueue, "rabbitmq_queue_messages_published_total", "queue_vhost")
+	read(ProcessReductions, "rabbitmq_channel_process_reductions_total", "")
 	return counters
 }

@@ -92,13 +92,19 @@ func (c *client) countExchanges(ctx context.Context, into *broker.TrafficReading
 }
 
 func (c *client) countChannels(ctx context.Context, into *broker.TrafficReading) error {
-	channels, err := unpaged[broker.Channel](ctx, c, survey("channels", "name,vhost,connection_details.name",
+	type reply struct {
+		broker.Channel
+		Reductions broker.Number `json:"reductions"`
+	}
+
+	channels, err := unpaged[reply](ctx, c, survey("channels", "name,vhost,connection_details.name,reductions",
 		"publish", "deliver_get", "drop_unroutable", "return_unroutable"))
 	for _, channel := range channels {
 		for kind, count := range map[broker.CounterKind]float64{
 			broker.ChannelPublished:  channel.Stats.Published.Value,
 			broker.ChannelDelivered:  channel.Stats.Delivered.Value,
 			broker.ChannelUnroutable: channel.Stats.Dropped.Value + channel.Stats.Returned.Value,
+			broker.ChannelReductions: channel.Reductions.Value,
 		} {
 			counter := broker.Counter{Kind: kind, VHost: channel.VHost, Connection: channel.Connection.Name, Channel: channel.Name}
 			into.Counters[counter] = count
