@@ -70,6 +70,16 @@ type ClusterSplitSpec struct {
 	// +optional
 	MaxMessageSize *resource.Quantity `json:"maxMessageSize,omitempty"`
 
+	// AcceptedDifferences lists differences between the source and the targets that no application depends on, so that they block
+	// neither the plan nor a cutover. The blocker prints each entry, such as name:rabbit.example.org, ca, user:guest or
+	// setting:consumer_timeout. A change needs no new approval.
+	// +kubebuilder:validation:MaxItems=256
+	// +kubebuilder:validation:items:MinLength=1
+	// +kubebuilder:validation:items:MaxLength=512
+	// +listType=set
+	// +optional
+	AcceptedDifferences []string `json:"acceptedDifferences,omitempty"`
+
 	// Estimate sets the transfer rates used to estimate how long the messages take to move.
 	// +kubebuilder:default={}
 	// +optional

@@ -780,6 +780,11 @@ func (in *ClusterSplitSpec) DeepCopyInto(out *ClusterSplitSpec) {
 		x := (*in).DeepCopy()
 		*out = &x
 	}
+	if in.AcceptedDifferences != nil {
+		in, out := &in.AcceptedDifferences, &out.AcceptedDifferences
+		*out = make([]string, len(*in))
+		copy(*out, *in)
+	}
 	in.Estimate.DeepCopyInto(&out.Estimate)
 	in.Migration.DeepCopyInto(&out.Migration)
 	if in.SourceRetention != nil {

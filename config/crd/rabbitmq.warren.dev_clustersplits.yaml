@@ -68,6 +68,19 @@ spec:
             description: ClusterSplitSpec specifies how to distribute the queues of
               one RabbitMQ cluster across several.
             properties:
+              acceptedDifferences:
+                description: AcceptedDifferences lists differences between the source
+                  and the targets that no application depends on, so that they block
+                  neither the plan nor a cutover. The blocker prints each entry, such
+                  as name:rabbit.example.org, ca, user:guest or setting:consumer_timeout.
+                  A change needs no new approval.
+                items:
+                  maxLength: 512
+                  minLength: 1
+                  type: string
+                maxItems: 256
+                type: array
+                x-kubernetes-list-type: set
               allowUnmirrored:
                 description: AllowUnmirrored accepts relays for unmirrored classic
                   queues on a cluster with several nodes before RabbitMQ 3.11.28.

@@ -8,6 +8,10 @@ import (
 // advancedKeys are the keys of rabbitmq.conf for those settings of advanced.config that AdvancedLines translates.
 var advancedKeys = map[string]string{
 	"rabbit.auth_backends":                   "auth_backends",
+	"rabbit.auth_mechanisms":                 "auth_mechanisms",
+	"rabbit.channel_max":                     "channel_max",
+	"rabbit.consumer_timeout":                "consumer_timeout",
+	"rabbit.ssl_cert_login_from":             "ssl_cert_login_from",
 	"rabbit.default_permissions":             "default_permissions",
 	"rabbit.default_user_tags":               "default_user_tags",
 	"rabbit.loopback_users":                  "loopback_users",
@@ -58,7 +62,7 @@ func linesOf(key string, value term) (lines []ConfigLine) {
 		switch {
 		case key == "default_permissions":
 			below, text = permissions[i%len(permissions)], item.text
-		case strings.HasSuffix(key, "auth_backends"): // a pair has the backend that authenticates first
+		case strings.HasSuffix(key, "auth_backends"), key == "auth_mechanisms": // a pair has the backend that authenticates first
 			below, text = fmt.Sprint(i+1), first+item.text
 		case isPair:
 			below, text = first, second.text

@@ -33,6 +33,7 @@ type ClientConnection struct {
 	// Name is the broker's name for it, and ClientName the one that the client gave it.
 	Name, User, Host, ClientName string
 	Wire                         Wire
+	Handshake                    Handshake
 	// Opened is when the broker accepted the connection, in Unix milliseconds, or 0 if the broker does not report it.
 	Opened int64
 	// GlobalQoS is whether one of its channels has a global prefetch limit.

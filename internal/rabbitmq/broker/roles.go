@@ -131,6 +131,7 @@ type Client interface {
 	QueueInspector
 	ConsumerReader
 	ClientReader
+	CertificateReader
 	NodeReader
 	Declarer
 	Parameters

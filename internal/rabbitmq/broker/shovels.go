@@ -123,6 +123,8 @@ type Consumer struct {
 	Relay bool
 	// Exclusive: the queue accepts no other consumer.
 	Exclusive bool
+	// Timeout is how long it may take to acknowledge, in milliseconds; 0 if the broker does not report it.
+	Timeout int64
 }
 
 // Fetcher moves messages from another cluster. What is about shovels needs the plugins rabbitmq_shovel and rabbitmq_shovel_management.

@@ -33,6 +33,7 @@ type client struct {
 	silence silence
 	renewed atomic.Pointer[login] // instead of those of the target
 	prefix  prefixState
+	served  servedChain
 	// shovels are written one at a time. The broker has one lock for all of them, and a request that finds it taken sleeps for a random
 	// time of up to 8 seconds before it tries again.
 	shovels sync.Mutex

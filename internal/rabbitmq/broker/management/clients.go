@@ -55,6 +55,7 @@ func (c *client) eachConsumer(ctx context.Context, vhost string, visit func(queu
 		Channel   json.RawMessage `json:"channel_details"`
 		Arguments json.RawMessage `json:"arguments"`
 		Exclusive json.RawMessage `json:"exclusive"`
+		Timeout   json.RawMessage `json:"consumer_timeout"`
 	}
 	op := fmt.Sprintf("list consumers of vhost %q", vhost)
 	if err := c.list(ctx, op, at("consumers").named(vhost), nil, &consumers); err != nil {
@@ -68,7 +69,7 @@ func (c *client) eachConsumer(ctx context.Context, vhost string, visit func(queu
 		}
 		_ = json.Unmarshal(consumer.Channel, &channel) // an empty list when the channel is gone
 		visit(consumer.Queue.Name, channel.Name, broker.Consumer{Tag: consumer.Tag, User: channel.User, Connection: channel.Connection,
-			Relay: ofRelay(optionalTable(consumer.Arguments)), Exclusive: isTrue(consumer.Exclusive)})
+			Relay: ofRelay(optionalTable(consumer.Arguments)), Exclusive: isTrue(consumer.Exclusive), Timeout: consumerTimeout(consumer.Timeout)})
 	}
 	return nil
 }

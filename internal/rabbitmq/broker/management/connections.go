@@ -14,6 +14,7 @@ import (
 
 type connectionReply struct {
 	broker.Connection
+	handshakeReply
 	TLS bool `json:"ssl"`
 	// Heartbeat is in seconds, ConnectedAt in Unix milliseconds, and Sent in bytes to the client, which took Writes to the socket.
 	Heartbeat   int64         `json:"timeout"`
@@ -77,7 +78,7 @@ func (c *client) Clients(ctx context.Context, details bool) (out broker.Clients,
 
 func (c *client) connectionsByVHost(ctx context.Context, ratesMode string, details bool) (map[string][]broker.ClientConnection, error) {
 	connections, err := unpaged[connectionReply](ctx, c, survey("connections",
-		"name,vhost,user,peer_host,client_properties.connection_name,protocol,frame_max,ssl,timeout,connected_at,send_oct,send_cnt"))
+		"name,vhost,user,peer_host,client_properties.connection_name,protocol,frame_max,ssl,timeout,connected_at,send_oct,send_cnt"+handshakeColumns))
 	if err != nil {
 		return nil, err
 	}
@@ -118,6 +119,7 @@ func (c *client) channelsByConnection(ctx context.Context) (map[string][]channel
 func (r connectionReply) client(channels []channelReply, counted bool, now time.Time) broker.ClientConnection {
 	out := broker.ClientConnection{Name: r.Name, User: r.User, Host: r.Host, ClientName: r.Properties.Name, Opened: r.ConnectedAt,
 		Wire: broker.Wire{Protocol: r.Protocol, FrameMax: r.FrameMax}, Counted: counted && strings.HasPrefix(r.Protocol, "AMQP 0-")}
+	out.Handshake = r.handshake()
 	out.GlobalQoS = slices.ContainsFunc(channels, func(one channelReply) bool { return one.GlobalLimit.Value > 0 })
 	if !out.Counted {
 		return out
