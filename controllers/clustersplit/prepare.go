@@ -104,13 +104,13 @@ func (r *Reconciler) fill(ctx context.Context, s *v1alpha1.ClusterSplit, plan *s
 			return waits, err
 		}
 	}
-	return "", configureVHosts(ctx, i, sent.Limits)
+	return "", configureVHosts(ctx, i, sent.Limits, split.Converts(s.Spec))
 }
 
 // configureVHosts sets what an import leaves out.
-func configureVHosts(ctx context.Context, i *importer.Importer, limits []broker.Limit) error {
+func configureVHosts(ctx context.Context, i *importer.Importer, limits []broker.Limit, converts bool) error {
 	wanted := split.DefaultQueueType(i.Cluster)
-	if err := carryLimits(ctx, i.API, limits); err != nil || wanted == "" {
+	if err := carryLimits(ctx, i.API, limits); err != nil || wanted == "" || !converts {
 		return err
 	}
 	for _, v := range i.Want.VHosts {

@@ -63,6 +63,7 @@ func (r *Reconciler) observeMembers(ctx context.Context, s *v1alpha1.ClusterSpli
 	}
 	reads.Wait()
 	for _, m := range all {
+		m.seen.SetsNoQueueType = split.SetsNoQueueType(m.At.Cluster)
 		m.trusts, m.seen.Untrusted = map[string]link.Trust{}, map[string]string{}
 		for _, peer := range all {
 			if peer == m || m.Client == nil || peer.Client == nil {

@@ -26,7 +26,7 @@ type planFlags struct {
 	live                              place
 	split, output, html               string
 	sample                            sampleFlags
-	suggest                           bool
+	suggest, upgrade                  bool
 	maxClasses                        int
 }
 
@@ -44,7 +44,8 @@ The traffic of a running broker is sampled, to estimate how much capacity the sp
 
 The --split file holds a ClusterSplit, and may hold the WorkloadClusters that it names, from which versions and sizes are read. A target
 that is not in the file is assumed to run the newest RabbitMQ. Manifests are validated as the API server would validate them.
-With --suggest instead, the command prints a first ClusterSplit for you to edit.
+With --suggest instead, the command prints a first ClusterSplit for you to edit. It keeps the source's release series, queue types and
+replication, unless you add --upgrade.
 
 Files may be UTF-8 or UTF-16, and compressed with gzip. The limits are %d MiB for an export and %d MiB for manifests.
 
@@ -81,6 +82,7 @@ func planCommand() *cobra.Command {
 	f.sample.add(command)
 	flags.StringVar(&f.split, "split", "", "file with a ClusterSplit; - reads standard input")
 	flags.BoolVar(&f.suggest, "suggest", false, "print a ClusterSplit based on queue names, bindings and, with --management, consumers and load")
+	flags.BoolVar(&f.upgrade, "upgrade", false, "with --suggest, also upgrade to the newest RabbitMQ and convert classic queues to quorum queues")
 	flags.IntVar(&f.maxClasses, "max-classes", 4, "maximum number of classes for --suggest")
 	flags.StringVarP(&f.output, "output", "o", output.Text, "text, json or yaml; json and yaml have every queue")
 	flags.StringVar(&f.html, "html", "", "also write the plan as one page of HTML to this file")
@@ -109,6 +111,8 @@ func (f *planFlags) check() (err error) {
 	switch {
 	case f.suggest == (f.split != ""):
 		return errors.New("specify either --split with a ClusterSplit, or --suggest to get a first one")
+	case f.upgrade && !f.suggest:
+		return errors.New("--upgrade applies only to --suggest; in a ClusterSplit, set queueType and the version of each target")
 	case f.suggest && f.output == output.JSON:
 		return errors.New("--suggest prints YAML and takes no --output")
 	case f.suggest && (f.maxClasses < 2 || f.maxClasses > split.MostClasses):
@@ -177,13 +181,16 @@ func suggestedPlan(ctx context.Context, streams planStreams, f planFlags) (*spli
 	if err != nil {
 		return nil, nil, err
 	}
-	suggestion, err := suggest.Make(suggest.Input{Source: source.Source, Consumers: source.Consumers, MaxClasses: f.maxClasses})
+	suggestion, err := suggest.Make(suggest.Input{Source: source.Source, Consumers: source.Consumers, MaxClasses: f.maxClasses, Upgrade: f.upgrade})
 	if err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", source.Name, err)
 	}
 	fmt.Fprintln(streams.log, printable.Line(suggestion.Basis))
 	if len(suggestion.Classes) == 1 && suggestion.Classes[0].Size == nil {
 		fmt.Fprintln(streams.log, "Only one class was found: queue names, vhosts and consumers suggest no division. Add classes by hand.")
+	}
+	if source.Has.Version == "" && f.sourceVersion == "" && !f.upgrade {
+		fmt.Fprintln(streams.log, "Warning: the export names no RabbitMQ version, so the targets get the oldest one. Specify it with --source-version.")
 	}
 	manifest := suggestion.Manifest()
 	in, _, err := splitOf(ctx, manifest)
@@ -199,6 +206,7 @@ func printSuggestion(streams planStreams, plan *split.Plan, manifest []byte) err
 		return err
 	}
 	fmt.Fprintln(streams.log, printable.Line(report.Headline(plan)))
+	fmt.Fprintln(streams.log, report.Changes(plan))
 	for _, caveat := range report.Caveats(plan) {
 		fmt.Fprintln(streams.log, printable.Line(caveat))
 	}

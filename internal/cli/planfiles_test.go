@@ -175,6 +175,7 @@ func TestPlanRejectsContradictoryFlags(t *testing.T) {
 		"--max-classes must be 2 to 32":        "--definitions x --suggest --max-classes 33",
 		"applies only to --suggest":            "--definitions x --split y --max-classes 3",
 		"can read standard input":              "--definitions - --split -",
+		"--upgrade applies only":               "--definitions x --split y --upgrade",
 		"--prometheus needs a sample":          "--management x --suggest --sample 0 --prometheus y",
 		"--sample must be 10s to 1h":           "--management x --suggest --sample 1s",
 		"--sample and --prometheus apply":      "--definitions x --suggest --sample 10s",
@@ -243,6 +244,18 @@ func TestASuggestionFromALiveBrokerCanBePlanned(t *testing.T) {
 	p := planned(t, "--management", server.URL(), "--split", files(t, "", r.out).split, "-o", "json").plan(t)
 	if !p.Executable || len(p.Classes) != 2 || p.Classes[0].Queues != 3 {
 		t.Errorf("the plan of\n%s\nis %+v", r.out, p)
+	}
+}
+
+func TestASuggestionUpgradesOnlyOnRequest(t *testing.T) {
+	export := files(t, `{"rabbit_version": "3.13.7", "queues": [{"vhost": "/", "name": "a", "durable": true}]}`, "").definitions
+	for flag, want := range map[string]string{
+		"--upgrade=false": "keeps RabbitMQ 3.13, and keeps the queue types",
+		"--upgrade":       "upgrades RabbitMQ 3.13 to 4.3, and converts 1 queue",
+	} {
+		if r := planned(t, "--definitions", export, "--suggest", flag); !strings.Contains(r.log, want) || !strings.Contains(r.log, "no blockers") {
+			t.Errorf("with %s, want %q: %+v", flag, want, r)
+		}
 	}
 }
 

@@ -33,7 +33,8 @@ func TestTheGuideSplitsACluster(t *testing.T) {
 
 	// This machine does not resolve the names of Services, so the first command uses the pod's address.
 	g.run(g.next("--suggest"), "=admin", "=planner", "=secret", "=planner-secret", example, "http://"+podAddresses(t, s.source)[0]+":15672")
-	g.edit("split.yaml", `spec: {replicas: 3, version: "4.3"}`, "spec: "+strings.Join(strings.Fields(string(templateOf(1).Template.Spec.Raw)), " "),
+	small := strings.Join(strings.Fields(string(templateOf(1).Template.Spec.Raw)), " ")
+	g.edit("split.yaml", `spec: {replicas: 1, version: "3.13"}`, "spec: "+strings.Replace(small, `"4.3"`, `"3.13"`, 1),
 		"\nspec:\n", "\nspec:\n  migration: {quiet: "+shortestQuiet.Duration.String()+"}\n")
 	g.variables = "WARREN_USERNAME=planner WARREN_PASSWORD=planner-secret MANAGEMENT=http://legacy." + namespace + ".svc:15672"
 	next := regexp.MustCompile(`Next: review the plan .* csplit/split (\w+)\n`).FindStringSubmatch(g.run(g.next("kubectl apply")))

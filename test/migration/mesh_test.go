@@ -4,6 +4,7 @@ package migration
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -63,6 +64,10 @@ func newMeshWith(t *testing.T, namespace, version string, plugins []string, clas
 type layout struct {
 	source, target         string
 	plugins, sourcePlugins []string
+	// targets has the classes that run another version than target.
+	targets map[string]string
+	// uncreated leaves the WorkloadClusters to the test, or to the templates of its split.
+	uncreated bool
 	// moreNodes join the source. The operator and the links reach only its first node.
 	moreNodes int
 	// arguments are additional options of the broker of each cluster.
@@ -97,13 +102,17 @@ func (l layout) start(t *testing.T, namespace string, classes ...v1alpha1.SplitC
 	for _, class := range classes {
 		class.Target.ClusterRef = &v1alpha1.PolicyClusterReference{Name: class.Name}
 		m.object.Spec.Classes = append(m.object.Spec.Classes, class)
-		runs := l.target
+		runs := cmp.Or(l.targets[class.Name], l.target)
 		if class.Name == legacyTarget {
 			runs = "3.10.8"
 		}
 		c := targetOf(namespace, class.Name, runs, l.plugins)
 		m.start(class.Name, runs, network, l.plugins, l.arguments[class.Name]...)
-		must(t, errors.Join(lab.Kube.Create(t.Context(), c), network.Front(c, l.front(class.Name, *m.brokers[class.Name]))))
+		kube := client.Client(lab.Kube)
+		if l.uncreated { // the cluster only gets its defaults
+			kube = client.NewDryRunClient(kube)
+		}
+		must(t, errors.Join(kube.Create(t.Context(), c), network.Front(c, l.front(class.Name, *m.brokers[class.Name]))))
 	}
 	m.introduce(append(slices.Collect(maps.Values(m.brokers)), m.others...)...)
 	hosts, err := lab.Hosts(network.Address, network.Hosts())

@@ -101,7 +101,7 @@ func (p *planner) needs(i int) needs {
 		if q.target != i || q.stays() {
 			continue
 		}
-		copies := 1
+		copies := max(1, q.replicas)
 		if q.TargetType == broker.Quorum {
 			copies = quorumCopies
 			if q.Messages != nil {

@@ -92,10 +92,10 @@ func (v *vhost) judgeFollower(u *Use, class *Class, report func(Code, string)) {
 		report(ClientsNeedRestart, who)
 	default:
 		if u.Unconfirmed {
-			report(PublishersUnconfirmed, who)
+			report(PublishersUnconfirmed, u.Identity().String()) // every class of its vhost can close it
 		}
 		if len(u.Temporary) > len(u.Replies) {
-			report(SubscribersReconnect, who)
+			report(SubscribersReconnect, u.Identity().String())
 		}
 	}
 	if t := v.in.Targets[class.Target]; v.in.Accepted == nil && !t.yetToBeCreated() {

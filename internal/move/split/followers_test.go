@@ -80,7 +80,7 @@ func TestTheUnconfirmedPublishersThatACutoverClosesAreNamed(t *testing.T) {
 		s.connect(broker.ClientConnection{Name: "poller", Polls: 9})
 		s.connect(broker.ClientConnection{Name: "publisher", Published: 9, Unconfirmed: true, DirectReplies: new(false)})
 		s.Source.Clients.ByVHost["/"][1].Host = host
-		if got := finding(Make(s.Input), PublishersUnconfirmed); (got == "publisher (user app at 10.0.0.1), of class worker") != named {
+		if got := finding(Make(s.Input), PublishersUnconfirmed); (got == "publisher (user app at 10.0.0.1)") != named {
 			t.Errorf("at %s: %q", host, got)
 		}
 		if s.Classes[1].SeparatesPublishers = true; finding(Make(s.Input), PublishersUnconfirmed) != "" {
@@ -91,8 +91,8 @@ func TestTheUnconfirmedPublishersThatACutoverClosesAreNamed(t *testing.T) {
 
 func TestTheSubscribersThatACutoverClosesAreNamed(t *testing.T) {
 	for want, queues := range map[string][]string{
-		"listener (user app at 10.0.0.1), of class worker": {"replies"},
-		"": {"replies", "log"}, // its stream stays
+		"listener (user app at 10.0.0.1)": {"replies"},
+		"":                                {"replies", "log"}, // its stream stays
 	} {
 		s := newClientScene(t)
 		s.Classes[1].Service = true

@@ -105,6 +105,7 @@ func (v *vhost) policies(q *Queue, has *broker.Queue) {
 	if drops := definitions.Dropped(has, was, will); drops != "" {
 		v.block(q, DropsOnArrival, drops)
 	}
+	v.judgeReplicas(q, has, effective)
 	v.defaultDeliveryLimit(q, will, operator)
 }
 

@@ -111,3 +111,16 @@ func TestThePublisherOfATemporaryQueueFollowsItsConsumer(t *testing.T) {
 		}
 	}
 }
+
+func TestAPublisherWithoutConfirmsCountsOnce(t *testing.T) {
+	s := newClientScene(t)
+	s.Classes[0].Service = true
+	s.Classes[1].Service = true
+	s.busy("first", "runtime.a")
+	s.busy("second", "worker.jobs")
+	s.connect(broker.ClientConnection{Name: "publisher", Published: 9, Unconfirmed: true, DirectReplies: new(false)})
+
+	if got := finding(Make(s.Input), PublishersUnconfirmed); got != "publisher (user app at 10.0.0.1)" {
+		t.Errorf("the note names %q", got)
+	}
+}

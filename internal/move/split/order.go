@@ -17,7 +17,7 @@ var noteOrder = []Code{
 	ConsumersChangeService, ClientsNeedRestart, SeparationAllowed, CallersMustFollow, RepliesDoNotCross, LimitIsTight, MessageSizeDiffers, ExchangeTypeUnverified,
 	IsStream, LeftOut, MirrorsMoveSlowly,
 	// Queues have no replicas, or other settings than the plan intends.
-	LosesMirrors, UnsupportedArgument, Transient, PolicyDiffers, RelayRedeclared, HoldsMessages, HashOrder,
+	LosesMirrors, FewerReplicas, UnsupportedArgument, Transient, PolicyDiffers, RelayRedeclared, HoldsMessages, HashOrder,
 	// The plan is incomplete, or could not check something.
 	SingleVHost, ApplicationsUnknown, PolicyUnknown, CapacityUnknown, MatchesNothing, FromExport,
 	// Applications can notice a difference.

@@ -115,6 +115,8 @@ type Queue struct {
 
 	target int // its bit; -1 for none
 	shared bool
+	// replicas on its target; 0 if they are unknown.
+	replicas int
 }
 
 // Reason why a queue does not move, or what is to be known of it.
@@ -153,6 +155,8 @@ type Sent struct {
 	Key     string `json:"key"`
 	Name    string `json:"name"`
 	Version string `json:"version"`
+	// FromSeries is the release series of the cluster that its queues leave.
+	FromSeries string `json:"fromSeries,omitempty"`
 	// Identity tells the cluster from another one of this name; "" when it is not known.
 	Identity string `json:"identity,omitempty"`
 	Assumed  string `json:"assumed,omitempty"`

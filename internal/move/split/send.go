@@ -14,6 +14,7 @@ import (
 // send says what the target number i gets, as its version takes it, and how that differs from what it has.
 func (p *planner) send(i int) {
 	sent := &p.plan.Targets[i]
+	sent.FromSeries = p.in.Source.Capabilities.Version.Line()
 	target := p.in.Targets[sent.Key]
 	var want definitions.Document
 	for _, v := range p.vhosts {

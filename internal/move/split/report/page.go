@@ -37,6 +37,7 @@ func Page(p *split.Plan, written time.Time) ([]byte, error) {
 type view struct {
 	*split.Plan
 	Headline, Written string
+	Changes           string
 	Load              loadView
 	Ways              []way
 	Links             *linksView
@@ -76,7 +77,7 @@ type classView struct {
 type queueView struct{ Name, VHost, Fate, Class, Why string }
 
 func viewOf(p *split.Plan, written time.Time) view {
-	v := view{Plan: p, Headline: Headline(p), Load: loadOf(p), Ways: ways(p), Links: linksOf(p)}
+	v := view{Plan: p, Headline: Headline(p), Changes: Changes(p), Load: loadOf(p), Ways: ways(p), Links: linksOf(p)}
 	v.Applications = applicationsOf(p, split.MostApplications, split.MostNames)
 	v.Height = lane * len(v.Ways)
 	if !written.IsZero() {

@@ -38,7 +38,7 @@ func Text(into io.Writer, p *split.Plan) error {
 }
 
 func text(out io.Writer, p *split.Plan) error {
-	fmt.Fprintf(out, "%s\n", printable.Line(Headline(p)))
+	fmt.Fprintf(out, "%s\n%s\n", printable.Line(Headline(p)), Changes(p))
 	if err := load(out, p); err != nil {
 		return err
 	}

@@ -18,6 +18,7 @@ func (s Suggestion) Manifest() []byte {
 	out := &bytes.Buffer{}
 	fmt.Fprintf(out, `# Suggested by warren plan --suggest. Review the classes and the size of each target before you apply it.
 # %s
+%s
 apiVersion: %s
 kind: ClusterSplit
 metadata:
@@ -27,7 +28,7 @@ spec:
     connectionSecretRef:
       name: source-rabbitmq # a Secret with managementUri, username and password
   classes: # a queue belongs to the first class that matches
-`, strings.ReplaceAll(printable.Line(s.Basis), ". ", ".\n# "), v1alpha1.GroupVersion)
+`, strings.ReplaceAll(printable.Line(s.Basis), ". ", ".\n# "), s.Targets.comment(), v1alpha1.GroupVersion)
 	for _, c := range s.Classes {
 		fmt.Fprintf(out, "    - name: %s # %s%s\n", plain(c.Name), split.Counted(c.Queues, "queues"), c.Size.comment())
 		if len(c.Reasons) > 0 {
@@ -35,6 +36,9 @@ spec:
 		}
 		list(out, "      ", "vhosts", c.VHosts, strconv.Quote)
 		list(out, "      ", "queues", c.Patterns, singleQuoted)
+		if !s.Targets.Upgraded {
+			fmt.Fprintln(out, "      queueType: Classic # classic queues stay classic, and quorum queues stay quorum")
+		}
 		fmt.Fprintf(out, "      service: true # point its applications at the Service split-%s\n", c.Name)
 		fmt.Fprintf(out, "      target:\n        template:\n%s", s.template(c.Size))
 	}
@@ -42,26 +46,37 @@ spec:
 		fmt.Fprintln(out, "  # Several classes dead-letter to these queues, so every cluster gets a copy.")
 	}
 	list(out, "  ", "sharedQueues", s.SharedQueues, singleQuoted)
+	out.WriteString(s.later())
 	return out.Bytes()
 }
 
 // template has the plugins that ship with RabbitMQ, and a comment for the others.
 func (s Suggestion) template(size *Size) string {
 	const indent = "          "
-	var shipped []string
-	comments, newest := "", split.Target{}.Suppose().Capabilities
-	for _, name := range s.Plugins {
-		if newest.PluginFault(name) == "" {
-			shipped = append(shipped, name)
-		} else {
-			comments += fmt.Sprintf("%s# Add an image that contains %s, and uncheckedPlugins: [%[2]s].\n", indent, name)
-		}
+	shipped, others := s.pluginsOf(s.Targets.Capabilities)
+	comments := ""
+	for _, name := range others {
+		comments += fmt.Sprintf("%s# Add an image that contains %s, and uncheckedPlugins: [%[2]s].\n", indent, name)
 	}
+
 	plugins := ""
 	if shipped != nil {
 		plugins = ", plugins: [" + strings.Join(shipped, ", ") + "]"
 	}
-	return fmt.Sprintf("%s%sspec: {replicas: 3, version: %q%s%s}\n", comments, indent, broker.NewestLine, size.fields(), plugins)
+	return fmt.Sprintf("%s%sspec: {replicas: %d, version: %q%s%s}\n", comments, indent,
+		s.Targets.Nodes, s.Targets.Capabilities.Version.Line(), size.fields(), plugins)
+}
+
+// pluginsOf divides the plugins by whether they ship with a version.
+func (s Suggestion) pluginsOf(version broker.Capabilities) (shipped, others []string) {
+	for _, name := range s.Plugins {
+		if version.PluginFault(name) == "" {
+			shipped = append(shipped, name)
+		} else {
+			others = append(others, name)
+		}
+	}
+	return shipped, others
 }
 
 func list(out *bytes.Buffer, indent, key string, items []string, quoted func(string) string) {

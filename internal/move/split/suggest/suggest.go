@@ -21,12 +21,15 @@ type Input struct {
 	Consumers map[split.Object][]broker.Consumer
 	// MaxClasses is at least 2 and at most split.MostClasses.
 	MaxClasses int
+	// Upgrade asks for the newest release series and quorum queues.
+	Upgrade bool
 }
 
 // Suggestion is the part of a ClusterSplit that follows from the broker.
 type Suggestion struct {
 	Classes      []Class
 	SharedQueues []string
+	Targets      Targets
 	// Plugins are those that the types of the exchanges need.
 	Plugins []string
 	// Basis states in sentences what the classes are based on.
@@ -62,6 +65,7 @@ func Make(in Input) (Suggestion, error) {
 		s = byCount(in, t)
 		s.Basis = "The load is unknown, so the classes divide the queues by number: " + why + "."
 	}
+	s.Targets = targetsOf(in, t.queues)
 	s.Plugins = split.PluginsFor(in.Source.Has.Exchanges)
 	return s, nil
 }

@@ -15,6 +15,8 @@ import (
 // queue is one that needs a class.
 type queue struct {
 	*broker.Queue
+	// definition is that of its policy.
+	definition map[string]any
 	// group is the index of its group.
 	group int
 	// deadLetters is nil if it has no dead-letter exchange.
@@ -133,6 +135,7 @@ func (t *graph) addQueues(v *topology.Vhost) map[string]*queue {
 				definition = p.Definition
 			}
 		}
+		q.definition = definition
 		settings := broker.WithArguments(q.Type, q.Arguments, definition)
 		if exchange, given := settings["dead-letter-exchange"].(string); given {
 			key, keyed := settings["dead-letter-routing-key"].(string)

@@ -161,6 +161,7 @@ func (r *Result) copyQueue(q *snapshot.Queue, s *snapshot.Site, out *effects.Lis
 	}
 
 	action := broker.Action{Verb: broker.DeclareQueue, Queue: r.declaration(q, s), Why: whyDeclared}
+	action.Untyped = s.SetsNoQueueType && action.Queue.Type == broker.Classic && r.model(q).Arguments["x-queue-type"] == nil
 	if r.leases.Local(q) {
 		out.WriteUnawaited(s, action)
 	} else {

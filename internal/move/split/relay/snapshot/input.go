@@ -35,6 +35,8 @@ type Cluster struct {
 	// Unreadable is why it could not be read. Gone: its WorkloadCluster or connection Secret does not exist.
 	Unreadable string
 	Gone       bool
+	// SetsNoQueueType: its nodes are known to configure no default queue type.
+	SetsNoQueueType bool
 	// Former: it was a target of an earlier plan.
 	Former bool
 	// Federation, Shovelling and Events: all its nodes have the plugins for that.
