@@ -48,11 +48,10 @@ func TestASampleShowsAKnownLoad(t *testing.T) {
 		t.Run(c.version+"-"+c.ratesMode, func(t *testing.T) {
 			t.Parallel()
 			name := "flow-" + c.version[:1] + c.version[2:] + "-" + c.ratesMode
-			at, err := brokers.Start(c.version, name, "--erl-args", "-rabbitmq_management rates_mode "+c.ratesMode)
-			t.Cleanup(func() { must(t, at.Stop()) })
-			must(t, err)
+			at := startNode(t, c.version, name, "--erl-args", "-rabbitmq_management rates_mode "+c.ratesMode)
 
-			startLoad(t, at)
+			startConsumers(t, at, load)
+			startPublishers(t, at, load)
 			plain, scraped := takeSamples(t, at)
 
 			t.Run("management", func(t *testing.T) { check(t, plain, map[string]bool{"bus": c.ratesMode == "detailed"}) })
@@ -62,9 +61,9 @@ func TestASampleShowsAKnownLoad(t *testing.T) {
 }
 
 // takeSamples samples the same time without and with the Prometheus endpoint.
-func takeSamples(t *testing.T, at *brokers.Broker) (plain, scraped *flow.Model) {
+func takeSamples(t *testing.T, nodes ...*brokers.Broker) (plain, scraped *flow.Model) {
 	connector := management.NewConnector(management.Options{})
-	client, err := connector.Connect(at.Target())
+	client, err := connector.Connect(nodes[0].Target())
 	must(t, err)
 	bindings, err := client.AllBindings(t.Context())
 	must(t, err)
@@ -80,9 +79,14 @@ func takeSamples(t *testing.T, at *brokers.Broker) (plain, scraped *flow.Model) 
 		return model
 	}
 
+	var endpoints []string
+	for _, node := range nodes {
+		endpoints = append(endpoints, node.Prometheus)
+	}
+
 	var other sync.WaitGroup
 	other.Go(func() { plain = take() })
-	scraped = take(at.Prometheus)
+	scraped = take(endpoints...)
 	other.Wait()
 	return plain, scraped
 }
@@ -157,7 +161,7 @@ func about(t *testing.T, what string, got, want float64) {
 	}
 }
 
-func startLoad(t *testing.T, at *brokers.Broker) {
+func startConsumers(t *testing.T, at *brokers.Broker, load []stream) {
 	var running sync.WaitGroup
 	t.Cleanup(running.Wait)
 	connection, worker, err := dial(at, "worker")
@@ -181,7 +185,11 @@ func startLoad(t *testing.T, at *brokers.Broker) {
 			})
 		}
 	}
+}
 
+func startPublishers(t *testing.T, at *brokers.Broker, load []stream) {
+	var running sync.WaitGroup
+	t.Cleanup(running.Wait)
 	for _, s := range load {
 		running.Go(func() {
 			if err := s.publish(t.Context(), at); err != nil {

@@ -5,16 +5,6 @@ import (
 	"slices"
 )
 
-// The work of a cluster for one message. Publishing a message to one local queue and delivering it costs 1.
-// docs/design/traffic.md derives these numbers from measurements.
-const (
-	publishCost = 0.4
-	queueCost   = 0.6
-	// A copy that crosses costs relayCost on the publisher's cluster and arrivalCost on the queue's, instead of queueCost.
-	relayCost   = 1.0
-	arrivalCost = 2.4
-)
-
 // Layout places queues on clusters, which are numbered from 0.
 type Layout struct {
 	Clusters int
@@ -23,6 +13,11 @@ type Layout struct {
 	// Pinned applications use one of the given clusters. Another one uses the cluster of the queues that it consumes, or else the one
 	// that receives most of its messages.
 	Pinned map[Application][]int
+	// Classic are the queues that will be classic queues. All others cost as much as quorum queues.
+	Classic map[Queue]bool
+
+	// unknownOn has, by vhost, the cluster that unknown publishers use.
+	unknownOn map[string][]int
 }
 
 // Forecast is the traffic of a Model in a Layout.
@@ -71,12 +66,14 @@ func (m *Model) Forecast(layout Layout) Forecast {
 		f.Messages = append(f.Messages, make([]float64, layout.Clusters))
 	}
 
+	arriving := make([]arrivals, layout.Clusters)
 	for _, one := range m.Flows {
-		from := layout.bestFor(one.Copies, f.Uses[one.Publisher])
+		uses := f.clustersOf(one, layout)
+		from := layout.bestFor(one.Copies, uses)
 		copies := sumOf(one.Copies)
 
 		// If nothing ties a flow to a cluster, its cluster is arbitrary, and no advice for its subscribers.
-		tied := len(f.Uses[one.Publisher]) > 0 || slices.ContainsFunc(one.Copies, layout.hasHome)
+		tied := len(uses) > 0 || slices.ContainsFunc(one.Copies, layout.hasHome)
 		if !tied {
 			from = f.besideSubscriber(one.Copies, subscribers)
 		}
@@ -90,18 +87,51 @@ func (m *Model) Forecast(layout Layout) Forecast {
 			default:
 				home = from
 			}
-			f.charge(from, home, c.Messages, one.Messages*c.Messages/copies)
+
+			cost := layout.costsOf(one, c.Queue)
+			f.charge(from, home, c.Messages, one.Messages*c.Messages/copies, cost)
+			if from != home {
+				arriving[home].add(link{from, c.Queue}, c.Messages, cost)
+			}
 		}
+	}
+
+	for cluster := range arriving {
+		f.After[cluster] += arriving[cluster].surcharge()
 	}
 	return f
 }
 
-// GainWithUnknownOn returns the gain if all unknown publishers use one cluster.
-func (m *Model) GainWithUnknownOn(layout Layout, cluster int) float64 {
-	pinned := map[Application][]int{{}: {cluster}}
-	maps.Copy(pinned, layout.Pinned)
-	layout.Pinned = pinned
-	return m.Forecast(layout).Gain()
+// clustersOf returns the clusters on which a flow may be published; none for any.
+func (f Forecast) clustersOf(one Flow, layout Layout) []int {
+	if one.unattributed() && len(one.Copies) > 0 {
+		return layout.unknownOn[one.Copies[0].Queue.VHost]
+	}
+	return f.Uses[one.Publisher]
+}
+
+// LowestGain returns the gain if all unknown publishers use the least suitable of the first so many clusters, and that cluster.
+// A publisher is not expected on a cluster without any queue of its vhost.
+func (m *Model) LowestGain(layout Layout, targets int) (gain float64, cluster int) {
+	gain = m.Forecast(layout).Gain()
+	if !slices.ContainsFunc(m.Flows, Flow.unattributed) {
+		return gain, 0
+	}
+
+	for target := range targets {
+		layout.unknownOn = map[string][]int{}
+		for queue, home := range layout.Homes {
+			if home == target {
+				layout.unknownOn[queue.VHost] = []int{target}
+			}
+		}
+
+		if there := m.Forecast(layout).Gain(); there < gain {
+			gain = there
+			cluster = target
+		}
+	}
+	return gain, cluster
 }
 
 // besideSubscriber returns the cluster of the first subscriber that has one, or else the first cluster.
@@ -126,16 +156,16 @@ func (f Forecast) settle(consumer Application, publisher int) int {
 }
 
 // charge adds the work for the copies in one queue, and for that queue's share of the publishes.
-func (f Forecast) charge(from, home int, copies, publishes float64) {
+func (f Forecast) charge(from, home int, copies, publishes float64, cost costs) {
 	f.Messages[from][home] += copies
-	f.Today[home] += publishCost*publishes + queueCost*copies
+	f.Today[home] += cost.publish*publishes + cost.queue*copies
 	if from == home {
-		f.After[home] += publishCost*publishes + queueCost*copies
+		f.After[home] += cost.publish*publishes + cost.queue*copies
 		return
 	}
 
-	f.After[from] += publishCost*publishes + relayCost*copies
-	f.After[home] += arrivalCost * copies
+	f.After[from] += cost.publish*publishes + cost.relay*copies
+	f.After[home] += cost.arrival * copies
 }
 
 // subscribers returns one consumer of each temporary queue.

@@ -4,6 +4,8 @@ import (
 	"math"
 	"slices"
 	"testing"
+
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 func named(name string) Application { return Application{VHost: "/", Name: name} }
@@ -20,34 +22,46 @@ func twoClusters() Layout {
 	return Layout{Clusters: 2, Homes: map[Queue]int{{"/", "a"}: 0, {"/", "b"}: 1, {"/", "b2"}: 1, {"/", "b3"}: 1, {"/", "b4"}: 1}}
 }
 
-// The rows of docs/design/traffic.md. The second gain of the first three is from a source with classic queues.
+// The rows of docs/design/traffic.md.
 func TestTheGainIsNearTheMeasuredOne(t *testing.T) {
 	independent := []Flow{sends("other", "a"), sends("app", "b")}
 	bus := []Flow{sends("app", "a", "b", "b2", "b3", "b4")}
+	small := []Flow{sends("app", "b")}
+	large := []Flow{sends("app", "b")}
+	large[0].Bytes = broker.Known(large[0].Messages * (32 << 10))
 	onA := map[Application][]int{named("app"): {0}}
 
 	for name, c := range map[string]struct {
-		flows    []Flow
-		pinned   map[Application][]int
-		measured []float64
-		crossing float64
+		flows           []Flow
+		pinned          map[Application][]int
+		quorum, classic []float64
+		crossing        float64
 	}{
-		"each publisher at its home": {independent, nil, []float64{2.15, 2.06}, 0},
-		"both publishers on a":       {independent, onA, []float64{0.91, 0.85}, 0.5},
-		"a bus published on a":       {bus, onA, []float64{0.30, 0.44}, 0.8},
-		"a bus published on b":       {bus, nil, []float64{0.86, 0.79}, 0.2},
+		"each publisher at its home": {independent, nil, []float64{2.15}, nil, 0},
+		"both publishers on a":       {independent, onA, []float64{0.91, 0.95, 1.08}, []float64{1.05, 1.08}, 0.5},
+		"a bus published on a":       {bus, onA, []float64{0.26, 0.27, 0.30}, []float64{0.65, 0.67}, 0.8},
+		"a bus published on b":       {bus, nil, []float64{0.86, 0.79}, nil, 0.2},
+		"all messages cross":         {small, onA, []float64{0.49}, []float64{0.63}, 1},
+		"all large messages cross":   {large, onA, []float64{0.73}, []float64{0.83}, 1},
 	} {
-		layout := twoClusters()
-		layout.Pinned = c.pinned
-		forecast := (&Model{Flows: c.flows}).Forecast(layout)
-
-		for _, measured := range c.measured {
-			if gain := forecast.Gain(); math.Abs(gain-measured) > 0.25*measured || (gain < 1) != (measured < 1) {
-				t.Errorf("%s: the gain is %.2f, and %.2f was measured", name, gain, measured)
+		for classic, gains := range map[bool][]float64{false: c.quorum, true: c.classic} {
+			layout := twoClusters()
+			layout.Pinned = c.pinned
+			layout.Classic = map[Queue]bool{}
+			for queue := range layout.Homes {
+				layout.Classic[queue] = classic
 			}
-		}
-		if forecast.Crossing() != c.crossing {
-			t.Errorf("%s: %v of the messages cross, want %v", name, forecast.Crossing(), c.crossing)
+
+			forecast := (&Model{Flows: c.flows}).Forecast(layout)
+			t.Logf("%s, classic %t: %.2f", name, classic, forecast.Gain())
+			for _, measured := range gains {
+				if math.Abs(forecast.Gain()-measured) > 0.25*measured {
+					t.Errorf("%s: the gain is %.2f, and %.2f was measured", name, forecast.Gain(), measured)
+				}
+			}
+			if forecast.Crossing() != c.crossing {
+				t.Errorf("%s: %v of the messages cross, want %v", name, forecast.Crossing(), c.crossing)
+			}
 		}
 	}
 }

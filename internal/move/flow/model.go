@@ -63,6 +63,8 @@ type Flow struct {
 	Copies []Copy
 	// Estimated is false if the counters allow no other publisher and no other queues.
 	Estimated bool
+	// DeadLetters come from another queue, and have no publisher.
+	DeadLetters bool
 }
 
 // Copy is the part of a flow that reaches one queue.
@@ -100,7 +102,7 @@ func (m *Model) Uncertainty() (inferred, unattributed float64) {
 	rate := m.Rate()
 	for _, f := range m.Flows {
 		switch copies := sumOf(f.Copies); {
-		case copies == 0:
+		case copies == 0, f.DeadLetters:
 		case !f.Publisher.Known():
 			unattributed += copies / rate
 		case f.Estimated:

@@ -14,6 +14,7 @@ const mostLagSeconds = 10
 // process is a channel as the Prometheus endpoint reports it: with its queues, but without its connection.
 type process struct {
 	rate, value float64
+	marks       []float64
 	queues      []string
 	application Application
 }
@@ -24,7 +25,7 @@ func (v *vhost) processFlows() map[string][]Flow {
 	byID := map[string]*process{}
 	for _, counter := range v.counters[broker.ProcessToExchange] {
 		if byID[counter.Channel] == nil {
-			byID[counter.Channel] = &process{}
+			byID[counter.Channel] = &process{marks: counter.marks}
 			processes = append(processes, byID[counter.Channel])
 		}
 		byID[counter.Channel].rate += counter.rate
@@ -41,7 +42,8 @@ func (v *vhost) processFlows() map[string][]Flow {
 		}
 	}
 
-	channels := v.counters[broker.ChannelPublished]
+	channels := identify(v.counters[broker.ChannelPublished], processes)
+	processes = slices.DeleteFunc(processes, func(p *process) bool { return p.application.Known() })
 	if len(channels)*len(processes) <= mostPairs {
 		for _, channel := range channels {
 			p := cmp.Or(processOf(channel, processes, closeMatch), processOf(channel, processes, tolerance))

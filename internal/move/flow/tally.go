@@ -23,6 +23,7 @@ type Tally struct {
 	owners        map[string]Application
 	uncounted     map[string]bool
 	subscriptions map[subscription]bool
+	fingerprints  fingerprints
 }
 
 type subscription struct {
@@ -44,13 +45,15 @@ type measured struct {
 	broker.Counter
 	application Application
 	rate, value float64
+	// marks are the fingerprint of its channel.
+	marks []float64
 }
 
 // NewTally returns a Tally without readings.
 func NewTally() *Tally {
 	return &Tally{
 		counters: map[broker.Counter]*growth{}, owners: map[string]Application{},
-		uncounted: map[string]bool{}, subscriptions: map[subscription]bool{},
+		uncounted: map[string]bool{}, subscriptions: map[subscription]bool{}, fingerprints: fingerprints{},
 	}
 }
 
@@ -87,6 +90,11 @@ func (t *Tally) Add(reading broker.TrafficReading, at time.Time) {
 }
 
 func (t *Tally) count(counter broker.Counter, value float64, at time.Time) {
+	if isFingerprint(counter) {
+		t.fingerprints.add(counter.Channel, value)
+		return
+	}
+
 	history := t.counters[counter]
 	switch {
 	case history == nil:
@@ -143,7 +151,8 @@ func (t *Tally) rates() (all []measured) {
 	for counter, history := range t.counters {
 		if history.sum.Known {
 			seconds := (t.last.Sub(t.first) - history.lost).Seconds()
-			all = append(all, measured{counter, t.owners[counter.Connection], history.sum.Value / seconds, history.value})
+			all = append(all, measured{counter, t.owners[counter.Connection], history.sum.Value / seconds, history.value,
+				t.fingerprints[counter.Channel]})
 		}
 	}
 

@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"math/bits"
 	"slices"
 
 	"github.com/warren-mq/warren/internal/move/flow"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
 )
 
@@ -78,6 +80,8 @@ func (p *planner) load() {
 		return
 	}
 
+	model = model.WithDeadLetters(p.in.Source.Has.Queues, p.in.Source.Has.Bindings)
+
 	var names []string
 	for _, target := range p.plan.Targets {
 		names = append(names, target.Name)
@@ -89,10 +93,7 @@ func (p *planner) load() {
 	p.plan.Load = &Load{Forecast: forecastOf(model, forecast, names)}
 	p.placeApplications(model, forecast, names)
 
-	lowest := forecast.Gain()
-	for target := range p.plan.Targets {
-		lowest = min(lowest, model.GainWithUnknownOn(layout, target))
-	}
+	lowest, worst := model.LowestGain(layout, len(p.plan.Targets))
 	p.plan.Load.Forecast.LowestGain = lowest
 
 	const visiblyMore = 1.005 // the gain is shown with two decimals
@@ -101,14 +102,21 @@ func (p *planner) load() {
 			p.find(LosesCapacity, fmt.Sprintf("%s (an estimated %.0f%% of today's load)", cluster.Name, 100*cluster.After))
 		}
 	}
+	if p.found[LosesCapacity] == nil && 1/lowest > visiblyMore {
+		p.find(LosesCapacity, fmt.Sprintf("the busiest cluster, if the unknown publishers use %s (an estimated %.0f%% of today's load)",
+			names[worst], 100/lowest))
+	}
 }
 
 // flowLayout numbers the targets as the plan does. The source is the last cluster.
 func (p *planner) flowLayout(names []string) flow.Layout {
-	layout := flow.Layout{Clusters: len(names), Homes: map[flow.Queue]int{}, Pinned: map[flow.Application][]int{}}
+	layout := flow.Layout{
+		Clusters: len(names), Homes: map[flow.Queue]int{}, Pinned: map[flow.Application][]int{}, Classic: map[flow.Queue]bool{},
+	}
 	for _, v := range p.vhosts {
 		for i, q := range v.queues {
 			queue := flow.Queue{VHost: q.VHost, Name: q.Name}
+			layout.Classic[queue] = cmp.Or(q.TargetType, q.Type) == broker.Classic
 			class := v.classOfQueue(q.Name)
 			switch {
 			case q.shared || definitions.Nature(&v.has.Queues[i]) != "": // it has no single home
@@ -173,12 +181,30 @@ func (p *planner) placeApplications(model *flow.Model, forecast flow.Forecast, n
 			}
 		}
 
+		uses := forecast.Uses[id]
+		if len(uses) == 0 && application.Sends != nil {
+			uses = p.byName[id.VHost].onlyTarget()
+		}
+
 		// Without relays, a publisher on the wrong cluster loses messages, so an estimate is no advice.
-		if uses := forecast.Uses[id]; len(uses) == 1 && len(application.Afterwards) == 0 && p.plan.Relays != nil {
+		if len(uses) == 1 && len(application.Afterwards) == 0 && p.plan.Relays != nil {
 			application.Recommended = names[uses[0]]
 			application.Services = p.serviceOn(uses[0], queues[id])
 		}
 	}
+}
+
+// onlyTarget returns the target of a vhost that moves whole. Its publishers belong there, whichever queues they feed.
+func (v *vhost) onlyTarget() []int {
+	var homes uint64
+	for _, q := range v.queues {
+		homes |= q.bit()
+	}
+
+	if bits.OnesCount64(homes) != 1 || homes == 1<<onSource {
+		return nil
+	}
+	return []int{bits.TrailingZeros64(homes)}
 }
 
 // serviceOn returns the Service of the class on a target that receives most of the copies, if any class there has one.

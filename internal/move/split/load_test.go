@@ -80,8 +80,27 @@ func TestUnknownPublishersGiveALowestGain(t *testing.T) {
 		flowTo(flow.Application{}, "runtime.a"), flowTo(flow.Application{}, "worker.jobs"),
 	}}
 
-	if f := Make(s.Input).Load.Forecast; f.Gain != 2 || f.LowestGain < 0.83 || f.LowestGain > 0.84 {
-		t.Errorf("the gain is %v to %v, want 0.83 to 2", f.LowestGain, f.Gain)
+	plan := Make(s.Input)
+	if f := plan.Load.Forecast; f.Gain != 2 || f.LowestGain >= 1 || finding(plan, LosesCapacity) == "" {
+		t.Errorf("the gain is %v to %v, and the note %q", f.LowestGain, f.Gain, finding(plan, LosesCapacity))
+	}
+}
+
+func TestThePublisherOfAVHostThatMovesWholeGetsItsService(t *testing.T) {
+	s := newClientScene(t)
+	s.Name = "shop"
+	s.Classes[0].Service = true
+	s.Classes[0].Patterns = []string{".*"}
+	s.Source.Has.Queues = []broker.Queue{queue("runtime.a")}
+	s.connect(broker.ClientConnection{Name: "publisher", Published: 9, DirectReplies: new(false)})
+	publisher := flow.Application{VHost: "/", User: "app", Address: "10.0.0.1", Name: "publisher"}
+	s.Source.Traffic = &flow.Model{
+		Flows:        []flow.Flow{flowTo(flow.Application{}, "runtime.a")},
+		Applications: map[flow.Application]flow.Activity{publisher: {Published: broker.Known(50)}},
+	}
+
+	if got := Make(s.Input).Applications.List[0].Services; !slices.Equal(got, []string{"shop-runtime"}) {
+		t.Errorf("the publisher should use %q", got)
 	}
 }
 

@@ -60,6 +60,9 @@ func (s Sampler) Sample(ctx context.Context, length time.Duration, bindings []br
 		// The broker may be overloaded, so it rests at least as long as a reading takes.
 		rested := elapsed + 2*s.Now().Sub(began)
 		due := min(length, elapsed.Truncate(tick)+max(tick, length/mostIntervals))
+		if len(s.Prometheus) > 0 && elapsed < 3*tick { // only consecutive readings show which process a channel is
+			due = elapsed.Truncate(tick) + tick
+		}
 		next := (max(rested, due) + tick - 1).Truncate(tick)
 
 		s.Progress(elapsed)

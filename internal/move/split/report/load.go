@@ -34,13 +34,16 @@ func gain(p *split.Plan) string {
 	}
 
 	f := p.Load.Forecast
-	if f.Unattributed > 0 {
-		return fmt.Sprintf("Estimated gain: at most %.2f times the capacity of the source, if %s of the messages cross clusters.",
-			f.Gain, percent(f.Crossing))
+	if dependsOnUnknown(f) {
+		return fmt.Sprintf("Estimated gain: %.2f to %.2f times the capacity of the source. At least %s of the messages will cross clusters.",
+			f.LowestGain, f.Gain, percent(f.Crossing))
 	}
 	return fmt.Sprintf("Estimated gain: %.2f times the capacity of the source. %s of the messages will cross clusters.",
 		f.Gain, percent(f.Crossing))
 }
+
+// dependsOnUnknown reports whether unknown publishers change the gain in its two decimals.
+func dependsOnUnknown(f *split.Forecast) bool { return f.Gain-f.LowestGain >= 0.01 }
 
 func percent(share float64) string {
 	if share > 1e-9 && share < 0.01 {
@@ -64,9 +67,11 @@ func Caveats(p *split.Plan) []string {
 		caveats = append(caveats, "The publishers of "+percent(f.Inferred)+" of the messages are inferred from rates.")
 	}
 	if f.Unattributed > 0 {
-		caveats = append(caveats, fmt.Sprintf("The publishers of %s of the messages are unknown, and assumed to use the cluster of "+
-			"their queues. If they all use one cluster, the gain can be as low as %.2f. --prometheus identifies publishers unless "+
-			"their rates are equal or their connections are short.", percent(f.Unattributed), f.LowestGain))
+		caveats = append(caveats, "The publishers of "+percent(f.Unattributed)+" of the messages are unknown. "+
+			"warren plan --prometheus identifies them, unless their connections are short.")
+	}
+	if dependsOnUnknown(f) {
+		caveats = append(caveats, "The higher gain needs each of them on the cluster of its queues; the lower one has them all on one cluster.")
 	}
 	return slices.Concat(caveats, f.Gaps)
 }

@@ -24,8 +24,8 @@ func TestThePlanStartsWithItsGain(t *testing.T) {
 	}
 	start, _, _ := strings.Cut(strings.Join(strings.Fields(text.String()), " "), "CLASS")
 	for _, want := range []string{
-		"Estimated gain: at most 0.96", "10% of the messages cross", "worker 10% 24% 100/s 100/s", "100% of the messages are unknown",
-		"as low as 0.46",
+		"Estimated gain: 0.69 to 0.98", "10% of the messages will cross", "worker 10% 22% 100/s 100/s", "100% of the messages are unknown",
+		"all on one cluster",
 	} {
 		if !strings.Contains(start, want) {
 			t.Errorf("the text lacks %q: %s", want, start)

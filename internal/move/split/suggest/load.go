@@ -70,50 +70,62 @@ func divisionsOf(in Input, whole *graph, load rates) []division {
 
 // byLoad makes the busiest cluster as light as it can. It returns one class if no split is worthwhile.
 func byLoad(in Input, whole *graph) Suggestion {
+	in.Source.Traffic = in.Source.Traffic.WithDeadLetters(in.Source.Has.Queues, in.Source.Has.Bindings)
 	model := in.Source.Traffic
 	load := ratesOf(model, whole.queues)
 	divisions := divisionsOf(in, whole, load)
+	sizes := sizerOf(in, whole.queues)
 
-	undivided := newSearch(model, nil, whole.queues, load).evaluate(nil, 1)
-	best := Suggestion{Classes: []Class{restOf(whole.queues, undivided.forecast)}}
-	gain := 1.0
-	unwritable := false
+	undivided := newSearch(in, nil, whole.queues, load).evaluate(nil, 1)
+	unsplit := Suggestion{
+		Classes: []Class{restOf(whole.queues, undivided.forecast, sizes)},
+		Basis:   "No split would add capacity. " + remedy(divisions[len(divisions)-1].units, load, model.Rate()),
+	}
+
+	best := &unsplit
+	bestGain := 1.0
 	for count := 2; count <= in.MaxClasses; count++ {
 		for _, d := range divisions {
 			if count > len(d.units)+1 {
 				continue
 			}
 
-			found := newSearch(model, d.units, whole.queues, load).best(count)
-			if found.forecast.Gain() < worthwhile*gain || !d.restWorks(found, whole, load) {
+			s := newSearch(in, d.units, whole.queues, load)
+			found := s.best(count)
+			gain := found.forecast.Gain()
+			if gain < worthwhile*bestGain || !d.restWorks(found, whole, load) {
 				continue
 			}
 
-			suggestion, fits := d.suggestion(found, whole, load)
-			unwritable = unwritable || !fits
-			if fits {
-				best = suggestion
-				gain = found.forecast.Gain()
+			lowest, _ := model.LowestGain(s.layout(found.clusters, count), count)
+			suggestion, fits := d.suggestion(found, whole, load, sizes)
+			switch {
+			case lowest < 1:
+				unsplit.Basis = fmt.Sprintf(tooUncertain, lowest, gain)
+			case !fits:
+				unsplit.Basis = tooManyPatterns
+			default:
+				suggestion.Basis = basisOf(model, lowest, gain)
+				best = &suggestion
+				bestGain = gain
 			}
 		}
 	}
-
-	switch {
-	case len(best.Classes) > 1:
-		best.Basis = basisOf(model, gain)
-	case unwritable:
-		best.Basis = "A split would add capacity, but its classes need more patterns or vhosts than a class can list. " +
-			"Raise --max-classes, or write the classes by hand."
-	default:
-		best.Basis = "No split would add capacity. " + remedy(divisions[len(divisions)-1].units, load, model.Rate())
-	}
-	return best
+	return *best
 }
 
-func basisOf(model *flow.Model, gain float64) string {
+const (
+	tooUncertain = "A split could lose capacity: its gain would be %.2f to %.2f, depending on the Services that unknown publishers use. " +
+		"Identify them with --prometheus. If their connections are short, write the classes by hand, and point each publisher at the " +
+		"Service of its queues."
+	tooManyPatterns = "A split would add capacity, but its classes need more patterns or vhosts than a class can list. " +
+		"Raise --max-classes, or write the classes by hand."
+)
+
+func basisOf(model *flow.Model, lowest, gain float64) string {
 	basis := fmt.Sprintf("The classes divide the load of a sample of %.0f s, for an estimated gain of %.2f.", model.Seconds, gain)
-	if _, unattributed := model.Uncertainty(); unattributed > 0 {
-		basis += " That is the best case, because some publishers are unknown."
+	if gain-lowest >= 0.01 {
+		basis += fmt.Sprintf(" If all unknown publishers use one Service, it can fall to %.2f.", lowest)
 	}
 	return basis + " The templates are sized only for the sample; for that gain, make each target as large as the source."
 }
@@ -130,7 +142,7 @@ func (d division) restWorks(found assignment, whole *graph, load rates) bool {
 }
 
 // suggestion writes an assignment as classes, unless they exceed the limits of a ClusterSplit.
-func (d division) suggestion(found assignment, whole *graph, load rates) (s Suggestion, fits bool) {
+func (d division) suggestion(found assignment, whole *graph, load rates, sizes sizer) (s Suggestion, fits bool) {
 	members := make([]unit, len(found.forecast.After))
 	for i, u := range d.units {
 		member := &members[found.clusters[i]]
@@ -156,7 +168,7 @@ func (d division) suggestion(found assignment, whole *graph, load rates) (s Sugg
 		class.Reasons = reasons[:min(len(reasons), maxReasons)]
 		class.Name = className(load.busiest(member.groups).prefix, taken)
 		class.Queues = len(member.queues)
-		class.Size = sizeOf(member.queues, found.forecast, cluster)
+		class.Size = sizes.of(member.queues, found.forecast, cluster)
 		s.Classes = append(s.Classes, class)
 
 		for _, q := range member.queues {
@@ -166,13 +178,13 @@ func (d division) suggestion(found assignment, whole *graph, load rates) (s Sugg
 	}
 
 	rest := slices.DeleteFunc(slices.Clone(whole.queues), func(q *queue) bool { return placed[q.key()] })
-	s.Classes = append(s.Classes, restOf(rest, found.forecast))
+	s.Classes = append(s.Classes, restOf(rest, found.forecast, sizes))
 	s.SharedQueues = d.ties.sharedPatterns(d.graph, classOf)
 	return s, true
 }
 
-func restOf(queues []*queue, forecast flow.Forecast) Class {
-	return Class{Name: restName, Patterns: []string{".*"}, Queues: len(queues), Size: sizeOf(queues, forecast, 0)}
+func restOf(queues []*queue, forecast flow.Forecast, sizes sizer) Class {
+	return Class{Name: restName, Patterns: []string{".*"}, Queues: len(queues), Size: sizes.of(queues, forecast, 0)}
 }
 
 // remedy names what keeps the load together, and what would help instead of a split.

@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/warren-mq/warren/internal/move/flow"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // sends adds a publisher whose messages each reach all of the queues, given as NAME or VHOST|NAME.
@@ -46,7 +47,7 @@ func TestClassesByLoad(t *testing.T) {
 		"whole vhosts":                   {input("v|a", "v|b", "w|a").busy("v|a", "w|a"), `v=v,.* rest=.*`, "gain of 2.00"},
 		"two buses": {
 			input("a", "b", "c", "d").sends("p", 500, "a", "c").sends("q", 500, "b", "d"), `a=^a$,^c$ rest=.*`, "gain of 2.00"},
-		"a tenth crosses": {input("a", "b").busy("a", "b").sends("a", 111, "b").sends("b", 111, "a"), `b=^b$ rest=.*`, "gain of 1.56"},
+		"a tenth crosses": {input("a", "b").busy("a", "b").sends("a", 111, "b").sends("b", 111, "a"), `b=^b$ rest=.*`, "gain of 1.61"},
 		"retry queues by name": {
 			input("a", "b", "retry.a", "retry.b").busy("a", "b", "retry.a", "retry.b"), `a=^a$,^retry\.a$ rest=.*`, "gain of 2.00"},
 		"a delay queue": {
@@ -57,8 +58,12 @@ func TestClassesByLoad(t *testing.T) {
 		"one bus":                    {input("a", "b", "c").sends("p", 500, "a", "b", "c"), "rest=.*", "The same publishers"},
 		"one busy queue":             {input("a", "b").busy("a"), "rest=.*", `Queue "a" receives 100%`},
 		"only temporary queues":      {input("a", "b").busy("amq.gen-1"), "rest=.*", "temporary"},
-		"an idle broker":             {input("a", "b").sends("p", 5, "a"), "a=^a$ b=^b$", "The load is unknown"},
-		"an export":                  {input("a", "b"), "a=^a$ b=^b$", "The load is unknown"},
+		"unknown publishers":         {input("a", "b").sends("", 500, "a").sends("", 500, "b"), "rest=.*", "could lose capacity"},
+		"few unknown publishers":     {input("a", "b").busy("a", "b").sends("", 100, "a"), "a=^a$ rest=.*", "it can fall to 1."},
+		"unknown ones in whole vhosts": {
+			input("v|a", "w|a").sends("", 500, "v|a").sends("", 500, "w|a"), "v=v,.* rest=.*", "gain of 2.00. The templates"},
+		"an idle broker": {input("a", "b").sends("p", 5, "a"), "a=^a$ b=^b$", "The load is unknown"},
+		"an export":      {input("a", "b"), "a=^a$ b=^b$", "The load is unknown"},
 	} {
 		s, err := Make(*c.in)
 		if got := strings.TrimSpace(summary(s)); err != nil || got != c.classes || !strings.Contains(s.Basis, c.basis) {
@@ -78,6 +83,17 @@ func TestTemplatesHaveHeadroom(t *testing.T) {
 		if err != nil || !strings.Contains(string(s.Manifest()), want) {
 			t.Errorf("the manifest lacks %q: %v\n%s", want, err, s.Manifest())
 		}
+	}
+}
+
+func TestMemoryFollowsTheSource(t *testing.T) {
+	in := input("a", "b").sends("p", 3000, "a").sends("q", 1000, "b")
+	in.Source.Nodes = []broker.Node{{MemoryUsed: new(int64(4 << 30))}}
+
+	// The first class has three quarters of the load, and the second has half of the queues.
+	s, err := Make(*in)
+	if err != nil || !strings.Contains(string(s.Manifest()), "memory: 10Gi") || s.Classes[1].Size.MemoryGiB != 7 {
+		t.Errorf("want 10Gi and 7Gi: %v\n%s", err, s.Manifest())
 	}
 }
 

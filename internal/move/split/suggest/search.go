@@ -6,6 +6,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/move/flow"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
 )
 
 // searchSteps bounds the work of one improvement, in flows and queues visited, so that a large broker takes seconds.
@@ -17,6 +18,7 @@ type search struct {
 	model   *flow.Model
 	units   []unit
 	homes   map[flow.Queue]int
+	classic map[flow.Queue]bool
 	streams []flow.Queue
 	// rate of all queues that move.
 	rate float64
@@ -28,8 +30,13 @@ type assignment struct {
 	forecast flow.Forecast
 }
 
-func newSearch(model *flow.Model, units []unit, all []*queue, load rates) *search {
-	s := &search{model: model, units: units, homes: map[flow.Queue]int{}, rate: load.of(all)}
+func newSearch(in Input, units []unit, all []*queue, load rates) *search {
+	s := &search{model: in.Source.Traffic, units: units, homes: map[flow.Queue]int{}, classic: map[flow.Queue]bool{}, rate: load.of(all)}
+	for _, q := range in.Source.Has.Queues {
+		converted := in.Upgrade && definitions.Nature(&q) == ""
+		s.classic[flow.Queue{VHost: q.VHost, Name: q.Name}] = q.Type == broker.Classic && !converted
+	}
+
 	for _, q := range all {
 		s.homes[q.key()] = 0
 		if q.Type == broker.Stream {
@@ -40,6 +47,11 @@ func newSearch(model *flow.Model, units []unit, all []*queue, load rates) *searc
 }
 
 func (s *search) evaluate(clusters []int, count int) assignment {
+	return assignment{clusters, s.model.Forecast(s.layout(clusters, count))}
+}
+
+// layout is valid until the next call.
+func (s *search) layout(clusters []int, count int) flow.Layout {
 	for i, u := range s.units {
 		for _, q := range u.queues {
 			s.homes[q.key()] = clusters[i]
@@ -48,7 +60,7 @@ func (s *search) evaluate(clusters []int, count int) assignment {
 	for _, stream := range s.streams {
 		s.homes[stream] = count
 	}
-	return assignment{clusters, s.model.Forecast(flow.Layout{Clusters: count + 1, Homes: s.homes})}
+	return flow.Layout{Clusters: count + 1, Homes: s.homes, Classic: s.classic}
 }
 
 // lighter compares the busiest clusters of two assignments, then the second busiest, and so on.

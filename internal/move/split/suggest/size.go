@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"github.com/warren-mq/warren/internal/move/flow"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 const (
@@ -15,6 +16,13 @@ const (
 	leastStorageGiB = 10
 	// usableStorage is the share of a volume that the disk alarm and the relay budget leave to queues.
 	usableStorage = 0.65
+
+	// alarmShare of a memory limit is below the default memory alarm.
+	alarmShare = 0.48
+	// logBytes is the most that a write-ahead log keeps in memory.
+	logBytes = 512 << 20
+	// relayBytes covers one end of a link, with the replicas of its queue.
+	relayBytes = 1 << 20
 )
 
 // Size is what each node of a class's target needs for the sample, with 30% headroom.
@@ -22,27 +30,70 @@ type Size struct {
 	// Share is the class's part of today's load.
 	Share float64
 	CPUs  int
+	// MemoryGiB is 0 if the source does not report its memory.
+	MemoryGiB int
 	// StorageGiB is 0 if the size of a backlog is unknown.
 	StorageGiB int
 }
 
-func sizeOf(queues []*queue, forecast flow.Forecast, cluster int) *Size {
-	share, _ := forecast.Shares(cluster)
-	size := &Size{Share: share, CPUs: max(1, int(math.Ceil(headroom*forecast.After[cluster]/messagesPerCPU)))}
+// sizer has the totals of the source, of which each class gets a part.
+type sizer struct {
+	queues, targetNodes int
+	// memory is what all its nodes use together, and backlog the size of all messages.
+	memory, backlog broker.Number
+}
 
-	backlog := 0.0
+func sizerOf(in Input, all []*queue) sizer {
+	s := sizer{queues: len(all), targetNodes: targetsOf(in, all).Nodes, backlog: backlogOf(all)}
+	for _, node := range in.Source.Nodes {
+		if node.MemoryUsed == nil {
+			s.memory = broker.Number{}
+			break
+		}
+		s.memory = broker.Known(s.memory.Value + float64(*node.MemoryUsed))
+	}
+	return s
+}
+
+func backlogOf(queues []*queue) broker.Number {
+	bytes := 0.0
 	for _, q := range queues {
 		empty := q.Messages != nil && *q.Messages == 0
 		if q.MessageBytes != nil {
-			backlog += float64(*q.MessageBytes)
+			bytes += float64(*q.MessageBytes)
 		} else if !empty {
-			return size
+			return broker.Number{}
 		}
 	}
+	return broker.Known(bytes)
+}
 
-	size.StorageGiB = max(leastStorageGiB, int(math.Ceil(headroom*backlog/usableStorage/(1<<30))))
+func (s sizer) of(queues []*queue, forecast flow.Forecast, cluster int) *Size {
+	today, after := forecast.Shares(cluster)
+	size := &Size{Share: today, CPUs: max(1, int(math.Ceil(headroom*forecast.After[cluster]/messagesPerCPU)))}
+
+	backlog := backlogOf(queues)
+	if backlog.Known {
+		size.StorageGiB = max(leastStorageGiB, gibibytes(headroom*backlog.Value/usableStorage))
+	}
+	if !s.memory.Known {
+		return size
+	}
+
+	// The sample does not show what takes the memory, so the class gets the largest of its shares.
+	share := max(after, float64(len(queues))/float64(s.queues))
+	if s.backlog.Value > 0 {
+		share = max(share, backlog.Value/s.backlog.Value)
+	}
+
+	// A target has a relay for every queue, and for its own ones a link from each other cluster.
+	linkEnds := s.queues + len(queues)*(len(forecast.After)-1)
+	perNode := (share*s.memory.Value + float64(linkEnds)*relayBytes) / float64(s.targetNodes)
+	size.MemoryGiB = gibibytes((headroom*perNode + logBytes) / alarmShare)
 	return size
 }
+
+func gibibytes(bytes float64) int { return int(math.Ceil(bytes / (1 << 30))) }
 
 // fields continues the spec of a template. A nil Size has none.
 func (s *Size) fields() string {
@@ -50,7 +101,12 @@ func (s *Size) fields() string {
 		return ""
 	}
 
-	fields := fmt.Sprintf(`, resources: {limits: {cpu: "%d"}}`, s.CPUs)
+	limits := fmt.Sprintf(`cpu: "%d"`, s.CPUs)
+	if s.MemoryGiB > 0 {
+		limits += fmt.Sprintf(", memory: %dGi", s.MemoryGiB)
+	}
+
+	fields := ", resources: {limits: {" + limits + "}}"
 	if s.StorageGiB > 0 {
 		fields += fmt.Sprintf(", storage: {size: %dGi}", s.StorageGiB)
 	}
@@ -66,6 +122,9 @@ func (s *Size) comment() string {
 	comment := fmt.Sprintf(", %.0f%% of the load", 100*s.Share)
 	if s.StorageGiB == 0 {
 		comment += "; its backlog is unknown, so set storage.size yourself"
+	}
+	if s.MemoryGiB == 0 {
+		comment += "; its memory use is unknown, so the limit keeps its default"
 	}
 	return comment
 }
