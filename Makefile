@@ -432,7 +432,12 @@ bench-migration: ## Measure how fast Warren moves queues between two real Rabbit
 	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); go run ./test/bench/migration --out $(OUT)/bench/bench-migration.json $(ARGS)
 
 .PHONY: bench-split
-bench-split: ## Measure latency during a burst, before and after a cluster becomes four (ARGS="-rounds 1")
+bench-split: ## Measure the capacity that suggested and bad splits add, against the plan's gain (on a quiet machine; ARGS="--only story", "--help")
+	@$(LOCAL) images
+	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); go run ./test/bench/split --out $(OUT)/bench/bench-split.json $(ARGS)
+
+.PHONY: bench-burst
+bench-burst: ## Measure latency during a burst, before and after a cluster becomes four (ARGS="-rounds 1")
 	@$(MAKE) split-long ARGS='-run TestOneClusterBecomesFour -rounds 3 $(ARGS)'
 
 .PHONY: bench-isolation
