@@ -106,5 +106,5 @@ func readClients(ctx context.Context, b observe.Broker, source *split.Source) er
 			source.Consumers[split.Object{VHost: q.VHost, Name: queue}] = list
 		}
 	}
-	return nil
+	return readCalls(ctx, b.Client, source)
 }

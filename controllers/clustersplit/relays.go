@@ -143,11 +143,18 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 		return nil, err
 	}
 
+	// Consumers may write to an inlet before its link delivers through it.
+	deniedRetries, retriesErr := r.permitRetries(ctx, s, all, retiring)
+	if retriesErr != nil {
+		in.Hold = cmp.Or(in.Hold, "a fix: "+retriesErr.Error())
+	}
+
 	// The Services follow the recorded status, and the decision needs to know where they lead afterwards.
 	services, servicesErr := r.switchServices(ctx, relay.Current(s, approved.Plan), approved.Plan, all[0].Where.Hosts)
 	in.Services = services
 	in.Now = r.Now()
 	out.Decision = relay.Next(in)
+	out.Warnings = append(out.Warnings, deniedRetries...)
 
 	// The record announces the writes, so it is stored first. No step is skipped after a failure: the relays need their
 	// maintenance, whatever else fails.
@@ -157,7 +164,7 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 	rehearsalErr := r.rehearse(ctx, s, all, out)
 
 	// The status names one failure, by preference that of a broker.
-	if failure := cmp.Or(brokersErr, servicesErr, recordErr, usersErr, rehearsalErr); failure != nil {
+	if failure := cmp.Or(brokersErr, servicesErr, recordErr, usersErr, retriesErr, rehearsalErr); failure != nil {
 		out.Failure = failure.Error()
 	}
 	checkLimits(ctx, all, retiring, out)

@@ -176,6 +176,9 @@ func permissions(want, have []broker.Permission) (put, remove []broker.LoginActi
 	}
 	for _, p := range want {
 		was, exists := unwanted[p.VHost]
+		p.Write = definitions.WithoutInletGrants(p.Write) // a spec that was converted from an export can have them
+		grants := keptInletGrants(p.Write, was.Write)
+		was.Write = definitions.WithoutInletGrants(was.Write)
 		if delete(unwanted, p.VHost); exists && was == p {
 			continue
 		}
@@ -183,6 +186,7 @@ func permissions(want, have []broker.Permission) (put, remove []broker.LoginActi
 		if !covers(p.Configure, was.Configure) || !covers(p.Write, was.Write) || !covers(p.Read, was.Read) {
 			a.Revokes = p.VHost
 		}
+		a.Permission.Write += grants
 		put = append(put, a)
 	}
 	for _, p := range have {

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/move/link"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
@@ -150,6 +151,10 @@ func (p *pass) behaviour(i int) (carry []broker.Action, blocker string) {
 	}
 	if !gainsDeliveryLimit(t, p.in.Source.Capabilities, p.in.Target.Capabilities) {
 		return carry, ""
+	}
+	if link.LimitCheckers(p.in.Source.Bindings)[t.old.Name] {
+		return nil, fmt.Sprintf("its NServiceBus endpoint would not start with delivery-limit -1, which keeps a queue of RabbitMQ 4 "+
+			"unlimited: set delivery-limit to %d in a policy of the new queue, or to -1 for NServiceBus.RabbitMQ before 10.1.5", link.CheckedLimit)
 	}
 	if name := t.after.operator.Name; name != "" {
 		return nil, fmt.Sprintf("the new queue would drop a message after %d deliveries, the default of RabbitMQ 4: set delivery-limit "+

@@ -93,8 +93,13 @@ func (p *planner) applications() {
 			consumers := func(queue string) []broker.Consumer { return p.in.Source.Consumers[Object{v.has.Name, queue}] }
 			uses = Uses(&v.has, clients.ByVHost[v.has.Name], consumers)
 		}
+		FindReplyPaths(&v.has, uses, p.in.Source.Unqueued[v.has.Name])
 		calls := CallsOf(&v.has, uses)
 		v.judgeCalls(calls)
+		v.noteNewCallers(calls)
+		v.noteUncertainCallers(uses)
+		v.judgeRetries(uses)
+		v.judgeDeclarations(uses)
 		v.judgeStreams(uses)
 		v.judgeFollowers(uses)
 		v.list(uses, calls)

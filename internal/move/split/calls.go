@@ -39,14 +39,14 @@ func CallsOf(v *topology.Vhost, uses []*Use) (out []Call) {
 	}
 	served, consumed, router := servedOf(uses), map[Identity][]*broker.Queue{}, topology.NewRouter(*v)
 	for _, u := range uses {
-		consumed[u.Identity()] = append(consumed[u.Identity()], u.Consumes...)
+		consumed[u.Identity()] = append(consumed[u.Identity()], u.lasting()...)
 	}
 	servers := map[string][]Served{} // the replicas of an application share their list
 	for _, u := range uses {
 		if !u.Calls() || !u.Answered() {
 			continue
 		}
-		call := Call{Caller: u, Own: u.Consumes}
+		call := Call{Caller: u, Own: u.lasting()}
 		if len(call.Own) == 0 && u.ClientName != "" {
 			call.Own = consumed[u.Identity()]
 		}
@@ -65,7 +65,7 @@ func CallsOf(v *topology.Vhost, uses []*Use) (out []Call) {
 func servedOf(uses []*Use) (out []Served) {
 	at := map[*broker.Queue]int{}
 	for _, u := range uses {
-		for _, q := range u.Consumes {
+		for _, q := range u.lasting() {
 			switch i, listed := at[q]; {
 			case (u.Counted && !u.Serves()) || (q.Delivered != nil && *q.Delivered == 0):
 			case !listed:

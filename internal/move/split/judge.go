@@ -118,6 +118,8 @@ func (v *vhost) defaultDeliveryLimit(q *Queue, will map[string]any, operator *br
 	isNew := q.Type == broker.Classic || v.has.Capabilities.DefaultDeliveryLimit == nil
 	switch {
 	case q.TargetType != broker.Quorum || target.Capabilities.DefaultDeliveryLimit == nil || !isNew || limited || argument:
+	case v.checksDeliveryLimit(q) && v.awaitsApproval(q):
+		v.block(q, DeliveryLimitChecked, v.consumerOf(q))
 	case target.Capabilities.OperatorPoliciesLocked:
 		v.block(q, OperatorPoliciesLocked, "the default delivery-limit on "+v.plan.Targets[q.target].Name)
 	case operator != nil && v.awaitsApproval(q):

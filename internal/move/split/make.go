@@ -193,6 +193,8 @@ type vhost struct {
 	// held are queues that a blocker of an exchange applies to, and heldBehind the exchanges that were searched for them.
 	held       map[*Queue][]Reason
 	heldBehind map[heldKey]bool
+	// limitCheckers are found on first use.
+	limitCheckers map[string]bool
 }
 
 func (p *planner) vhost(name string) *vhost {

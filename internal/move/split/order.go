@@ -15,6 +15,7 @@ var noteOrder = []Code{
 	LocalDelayQueue,
 	// Applications or the move can stop working.
 	ConsumersChangeService, ClientsNeedRestart, SeparationAllowed, CallersMustFollow, RepliesDoNotCross, LimitIsTight, MessageSizeDiffers, ExchangeTypeUnverified,
+	CallersUncertain, NewCallersFail, RetriesUnchecked, RetriesPermitted,
 	IsStream, LeftOut, MirrorsMoveSlowly,
 	// Queues have no replicas, or other settings than the plan intends.
 	LosesMirrors, FewerReplicas, UnsupportedArgument, Transient, PolicyDiffers, RelayRedeclared, HoldsMessages, HashOrder,

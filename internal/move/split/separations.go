@@ -27,8 +27,9 @@ func init() { maps.Copy(meanings, separationMeanings) }
 
 var separationMeanings = map[Code]meaning{
 	CallersSeparated: {callers, Blocks, "These RPC callers would be on another cluster than their servers, and replies by the default " +
-		"exchange or direct reply-to do not cross clusters. Put the queues of both into one class, or set service on the server's " +
-		"class and point the caller at it. To move the callers yourself, add Callers to allowSeparating of either class."},
+		"exchange or direct reply-to do not cross clusters. A reply exchange of one instance crosses only once Warren has copied it, so " +
+		"the first calls after each start fail. Put the queues of both into one class, or set service on the server's class and make the " +
+		"calls through it, on a connection with its own name. To move the callers yourself, add Callers to allowSeparating of either class."},
 	StreamStaysBehind: {streams, Blocks, "These streams stay on the source, and other clusters reject clients that declare or consume " +
 		"them. Give their clients a named connection of their own to the source, and keep the streams out of classes with a Service. " +
 		"If you have done both, add StreamConsumers to allowSeparating of the class."},
@@ -132,6 +133,9 @@ func (v *vhost) describeCall(c Call, server Served, homes []string) string {
 	caller, calls := c.Caller.Identity().String(), "calls"
 	if len(homes) > 0 {
 		caller += " on " + homes[0]
+	}
+	if c.Caller.answeredByExchange() {
+		caller += ", with the reply exchange " + c.Caller.replyExchange + ","
 	}
 	if len(c.Servers) > 1 {
 		calls = "probably calls"

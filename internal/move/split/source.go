@@ -22,6 +22,8 @@ type Input struct {
 	// Accepted are the queues of a plan that was approved while it was executable. Earlier releases only noted that clients may be
 	// rejected on the target, and such an approval stays valid.
 	Accepted map[Object]bool
+	// Reviewed is the stored plan that waits for its approval; nil for none.
+	Reviewed *Plan
 	// Converted are the queues with x-expires that the last approved plan makes quorum queues.
 	Converted map[Object]bool
 	// Relayed: the split has created relays.
@@ -54,6 +56,10 @@ type Source struct {
 	Reader string
 	// Permissions of the user who reads it; nil if they are unknown.
 	Permissions []broker.Permission
+	// Access has the permissions of all users; nil if they were not read.
+	Access map[string]broker.Login
+	// Unqueued counts, by vhost, the messages to the default exchange that reached no queue. Direct replies are among them.
+	Unqueued map[string]int64
 	// StatisticsOff: it collects no statistics.
 	StatisticsOff bool
 	// Unreadable vhosts, with the reason.

@@ -38,6 +38,13 @@ type Use struct {
 	Consumes, Temporary, Replies []*broker.Queue
 	// helped: a connection of its application without consumers publishes, as a framework's pool does.
 	helped bool
+	// FindReplyPaths sets the rest. replyQueue gets messages through replyExchange, which only this instance has.
+	replyQueue    *broker.Queue
+	replyExchange string
+	// repliesByExchange: it is known to have published to such an exchange.
+	repliesByExchange bool
+	// mayHideReplies: its vhost has direct replies, and its counters do not show whether it gets some.
+	mayHideReplies bool
 }
 
 // Identity of its application.
@@ -62,16 +69,19 @@ func (u *Use) consumesNothing() bool { return len(u.Consumes)+len(u.Temporary) =
 func (u *Use) Publishes() bool { return u.Published > 0 || u.helped }
 
 // Calls reports whether it has made requests whose replies cannot cross clusters.
-func (u *Use) Calls() bool { return u.CallsDirectly() || (len(u.Replies) > 0 && u.Publishes()) }
+func (u *Use) Calls() bool {
+	return u.CallsDirectly() || u.answeredByExchange() || (len(u.Replies) > 0 && u.Publishes())
+}
 
 // Answered reports whether it is known to have received a reply.
 func (u *Use) Answered() bool {
-	return u.CallsDirectly() || slices.ContainsFunc(u.Replies, func(q *broker.Queue) bool { return *cmp.Or(q.Published, new(int64)) > 0 })
+	return u.CallsDirectly() || u.answeredByExchange() ||
+		slices.ContainsFunc(u.Replies, func(q *broker.Queue) bool { return *cmp.Or(q.Published, new(int64)) > 0 })
 }
 
 // Serves reports whether it behaves like an RPC server: it has consumed and published. Only details show that it sent no reply.
 func (u *Use) Serves() bool {
-	replies := u.Published > 0 && (!u.Detailed || slices.Contains(u.Exchanges, ""))
+	replies := u.Published > 0 && (!u.Detailed || u.repliesByExchange || slices.Contains(u.Exchanges, ""))
 	return len(u.Consumes) > 0 && u.Delivered > 0 && (replies || u.helped)
 }
 

@@ -156,6 +156,8 @@ func vhostDiffers(want, have VHost) string {
 }
 
 func permissionDiffers(want, have Permission) string {
+	want.Write = WithoutInletGrants(want.Write)
+	have.Write = WithoutInletGrants(have.Write)
 	if want != have {
 		return "are others"
 	}

@@ -14,7 +14,9 @@ func (t *graph) addCalls(in Input, v *topology.Vhost, byName map[string]*queue) 
 		return
 	}
 	consumers := func(queue string) []broker.Consumer { return in.Consumers[split.Object{VHost: v.Name, Name: queue}] }
-	for _, c := range split.CallsOf(v, split.Uses(v, in.Source.Clients.ByVHost[v.Name], consumers)) {
+	uses := split.Uses(v, in.Source.Clients.ByVHost[v.Name], consumers)
+	split.FindReplyPaths(v, uses, in.Source.Unqueued[v.Name])
+	for _, c := range split.CallsOf(v, uses) {
 		var tied fanOut
 		for _, q := range slices.Concat(c.Own, c.Caller.Replies, []*broker.Queue{c.Likeliest().Queue}) {
 			if byName[q.Name] != nil {

@@ -37,6 +37,7 @@ func (w Writer) Write(s *snapshot.Site, additional []broker.Policy, out *effects
 	}
 
 	w.liftDeliveryLimit(s, out)
+	w.reportCheckedLimits(s, out)
 	w.writeGuard(s, out)
 	w.reportUnmirrored(s, out)
 }
@@ -46,6 +47,9 @@ func (w Writer) ordinaryPolicies(s *snapshot.Site, out *effects.List) []broker.P
 	for _, q := range s.Parent.Queues {
 		for _, held := range w.Copies.RelayAndOutbox(q, s) {
 			definition := Unlimited(snapshot.Ordinary, w.Copies.CopyOn(q, s), held.Type, s)
+			if held.Name == q.Name && showsCheckedLimit(q, s) {
+				definition[deliveryLimit] = link.CheckedLimit
+			}
 			w.Budgets.AddLimits(definition, q, held, s, out)
 			all.add(q.Class, held.Name, link.ApplyTo(held.Type, s.Capabilities), definition)
 		}

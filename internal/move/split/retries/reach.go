@@ -1,0 +1,134 @@
+package retries
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
+)
+
+// reach is what a user would need for each queue to which it may be able to publish.
+type reach map[string]Need
+
+func (r reach) add(need Need, queues ...string) {
+	for _, queue := range queues {
+		r[queue] = max(r[queue], need)
+	}
+}
+
+// reachedBy returns the reach of a user among the queues that can have relays.
+func (v *VHost) reachedBy(writable topology.Matcher, topics []broker.TopicPermission) reach {
+	everyQueue := Nothing
+	bound := reach{}
+	switch writes, known := writable.Match(defaultExchange); {
+	case !known:
+		everyQueue = Unknown
+	case writes:
+		everyQueue = Grant
+	default:
+		bound = v.reachedByBindings(writable, topics)
+	}
+
+	reached := reach{}
+	for i := range v.has.Queues {
+		q := &v.has.Queues[i]
+		relayable := definitions.Nature(q) == "" && !definitions.OfWarren(q.Name)
+		if need := max(everyQueue, bound[q.Name]); relayable && need != Nothing {
+			reached[q.Name] = need
+		}
+	}
+	return reached
+}
+
+func (v *VHost) reachedByBindings(writable topology.Matcher, topics []broker.TopicPermission) reach {
+	if v.router == nil {
+		v.router = topology.NewRouter(*v.has)
+	}
+
+	reached := reach{}
+	for i := range v.has.Exchanges {
+		e := &v.has.Exchanges[i]
+		if writes, _ := writable.Match(e.Name); !writes || e.Internal || definitions.OfWarren(e.Name) {
+			continue
+		}
+
+		if keys := v.permittedKeys(e, topics); !matchesAll(keys) {
+			v.addRestricted(reached, e.Name, keys)
+			continue
+		}
+		v.addPossible(reached, e.Name)
+		v.addCertain(reached, e.Name, map[string]bool{})
+	}
+	return reached
+}
+
+// permittedKeys returns the expression for the routing keys with which a user may publish to an exchange.
+func (v *VHost) permittedKeys(e *broker.Exchange, topics []broker.TopicPermission) string {
+	at := slices.IndexFunc(topics, func(t broker.TopicPermission) bool { return t.VHost == v.has.Name && t.Exchange == e.Name })
+	if at < 0 || e.Type != "topic" {
+		return ".*"
+	}
+	return topics[at].Write
+}
+
+// addPossible adds every queue behind an exchange, although the bindings on the way may exclude each other.
+func (v *VHost) addPossible(reached reach, exchange string) {
+	sure, maybe := v.router.Routes(exchange, nil)
+	reached.add(Consent, sure...)
+	reached.add(Consent, maybe...)
+}
+
+// addCertain adds the queues that are bound to an exchange directly or through fanouts. A publisher can always match one binding.
+func (v *VHost) addCertain(reached reach, exchange string, visited map[string]bool) {
+	visited[exchange] = true
+	for _, fan := range v.router.Fans(exchange) {
+		reached.add(Grant, fan.Queues...)
+		for _, name := range fan.Exchanges {
+			if next := v.router.Exchange(name); next != nil && next.Type == "fanout" && !visited[name] {
+				v.addCertain(reached, name, visited)
+			}
+		}
+	}
+}
+
+// addRestricted adds the queues behind a topic exchange that may get one of the permitted keys. An inlet would accept every key.
+func (v *VHost) addRestricted(reached reach, exchange, keys string) {
+	for _, fan := range v.router.Fans(exchange) {
+		if !mayOverlap(keys, fan.Binding.RoutingKey) {
+			continue
+		}
+		reached.add(Consent, fan.Queues...)
+		for _, name := range fan.Exchanges {
+			v.addPossible(reached, name)
+		}
+	}
+}
+
+// mayOverlap is false only if no routing key can match both a permission and a binding. It compares their literal beginnings.
+func mayOverlap(permitted, bindingKey string) bool {
+	if matchesNothing(permitted) {
+		return false
+	}
+	rest, anchored := strings.CutPrefix(permitted, "^")
+	if !anchored || strings.Contains(rest, "|") {
+		return true
+	}
+
+	literal := before(rest, `\.[({*+?$`)
+	lastIsOptional := literal != "" && strings.IndexAny(rest, "*?{") == len(literal)
+	if lastIsOptional {
+		literal = literal[:len(literal)-1]
+	}
+	word := before(bindingKey, ".*#")
+	return strings.HasPrefix(word, literal) || strings.HasPrefix(literal, word)
+}
+
+// before returns the text up to the first of some characters.
+func before(text, characters string) string {
+	if at := strings.IndexAny(text, characters); at >= 0 {
+		return text[:at]
+	}
+	return text
+}
