@@ -171,14 +171,15 @@ func TestASplitIsCarriedOut(t *testing.T) {
 	}
 
 	old.AddQueue(broker.Queue{VHost: "/", Name: "late", Durable: true, Ready: &none, Consumers: &none})
-	splitIs(t, s, v1alpha1.ConditionMoved, metav1.ConditionFalse, v1alpha1.ReasonPlanStale, "since plan "+hash+" was approved: queue late is new.")
-	approve(t, s)
 	eventually(t, "the new queue has its migration", func() error {
 		if got := migrationsOf(t, s); !strings.Contains(got, "one-to-two-rest-2(late") {
 			return errors.New(got)
 		}
 		return nil
 	})
+	if s.Spec.ApprovedPlan != hash {
+		t.Errorf("the new queue took the approval of plan %s", s.Spec.ApprovedPlan)
+	}
 	eventually(t, "all queues have moved", func() error { // they have to be quiet for a while
 		must(t, get(t, namespace, s.Name, s))
 		if s.Status.Moved != "4/4" {

@@ -222,9 +222,9 @@ func TestASplitIsPlanned(t *testing.T) {
 
 	hash := s.Status.Plan.Hash
 	old.AddQueue(broker.Queue{VHost: "/", Name: "runtime.c", Durable: true})
-	eventually(t, "another queue makes another plan", func() error {
+	eventually(t, "another queue joins the plan under its hash", func() error {
 		must(t, get(t, s.Namespace, s.Name, s))
-		if s.Status.Plan.Hash == hash || s.Status.Plan.Move != 3 {
+		if s.Status.Plan.Hash != hash || s.Status.Plan.Move != 3 {
 			return fmt.Errorf("the plan is %+v", s.Status.Plan)
 		}
 		return nil

@@ -104,7 +104,8 @@ type ClusterSplitSpec struct {
 	SourceRelayBudget *resource.Quantity `json:"sourceRelayBudget,omitempty"`
 
 	// ApprovedPlan is the hash of the plan to execute, from status.plan.hash. Queues start to move when it matches the current plan. If a
-	// later change affects queues that have not started, no more queues start until the new plan is approved.
+	// later change affects queues that have not started, no more queues start until the new plan is approved. A new queue that a class
+	// matches and that raises no finding changes neither the hash nor the approval.
 	// +kubebuilder:validation:Pattern=`^([0-9a-f]{8})?$`
 	// +kubebuilder:validation:MaxLength=8
 	// +optional
@@ -152,7 +153,8 @@ type SplitMigration struct {
 	// +optional
 	MessagesPerSecond *int64 `json:"messagesPerSecond,omitempty"`
 
-	// Quiet is how long a source queue must be empty and receive no messages before it counts as moved.
+	// Quiet is how long a source queue must be empty and receive no messages before it counts as moved. It is also how long a cutover
+	// waits for DNS caches after it has switched a class's Service. An RPC caller that connects in that time gets no replies until it ends.
 	// +kubebuilder:default="1m"
 	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('15s') && duration(self) <= duration('24h')",message="quiet must be between 15s and 24h, because broker statistics lag by several seconds"
 	// +optional

@@ -45,11 +45,16 @@ func MigrationsOf(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSpli
 
 // ApprovedPlan is the plan that was kept when it was approved; nil when there is none, or not the whole of it.
 func ApprovedPlan(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit) (*split.Plan, error) {
+	return storedPlan(ctx, r, s, split.Approved)
+}
+
+// storedPlan reads the current or the approved plan.
+func storedPlan(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, which string) (*split.Plan, error) {
 	var pages [][]byte
 	revision := ""
 	for i := 0; ; i++ {
 		var page corev1.ConfigMap
-		found, err := r.Get(ctx, s.Namespace, split.PageName(s.Name, split.Approved, i), &page)
+		found, err := r.Get(ctx, s.Namespace, split.PageName(s.Name, which, i), &page)
 		if err != nil {
 			return nil, err
 		}

@@ -86,7 +86,11 @@ func (r *Reconciler) plan(ctx context.Context, st *state) (err error) {
 	if err := r.checkServices(ctx, s, in); err != nil {
 		return err
 	}
-	st.Plan, st.Execution, st.counted = r.makePlan(*in), nil, len(st.migrations)
+	current, err := r.currentPlan(ctx, st)
+	if err != nil {
+		return err
+	}
+	st.Plan, st.Execution, st.counted = current, nil, len(st.migrations)
 	if err := r.offerServices(ctx, st); err != nil {
 		return err
 	}
@@ -127,6 +131,26 @@ func (r *Reconciler) approve(ctx context.Context, st *state) error {
 	r.Events.Eventf(s, nil, corev1.EventTypeNormal, "PlanApproved", "Approve", "%s",
 		reconciler.Note(fmt.Sprintf("plan %s is approved: %d queues will move", plan.Hash, plan.Totals.Move)))
 	return nil
+}
+
+// currentPlan makes a plan. While the stored one waits for its approval, routine additions do not change the hash.
+func (r *Reconciler) currentPlan(ctx context.Context, st *state) (plan *split.Plan, err error) {
+	s := st.Object
+	in := *st.input
+
+	showsApproved := st.approved != nil && s.Status.Plan != nil && s.Status.Plan.Hash == st.approved.Hash
+	if !showsApproved {
+		in.Reviewed, err = storedPlan(ctx, r.Reader, s, split.Current)
+		if err != nil {
+			return nil, err
+		}
+	}
+
+	plan = r.makePlan(in)
+	if plan.Hash != s.Spec.ApprovedPlan {
+		plan.KeepHash(in.Reviewed)
+	}
+	return plan, nil
 }
 
 // makePlan computes one plan at a time. No broker is read under the lock, so a slow source delays no other split.

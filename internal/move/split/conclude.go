@@ -44,7 +44,8 @@ func (p *planner) conclude() {
 	if !plan.Live {
 		p.find(FromExport, plan.Source)
 	}
-	p.summarize(hashOf(p))
+	p.summarize(hashOf(p, nil))
+	plan.asReviewed = p.hashAsReviewed()
 }
 
 func (p *planner) summarize(hash string) {
@@ -58,7 +59,7 @@ func (p *planner) summarize(hash string) {
 	plan.As(hash)
 }
 
-// revisionOf a plan covers its hash and what is in the way.
+// revisionOf a plan covers its hash, the queues that were added under that hash, and what is in the way.
 func revisionOf(plan *Plan) string {
 	sum := sha256.New()
 	fmt.Fprintln(sum, plan.Hash)
@@ -68,7 +69,7 @@ func revisionOf(plan *Plan) string {
 		}
 	}
 	for i := range plan.Queues {
-		if q := &plan.Queues[i]; q.Fate == Blocked {
+		if q := &plan.Queues[i]; q.Fate == Blocked || q.Added {
 			fmt.Fprintf(sum, "%q %q", q.VHost, q.Name)
 			for _, r := range q.Reasons {
 				fmt.Fprint(sum, " ", r.Code)
@@ -195,7 +196,8 @@ func (s *sum) finish(o Options) {
 }
 
 // hashOf all that decides how queues move: not what is in them, nor queues that applications make.
-func hashOf(p *planner) string {
+// It leaves out the added queues and their bindings.
+func hashOf(p *planner, added map[Object]bool) string {
 	type queue struct {
 		VHost, Name, Class, Target string
 		From, To                   broker.QueueType
@@ -217,7 +219,7 @@ func hashOf(p *planner) string {
 	fleeting := p.fleeting()
 	for _, v := range p.vhosts {
 		for i, q := range v.queues {
-			if fleeting(q.VHost, q.Name) {
+			if fleeting(q.VHost, q.Name) || added[Object{q.VHost, q.Name}] {
 				continue
 			}
 			if q.TargetType != "" || q.bit() != 0 || q.Fate == Blocked {
@@ -236,7 +238,7 @@ func hashOf(p *planner) string {
 		write([]any{t.Key, identity, p.in.Targets[t.Key].Capabilities.Version.Line(),
 			except(t.Shared, func(q Object) bool { return fleeting(q.VHost, q.Name) }),
 			except(t.Exchanges, func(e Exchange) bool { return fleeting(e.VHost, "") }),
-			except(t.Bindings, func(b Binding) bool { return fleeting(b.VHost, b.Destination) })})
+			except(withoutBindingsTo(added, t.Bindings), func(b Binding) bool { return fleeting(b.VHost, b.Destination) })})
 		for _, one := range except(t.Policies, func(one Policy) bool { return fleeting(one.VHost, "") }) {
 			one.Changes = nil // words, which another version of Warren may choose otherwise
 			write(one)

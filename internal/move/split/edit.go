@@ -58,8 +58,8 @@ func edited(in Input) *Plan {
 			}
 		}
 		e.merge(part)
-		sum := sha256.Sum256([]byte(hash + part.plan.Hash))
-		hash = hex.EncodeToString(sum[:4])
+		hash = chained(hash, part.plan.Hash)
+		plan.asReviewed = chained(plan.asReviewed, part.plan.asReviewed)
 	}
 	e.list(moving)
 	e.judge()
@@ -70,6 +70,12 @@ func edited(in Input) *Plan {
 	e.base.summarize(hash)
 	plan.Extends = e.NoSource && e.Edited && len(e.touched) == 0 && plan.Executable && e.rules.extend(e.approved.Relays.RelayRules)
 	return plan
+}
+
+// chained adds the hash of a part to that of an edit.
+func chained(hash, part string) string {
+	sum := sha256.Sum256([]byte(hash + part))
+	return hex.EncodeToString(sum[:4])
 }
 
 func entries(p *Plan) map[Object]*Queue {
@@ -254,6 +260,7 @@ func (e *editor) kept(q *resident) *Queue {
 		Relay: SourceAndTarget, Unchanged: true}
 	if q.planned != nil {
 		out = *q.planned
+		out.Added = false // the hash of this plan covers it
 	}
 	if e.Edited {
 		out.Unchanged, out.Reasons, out.Changes = true, nil, nil

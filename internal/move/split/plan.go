@@ -40,6 +40,9 @@ type Plan struct {
 	Extends bool `json:"-"`
 	// Begun is that of the input. A plan that was stored has none.
 	Begun map[Object]bool `json:"-"`
+
+	// asReviewed is its hash without the routine additions to the reviewed plan.
+	asReviewed string
 }
 
 // Totals sum up the queues of a class, or all.
@@ -107,6 +110,8 @@ type Queue struct {
 	Reclassified bool   `json:"reclassified,omitempty"`
 	// Unchanged: it has moved before, and the edit that this plan is for leaves it on its cluster.
 	Unchanged bool `json:"unchanged,omitempty"`
+	// Added: it was declared after the plan got its hash, and needs no review of its own.
+	Added bool `json:"added,omitempty"`
 
 	Messages    *int64   `json:"messages,omitempty"`
 	Bytes       *int64   `json:"bytes,omitempty"`

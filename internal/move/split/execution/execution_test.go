@@ -364,6 +364,10 @@ func TestJudge(t *testing.T) {
 		{name: "messages", change: func(in *split.Input) { in.Source.Has.Queues[0].Messages = new(int64(5)) }},
 		{name: "a new queue", change: func(in *split.Input) {
 			in.Source.Has.Queues = append(in.Source.Has.Queues, broker.Queue{VHost: "/", Name: "jobs.new", Durable: true, Type: broker.Classic})
+		}},
+		{name: "a new queue with a finding", change: func(in *split.Input) {
+			in.Source.Has.Queues = append(in.Source.Has.Queues, broker.Queue{VHost: "/", Name: "jobs.new", Durable: true, Type: broker.Classic,
+				Arguments: map[string]any{"x-max-priority": int64(5)}})
 		}, stale: "queue jobs.new is new"},
 		{name: "a queue less", change: func(in *split.Input) { in.Source.Has.Queues = in.Source.Has.Queues[1:] }, stale: "queue runtime.call-0 was removed"},
 		{name: "a queue less, which had moved", change: func(in *split.Input) { in.Source.Has.Queues = in.Source.Has.Queues[1:] }, moved: []string{"runtime.call-0"}},

@@ -26,6 +26,7 @@ type retired struct {
 	t        *testing.T
 	s        *v1alpha1.ClusterSplit
 	approved *split.Plan
+	reviewed *split.Plan
 	clusters map[string]*split.Source
 	can      broker.Capabilities
 }
@@ -80,6 +81,7 @@ func (r *retired) plan() *split.Plan {
 		in.Targets[key] = t
 	}
 	WithRelays(r.s, r.approved, &in)
+	in.Reviewed = r.reviewed
 	return split.Make(in)
 }
 

@@ -2,6 +2,7 @@ package execution
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -61,7 +62,7 @@ func Judge(s *v1alpha1.ClusterSplit, kept, now *split.Plan, migrations []*v1alph
 	case !isKept:
 		return Approval{Stale: fmt.Sprintf("approvedPlan is %s, but the current plan is %s: review it and update approvedPlan", asked, now.Hash)}
 	}
-	changes := Changes(kept, now, begunOf(now, migrations))
+	changes := Changes(kept, now, exempt(kept, now, migrations))
 	switch {
 	case len(changes) == 0:
 		return Approval{Stands: true}
@@ -73,6 +74,24 @@ func Judge(s *v1alpha1.ClusterSplit, kept, now *split.Plan, migrations []*v1alph
 		what += fmt.Sprintf("; and %d more", more)
 	}
 	return Approval{Stale: fmt.Sprintf("the topology changed since plan %s was approved: %s. No more queues start: review the new plan and set approvedPlan: %s", asked, what, now.Hash)}
+}
+
+// exempt are the queues whose changes need no approval: those that have begun, and routine additions, also once they are deleted.
+func exempt(kept, now *split.Plan, migrations []*v1alpha1.QueueMigration) map[Queue]bool {
+	queues := begunOf(now, migrations)
+	maps.Copy(queues, now.RoutineAdditions(kept))
+
+	deleted := map[Queue]bool{}
+	for i := range kept.Queues {
+		if q := &kept.Queues[i]; q.Added {
+			deleted[Queue{VHost: q.VHost, Name: q.Name}] = true
+		}
+	}
+	for i := range now.Queues {
+		delete(deleted, Queue{VHost: now.Queues[i].VHost, Name: now.Queues[i].Name})
+	}
+	maps.Copy(queues, deleted)
+	return queues
 }
 
 // Decision of a pass that has a plan.

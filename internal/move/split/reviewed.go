@@ -1,0 +1,131 @@
+package split
+
+import "slices"
+
+// A source on which applications keep declaring queues would outdate every plan before it is approved. So a plan keeps the hash of the
+// one that a user may have reviewed, as long as it would have that hash without its routine additions.
+
+// classNotes follow from the settings of a class and its target. They are no news if the reviewed plan has them for that class.
+var classNotes = []Code{BecomesQuorum, DeliveryLimit, LosesMirrors, NotRelayedEverywhere}
+
+type classNote struct {
+	class string
+	code  Code
+}
+
+// review is what a reviewed plan has shown.
+type review struct {
+	queues, exchanges, policies map[Object]bool
+	vhosts                      map[string]bool
+	notes                       map[classNote]bool
+}
+
+func reviewOf(plan *Plan) review {
+	r := review{queues: map[Object]bool{}, exchanges: map[Object]bool{}, policies: map[Object]bool{}, vhosts: map[string]bool{},
+		notes: map[classNote]bool{}}
+
+	for i := range plan.Queues {
+		q := &plan.Queues[i]
+		if q.Added {
+			continue
+		}
+		r.queues[Object{q.VHost, q.Name}] = true
+		r.vhosts[q.VHost] = r.vhosts[q.VHost] || q.Fate != Stays
+		for _, reason := range q.Reasons {
+			r.notes[classNote{q.Class, reason.Code}] = true
+		}
+	}
+
+	for _, target := range plan.Targets {
+		for _, exchange := range target.Exchanges {
+			r.exchanges[exchange.Object] = true
+		}
+		for _, policy := range target.Policies {
+			r.policies[policy.Object] = true
+		}
+	}
+	return r
+}
+
+// covers reports whether a queue is new, and simply moves with its class.
+func (r review) covers(q *Queue) bool {
+	isNew := r.vhosts[q.VHost] && !r.queues[Object{q.VHost, q.Name}]
+	onEveryCluster := q.shared || q.Relay == LocalCopies
+	if !isNew || q.Fate != Moves || onEveryCluster {
+		return false
+	}
+
+	// An edit reports no finding for a queue that it leaves where it is.
+	if q.Unchanged {
+		return true
+	}
+
+	for _, policy := range []string{q.Policy, q.OperatorPolicy} {
+		if policy != "" && !r.policies[Object{q.VHost, policy}] {
+			return false
+		}
+	}
+	return !slices.ContainsFunc(q.Reasons, func(reason Reason) bool {
+		return !slices.Contains(classNotes, reason.Code) || !r.notes[classNote{q.Class, reason.Code}]
+	})
+}
+
+// RoutineAdditions returns the queues that a reviewed plan lacks, and that need no review of their own: a class matches them, they
+// raise no finding, and they use only the vhosts, exchanges and policies of that plan.
+func (p *Plan) RoutineAdditions(reviewed *Plan) map[Object]bool {
+	r := reviewOf(reviewed)
+	added := map[Object]bool{}
+	for i := range p.Queues {
+		if q := &p.Queues[i]; r.covers(q) {
+			added[Object{q.VHost, q.Name}] = true
+		}
+	}
+
+	for _, target := range p.Targets {
+		sent := map[Object]bool{} // it lacks the exchanges that every vhost has
+		for _, exchange := range target.Exchanges {
+			sent[exchange.Object] = true
+		}
+		for _, b := range target.Bindings {
+			if source := (Object{b.VHost, b.Source}); !b.ToExchange && sent[source] && !r.exchanges[source] {
+				delete(added, Object{b.VHost, b.Destination})
+			}
+		}
+	}
+	return added
+}
+
+// hashAsReviewed returns the hash that the plan would have without its routine additions.
+func (p *planner) hashAsReviewed() string {
+	if p.in.Reviewed == nil {
+		return p.plan.Hash
+	}
+
+	added := p.plan.RoutineAdditions(p.in.Reviewed)
+	if len(added) == 0 {
+		return p.plan.Hash
+	}
+	return hashOf(p, added)
+}
+
+// KeepHash gives a plan the hash of the Reviewed plan of its input, if it differs only by routine additions. reviewed may be nil.
+func (p *Plan) KeepHash(reviewed *Plan) {
+	if reviewed == nil || p.asReviewed != reviewed.Hash || p.Hash == reviewed.Hash {
+		return
+	}
+
+	// This plan may replace the stored one, and then has to show which queues the hash covers.
+	covered := reviewOf(reviewed).queues
+	for i := range p.Queues {
+		q := &p.Queues[i]
+		q.Added = q.Fate == Moves && !covered[Object{q.VHost, q.Name}]
+	}
+	p.As(reviewed.Hash)
+}
+
+func withoutBindingsTo(queues map[Object]bool, all []Binding) []Binding {
+	if len(queues) == 0 {
+		return all
+	}
+	return except(all, func(b Binding) bool { return !b.ToExchange && queues[Object{b.VHost, b.Destination}] })
+}
