@@ -94,7 +94,9 @@ spec:
                 description: ApprovedPlan is the hash of the plan to execute, from
                   status.plan.hash. Queues start to move when it matches the current
                   plan. If a later change affects queues that have not started, no
-                  more queues start until the new plan is approved.
+                  more queues start until the new plan is approved. A new queue that
+                  a class matches and that raises no finding changes neither the hash
+                  nor the approval.
                 maxLength: 8
                 pattern: ^([0-9a-f]{8})?$
                 type: string
@@ -417,7 +419,10 @@ spec:
                   quiet:
                     default: 1m
                     description: 'Quiet is how long a source queue must be empty and
-                      receive no messages before it counts as moved. Default: 1m.'
+                      receive no messages before it counts as moved. It is also how
+                      long a cutover waits for DNS caches after it has switched a
+                      class''s Service. An RPC caller that connects in that time gets
+                      no replies until it ends. Default: 1m.'
                     type: string
                     x-kubernetes-validations:
                     - message: quiet must be between 15s and 24h, because broker statistics
