@@ -81,6 +81,9 @@ func newSuggestedScene(t *testing.T, version string) *suggestedScene {
 	must(t, from.api.PermitAll(t.Context(), m.brokers[source].Username, from.vhost))
 	must(t, from.api.PermitAll(t.Context(), from.target.Username, "/"))
 
+	if version < "4" {
+		from.policy("mirrors", "jobs.untyped", table{"ha-mode": "exactly", "ha-params": 2})
+	}
 	from.queue("jobs.backlog", nil)
 	for name, kind := range map[string]string{"jobs.untyped": "", "jobs.classic": "classic", "jobs.quorum": "quorum"} {
 		arguments := table{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "jobs.backlog"}
@@ -88,9 +91,6 @@ func newSuggestedScene(t *testing.T, version string) *suggestedScene {
 			arguments["x-queue-type"] = kind
 		}
 		from.queue(name, arguments)
-	}
-	if version < "4" {
-		from.policy("mirrors", "jobs.untyped", table{"ha-mode": "exactly", "ha-params": 2})
 	}
 	return &suggestedScene{wholeScene{mesh: m, from: from}}
 }

@@ -5,10 +5,12 @@ package report_test
 import (
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/warren-mq/warren/internal/move/flow"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/report"
 	"github.com/warren-mq/warren/internal/move/split/splittest"
@@ -51,5 +53,13 @@ func hardPlan() *split.Plan {
 		in.Classes = append(in.Classes, class)
 	}
 	in.Options.Relays = split.RelaysAlways
+
+	in.Source.Traffic = &flow.Model{Seconds: 30}
+	for i, q := range in.Source.Has.Queues {
+		in.Source.Traffic.Flows = append(in.Source.Traffic.Flows, flow.Flow{
+			Publisher: flow.Application{Name: strconv.Itoa(i % 3)}, Messages: 100,
+			Copies: []flow.Copy{{Queue: flow.Queue{VHost: q.VHost, Name: q.Name}, Messages: 100}},
+		})
+	}
 	return split.Make(in)
 }
