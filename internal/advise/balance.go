@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/symptoms"
 )
 
 // The balance of a queue over the sample is: published = consumed + growth + missing. RabbitMQ counts for each queue only what AMQP 0-9-1
@@ -36,16 +37,17 @@ func (q *queue) consumed() float64 {
 // wasConsumed reports whether a queue has delivered a message to a subscriber since it started.
 func (q *queue) wasConsumed() bool { return q.Stats.Delivered.Value+q.Stats.DeliveredAutoAck.Value > 0 }
 
-// requeued is the number of deliveries that ended without an acknowledgement, and were repeated.
-func (q *queue) requeued() float64 {
-	return min(increase(q.before.Stats.Redelivered, q.Stats.Redelivered), q.handedOut()-q.acknowledged())
+func (q *queue) deliveries() symptoms.Deliveries {
+	before, after := q.held()
+	return symptoms.Deliveries{
+		HandedOut: q.handedOut(), Acknowledged: q.acknowledged(), Redelivered: increase(q.before.Stats.Redelivered, q.Stats.Redelivered),
+		HeldBefore: before, Held: after, Prefetched: min(q.prefetch, max(q.before.Messages.Value, q.Messages.Value)),
+	}
 }
 
-// failed is the number of deliveries after which the message left the queue without an acknowledgement.
-func (q *queue) failed() float64 {
-	before, after := q.held()
-	return max(q.handedOut()-q.acknowledged()-increase(q.before.Stats.Redelivered, q.Stats.Redelivered)-max(after-before, 0), 0)
-}
+func (q *queue) requeued() float64 { return q.deliveries().Requeued() }
+
+func (q *queue) failed() float64 { return q.deliveries().Failed() }
 
 func (q *queue) growth() float64 { return q.Messages.Value - q.before.Messages.Value }
 

@@ -8,12 +8,6 @@ import (
 )
 
 const (
-	// minRequeueRounds is how often the messages that consumers can hold return during a sample. After a restart they return once.
-	minRequeueRounds = 2
-	// maxRequeueShare and maxFailureShare are how many requeued and rejected deliveries for each acknowledgement can be retries that
-	// succeed.
-	maxRequeueShare, maxFailureShare = 1, 5
-	minFailures                      = 5
 	// minOvertaken is how many messages each other consumer of a queue acknowledges, on average, while a stalled one gets none.
 	minOvertaken = 100
 	// minHoarded is how many messages a consumer holds while another one is idle.
@@ -25,9 +19,7 @@ func (q *queue) ofApplication() bool { return !broker.OfRelay(q.Policy) }
 
 // loops reports whether the same messages are delivered again and again, at any rate.
 func (q *queue) loops() bool {
-	before, after := q.held()
-	window := max(before, after, 1, min(q.prefetch, max(q.before.Messages.Value, q.Messages.Value)))
-	return !q.before.At.IsZero() && q.requeued() > max(minRequeueRounds*window, maxRequeueShare*q.acknowledged())
+	return !q.before.At.IsZero() && q.deliveries().Loop()
 }
 
 func requeueLoop(c *check) {
@@ -68,7 +60,7 @@ func (q *queue) surelyFailed() bool {
 
 // fails reports whether nearly all deliveries of a queue appear to be rejected.
 func (q *queue) fails() bool {
-	return q.failed() >= minFailures && q.failed() > maxFailureShare*q.acknowledged() && !q.loops()
+	return q.deliveries().MostlyFail() && !q.loops()
 }
 
 func failingConsumers(c *check) {

@@ -13,11 +13,12 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/symptoms"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
 const (
-	minBacklog = 1000
+	minBacklog = symptoms.BacklogMessages
 	// minBacklogGrowth is in messages per second.
 	minBacklogGrowth = 10
 	// backlogLimit is the least length limit that a remedy proposes.

@@ -2,14 +2,14 @@ package advise
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/symptoms"
 )
 
 const (
 	// minAlarmBytes is the size from which a short or intended backlog, such as that of a dead-letter queue, may explain an alarm.
-	minAlarmBytes = 100 * mebi
+	minAlarmBytes = symptoms.BacklogBytes
 	// A backlog of minSlowBacklog messages is slow if a message waits longer than maxWaitSeconds, and the backlog lasts longer than
 	// maxDrainSeconds.
 	minSlowBacklog, maxWaitSeconds, maxDrainSeconds = 10_000, 60, 900
@@ -32,7 +32,7 @@ func (c *check) backlogs(visit func(*queue)) {
 }
 
 func isBacklog(q *Queue) bool {
-	return q.Messages.Value >= minBacklog || q.Bytes.Value >= minAlarmBytes
+	return symptoms.IsBacklog(q.Messages.Value, q.Bytes.Value)
 }
 
 func reached(used, limit Number) bool { return used.Known && limit.Known && used.Value >= limit.Value }
@@ -74,14 +74,13 @@ func (q *queue) unread() bool {
 }
 
 // ofMQTTSession reports whether the MQTT plugin manages a queue and its consumer. A session may be offline.
-func (q *queue) ofMQTTSession() bool { return strings.HasPrefix(q.Name, "mqtt-subscription-") }
+func (q *queue) ofMQTTSession() bool { return symptoms.OfMQTTSession(q.Name) }
 
 // needsNoConsumer reports whether a queue is configured or named to hold messages that no application consumes.
 func (c *check) needsNoConsumer(q *queue) bool {
 	// A work queue receives dead letters too, from its delay and retry queues.
 	works := q.Stats.Published.Value > 0 && (q.wasConsumed() || slices.Contains(c.downstream(q), q))
-	return q.has("message-ttl") || q.keepsNewest() || (c.holdsDeadLetters(q) && !works) || q.ofMQTTSession() ||
-		strings.HasSuffix(q.Name, "_error") || strings.HasSuffix(q.Name, "_skipped") // those of MassTransit
+	return q.has("message-ttl") || q.keepsNewest() || (c.holdsDeadLetters(q) && !works) || symptoms.NamedToHold(q.Name)
 }
 
 func (c *check) reportDelayQueues(subjects []Subject) {

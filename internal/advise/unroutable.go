@@ -4,21 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/symptoms"
 )
 
 // maxCounterLag is how many seconds the two counters of an exchange can be apart: RabbitMQ collects them separately.
 const maxCounterLag = 10
-
-const delayedExchange = "x-delayed-message"
-
-// hasOptionalSubscribers reports whether frameworks and plugins publish to an exchange whether or not a client subscribes: Celery's
-// events and control commands, MQTT's and STOMP's topics, and the broker's own events.
-func hasOptionalSubscribers(name string) bool {
-	return name == "celeryev" || strings.HasSuffix(name, ".pidbox") || name == "amq.topic" || strings.HasPrefix(name, "amq.rabbitmq.")
-}
 
 func (ch channel) unrouted() float64 {
 	return increase(ch.before.Stats.Dropped, ch.Stats.Dropped) + increase(ch.before.Stats.Returned, ch.Stats.Returned)
@@ -43,7 +35,7 @@ func (c *check) mayReply(vhost string, unrouted float64) bool {
 
 // dropsDelayed reports whether an exchange of the delayed-message plugin routed no message, and is known to have no binding.
 func (c *check) dropsDelayed(e Exchange, routed float64) bool {
-	return e.Type == delayedExchange && routed == 0 && c.Inputs[Bindings].Read &&
+	return e.Type == symptoms.DelayedExchange && routed == 0 && c.Inputs[Bindings].Read &&
 		!slices.ContainsFunc(c.Bindings, func(b broker.Binding) bool { return b.VHost == e.VHost && b.Source == e.Name })
 }
 
@@ -71,12 +63,12 @@ func (c *check) shortfall() shortfall {
 		lag := maxCounterLag * rate(before.Stats.In, e.Stats.In, before.At, e.At)
 		level, detail := Notice, "had no subscriber for some messages"
 		switch {
-		case hasOptionalSubscribers(e.Name):
+		case symptoms.HasOptionalSubscribers(e.Name):
 			s.harmless, detail = s.harmless+in, detail+", which is usual for this exchange"
 		case c.dropsDelayed(e, out):
 			s.undeliverable += in
 			s.other, level, detail = s.other+in, Critical, "has no binding, so it drops each delayed message when it is due"
-		case e.Type == delayedExchange:
+		case e.Type == symptoms.DelayedExchange:
 			s.harmless, detail = s.harmless+max(in-out, 0), "delays messages, which the broker counts as unroutable"
 		case e.Name == "" && in > out && c.mayReply(e.VHost, in-out):
 			detail = "probably carried direct replies, which look like unroutable messages"
