@@ -41,6 +41,7 @@ type Reconciler struct {
 	relays reconciler.Memo[types.UID, remembered]
 
 	followers followers
+	meters    meters
 }
 
 // +kubebuilder:rbac:groups=rabbitmq.warren.dev,resources=clustersplits,verbs=list;watch;patch
@@ -55,6 +56,7 @@ const planPolls = 4
 // steps run in this order until one fails. Routes come before the approval, since a plan that applications cannot follow must not begin.
 var steps = []func(*Reconciler, context.Context, *state) error{
 	(*Reconciler).observe,
+	(*Reconciler).sampleSource,
 	(*Reconciler).plan,
 	(*Reconciler).routes,
 	(*Reconciler).approve,
@@ -66,6 +68,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	ctx = writelog.WithReason(ctx, "executing the approved plan")
 	var s v1alpha1.ClusterSplit
 	if err := r.Reader.Cached.Get(ctx, request.NamespacedName, &s); err != nil {
+		r.meters.stop(request.NamespacedName, nil)
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
 	if !s.DeletionTimestamp.IsZero() {
@@ -95,7 +98,7 @@ func (r *Reconciler) report(ctx context.Context, st *state) (ctrl.Result, error)
 		return reconciler.AfterWrite(err)
 	}
 	if st.Plan != nil && st.atRest() {
-		st.due = r.Now().Add(planPolls * r.PollInterval)
+		st.due = r.Now().Add(r.planInterval(st))
 	}
 	if r.announceClasses(s, classes) {
 		st.due = r.Now() // the routes follow
@@ -133,6 +136,7 @@ func (r *Reconciler) SetupWithManager(manager ctrl.Manager) error {
 		Watches(&corev1.ConfigMap{}, handler.EnqueueRequestsFromMapFunc(r.splitOf), builder.WithPredicates(predicate.ResourceVersionChangedPredicate{})).
 		Watches(&v1alpha1.WorkloadCluster{}, handler.EnqueueRequestsFromMapFunc(r.splitsOf), builder.WithPredicates(predicate.Or(reconciler.ReadinessMoved, reconciler.GrantsMoved))).
 		WatchesRawSource(&r.followers).
+		WatchesRawSource(&r.meters).
 		WithOptions(r.ControllerOptions()).
 		Complete(r.Wrapped(r))
 }

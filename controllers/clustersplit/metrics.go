@@ -15,6 +15,7 @@ import (
 type Metrics struct {
 	up, backlog, rate, idle *prometheus.GaugeVec
 	budget, used, lasts     *prometheus.GaugeVec
+	crossing                *prometheus.GaugeVec
 	replacing               sync.Mutex
 }
 
@@ -48,6 +49,8 @@ func NewMetrics(registry prometheus.Registerer) (*Metrics, error) {
 	m.budget = gauge("budget_bytes", "What a cluster may hold for the queues of other clusters; absent if it cannot be read.")
 	m.used = gauge("budget_used_bytes", "The use of a cluster's relay budget; absent if a relay's length is unknown and the others take under 70%.")
 	m.lasts = gauge("budget_left_seconds", "The time until the relays of a cluster overflow; absent while their backlog does not grow.")
+	labels = []string{"namespace", "name", "from", "to", "publisher", "queues", "remedy"}
+	m.crossing = gauge("crossing_messages_per_second", "The five heaviest flows from a publisher to another cluster, each with its remedy.")
 	return m, failures
 }
 
@@ -89,4 +92,23 @@ func (m *Metrics) show(s *v1alpha1.ClusterSplit, links []relay.LinkState, budget
 	}
 }
 
-func (m *Metrics) forget(s *v1alpha1.ClusterSplit) { m.show(s, nil) }
+func (m *Metrics) showCrossings(s *v1alpha1.ClusterSplit, crossings []v1alpha1.SplitCrossing) {
+	if m == nil {
+		return
+	}
+	m.replacing.Lock()
+	defer m.replacing.Unlock()
+
+	m.crossing.DeletePartialMatch(prometheus.Labels{"namespace": s.Namespace, "name": s.Name})
+	for _, c := range shortened(crossings) {
+		gauge, err := m.crossing.GetMetricWithLabelValues(s.Namespace, s.Name, c.From, c.To, c.Publisher, c.Queues, c.Remedy)
+		if err == nil { // a queue's name need not be UTF-8
+			gauge.Add(c.Rate)
+		}
+	}
+}
+
+func (m *Metrics) forget(s *v1alpha1.ClusterSplit) {
+	m.show(s, nil)
+	m.showCrossings(s, nil)
+}

@@ -107,7 +107,8 @@ func (r *Reconciler) plan(ctx context.Context, st *state) (err error) {
 			})
 		}
 	}
-	st.Pages, err = r.keep(ctx, s, st.Plan)
+	st.NewForecast = forecastRenewed(s, st.Plan, r.Now())
+	st.Pages, err = r.keep(ctx, s, st.Plan, st.NewForecast)
 	return err
 }
 
@@ -160,13 +161,13 @@ func (r *Reconciler) makePlan(in split.Input) *split.Plan {
 	return split.Make(in)
 }
 
-// keep the whole plan in ConfigMaps, and answer their names. They are written anew when the revision is another one.
-func (r *Reconciler) keep(ctx context.Context, s *v1alpha1.ClusterSplit, p *split.Plan) ([]string, error) {
+// keep the whole plan in ConfigMaps, and answer their names. They are written anew when the revision or the forecast is another one.
+func (r *Reconciler) keep(ctx context.Context, s *v1alpha1.ClusterSplit, p *split.Plan, newForecast bool) ([]string, error) {
 	live, err := SplitPages(ctx, r.Reader, s, split.Current)
 	if err != nil {
 		return nil, err
 	}
-	if split.Settled(s, live, p.Revision) {
+	if !newForecast && split.Settled(s, live, p.Revision) {
 		return s.Status.Plan.ConfigMaps, nil
 	}
 	return r.write(ctx, s, split.Current, p, live)

@@ -117,6 +117,7 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 	if revoked != "" {
 		out.Problems = []string{"the links were removed, and messages stay in their relays: " + errors.Join(errors.New(revoked), err).Error()}
 		r.Metrics.forget(s)
+		r.measureMembers(s, approved, nil, nil) // no cluster may be read
 		if err == nil {
 			r.abandonRehearsal(s)
 		}
@@ -134,6 +135,7 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 	if s.DeletionTimestamp.IsZero() {
 		r.followers.follow(s, all.followed(retiring), approved.Plan.VHosts(), r.Now().Sub(began))
 	}
+	r.measureMembers(s, approved, all, retiring)
 	previous, err := r.recallRelays(ctx, s)
 	if err != nil {
 		return nil, err
@@ -169,6 +171,7 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 	}
 	checkLimits(ctx, all, retiring, out)
 	r.Metrics.show(s, out.Links, out.Budgets...)
+	r.Metrics.showCrossings(s, out.Findings.Crossings)
 	return out, nil
 }
 

@@ -20,6 +20,8 @@ type state struct {
 	migrations []*v1alpha1.QueueMigration
 	// ready are the targets that have what the plan needs, by key.
 	ready map[string]bool
+	// sampling: the plan lacks the traffic, whose first sample is being taken.
+	sampling bool
 	// failure of a step.
 	failure error
 }

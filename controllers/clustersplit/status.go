@@ -21,6 +21,8 @@ type Split struct {
 	Object *v1alpha1.ClusterSplit
 	// Plan that was made; nil when the source could not be read, and Problem says why.
 	Plan *split.Plan
+	// NewForecast: the forecast of the Plan replaces the reported one.
+	NewForecast bool
 	// Pages are the ConfigMaps with the plan.
 	Pages   []string
 	Problem *status.Problem
@@ -58,6 +60,7 @@ func ForSplit(in Split, now time.Time) v1alpha1.ClusterSplitStatus {
 	out.ObservedGeneration = s.Generation
 	set := status.Setter{Conditions: &out.Conditions, Generation: s.Generation, Now: now}
 	forPlan(in, &out, set)
+	out.Traffic = trafficOf(in, now)
 	e, ready := in.Execution, "the plan has no blockers"
 	types := []string{v1alpha1.ConditionPlanned, v1alpha1.ConditionExecutable, v1alpha1.ConditionMoved}
 	switch {
@@ -114,7 +117,7 @@ func forProgress(in Split, out *v1alpha1.ClusterSplitStatus, set status.Setter) 
 func forPlan(in Split, out *v1alpha1.ClusterSplitStatus, set status.Setter) {
 	if in.Plan != nil {
 		plan := planOf(in.Plan, in.Pages, set.Now)
-		if renewed(out.Plan, plan, set.Now) {
+		if in.NewForecast || renewed(out.Plan, plan, set.Now) {
 			out.Plan = plan
 		}
 		set.Set(v1alpha1.ConditionExecutable, executable(out.Plan))

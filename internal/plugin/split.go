@@ -68,8 +68,8 @@ func (s session) planCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "plan csplit/NAME",
 		Short: "Print the current plan of a split",
-		Long: `Print the current plan of a split, as the operator has stored it. Its counts are from the time at which its hash or its blockers
-last changed.`,
+		Long: `Print the current plan of a split, as the operator has stored it. Its counts are from the time at which its hash, its blockers
+or its estimated gain last changed.`,
 		Example: `  kubectl warren plan csplit/shop
   kubectl warren plan csplit/shop -o html > plan.html`,
 		Args:              cobra.ExactArgs(1),

@@ -76,6 +76,7 @@ func relays(t *testing.T, version string) {
 	s.edit(func(o *v1alpha1.ClusterSplit) {
 		o.Spec.Classes[1].RollBack, o.Spec.SourceRetention = false, &metav1.Duration{}
 	})
+	s.underOn("again", []string{"a", "b"}, func() { s.settles("a:Target b:Target") }) // the cutover expects the traffic to continue
 	s.awaitCondition(v1alpha1.ConditionOldQueuesRemoved, metav1.ConditionFalse, v1alpha1.ReasonRemoving, "-untouched")
 	s.await("the source has no links", func(now *v1alpha1.ClusterSplitStatus) bool {
 		return meta.IsStatusConditionTrue(now.Conditions, v1alpha1.ConditionReady) &&

@@ -30,6 +30,8 @@ type World struct {
 	ServicesStuck bool
 	// written describes the actions since New returned.
 	written []string
+	// loads by cluster key; nil while the traffic is not measured.
+	loads map[string]*Load
 }
 
 func NewCluster(t *testing.T, key, version string) *relay.Cluster {
@@ -85,6 +87,7 @@ func (w *World) Queue(key, name string) *broker.Queue {
 // Step is one reconcile, five seconds after the last.
 func (w *World) Step() {
 	w.Now = w.Now.Add(5 * time.Second)
+	w.measure()
 	in := w.read()
 	for _, c := range relay.Current(w.Split, w.Plan).Status.Classes {
 		if !w.ServicesStuck {
@@ -134,6 +137,9 @@ func (w *World) Move(classes ...int) {
 func (w *World) Restart() {
 	packed, err := w.Record.Encode()
 	w.Memory = (relay.Memory{})
+	for _, c := range w.Clusters {
+		c.Traffic = nil
+	}
 	if err == nil {
 		w.Record, err = relay.DecodeRecord(packed)
 	}

@@ -1,11 +1,13 @@
 // Package flow models which application sends how many messages to which queues, and who consumes them. It is pure.
 //
 // A Tally turns readings of a broker's counters into a Model, and a Model gives a Forecast for a Layout of queues on clusters.
+// A History keeps the latest readings, and gives a Model or the Series of one Signal for a part of them.
 // The package sample takes the readings. docs/design/traffic.md explains the method.
 package flow
 
 import (
 	"cmp"
+	"strconv"
 
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
@@ -79,6 +81,12 @@ func (m *Model) Rate() (rate float64) {
 		rate += sumOf(f.Copies)
 	}
 	return rate
+}
+
+// Rounded keeps three digits of a rate, which is more than a sample is accurate to.
+func Rounded(rate float64) float64 {
+	rounded, _ := strconv.ParseFloat(strconv.FormatFloat(rate, 'g', 3, 64), 64) // it parses what it has formatted
+	return rounded
 }
 
 func sumOf(copies []Copy) (rate float64) {

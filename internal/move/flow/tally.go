@@ -80,7 +80,7 @@ func (t *Tally) Add(reading broker.TrafficReading, at time.Time) {
 			continue
 		}
 		t.owners[c.Name] = Application{VHost: c.VHost, User: c.User, Address: c.Host, Name: c.Properties.Name}
-		if c.Protocol != "" && !strings.HasPrefix(c.Protocol, "AMQP 0-") {
+		if ofOtherProtocol(c) {
 			t.uncounted[c.Protocol] = true
 		}
 	}
@@ -123,10 +123,16 @@ func (t *Tally) Model(bindings []broker.Binding) *Model {
 		Seconds: t.last.Sub(t.first).Seconds(), Gaps: t.gaps(),
 		Queues: map[Queue]QueueRates{}, Applications: t.consumers(),
 	}
+	model.fill(t.rates(), bindings)
+	return model
+}
+
+// fill derives the queues, the applications and the flows from the rates of counters.
+func (m *Model) fill(rates []measured, bindings []broker.Binding) {
 	vhosts := map[string]*vhost{}
-	for _, counter := range t.rates() {
-		model.addToQueue(counter)
-		model.addToApplication(counter)
+	for _, counter := range rates {
+		m.addToQueue(counter)
+		m.addToApplication(counter)
 
 		if vhosts[counter.VHost] == nil {
 			vhosts[counter.VHost] = newVHost(counter.VHost)
@@ -140,10 +146,9 @@ func (t *Tally) Model(bindings []broker.Binding) *Model {
 	}
 
 	for _, name := range slices.Sorted(maps.Keys(vhosts)) {
-		model.Flows = append(model.Flows, vhosts[name].flows()...)
+		m.Flows = append(m.Flows, vhosts[name].flows()...)
 	}
-	model.estimateBytes()
-	return model
+	m.estimateBytes()
 }
 
 // rates returns the counters that were read twice without a reset, in a fixed order.

@@ -42,6 +42,7 @@ func Split(into io.Writer, s *v1alpha1.ClusterSplit, now time.Time) error {
 	table(out, rows...)
 	splitClasses(out, s, now)
 	splitBudgets(out, s)
+	splitTraffic(out, s.Status.Traffic)
 	conditions(out, slices.DeleteFunc(slices.Clone(s.Status.Conditions), func(c metav1.Condition) bool {
 		return c.Status == metav1.ConditionTrue || c.Message == ready.Message
 	}), now)
@@ -135,7 +136,7 @@ func nextStep(s *v1alpha1.ClusterSplit) string {
 	case s.Spec.Paused:
 		return call("resume")
 	case ready.Reason == v1alpha1.ReasonClientsMissing:
-		return "restart the missing clients, or use a command above"
+		return "restart or fix the clients that are named above, or use a command above"
 	case ready.Reason == v1alpha1.ReasonRolledBack:
 		return fmt.Sprintf("unset rollBack to move the class again: kubectl edit csplit -n %s %s", s.Namespace, s.Name)
 	case !is(v1alpha1.ConditionReady):
@@ -147,6 +148,8 @@ func nextStep(s *v1alpha1.ClusterSplit) string {
 // lastStep follows when all queues have moved.
 func lastStep(s *v1alpha1.ClusterSplit, sourceEmpty bool) string {
 	switch {
+	case s.Status.Traffic != nil && len(s.Status.Traffic.Unconsumed) > 0:
+		return "start the consumers of the queues that are named above"
 	case s.Spec.Source == v1alpha1.SplitSource{}:
 		return "nothing; keep this ClusterSplit"
 	case s.Spec.SourceRetention == nil:

@@ -47,4 +47,16 @@ func TestThePageOfASplitNamesTheNextStep(t *testing.T) {
 	only(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady, "")
 	s.Status.Relays.SourceIdle = true
 	shows("n/earlier can be deleted", "Source no application uses it", "irreversible", `"sourceRetention": "168h"`)
+
+	s.Status.Traffic = &v1alpha1.SplitTrafficStatus{Forecast: &v1alpha1.SplitForecast{Gain: 2, LowestGain: 1.5,
+		Publishers: []v1alpha1.SplitPublisher{{Application: "user shop", Use: "shop-orders"}}}}
+	shows("Estimated gain: 1.50 to 2.00 times", "user shop shop-orders")
+
+	s.Status.Traffic = &v1alpha1.SplitTrafficStatus{
+		Cutovers:   []v1alpha1.CutoverTraffic{{Flows: []v1alpha1.CutoverFlow{{Name: "mail", State: v1alpha1.FlowAwaited, Before: 120}}}},
+		Crossings:  []v1alpha1.SplitCrossing{{From: "a", To: "b", Queues: "mail\x1b", Rate: 250, Remedy: "point it at b"}},
+		Unconsumed: []string{"jobs has a backlog"},
+	}
+	shows("mail 120/s ? Awaited", `250/s from an unknown publisher on a to mail\x1b on b Remedy: point it at b`,
+		"Warning: jobs has a backlog", "Next: start the consumers")
 }

@@ -19,8 +19,8 @@ const (
 )
 
 const (
-	// tick is how often RabbitMQ renews its statistics by default. Readings that are whole ticks apart are equally late.
-	tick = 5 * time.Second
+	// Tick is how often RabbitMQ renews its statistics by default. Readings that are whole ticks apart are equally late.
+	Tick = 5 * time.Second
 	// mostIntervals between the readings of a sample.
 	mostIntervals = 60
 )
@@ -59,11 +59,11 @@ func (s Sampler) Sample(ctx context.Context, length time.Duration, bindings []br
 
 		// The broker may be overloaded, so it rests at least as long as a reading takes.
 		rested := elapsed + 2*s.Now().Sub(began)
-		due := min(length, elapsed.Truncate(tick)+max(tick, length/mostIntervals))
-		if len(s.Prometheus) > 0 && elapsed < 3*tick { // only consecutive readings show which process a channel is
-			due = elapsed.Truncate(tick) + tick
+		due := min(length, elapsed.Truncate(Tick)+max(Tick, length/mostIntervals))
+		if len(s.Prometheus) > 0 && elapsed < 3*Tick { // only consecutive readings show which process a channel is
+			due = elapsed.Truncate(Tick) + Tick
 		}
-		next := (max(rested, due) + tick - 1).Truncate(tick)
+		next := (max(rested, due) + Tick - 1).Truncate(Tick)
 
 		s.Progress(elapsed)
 		if err := s.Wait(ctx, start.Add(next).Sub(s.Now())); err != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/split/relay/cutover"
 	"github.com/warren-mq/warren/internal/move/split/relay/effects"
 	"github.com/warren-mq/warren/internal/move/split/relay/expiry"
+	"github.com/warren-mq/warren/internal/move/split/relay/findings"
 	"github.com/warren-mq/warren/internal/move/split/relay/links"
 	"github.com/warren-mq/warren/internal/move/split/relay/record"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
@@ -51,6 +52,7 @@ type Memory struct {
 	subscribers subscribers.Memory
 	links       links.Memory
 	cutover     cutover.Memory
+	findings    findings.Result
 	// notices are warnings about past events, and faults such problems.
 	notices, faults events
 }
@@ -101,8 +103,11 @@ type Decision struct {
 	SourceHidden bool
 	// Missing names the clients that have not returned after a cutover.
 	Missing string
-	Callers Callers
-	Memory  Memory
+	// Cutovers compares the traffic of the classes that are changing their home.
+	Cutovers []v1alpha1.CutoverTraffic
+	Findings findings.Result
+	Callers  Callers
+	Memory   Memory
 }
 
 // Writes reports whether the decision changes a broker.
@@ -142,6 +147,7 @@ func (p parts) decision(snap *snapshot.Snapshot, previous Memory, out *effects.L
 		subscribers: p.subscribers.Memory,
 		links:       p.links.Memory,
 		cutover:     p.cutover.Memory,
+		findings:    p.findings,
 		notices:     previous.notices.with(out.Notices, snap.Now),
 		faults:      previous.faults.with(out.Faults, snap.Now),
 	}
@@ -179,6 +185,8 @@ func (p parts) decision(snap *snapshot.Snapshot, previous Memory, out *effects.L
 		Urgent:           p.budgets.Urgent,
 		RehearsalFailure: p.cutover.Rehearsal.Failure,
 		Missing:          p.cutover.Missing,
+		Cutovers:         p.cutover.Traffic,
+		Findings:         p.findings,
 		Callers:          p.cutover.Callers,
 		Queues:           countQueues(snap.Plan),
 		Links:            p.links.States,

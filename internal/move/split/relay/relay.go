@@ -14,6 +14,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/split/relay/cutover"
 	"github.com/warren-mq/warren/internal/move/split/relay/effects"
 	"github.com/warren-mq/warren/internal/move/split/relay/expiry"
+	"github.com/warren-mq/warren/internal/move/split/relay/findings"
 	"github.com/warren-mq/warren/internal/move/split/relay/links"
 	"github.com/warren-mq/warren/internal/move/split/relay/policies"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
@@ -30,6 +31,7 @@ type parts struct {
 	subscribers *subscribers.Result
 	links       *links.Result
 	cutover     cutover.Result
+	findings    findings.Result
 }
 
 // Next decides what the brokers need, and which class moves on.
@@ -73,6 +75,7 @@ func Next(in Input) Decision {
 		Hold: in.Hold, Services: in.Services, Rehearsal: in.Rehearsal, Recorded: resumed.Status,
 		Leases: p.leases, Copies: p.copies, Traffic: p.traffic, Links: p.links, Earlier: *out,
 	}, out)
+	p.findings = findings.Find(snap, memory.findings, p.traffic)
 
 	return p.decision(snap, memory, out)
 }

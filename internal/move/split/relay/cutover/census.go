@@ -5,16 +5,19 @@ import (
 	"slices"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/move/flow"
 	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/relay/effects"
 	"github.com/warren-mq/warren/internal/move/split/relay/record"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // mostExpected is how many entries a Census has.
 const mostExpected = 10_000
 
 // takeCensus keeps the Census of a class that goes to a home, or takes it.
-func (d *decider) takeCensus(c *snapshot.Class, to v1alpha1.SplitHome) {
+func (d *decider) takeCensus(c *snapshot.Class, to v1alpha1.SplitHome, out *effects.List) {
 	last := cmp.Or(d.result.Census[c.Name], d.snap.Record.Census[c.Name])
 	next := &record.Census{Home: to}
 	d.result.Census[c.Name] = next
@@ -25,21 +28,71 @@ func (d *decider) takeCensus(c *snapshot.Class, to v1alpha1.SplitHome) {
 		if last.Home == to {
 			next.LastOpened = last.LastOpened
 			next.Closed = last.Closed
+			next.Baseline = last.Baseline.Clone()
 			return
 		}
+		next.Baseline = turnedBack(last.Baseline)
+	} else if c.Settled() {
+		next.Baseline = d.takeBaseline(c, to)
+	} else {
+		next.Baseline = &record.Baseline{Unknown: "the traffic is not compared: the census from before the cutover is lost"}
 	}
 
 	for _, leaving := range d.departures(c, to) {
-		next.Expected = append(next.Expected, d.consumersOf(leaving)...)
-		next.Expected = append(next.Expected, followersOf(leaving)...)
+		clients := slices.Concat(d.consumersOf(leaving), followersOf(leaving), subscriptionsOf(leaving))
+		if c.Settled() {
+			clients = judgeByHistory(leaving.old, clients, out)
+		}
+		next.Expected = append(next.Expected, clients...)
 	}
-	slices.SortFunc(next.Expected, compareClients)
-	next.Expected = slices.Compact(next.Expected)
+	slices.SortStableFunc(next.Expected, compareClients)
+	next.Expected = slices.CompactFunc(next.Expected, func(a, b record.Client) bool { return compareClients(a, b) == 0 })
 	next.Expected = next.Expected[:min(len(next.Expected), mostExpected)]
 }
 
 func compareClients(a, b record.Client) int {
-	return cmp.Or(cmp.Compare(a.Queue, b.Queue), cmp.Compare(a.VHost, b.VHost), cmp.Compare(a.User, b.User), cmp.Compare(a.Protocol, b.Protocol))
+	return cmp.Or(cmp.Compare(a.Queue, b.Queue), cmp.Compare(a.VHost, b.VHost), cmp.Compare(a.User, b.User),
+		cmp.Compare(a.Protocol, b.Protocol), cmp.Compare(a.Exchange, b.Exchange))
+}
+
+// judgeByHistory leaves out the clients that run only now and then, and marks the consumers of queues without traffic.
+func judgeByHistory(old *snapshot.Site, clients []record.Client, out *effects.List) (expected []record.Client) {
+	v := old.Parent
+	consumers := consumersByQueue(old)
+
+	for _, c := range clients {
+		if runsOccasionally(old, c, len(consumers[c.Queue]) > 0) {
+			out.Notice("%s was connected only now and then, so the cutover did not wait for it", describeClient(c))
+			continue
+		}
+
+		if q := v.Queue(c.Queue); q != nil && !slices.ContainsFunc(consumers[c.Queue], uncounted) {
+			c.Silent = received(q, wholeHistory).Silent() && q.Follow(flow.Delivered, wholeHistory).Silent()
+		}
+		expected = append(expected, c)
+	}
+	return expected
+}
+
+// runsOccasionally judges a consumer by its queue, because it may share its user with other applications.
+func runsOccasionally(old *snapshot.Site, c record.Client, subscribes bool) bool {
+	kind := flow.Connected
+	name := c.User
+	if subscribes {
+		kind = flow.Subscribed
+		name = c.Queue
+	}
+
+	// A plugin within the broker has no login to follow.
+	if c.User == "" || (broker.Connection{User: c.User}).Internal() {
+		return false
+	}
+
+	// The other clusters may have been measured for too short a time to show an absence.
+	if anywhere := old.Parent.Follow(kind, name, wholeHistory); anywhere.Count() > 0 {
+		return anywhere.Occasional()
+	}
+	return old.Follow(kind, name, wholeHistory).Occasional()
 }
 
 // consumersOf returns the consumers and pollers of the queues that move.

@@ -65,7 +65,6 @@ func TestOnlyARollbackBeginsWithoutAStoredCensus(t *testing.T) {
 
 func TestAnApplicationThatWasScaledToZeroIsReleased(t *testing.T) {
 	for name, release := range map[string]func(*relaytest.World){
-		"an empty queue": func(w *relaytest.World) { w.Queue("a", "a.q").Messages = new(int64) },
 		"its user": func(w *relaytest.World) {
 			w.Split.Annotations = map[string]string{v1alpha1.AnnotationAcceptMissing: "other, worker"}
 		},
@@ -156,6 +155,7 @@ func TestWhichClientsAreStillExpected(t *testing.T) {
 			w.Settle()
 		}},
 		{Name: "a user of whose two queues one is empty", Want: "the consumer of a.q (user app) has not reconnected", Do: func(w *relaytest.World) {
+			w.Load(relay.Source)
 			w.Declare(relay.Source, "a.empty")
 			w.Connect(relay.Source, broker.ClientConnection{Name: "worker"}, "a.q", "a.empty")
 			w.CutOver()

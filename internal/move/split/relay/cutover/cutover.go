@@ -56,6 +56,8 @@ type Result struct {
 	Rehearsal Rehearsal
 	// Missing names the clients that have not returned after a cutover.
 	Missing string
+	// Traffic compares each class that has a Census with its baseline.
+	Traffic []v1alpha1.CutoverTraffic
 	Callers Callers
 }
 
@@ -92,6 +94,7 @@ func Advance(snap *snapshot.Snapshot, previous Memory, in Input, out *effects.Li
 		next := d.advance(c, in.Recorded[i], out)
 		d.result.Classes = append(d.result.Classes, next)
 	}
+	d.result.Traffic = d.reportTraffic()
 	return d.result
 }
 

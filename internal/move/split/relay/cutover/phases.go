@@ -21,7 +21,7 @@ func (d *decider) advance(c *snapshot.Class, recorded v1alpha1.SplitClassStatus,
 		return d.withoutMove(c, recorded)
 	}
 	if !c.Settled() {
-		d.takeCensus(c, snapshot.Announced(recorded))
+		d.takeCensus(c, snapshot.Announced(recorded), out)
 	}
 
 	next := d.workOnPhase(c, out)
@@ -36,7 +36,7 @@ func (d *decider) advance(c *snapshot.Class, recorded v1alpha1.SplitClassStatus,
 	entered := c.Status(next.home, next.phase, d.snap.Now)
 	if next.waitsFor == "" {
 		d.busy = cutoverOf(c)
-		d.takeCensus(c, snapshot.Announced(entered))
+		d.takeCensus(c, snapshot.Announced(entered), out)
 		return entered
 	}
 
@@ -95,7 +95,7 @@ func (d *decider) prepare(c *snapshot.Class) (waitsFor string) {
 	if d.result.Rehearsal.WaitsFor == "" {
 		d.result.Rehearsal = classRehearsal(d.snap, d.in.Copies, d.in.Rehearsal, c)
 	}
-	return d.result.Rehearsal.WaitsFor
+	return cmp.Or(d.result.Rehearsal.WaitsFor, d.unmeasured(c))
 }
 
 // switchClients closes the consumers that have to leave before the home changes.

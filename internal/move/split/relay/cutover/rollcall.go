@@ -32,11 +32,12 @@ type rollCall struct {
 	logins map[login]bool
 }
 
-// login is a user that is connected to a site: in any way, with a protocol, or as the consumer of an auto-delete queue.
+// login is a user that is connected to a site: in any way, with a protocol, as the consumer of an auto-delete queue, or as a
+// subscriber of an exchange.
 type login struct {
-	site           *snapshot.Site
-	user, protocol string
-	autoDelete     bool
+	site                     *snapshot.Site
+	user, protocol, exchange string
+	autoDelete               bool
 }
 
 // callRoll crosses off the clients of a class that are back, and returns which are not.
@@ -55,21 +56,32 @@ func (d *decider) callRoll(c *snapshot.Class, out *effects.List) (waitsFor strin
 
 	roll := rollCall{decider: d, class: c, late: d.snap.Age(cmp.Or(census.Closed, c.Since)) >= returnsWithin, logins: loginsOf(d.snap)}
 	census.Expected = roll.crossOff(census.Expected, out)
-	if len(census.Expected) == 0 {
-		return ""
+	waitsFor, overdue := roll.compareTraffic(census)
+
+	if len(census.Expected) > 0 {
+		waitsFor = "the clients of class " + c.Name + " to return, such as " + describeClient(census.Expected[0])
 	}
 
-	if roll.late && d.result.Missing == "" {
-		d.result.Missing = roll.describeMissing(census.Expected)
+	// Clients that are not back explain missing traffic, so they are named with it.
+	clientsOverdue := roll.late && len(census.Expected) > 0
+	if (clientsOverdue || len(overdue) > 0) && d.result.Missing == "" {
+		d.result.Missing = roll.describeMissing(census.Expected, overdue)
 	}
-	return "the clients of class " + c.Name + " to return, such as " + roll.describe(census.Expected[0])
+	return waitsFor
 }
 
 func loginsOf(snap *snapshot.Snapshot) map[login]bool {
 	logins := map[login]bool{}
 	for _, v := range snap.VHosts {
 		for _, s := range v.Sites {
+			exchanges := exchangesByQueue(s)
 			for _, u := range s.Uses {
+				for _, q := range u.Temporary {
+					for _, exchange := range exchanges[q.Name] {
+						logins[login{site: s, user: u.User, exchange: exchange}] = true
+					}
+				}
+
 				logins[login{site: s, user: u.User}] = true
 				logins[login{site: s, user: u.User, protocol: u.Wire.Family()}] = true
 				if slices.ContainsFunc(u.Temporary, autoDelete) {
@@ -100,7 +112,7 @@ func (r rollCall) crossOff(expected []record.Client, out *effects.List) (absent 
 				released[userOf(c)] = true
 			}
 		case r.late && queueIsIdle(v, c):
-			out.Notice("%s did not return after the cutover, which continued because the queue was empty", r.describe(c))
+			out.Notice("%s did not return after the cutover, which continued because the queue was empty", describeClient(c))
 			released[userOf(c)] = true
 		default:
 			absent = append(absent, c)
@@ -130,14 +142,17 @@ func (r rollCall) hasReturned(v *snapshot.VHost, c record.Client) bool {
 }
 
 func (r rollCall) connected(s *snapshot.Site, c record.Client) bool {
-	return r.logins[login{site: s, user: c.User, protocol: c.Protocol}]
+	return r.logins[login{site: s, user: c.User, protocol: c.Protocol, exchange: c.Exchange}]
 }
 
 // accepted reports whether an annotation names a client as stopped on purpose.
 func (r rollCall) accepted(c record.Client) bool {
-	for name := range strings.SplitSeq(r.snap.Split.Annotations[v1alpha1.AnnotationAcceptMissing], ",") {
-		name = strings.TrimSpace(name)
-		if name != "" && (name == c.Queue || name == c.User) {
+	return r.accepts(c.Queue) || r.accepts(c.User)
+}
+
+func (r rollCall) accepts(name string) bool {
+	for listed := range strings.SplitSeq(r.snap.Split.Annotations[v1alpha1.AnnotationAcceptMissing], ",") {
+		if name != "" && name == strings.TrimSpace(listed) {
 			return true
 		}
 	}
@@ -150,18 +165,22 @@ func (r rollCall) queueIsGone(v *snapshot.VHost, c record.Client) bool {
 	return gone && ofLastingQueue(c) && v.Complete()
 }
 
-// queueIsIdle reports whether no message waits for a missing consumer, whose application may have been scaled to zero.
+// queueIsIdle reports whether no message waits for a missing consumer, whose application may have been scaled to zero. A queue that
+// had traffic is also empty when its publishers are locked out.
 func queueIsIdle(v *snapshot.VHost, c record.Client) bool {
 	inUse := func(s *snapshot.Site) bool {
 		listed := s.Queue(c.Queue)
 		return s.Consumed(c.Queue) || (listed != nil && !link.Empty(listed))
 	}
-	return ofLastingQueue(c) && v.Complete() && !v.AnySite(inUse)
+	mayEnd := c.Silent || ofOneProcess(v.Queue(c.Queue))
+	return mayEnd && v.Complete() && !v.AnySite(inUse)
 }
 
-func (r rollCall) describe(c record.Client) string {
-	v := r.snap.VHost(c.VHost)
+func describeClient(c record.Client) string {
+	v := snapshot.VHost{Name: c.VHost}
 	switch {
+	case c.Exchange != "":
+		return "the subscription of user " + c.User + " to " + v.Describe("exchange "+c.Exchange)
 	case c.Queue == "":
 		return v.Describe("user "+c.User) + " (" + c.Protocol + ")"
 	case c.User == "":
@@ -184,6 +203,8 @@ func (r rollCall) cause(c record.Client) string {
 	switch {
 	case !home.Readable():
 		return "cannot be seen while " + home.Name + " does not respond"
+	case c.Exchange != "":
+		return "is not bound: check the log of " + home.Name + " for a rejected login, declaration or binding"
 	case survivesClose(old, c.Queue):
 		return "is still on " + old.Name + ", which cannot make an AMQP 1.0 client reconnect: restart it"
 	case old.Consumed(c.Queue) || (q != nil && r.in.Traffic.Polled(q, old)):
@@ -206,17 +227,23 @@ func survivesClose(s *snapshot.Site, queue string) bool {
 	return false
 }
 
-// describeMissing names the missing clients, and the ways to proceed.
-func (r rollCall) describeMissing(missing []record.Client) string {
+// describeMissing names the missing clients and traffic, and the ways to proceed.
+func (r rollCall) describeMissing(missing []record.Client, lacks []lack) string {
 	var named []string
 	for _, c := range missing[:min(len(missing), mostNamed)] {
-		named = append(named, r.describe(c)+" "+r.cause(c))
+		named = append(named, describeClient(c)+" "+r.cause(c))
 	}
-	if more := len(missing) - len(named); more > 0 {
+	for _, l := range lacks[:min(len(lacks), mostNamed-len(named))] {
+		named = append(named, l.problem)
+	}
+	if more := len(missing) + len(lacks) - len(named); more > 0 {
 		named = append(named, fmt.Sprintf("and %d more", more))
 	}
 	text := fmt.Sprintf("clients of class %s are missing: %s. If they were stopped on purpose, list their users or queues in the annotation %s",
 		r.class.Name, status.Cut(strings.Join(named, "; "), status.MessageMost*3/4), v1alpha1.AnnotationAcceptMissing)
+	if slices.ContainsFunc(lacks, func(l lack) bool { return l.name == v1alpha1.AcceptFailedLogins }) {
+		text += ", or " + v1alpha1.AcceptFailedLogins + " for the logins"
+	}
 
 	s := r.snap.Split
 	at := slices.IndexFunc(s.Spec.Classes, func(c v1alpha1.SplitClass) bool { return c.Name == r.class.Name })

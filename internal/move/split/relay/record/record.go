@@ -47,6 +47,8 @@ type Census struct {
 	// Closed is when the connections to the previous home had been closed. It is zero until then.
 	Closed   time.Time `json:"closed,omitzero"`
 	Expected []Client  `json:"expected,omitempty"`
+	// Baseline is nil in the census of an earlier release.
+	Baseline *Baseline `json:"baseline,omitempty"`
 }
 
 // Client is a consumer or poller of a Queue, or else a user that is connected with a Protocol. The User of the former may be unknown.
@@ -57,6 +59,10 @@ type Client struct {
 	Protocol string `json:"protocol,omitempty"`
 	// AutoDelete: the Queue has no relays, and is wherever its consumer declares it.
 	AutoDelete bool `json:"autoDelete,omitempty"`
+	// Silent: the Queue is known to have had no traffic before the cutover.
+	Silent bool `json:"silent,omitempty"`
+	// Exchange is set instead of the Protocol for a user that has bound a temporary queue to it.
+	Exchange string `json:"exchange,omitempty"`
 }
 
 // Len is the number of entries.

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/move/flow"
 	"github.com/warren-mq/warren/internal/move/link"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/relay/record"
@@ -50,6 +51,8 @@ type Cluster struct {
 	// Plugins that all its nodes have; nil if they are unknown.
 	Plugins []string
 	Clients broker.Clients
+	// Traffic is nil if it is not measured.
+	Traffic *flow.History
 	// Connections and Others are read only on a cluster that the classes have left; Connections only if relay.NamesUse holds. Others are the
 	// vhosts without relays, each nil if it cannot be read.
 	Connections []broker.Connection

@@ -1,0 +1,71 @@
+package flow
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+)
+
+// historyOf has a reading for each letter: x for ten more messages, a dot for none, r for a reset, and ? for no statistics.
+func historyOf(letters string, every time.Duration) *History {
+	h := &History{}
+	count := 100.0
+	for i, letter := range "." + letters {
+		count += map[rune]float64{'x': 10, 'r': -count}[letter]
+		reading := broker.TrafficReading{Counters: map[broker.Counter]float64{{Kind: broker.QueuePublished, Queue: "q"}: count}}
+		if letter == '?' {
+			reading.Counters = nil
+		}
+		h = h.With(reading, broker.Number{}, time.Unix(1, 0).Add(time.Duration(i)*every))
+	}
+	return h
+}
+
+func TestTheRhythmOfASignal(t *testing.T) {
+	for _, c := range []struct {
+		letters, want string
+		seconds       time.Duration
+	}{
+		{"xxx", "steady", 5},
+		{"xxx", "steady", 200},
+		{"x.xx.xx.", "steady", 5},
+		{"..x..x..x..", "steady", 5},
+		{"xxxx.xxxxx", "steady", 30},
+		{"xxxxrxxxxx", "steady", 30},
+		{"..........xxxxxxxxxx", "steady", 30},
+		{"xx", "", 30},
+		{"xxxxxxxxx.", "", 30},
+		{"xxxxxxxx..", "", 5},
+		{"........xxxx", "", 5},
+		{"x..x..x..x", "occasional", 30},
+		{".......xxx", "occasional", 30},
+		{"...", "silent", 5},
+		{"???", "", 5},
+	} {
+		s := Follow(Signal{Kind: Received, Name: "q"}, Window{}, historyOf(c.letters, c.seconds*time.Second))
+		got := ""
+		switch {
+		case s.Steady():
+			got = "steady"
+		case s.Occasional():
+			got = "occasional"
+		case s.Silent():
+			got = "silent"
+		}
+		if got != c.want {
+			t.Errorf("%s every %d s is %q, want %q", c.letters, c.seconds, got, c.want)
+		}
+	}
+}
+
+func TestAHistoryIsBoundedAndKnowsWhatItLacks(t *testing.T) {
+	h := historyOf(strings.Repeat("x", 100), 10*time.Second)
+	if m := h.Model(Window{}, nil); m.Seconds != Remembered.Seconds() || m.Rate() != 1 {
+		t.Errorf("the model is %+v", m)
+	}
+	if Follow(Signal{Kind: FailedLogins}, Window{}, h).Silent() || Follow(Signal{Kind: Published}, Window{}, h, nil).Silent() {
+		t.Error("a signal that was not read counts as silent")
+	}
+}

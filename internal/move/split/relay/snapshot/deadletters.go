@@ -1,0 +1,73 @@
+package snapshot
+
+import (
+	"slices"
+
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
+)
+
+// DeadLetters is where the dead letters of a vhost's queues can go.
+type DeadLetters struct {
+	// Reach has the receivers of each queue that has a dead-letter exchange.
+	Reach     map[string][]string
+	Receivers map[string]bool
+}
+
+type deadLetterRoute struct {
+	site          *Site
+	exchange, key string
+	hasKey        bool
+}
+
+// DeadLetters follows the dead-letter route that each queue has at its home.
+func (v *VHost) DeadLetters() DeadLetters {
+	dead := DeadLetters{Reach: map[string][]string{}, Receivers: map[string]bool{}}
+	routers := map[*Site]*topology.Router{}
+	followed := map[deadLetterRoute][]string{}
+
+	for _, q := range v.Queues {
+		exchange, set := Setting(q.AtHome(), "dead-letter-exchange")
+		if !set {
+			continue
+		}
+		route := deadLetterRoute{site: q.Home, exchange: exchange}
+		route.key, route.hasKey = Setting(q.AtHome(), "dead-letter-routing-key")
+
+		if routers[q.Home] == nil {
+			routers[q.Home] = topology.NewRouter(*q.Home.Vhost)
+		}
+		if _, known := followed[route]; !known {
+			followed[route] = route.receivers(routers[q.Home])
+			for _, name := range followed[route] {
+				dead.Receivers[name] = true
+			}
+		}
+		dead.Reach[q.Name] = followed[route]
+	}
+	return dead
+}
+
+func (r deadLetterRoute) receivers(router *topology.Router) []string {
+	switch {
+	case r.exchange == "":
+		return []string{r.key}
+	case r.hasKey:
+		return slices.Concat(router.Routes(r.exchange, &r.key))
+	}
+	return slices.Concat(router.Routes(r.exchange, nil))
+}
+
+// Setting reports whether a queue has a policy key, or the argument for it. The text is empty if its value is a number.
+func Setting(q *broker.Queue, key string) (text string, set bool) {
+	if q == nil {
+		return "", false
+	}
+
+	value, set := q.Arguments["x-"+key]
+	if !set {
+		value, set = q.EffectiveDefinition[key]
+	}
+	text, _ = value.(string)
+	return text, set
+}
