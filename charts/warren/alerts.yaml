@@ -115,6 +115,14 @@
     summary: Relays take {{ $value | humanizePercentage }} of their budget on {{ $labels.from }} of ClusterSplit {{ $labels.namespace }}/{{ $labels.name }}
     description: The cluster will soon reject or drop messages for other clusters. status.relays.warnings has the time that is left, and the RelaysHealthy condition names the links that do not deliver.
     runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#warrenrelaybudget
+- alert: WarrenRelayRejections
+  expr: increase(warren_clustersplit_relay_rejected_messages_total[30m]) > 0
+  for: 1m
+  labels: {severity: warning}
+  annotations:
+    summary: Relays on {{ $labels.from }} of ClusterSplit {{ $labels.namespace }}/{{ $labels.name }} have rejected, dropped or expired messages
+    description: Publishers without confirms have lost them. status.relays.warnings names the last queue.
+    runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#warrenrelayrejections
 - alert: WarrenBackupOverdue
   expr: time() - warren_workloadbackup_due_timestamp_seconds > 2 * 3600
   for: 5m

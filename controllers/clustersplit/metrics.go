@@ -16,6 +16,7 @@ type Metrics struct {
 	up, backlog, rate, idle *prometheus.GaugeVec
 	budget, used, lasts     *prometheus.GaugeVec
 	crossing                *prometheus.GaugeVec
+	rejected                *prometheus.CounterVec
 	replacing               sync.Mutex
 }
 
@@ -51,6 +52,10 @@ func NewMetrics(registry prometheus.Registerer) (*Metrics, error) {
 	m.lasts = gauge("budget_left_seconds", "The time until the relays of a cluster overflow; absent while their backlog does not grow.")
 	labels = []string{"namespace", "name", "from", "to", "publisher", "queues", "remedy"}
 	m.crossing = gauge("crossing_messages_per_second", "The five heaviest flows from a publisher to another cluster, each with its remedy.")
+	m.rejected = prometheus.NewCounterVec(prometheus.CounterOpts{Name: "warren_clustersplit_relay_rejected_messages_total",
+		Help: "A lower bound for the messages that the relays of a cluster have rejected, dropped or expired; absent until the broker counts a publish to one."},
+		[]string{"namespace", "name", "from"})
+	failures = errors.Join(failures, registry.Register(guarded{m.rejected, &m.replacing}))
 	return m, failures
 }
 
@@ -63,7 +68,11 @@ func (m *Metrics) show(s *v1alpha1.ClusterSplit, links []relay.LinkState, budget
 	for _, gauge := range []*prometheus.GaugeVec{m.up, m.backlog, m.rate, m.idle, m.budget, m.used, m.lasts} {
 		gauge.DeletePartialMatch(prometheus.Labels{"namespace": s.Namespace, "name": s.Name})
 	}
+	m.rejected.DeletePartialMatch(prometheus.Labels{"namespace": s.Namespace, "name": s.Name})
 	for _, b := range budgets {
+		if b.Rejected != nil {
+			m.rejected.WithLabelValues(s.Namespace, s.Name, b.Cluster).Add(float64(*b.Rejected))
+		}
 		for gauge, bytes := range map[*prometheus.GaugeVec]*int64{m.budget: b.Bytes, m.used: b.Used} {
 			if bytes != nil {
 				gauge.WithLabelValues(s.Namespace, s.Name, b.Cluster).Set(float64(*bytes))

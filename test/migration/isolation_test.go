@@ -24,10 +24,28 @@ import (
 )
 
 const (
-	// window is how long a calm or a fault is measured. longestStop is more than class a's messages for b need to fill a volume.
-	window      = 20 * time.Second
-	longestStop = 160 * time.Second
+	// window is how long a burst or an alarm lasts.
+	window = 20 * time.Second
+	// spillQueues of class b get spillRate messages of 64 KiB a second each during a stop. Their open limits add up to more than a
+	// volume, so only the operator can keep them from filling it.
+	spillQueues, spillRate = 8, 20
 )
+
+// calmLasts is how long class a is measured before a fault. No assertion depends on that.
+func calmLasts() time.Duration {
+	if *measure {
+		return window
+	}
+	return 4 * time.Second
+}
+
+// stopLasts is longer than class a's messages for b need to fill a volume. A measurement has no spill, which would change the load.
+func stopLasts() time.Duration {
+	if *measure {
+		return 160 * time.Second
+	}
+	return 80 * time.Second
+}
 
 var (
 	// smallNode has a volume of 1 GiB, and a write-ahead log that fits it. cappedNode also has half a CPU.
@@ -134,6 +152,7 @@ type neighbours struct {
 	t          *testing.T
 	a, b       *tenant
 	own, cross *stream
+	spills     []*stream
 	stopB      func()
 	// restarted prepares the broker of class b after its restart.
 	restarted func(*brokers.Broker)
@@ -148,6 +167,20 @@ func declareNeighbours(v *tenant) {
 	for _, name := range []string{"a.own", "b.cross", "b.burst"} {
 		v.queue(name, table{"x-queue-type": "quorum"}, "ev", name)
 	}
+	for i := range spillQueues {
+		v.queue(spillQueue(i), table{"x-queue-type": "quorum"}, "ev", spillQueue(i))
+	}
+}
+
+func spillQueue(i int) string { return fmt.Sprint("b.spill-", i) }
+
+// behind counts the messages for b that were confirmed before a time, and have not been received.
+func (n *neighbours) behind(before time.Time) int {
+	missing := n.cross.behind(before)
+	for _, s := range n.spills {
+		missing += s.behind(before)
+	}
+	return missing
 }
 
 func startNeighbours(t *testing.T, a, b *tenant) *neighbours {
@@ -163,7 +196,7 @@ func startNeighbours(t *testing.T, a, b *tenant) *neighbours {
 			t.Logf("%s, medians: throughput %.2f; P99 %.2f of %.2f", fault, median(n.throughput[fault]), median(n.p99[fault]), n.p99[fault])
 		}
 	})
-	sleep(t.Context(), window)
+	sleep(t.Context(), calmLasts())
 	return n
 }
 
@@ -176,7 +209,7 @@ func stalled(what string) time.Duration {
 	return time.Duration(microseconds) * time.Microsecond
 }
 
-// watch measures class a for a time, or until its cluster has had an alarm for a window.
+// watch measures class a for a time, or until its cluster has had an alarm for as long as a calm lasts.
 func (n *neighbours) watch(fault string, lasts time.Duration) (rate float64, p99 time.Duration) {
 	from, api := time.Now(), admin(n.t, n.a.at)
 	cpu, disk, backlog := stalled("cpu"), stalled("io"), 0
@@ -185,9 +218,9 @@ func (n *neighbours) watch(fault string, lasts time.Duration) (rate float64, p99
 		failed := err != nil // a volume can fill before the broker has raised its alarm
 		if (failed || (nodes[0].DiskAlarm != nil && (*nodes[0].DiskAlarm || *nodes[0].MemoryAlarm))) && !slices.Contains(n.alarms, fault) {
 			n.t.Logf("%s: the cluster of class a has an alarm, or has failed (%v)", fault, err)
-			n.alarms, end = append(n.alarms, fault), time.Now().Add(window)
+			n.alarms, end = append(n.alarms, fault), time.Now().Add(calmLasts())
 		}
-		backlog = max(backlog, n.cross.behind(time.Now()))
+		backlog = max(backlog, n.behind(time.Now()))
 	}
 	if took := time.Since(from); cpu > 0 {
 		n.t.Logf("%s: tasks waited for a CPU %d%% of the time, and for the disk %d%%; up to %d messages for b were under way", fault,
@@ -198,29 +231,29 @@ func (n *neighbours) watch(fault string, lasts time.Duration) (rate float64, p99
 
 // endure compares class a during a fault with the calm just before, and then waits until b has every confirmed message.
 func (n *neighbours) endure(fault string, lasts time.Duration, begin func() (end func())) {
-	calm, calmP99 := n.watch("calm", window)
+	calm, calmP99 := n.watch("calm", calmLasts())
 	end := begin()
 	rate, p99 := n.watch(fault, lasts)
 	end()
 	ended := time.Now()
 	n.throughput[fault], n.p99[fault] = append(n.throughput[fault], rate/calm), append(n.p99[fault], p99.Seconds()/calmP99.Seconds())
 	until(n.t, "class b has its messages", func() bool {
-		return sleep(n.t.Context(), time.Second) && n.cross.behind(time.Now().Add(-time.Second)) == 0
+		return sleep(n.t.Context(), time.Second) && n.behind(time.Now().Add(-time.Second)) == 0
 	})
 	n.t.Logf("%s: alarm %t; throughput %.2f (%.0f against %.0f per second); P99 %.2f (%s against %s); %d messages for b are missing", fault,
 		slices.Contains(n.alarms, fault), rate/calm, rate, calm, p99.Seconds()/calmP99.Seconds(), p99.Round(100*time.Microsecond),
-		calmP99.Round(100*time.Microsecond), n.cross.behind(ended))
-	sleep(n.t.Context(), window/4)
+		calmP99.Round(100*time.Microsecond), n.behind(ended))
+	sleep(n.t.Context(), calmLasts()/4)
 }
 
 // overrun stops class b until the cluster of class a has an alarm. It does not wait for a recovery, because the volume may be full.
 func (n *neighbours) overrun() {
 	began := time.Now()
 	n.stop()
-	n.watch("stopped", 2*longestStop)
-	rate, _ := n.own.figures(time.Now().Add(-window/2), time.Now())
+	n.watch("stopped", 4*stopLasts())
+	rate, _ := n.own.figures(time.Now().Add(-calmLasts()/2), time.Now())
 	n.t.Logf("stopped: an alarm after %s, with %d messages for b; then %.0f messages of a per second",
-		(time.Since(began) - window).Round(time.Second), n.cross.behind(time.Now()), rate)
+		(time.Since(began) - calmLasts()).Round(time.Second), n.behind(time.Now()), rate)
 	if !slices.Contains(n.alarms, "stopped") {
 		n.t.Error("class a had no alarm, so the volume is too large to prove anything")
 	}
@@ -249,12 +282,24 @@ func (n *neighbours) stop() (end func()) {
 	if n.stopB(); n.b.at != n.a.at {
 		must(n.t, n.b.at.Kill())
 	}
+
+	spilling, endSpill := context.WithCancel(n.t.Context())
+	for i := 0; i < spillQueues && !*measure; i++ {
+		s := newStream(spillQueue(i), spillRate, 64<<10)
+		n.spills = append(n.spills, s)
+		go s.publish(spilling, n.a)
+	}
+
 	return func() {
+		endSpill()
 		if n.b.at != n.a.at {
 			must(n.t, n.b.at.Restart())
 			n.restarted(n.b.at)
 		}
 		n.stopB = n.cross.consume(n.b)
+		for _, s := range n.spills {
+			s.consume(n.b)
+		}
 	}
 }
 
@@ -265,26 +310,40 @@ func TestIsolation(t *testing.T) {
 		t.Skip("takes a quiet machine: make isolation-long")
 	}
 	t.Run("split", func(t *testing.T) {
-		n := splitNeighbours(t, nil)
+		shareTheMachine(t)
+		n, m := splitNeighbours(t)
 		if *measure {
 			n.measureBesideAStranger()
 		} else {
 			n.endure("burst", window, n.b.burst)
 			n.endure("memory alarm", window, n.memoryAlarm)
 		}
-		if n.endure("stopped", longestStop, n.stop); len(n.alarms) > 0 {
-			t.Errorf("class a had alarms: %q", n.alarms)
+		if n.endure("stopped", stopLasts(), n.stop); len(n.alarms) > 0 {
+			t.Fatalf("class a had alarms: %q", n.alarms)
 		}
+		m.warns("relays on a have rejected")
+
+		t.Log("without a budget:")
+		m.edit(func(o *v1alpha1.ClusterSplit) { o.Spec.Classes[0].RelayBudget = new(resource.MustParse("100Ti")) })
+		m.warns(tooSmall)
+		n.overrun()
 	})
-	t.Run("no budget", func(t *testing.T) { splitNeighbours(t, new(resource.MustParse("100Ti"))).overrun() })
 	t.Run("one cluster", func(t *testing.T) {
+		shareTheMachine(t)
 		n := oneCluster(t)
 		n.endure("burst", window, n.b.burst)
 		n.endure("memory alarm", window, n.memoryAlarm)
+		n.overrun()
 	})
-	t.Run("one stopped", func(t *testing.T) { oneCluster(t).overrun() })
 	if *measure {
 		t.Run("own cores", measureOnOwnCores)
+	}
+}
+
+// shareTheMachine lets scenarios run at once, unless their figures are to be published.
+func shareTheMachine(t *testing.T) {
+	if !*measure {
+		t.Parallel()
 	}
 }
 
@@ -302,7 +361,7 @@ func (n *neighbours) measureBesideAStranger() {
 
 // measureOnOwnCores repeats the split with two brokers that share neither a core nor a disk, as on separate hosts.
 func measureOnOwnCores(t *testing.T) {
-	n := splitNeighbours(t, nil, "--tmpfs")
+	n, _ := splitNeighbours(t, "--tmpfs")
 	pin(t, n.a.at, 0)
 	pin(t, n.b.at, 1)
 	for range 3 {
@@ -310,7 +369,7 @@ func measureOnOwnCores(t *testing.T) {
 		n.endure("no fault", window, func() func() { return func() {} }) // shows how much two calm windows differ
 		n.endure("memory alarm", window, n.memoryAlarm)
 	}
-	if n.endure("stopped", longestStop, n.stop); len(n.alarms) > 0 {
+	if n.endure("stopped", stopLasts(), n.stop); len(n.alarms) > 0 {
 		t.Errorf("class a had alarms: %q", n.alarms)
 	}
 }
@@ -329,10 +388,12 @@ func pin(t *testing.T, b *brokers.Broker, core int) {
 	}
 }
 
-func splitNeighbours(t *testing.T, budget *resource.Quantity, arguments ...string) *neighbours {
+const tooSmall = "has too little disk space for its relay budget"
+
+func splitNeighbours(t *testing.T, arguments ...string) (*neighbours, *mesh) {
 	l := layout{source: "4.3.6", target: "4.3.6", plugins: split.ShovelPlugins, sourcePlugins: split.ShovelPlugins,
 		arguments: map[string][]string{"a": slices.Concat(smallNode, arguments), "b": slices.Concat(cappedNode, arguments)}}
-	m := l.start(t, "iso-"+nameOf(t), v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, RelayBudget: budget},
+	m := l.start(t, "iso-"+nameOf(t), v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}},
 		v1alpha1.SplitClass{Name: "b", Queues: []string{`^b\.`}})
 	m.operator.Kill()
 	m.settings.Poll = 30 * time.Second // the default
@@ -348,11 +409,8 @@ func splitNeighbours(t *testing.T, budget *resource.Quantity, arguments ...strin
 	}
 	n := startNeighbours(t, m.on("a", from), m.on("b", from))
 	n.restarted = func(b *brokers.Broker) { m.introduce(b) }
-	const tooSmall = "has too little disk space for its relay budget"
-	if budget != nil {
-		m.warns(tooSmall)
-	} else if warnings := strings.Join(m.object.Status.Relays.Warnings, "\n"); strings.Contains(warnings, tooSmall) {
+	if warnings := strings.Join(m.object.Status.Relays.Warnings, "\n"); strings.Contains(warnings, tooSmall) {
 		t.Errorf("the default budget has the warnings %q", warnings)
 	}
-	return n
+	return n, m
 }

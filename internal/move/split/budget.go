@@ -30,6 +30,8 @@ type Budget struct {
 	// Used counts each message with at least its Cost, and Seconds is how long the rest lasts. Each is nil if it is unknown.
 	Used    *int64   `json:"usedBytes,omitempty"`
 	Seconds *float64 `json:"lastsSeconds,omitempty"`
+	// Rejected is a lower bound for the messages that the relays of a running split have not passed on; nil if it is unknown.
+	Rejected *int64 `json:"-"`
 }
 
 // OwnBudgets returns the budgets that a spec sets, by the key of the cluster; "" is the source. Of several for one target, the

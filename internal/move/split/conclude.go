@@ -28,6 +28,7 @@ func (p *planner) conclude() {
 	p.messageSizes()
 	p.versionChanges()
 	p.limits()
+	p.delays()
 	for i := range plan.Queues {
 		if q := &plan.Queues[i]; q.Fate == Blocked && q.TargetType != "" {
 			plan.Targets[q.target].Queues-- // its capacity is checked with them

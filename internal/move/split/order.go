@@ -12,7 +12,7 @@ var noteOrder = []Code{
 	// Messages can be lost, or miss a queue.
 	SubscriberElsewhere, DeadLettersMayLeave, AssumedDeadLettersOnly, OnlyOnTheirTarget, NotRelayedEverywhere, SubscribersStayLocal,
 	DelayedMessages, PublishersUnconfirmed, SubscribersReconnect, RelayLimited, DeadLettersVanish, FederatedExchange, OfFederation,
-	LocalDelayQueue,
+	LocalDelayQueue, DelaysKept, DelayMayRestart,
 	// Applications or the move can stop working.
 	ConsumersChangeService, ClientsNeedRestart, SeparationAllowed, CallersMustFollow, RepliesDoNotCross, LimitIsTight, MessageSizeDiffers, ExchangeTypeUnverified,
 	CallersUncertain, NewCallersFail, RetriesUnchecked, RetriesPermitted,

@@ -10,6 +10,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/split/relay/budget"
 	"github.com/warren-mq/warren/internal/move/split/relay/copies"
 	"github.com/warren-mq/warren/internal/move/split/relay/cutover"
+	"github.com/warren-mq/warren/internal/move/split/relay/delays"
 	"github.com/warren-mq/warren/internal/move/split/relay/effects"
 	"github.com/warren-mq/warren/internal/move/split/relay/expiry"
 	"github.com/warren-mq/warren/internal/move/split/relay/findings"
@@ -45,6 +46,7 @@ type Input struct {
 
 // Memory is what earlier decisions saw. Without it, Warren waits again and removes nothing.
 type Memory struct {
+	delays      delays.Memory
 	expiry      expiry.Memory
 	copies      copies.Memory
 	traffic     traffic.Memory
@@ -140,6 +142,7 @@ func (d *Decision) Postpone(s *v1alpha1.ClusterSplit) {
 // decision puts the results of the parts together.
 func (p parts) decision(snap *snapshot.Snapshot, previous Memory, out *effects.List) Decision {
 	memory := Memory{
+		delays:      p.delays.Memory,
 		expiry:      p.leases.Memory,
 		copies:      p.copies.Memory,
 		traffic:     p.traffic.Memory,
@@ -164,7 +167,7 @@ func (p parts) decision(snap *snapshot.Snapshot, previous Memory, out *effects.L
 
 	return Decision{
 		Record: Record{Version: record.Version, Booted: snap.Booted, VHosts: p.copies.Entries, Census: p.cutover.Census,
-			Budgets: p.budgets.Defaults},
+			Budgets: p.budgets.Defaults, Rejections: p.budgets.Rejections, Consumed: p.delays.Consumed},
 		Memory: memory,
 
 		Actions:       out.Actions,
@@ -182,7 +185,7 @@ func (p parts) decision(snap *snapshot.Snapshot, previous Memory, out *effects.L
 		Pending:          out.Pending,
 		Problems:         slices.Concat(out.Problems, memory.faults.texts()),
 		Warnings:         slices.Compact(warnings),
-		Urgent:           p.budgets.Urgent,
+		Urgent:           slices.Concat(p.budgets.Urgent, p.delays.Warnings()),
 		RehearsalFailure: p.cutover.Rehearsal.Failure,
 		Missing:          p.cutover.Missing,
 		Cutovers:         p.cutover.Traffic,

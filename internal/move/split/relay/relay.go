@@ -12,6 +12,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/split/relay/budget"
 	"github.com/warren-mq/warren/internal/move/split/relay/copies"
 	"github.com/warren-mq/warren/internal/move/split/relay/cutover"
+	"github.com/warren-mq/warren/internal/move/split/relay/delays"
 	"github.com/warren-mq/warren/internal/move/split/relay/effects"
 	"github.com/warren-mq/warren/internal/move/split/relay/expiry"
 	"github.com/warren-mq/warren/internal/move/split/relay/findings"
@@ -24,6 +25,7 @@ import (
 
 // parts are the results of one decision.
 type parts struct {
+	delays      *delays.Result
 	leases      *expiry.Result
 	copies      *copies.Result
 	traffic     *traffic.Result
@@ -49,6 +51,8 @@ func Next(in Input) Decision {
 		return recordHomes(in, builder, resumed, out)
 	}
 	builder.PlaceQueues(resumed.Classes)
+	p.delays = delays.Find(snap, memory.delays)
+	builder.KeepDelays(p.delays.Queues)
 	p.leases = expiry.Follow(snap, memory.expiry, memory.links.Health, out)
 	builder.KeepLocal(p.leases.Local)
 

@@ -4,31 +4,37 @@ package budget
 
 import (
 	"cmp"
+	"maps"
 
 	"github.com/warren-mq/warren/internal/move/link"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/relay/copies"
 	"github.com/warren-mq/warren/internal/move/split/relay/effects"
+	"github.com/warren-mq/warren/internal/move/split/relay/record"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 )
 
-// Memory is what earlier decisions measured. Without it, the shares are read from the policies.
+// Memory is what earlier decisions measured. Without it, the limits are read from the policies.
 type Memory struct {
 	holders map[snapshot.Place]*holder
 	// growth is that of the use of each budget, by cluster key.
 	growth map[string]gauge
+	// pressure is that on each budget, by cluster key.
+	pressure map[string]pressure
 	// full are the queues that reject messages at home.
 	full map[split.Object]fullness
 }
 
-// Result is the share of each queue that holds messages for another cluster.
+// Result is the limit of each queue that holds messages for another cluster.
 type Result struct {
 	Memory Memory
 	// Budgets are those of the clusters that have relays.
 	Budgets []split.Budget
 	// Defaults are the default budgets to record, by cluster key.
 	Defaults map[string]int64
-	// Urgent are the warnings about budgets that are nearly used up.
+	// Rejections are to be recorded, by cluster key.
+	Rejections map[string]record.Rejections
+	// Urgent are the warnings about rejections, and about budgets that are nearly used up.
 	Urgent []string
 	// Filling: a queue may soon need another limit.
 	Filling bool
@@ -45,16 +51,20 @@ type Result struct {
 // Divide divides the budget of each cluster among its holders, and reports its use. health is that of the links at the previous decision.
 func Divide(snap *snapshot.Snapshot, previous Memory, wanted *copies.Result, health map[string]link.Health, out *effects.List) *Result {
 	r := &Result{
-		Memory:   Memory{holders: map[snapshot.Place]*holder{}, growth: map[string]gauge{}, full: map[split.Object]fullness{}},
-		Defaults: map[string]int64{},
-		snap:     snap,
-		previous: previous,
-		wanted:   wanted,
-		health:   health,
-		spent:    map[string]bool{},
-		reported: map[string]bool{},
-		existing: map[*snapshot.Site]ownPolicies{},
+		Memory: Memory{holders: map[snapshot.Place]*holder{}, growth: map[string]gauge{}, pressure: map[string]pressure{},
+			full: map[split.Object]fullness{}},
+		Rejections: map[string]record.Rejections{},
+		Defaults:   map[string]int64{},
+		snap:       snap,
+		previous:   previous,
+		wanted:     wanted,
+		health:     health,
+		spent:      map[string]bool{},
+		reported:   map[string]bool{},
+		existing:   map[*snapshot.Site]ownPolicies{},
 	}
+
+	maps.Copy(r.Memory.pressure, previous.pressure) // for the clusters that cannot be read
 
 	for _, v := range snap.VHosts {
 		for _, q := range v.Queues {
@@ -75,6 +85,8 @@ type account struct {
 	room    split.Target
 	holders []*holder
 	bytes   int64
+	// rejected is nil if it is unknown.
+	rejected *int64
 }
 
 func (r *Result) divideCluster(c *snapshot.Cluster, specified int64, out *effects.List) {
@@ -86,6 +98,8 @@ func (r *Result) divideCluster(c *snapshot.Cluster, specified int64, out *effect
 			a.holders = append(a.holders, r.addHolders(s)...)
 		}
 	}
+
+	a.rejected = r.countRejections(c)
 
 	byDefault := steadyDefault(a.room.DefaultBudget(a.messageBytes()), r.snap.Record.Budgets[c.Key])
 	if byDefault > 0 {
@@ -101,7 +115,7 @@ func (r *Result) divideCluster(c *snapshot.Cluster, specified int64, out *effect
 		return
 	}
 
-	r.setShares(a, out)
+	r.limitHolders(a, out)
 	r.recordUse(a)
 	r.reportSmallShares(a, out)
 	reportInFlight(a, out)
@@ -126,23 +140,25 @@ func (a account) messageBytes() (sum int64) {
 	return sum
 }
 
-// setShares measures the holders, gives them their shares, and reports those without room.
-func (r *Result) setShares(a account, out *effects.List) {
+// limitHolders measures the holders, gives them their limits, and reports those without room.
+func (r *Result) limitHolders(a account, out *effects.List) {
 	cost := a.room.Cost(a.bytes)
-	claims := make([]*claim, len(a.holders))
 	overflowed := make([]bool, len(a.holders))
 	for i, h := range a.holders {
 		h.measure(cost, r.snap.Now)
-		claims[i] = &h.claim
 		overflowed[i] = h.overflows()
 	}
 
-	divide(a.bytes, claims)
+	pressure := r.previous.pressure[a.cluster.Key].after(a, r.snap.Now)
+	pressure.setLimits(a)
+	r.Memory.pressure[a.cluster.Key] = pressure
+
+	// The limits add up to more than the budget, so only frequent readings keep its use within it.
+	if used, _ := a.used(); used >= a.reserve() || pressure.divided.closed {
+		r.Filling = true
+	}
 
 	for i, h := range a.holders {
-		if !h.fixed && h.used > h.share/4 {
-			r.Filling = true
-		}
 		if h.overflows() {
 			r.reportUsedUp(a.cluster, h.recipient, out)
 		} else if overflowed[i] {

@@ -116,7 +116,7 @@ func TestTheBacklogOfACutoverCountsForNoBudget(t *testing.T) {
 	w.On("a").Alarms = nil
 	w.Fill(relay.Source, "a.q", 0, 0)
 	w.Settle()
-	w.LimitsAre(relay.Source, "a.q", map[string]any{"max-length-bytes": int64(512 << 10), "max-length": int64(512)})
+	w.LimitsAre(relay.Source, "a.q", map[string]any{"max-length-bytes": int64(768 << 10), "max-length": int64(768)})
 }
 
 func TestTheBacklogOfACutoverIsLimitedWhileItsLinkIsDown(t *testing.T) {

@@ -103,7 +103,7 @@ func (r *Result) closed(q *snapshot.Queue, s *snapshot.Site) bool {
 		return false
 	}
 	h := r.holder(outbox.Name, s)
-	nearlyFull := h.share > 0 && !h.fixed && h.used >= h.share-h.share/8
+	nearlyFull := h.limit > 0 && !h.fixed && h.used >= h.limit-h.limit/8
 	overflow, _ := r.overflowOf(q, outbox, s)
 	return nearlyFull && overflow != dropHead
 }

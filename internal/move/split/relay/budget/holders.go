@@ -15,6 +15,12 @@ const flowFades = 10 * time.Minute
 // holder is a queue that holds messages for another cluster: a relay, an outbox, or a queue of federation or of forwarded replies.
 type holder struct {
 	claim
+	// limit is the one for its policy, in bytes; 0 for none yet.
+	limit int64
+	// known is what it used when it last reported its length.
+	known int64
+	// class groups the holders that fill for the same cause.
+	class string
 	// recipient names whose messages it holds.
 	recipient string
 	// queue is nil if it does not exist yet.
@@ -28,6 +34,9 @@ type holder struct {
 	// size is that of its messages, when it last had any.
 	size      int64
 	published gauge
+	ledger    ledger
+	// home are the last known settings of its queue at home.
+	home map[string]any
 	// drained: it is on the previous home of a cutover, and has been seen empty there.
 	drained bool
 }
@@ -63,6 +72,10 @@ func (r *Result) addHolders(s *snapshot.Site) (counted []*holder) {
 	for _, q := range s.Parent.Queues {
 		for _, held := range r.wanted.RelayAndOutbox(q, s) {
 			h := r.addHolder(s, held.Name, "queue "+q.String())
+			h.class = classOf(q)
+			if settings := homeSettings(q); settings != nil {
+				h.home = settings
+			}
 			if held.Name != q.Name {
 				h.feeder = s.QueueAlone(q.Name)
 			}
@@ -71,6 +84,7 @@ func (r *Result) addHolders(s *snapshot.Site) (counted []*holder) {
 			h.drained = isPreviousHome(q, s) && (h.drained || empty)
 			if r.exempt(q, s, h) {
 				h.share = 0
+				h.limit = 0
 			} else {
 				counted = append(counted, h)
 			}
@@ -86,9 +100,17 @@ func (r *Result) addHolders(s *snapshot.Site) (counted []*holder) {
 	return counted
 }
 
+// classOf returns "" for a queue that stays on the source.
+func classOf(q *snapshot.Queue) string {
+	if q.Class == nil {
+		return ""
+	}
+	return q.Class.Name
+}
+
 // addHolder continues what was known of a holder.
 func (r *Result) addHolder(s *snapshot.Site, name, recipient string) *holder {
-	h := &holder{recipient: recipient, queue: s.QueueAlone(name)}
+	h := &holder{recipient: recipient, class: recipient, queue: s.QueueAlone(name)}
 	if h.queue != nil && h.queue.Policy != nil {
 		h.definition = r.existing[s].definitions[*h.queue.Policy]
 	}
@@ -96,14 +118,19 @@ func (r *Result) addHolder(s *snapshot.Site, name, recipient string) *holder {
 
 	previous := r.previous.holders[s.Place(name)]
 	if previous == nil {
-		// After a restart of the operator, the policy shows the share.
+		// After a restart of the operator, the policy shows the limit.
 		if limit, _ := h.definition[maxBytes].(int64); limit < link.NoLimit {
 			h.share = limit
+			h.limit = limit
 		}
 		return h
 	}
 
 	h.share = previous.share
+	h.limit = previous.limit
+	h.known = previous.known
+	h.ledger = previous.ledger
+	h.home = previous.home
 	h.flow = previous.flow
 	h.size = previous.size
 	h.published = previous.published
@@ -159,14 +186,15 @@ func (h *holder) measure(cost int64, now time.Time) {
 		h.used = max(snapshot.OrZero(h.feeder.MessageBytes), snapshot.OrZero(h.feeder.Messages)*cost)
 	}
 	if h.queue == nil {
+		h.known = h.used
 		return
 	}
 
-	// A queue that does not report its length may be full, so it keeps its whole share.
+	// A queue that does not report its length may be full, so its limit is not lowered.
 	running := h.queue.State == "running" || h.queue.State == "flow"
 	if h.queue.Messages == nil || !running {
 		h.fixed = true
-		h.used = h.share
+		h.used = h.limit
 		return
 	}
 
@@ -175,6 +203,7 @@ func (h *holder) measure(cost int64, now time.Time) {
 		h.size = snapshot.OrZero(h.queue.MessageBytes) / messages
 	}
 	h.used += messages * h.messageCost()
+	h.known = h.used
 
 	// The flow follows a higher rate at once, and fades after it.
 	lastMeasured := cmp.Or(h.published.at, now)
@@ -186,9 +215,9 @@ func (h *holder) measure(cost int64, now time.Time) {
 
 // overflows reports whether a holder has no room for another message. A limit does not count the unacknowledged ones.
 func (h *holder) overflows() bool {
-	if h.queue == nil || h.fixed || h.share <= 0 {
+	if h.queue == nil || h.fixed || h.limit <= 0 {
 		return false
 	}
 	ready := snapshot.OrZero(h.queue.Ready)
-	return ready > 0 && (ready+1)*h.messageCost() > h.share
+	return ready > 0 && (ready+1)*h.messageCost() > h.limit
 }

@@ -35,6 +35,10 @@ func (r *Result) AddLimits(definition map[string]any, q *snapshot.Queue, held *b
 		copyDeadLettering(definition, settings)
 	}
 
+	if !isOutbox {
+		keepTTL(definition, q, held, s)
+	}
+
 	switch {
 	case overflow == dropHead:
 		h.enforce(definition)
@@ -57,6 +61,21 @@ func (r *Result) AddLimits(definition map[string]any, q *snapshot.Queue, held *b
 	}
 }
 
+// keepTTL gives the relay of a delay queue the TTL of its policy. A message gets its TTL when it enters a queue, so without one it would
+// stay for good once the relay becomes the home.
+func keepTTL(definition map[string]any, q *snapshot.Queue, relay *broker.Queue, s *snapshot.Site) {
+	arrivesUnconsumed := isNextHome(q, s) && !q.Home.Consumed(q.Name)
+	if !q.Unconsumed && !arrivesUnconsumed {
+		return
+	}
+
+	delay := s.DelayOf(relay)
+	deadLetters := broker.WithArguments(relay.Type, relay.Arguments, definition)["dead-letter-exchange"] != nil
+	if delay.TTL != nil && deadLetters && relay.Arguments["x-message-ttl"] == nil {
+		definition["message-ttl"] = delay.TTL.Milliseconds()
+	}
+}
+
 // outboxMustAccept reports whether an intake would return rejected messages to a relay that drops them in the end.
 func (r *Result) outboxMustAccept(q *snapshot.Queue, s *snapshot.Site) bool {
 	limitsDeliveries := r.wanted.CopyOn(q, s).Arguments["x-delivery-limit"] != nil
@@ -66,7 +85,7 @@ func (r *Result) outboxMustAccept(q *snapshot.Queue, s *snapshot.Site) bool {
 // BufferLimits returns the policy definition of a queue of federation or of replies; nil for any other queue, and for one without a
 // share. Such a queue drops its oldest messages: a rejection would fail publishers for subscribers that may be gone.
 func (r *Result) BufferLimits(buffer *broker.Queue, s *snapshot.Site) map[string]any {
-	if bufferRecipient(s, buffer.Name) == "" || !r.holder(buffer.Name, s).hasShare() {
+	if bufferRecipient(s, buffer.Name) == "" || !r.holder(buffer.Name, s).hasLimit() {
 		return nil
 	}
 
@@ -79,13 +98,13 @@ func (r *Result) BufferLimits(buffer *broker.Queue, s *snapshot.Site) map[string
 	return definition
 }
 
-func (h *holder) hasShare() bool { return h.share > 0 && h.cost > 0 }
+func (h *holder) hasLimit() bool { return h.limit > 0 && h.cost > 0 }
 
-// enforce adds the share of a holder to a policy definition.
+// enforce adds the limit of a holder to a policy definition.
 func (h *holder) enforce(definition map[string]any) {
-	if h.hasShare() {
-		definition[maxBytes] = h.share
-		definition[maxLength] = max(1, h.share/h.cost)
+	if h.hasLimit() {
+		definition[maxBytes] = h.limit
+		definition[maxLength] = max(1, h.limit/h.cost)
 	}
 }
 
@@ -159,8 +178,7 @@ func (r *Result) overflowOf(q *snapshot.Queue, held *broker.Queue, s *snapshot.S
 
 	// While the home does not report its settings, the last ones stay.
 	if settings == nil && h.definition[maxLength] != nil {
-		overflow, _ = h.definition[overflowKey].(string)
-		return overflow, h.definition
+		return h.lastOverflow(held), h.definition
 	}
 	if settings == nil {
 		settings = localSettings(r.wanted.CopyOn(q, s), s)
@@ -183,25 +201,38 @@ func (r *Result) overflowOf(q *snapshot.Queue, held *broker.Queue, s *snapshot.S
 	return rejectPublish, settings
 }
 
-// covers reports whether the share of a holder has room for all that a queue with these settings holds.
+// lastOverflow is the overflow of a holder's policy, unless it would drop under a lower limit what its queue keeps.
+func (h *holder) lastOverflow(held *broker.Queue) string {
+	overflow, _ := h.definition[overflowKey].(string)
+	if overflow != dropHead || alwaysDrops(held) {
+		return overflow
+	}
+
+	if current, _ := h.definition[maxBytes].(int64); h.limit < current && !h.covers(h.home) {
+		return rejectPublish
+	}
+	return dropHead
+}
+
+// covers reports whether the limit of a holder has room for all that a queue with these settings holds.
 func (h *holder) covers(settings map[string]any) bool {
 	if h.cost == 0 {
 		return false
 	}
-	if length, limited := settings[maxLength].(int64); limited && length <= h.share/h.messageCost() {
+	if length, limited := settings[maxLength].(int64); limited && length <= h.limit/h.messageCost() {
 		return true
 	}
 	size, limited := settings[maxBytes].(int64)
-	return limited && size <= h.share
+	return limited && size <= h.limit
 }
 
-// mayReject reports whether a holder is near its share or closed, under a policy that rejects.
+// mayReject reports whether a holder is near its limit or closed, under a policy that rejects.
 func (h *holder) mayReject() bool {
 	length, limited := h.definition[maxLength].(int64)
 	if !limited || !rejecting(h.definition) {
 		return false
 	}
-	return h.used > h.share/2 || length <= 1
+	return h.used > h.limit/2 || length <= 1
 }
 
 // homeSettings are the limits that a queue has at home; nil if they are unknown.

@@ -63,7 +63,7 @@ func TestSharesThatAreTooSmallAreReported(t *testing.T) {
 	relaytest.Run(t, []relaytest.Case{
 		{Name: "for the largest message", Want: "warning: classic relays on a reject or drop messages above their share", Do: func(w *relaytest.World) {
 			w.Redeclare("b.q", nil)
-			w.Split.Spec.MaxMessageSize = new(resource.MustParse("512Mi"))
+			w.Split.Spec.MaxMessageSize = new(resource.MustParse("800Mi"))
 		}},
 		{Name: "until it grew", Want: "warning: messages for queue b.q were rejected or dropped on a", Do: func(w *relaytest.World) {
 			w.Fill("a", "b.q", w.Limits("a", "b.q")["max-length-bytes"].(int64)>>20, 1<<20)

@@ -42,7 +42,7 @@ func (r *Result) recordUse(a account) {
 
 	percent := used * 100 / a.bytes
 	use := split.Budget{Cluster: a.cluster.Name, Bytes: new(a.bytes), Messages: new(a.bytes / a.room.Cost(a.bytes)),
-		Seconds: split.Lasts(a.bytes, used, growth.rate)}
+		Seconds: split.Lasts(a.bytes, used, growth.rate), Rejected: a.rejected}
 	if complete || percent >= warnPercent { // a relay of unknown length must not silence the alert
 		use.Used = &used
 	}
@@ -83,9 +83,9 @@ func (r *Result) reportSmallShares(a account, out *effects.List) {
 
 	for _, h := range a.holders {
 		classic := h.queue != nil && h.queue.Type == broker.Classic
-		if classic && h.share > 0 && h.share < largest {
+		if classic && h.limit > 0 && h.limit < largest {
 			out.Warn("classic relays on %s reject or drop messages above their share of its budget, such as %d KiB for %s: raise the budget",
-				a.cluster.Name, h.share>>10, h.recipient)
+				a.cluster.Name, h.limit>>10, h.recipient)
 			return
 		}
 	}

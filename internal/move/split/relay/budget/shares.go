@@ -2,12 +2,12 @@ package budget
 
 import "github.com/warren-mq/warren/internal/move/split"
 
-// RabbitMQ limits each queue by itself, so a budget is enforced as shares whose sum is at most the budget. docs/design/relays.md has the
-// reasons for how they are chosen.
+// RabbitMQ limits each queue by itself, so a budget that fills is divided into shares whose sum is at most the budget.
+// docs/design/relays.md has the reasons for how they are chosen.
 
 // claim is what one queue needs of a budget, in bytes.
 type claim struct {
-	// share is its limit; 0 for none yet.
+	// share is its part of the budget; 0 for none yet.
 	share int64
 	// used is what it holds, and flow what it has lately received in a minute.
 	used, flow int64

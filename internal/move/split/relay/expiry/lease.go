@@ -50,7 +50,7 @@ func (l *lease) observe(previous *history, out *effects.List) {
 
 	l.observeUse(previous)
 	l.consumed = previous.consumed || l.used
-	l.delays = split.Delays(l.queue.AnyCopy()) && !l.consumed
+	l.delays = !l.consumed && (split.Delays(l.queue.AnyCopy()) || l.queue.DelaysEverywhere())
 
 	l.observeTrials(previous)
 	l.reportExpiredCopies(out)

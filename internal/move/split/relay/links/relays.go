@@ -23,6 +23,8 @@ func (r *Result) maintainCopy(q *snapshot.Queue, s *snapshot.Site, out *effects.
 	switch {
 	case s == q.Home && r.in.Leases.HomeOnTrial(q):
 		r.park(q, out)
+	case q.ExpiresOn(s) && (r.snap.Leaving() || r.snap.Retires(s.Cluster)):
+		r.Left[s.Key]++
 	case !q.Relayed(s):
 		r.emptyOutbox(q, s, out)
 	case r.snap.Dismantles(s):

@@ -36,6 +36,10 @@ type Record struct {
 	Census map[string]*Census `json:"census,omitempty"`
 	// Budgets are the default budgets in bytes, by cluster key.
 	Budgets map[string]int64 `json:"budgets,omitempty"`
+	// Rejections by cluster key.
+	Rejections map[string]Rejections `json:"rejections,omitempty"`
+	// Consumed is whether a queue that dead-letters has ever had a consumer, under a hash of its vhost and name.
+	Consumed map[string]bool `json:"consumed,omitempty"`
 }
 
 // Census lists the clients that a class had before its cutover, and that have not been seen since.

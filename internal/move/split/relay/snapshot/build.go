@@ -13,8 +13,9 @@ import (
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
-// Builder completes a Snapshot in three steps, because each needs a decision about the previous one: Read finds the links, which show
-// the homes of the classes; PlaceQueues gives each queue its home; and KeepLocal takes the relays from queues that are left to expire.
+// Builder completes a Snapshot in steps, because each needs a decision about the previous one: Read finds the links, which show
+// the homes of the classes; PlaceQueues gives each queue its home; and KeepDelays and KeepLocal take the relays from messages and
+// queues that are left to expire.
 type Builder struct{ *Snapshot }
 
 // Read arranges the clusters by vhost. The snapshot has no classes and no queues yet.

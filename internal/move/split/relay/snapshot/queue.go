@@ -22,11 +22,15 @@ type Queue struct {
 	From string
 	// Home is where it is consumed. Away is the other cluster of its move; nil without a class.
 	Home, Away *Site
+	// Unconsumed: it dead-letters and has no consumer, so with a TTL it is a delay queue.
+	Unconsumed bool
 
 	// linked are the clusters that have one of its relays or links.
 	linked []string
 	// paired: only the source and its homes have its local copies.
 	paired bool
+	// expiresOn are the sites on which its messages are left to expire.
+	expiresOn []*Site
 }
 
 // String names the queue in a message.
@@ -97,7 +101,7 @@ func (q *Queue) BelongsOn(s *Site) bool {
 }
 
 // Relayed reports whether the copy on a site is a relay.
-func (q *Queue) Relayed(s *Site) bool { return q.RelayedTo(s, q.Home) }
+func (q *Queue) Relayed(s *Site) bool { return q.RelayedTo(s, q.Home) && !q.ExpiresOn(s) }
 
 // RelayedTo is Relayed for the time when the queue has this home.
 func (q *Queue) RelayedTo(s, home *Site) bool {
