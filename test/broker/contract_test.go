@@ -35,6 +35,8 @@ func runContract(t *testing.T, s *subject) {
 		{"locked-operator-policies", testLockedOperatorPolicies},
 		{"own-permissions", testOwnPermissions},
 		{"linker", testLinker},
+		{"inventory", testInventory},
+		{"declarations", testDeclarations},
 		{"telling", testTelling},
 		{"consumers", testConsumers},
 		{"survey", testSurvey},

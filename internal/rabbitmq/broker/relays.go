@@ -49,6 +49,7 @@ type Linker interface {
 	// DropExchange deletes an exchange even if it has bindings. One that is gone is an error of kind NotFound.
 	DropExchange(ctx context.Context, vhost, name string) error
 	// Declarations empties the queue of SubscribeToDeclarations. Without that queue, it returns an error of kind NotFound.
+	// An empty queue costs one request, which need not renew its lease.
 	Declarations(ctx context.Context, queue string) ([]Declaration, error)
 	// Upstreams returns the set of the federation upstreams of a vhost, by name. It needs the plugin rabbitmq_federation.
 	Upstreams(ctx context.Context, vhost string) (map[string]bool, error)

@@ -129,6 +129,7 @@ type Client interface {
 	PolicyStore
 	QueueReader
 	QueueInspector
+	InventoryReader
 	ConsumerReader
 	ClientReader
 	CertificateReader

@@ -1,6 +1,9 @@
 package broker
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // slowStatistics is the longest interval that still counts as RabbitMQ's default of 5 s on a busy node.
 const slowStatistics = 7 * time.Second
@@ -16,6 +19,9 @@ type nodeClock struct {
 	// interval is the last one that proved to be slow; 0 for none.
 	interval time.Duration
 	advanced bool
+	// distant counts the consecutive reads that each found a new uptime, and shortest is the least of those steps.
+	distant  int
+	shortest time.Duration
 }
 
 // Observe adds one read of the nodes.
@@ -40,6 +46,8 @@ func (n nodeClock) observe(uptime time.Duration, at time.Time) nodeClock {
 		out.interval, out.advanced = step, true
 	default: // a step is at least one interval, and a long one between distant reads proves nothing
 		out.interval, out.advanced = min(n.interval, step), n.advanced || step <= slowStatistics
+		out.distant = n.distant + 1
+		out.shortest = min(cmp.Or(n.shortest, step), step)
 	}
 	return out
 }
@@ -55,4 +63,22 @@ func (c StatisticsClock) Interval() (interval time.Duration, measured bool) {
 		measured = measured && n.advanced
 	}
 	return interval, measured
+}
+
+// distantReads in a row show that the reader is slower than the statistics.
+const distantReads = 3
+
+// AtMost bounds the interval for a reader that is too slow to measure it: no step of an uptime is shorter than the interval.
+func (c StatisticsClock) AtMost() (interval time.Duration, known bool) {
+	interval, _ = c.Interval()
+	for _, n := range c.nodes {
+		if n.advanced {
+			continue
+		}
+		if n.distant < distantReads {
+			return 0, false
+		}
+		interval = max(interval, n.shortest)
+	}
+	return interval, true
 }

@@ -12,13 +12,14 @@ const upstreams = "federation-upstream"
 
 // listUpstreams is GET /api/parameters/federation-upstream/VHOST.
 func (s *Server) listUpstreams(r exchange) (reply, *refusal) {
-	v, refused := s.vhostOf(r.names[1])
+	vhost := r.names[len(r.names)-1]
+	v, refused := s.vhostOf(vhost)
 	if refused != nil {
 		return reply{}, refused
 	}
-	rows := []map[string]string{}
+	rows := []map[string]any{}
 	for _, name := range slices.Sorted(maps.Keys(v.federation[upstreams])) {
-		rows = append(rows, map[string]string{"vhost": r.names[1], "component": upstreams, "name": name})
+		rows = append(rows, map[string]any{"vhost": vhost, "component": upstreams, "name": name})
 	}
 	return reply{http.StatusOK, rows}, nil
 }

@@ -112,6 +112,7 @@ func (s *Server) actions() []action {
 		{http.MethodGet, "connections/username/*", s.listUserConnections},
 		{http.MethodDelete, "connections/*", s.closeConnection},
 		{http.MethodGet, "parameters/" + upstreams + "/*", s.listUpstreams},
+		{http.MethodGet, "parameters/" + upstreams, s.ofAllVHosts(s.listUpstreams)},
 		{http.MethodPut, "parameters/" + upstreams + "/*/*", s.putFederation},
 		{http.MethodDelete, "parameters/" + upstreams + "/*/*", s.deleteUpstream},
 		{http.MethodGet, "federation-links/*", s.listChannels}, // there are none of either

@@ -39,6 +39,8 @@ type client struct {
 	shovels sync.Mutex
 	// additions are the keys and values that the broker added to a policy, by policyID.
 	additions sync.Map
+	// uncounted is when the broker last reported a running queue without its length (messages.go).
+	uncounted atomic.Pointer[time.Time]
 }
 
 type login struct{ username, password string }

@@ -11,67 +11,93 @@ import (
 
 // GlobalQoS implements broker.Fetcher.
 func (c *client) GlobalQoS(ctx context.Context, vhost string) (map[string]broker.Consumer, error) {
-	global := map[string]bool{}
 	op := fmt.Sprintf("list channels of vhost %q", vhost)
-	channels, err := unpaged[broker.Channel](ctx, c, call{
-		op: op, path: at("vhosts").named(vhost).and("channels"), query: columns("name,global_prefetch_count"),
-	})
+	global, err := c.globalChannels(ctx, call{op: op, path: at("vhosts").named(vhost).and("channels")})
+	if err != nil || len(global) == 0 {
+		return nil, err
+	}
+
+	replies, err := c.listConsumers(ctx, vhost)
+	if err != nil {
+		return nil, err
+	}
+	return consumersOn(global, replies), nil
+}
+
+// globalChannels names the channels of a listing that have a global prefetch limit.
+func (c *client) globalChannels(ctx context.Context, listing call) (map[string]bool, error) {
+	listing.query = columns("name,global_prefetch_count")
+	channels, err := unpaged[broker.Channel](ctx, c, listing)
+
+	global := map[string]bool{}
 	for _, channel := range channels {
 		if channel.GlobalPrefetch.Value > 0 {
 			global[channel.Name] = true
 		}
 	}
-	if err != nil || len(global) == 0 {
-		return nil, err
+	return global, err
+}
+
+// consumersOn returns a consumer for each queue that has any on these channels.
+func consumersOn(channels map[string]bool, replies []consumerReply) map[string]broker.Consumer {
+	if len(channels) == 0 {
+		return nil
 	}
+
 	out := map[string]broker.Consumer{}
-	err = c.eachConsumer(ctx, vhost, func(queue, channel string, consumer broker.Consumer) {
-		if global[channel] {
-			out[queue] = consumer
+	for _, reply := range replies {
+		if consumer, channel := reply.consumer(); channels[channel] {
+			out[reply.Queue.Name] = consumer
 		}
-	})
-	if err != nil {
-		return nil, err
 	}
-	return out, nil
+	return out
 }
 
 // Consumers implements broker.ConsumerReader.
 func (c *client) Consumers(ctx context.Context, vhost string) (map[string][]broker.Consumer, error) {
-	out := map[string][]broker.Consumer{}
-	err := c.eachConsumer(ctx, vhost, func(queue, _ string, consumer broker.Consumer) { out[queue] = append(out[queue], consumer) })
+	replies, err := c.listConsumers(ctx, vhost)
 	if err != nil {
 		return nil, err
 	}
-	return out, nil
+	return consumersFrom(replies), nil
 }
 
-func (c *client) eachConsumer(ctx context.Context, vhost string, visit func(queue, channel string, consumer broker.Consumer)) error {
-	var consumers []struct {
-		Tag   string `json:"consumer_tag"`
-		Queue struct {
-			Name string `json:"name"`
-		} `json:"queue"`
-		Channel   json.RawMessage `json:"channel_details"`
-		Arguments json.RawMessage `json:"arguments"`
-		Exclusive json.RawMessage `json:"exclusive"`
-		Timeout   json.RawMessage `json:"consumer_timeout"`
+func consumersFrom(replies []consumerReply) map[string][]broker.Consumer {
+	out := map[string][]broker.Consumer{}
+	for _, reply := range replies {
+		consumer, _ := reply.consumer()
+		out[reply.Queue.Name] = append(out[reply.Queue.Name], consumer)
 	}
-	op := fmt.Sprintf("list consumers of vhost %q", vhost)
-	if err := c.list(ctx, op, at("consumers").named(vhost), nil, &consumers); err != nil {
-		return err
+	return out
+}
+
+func (c *client) listConsumers(ctx context.Context, vhost string) (replies []consumerReply, err error) {
+	err = c.list(ctx, fmt.Sprintf("list consumers of vhost %q", vhost), at("consumers").named(vhost), nil, &replies)
+	return replies, err
+}
+
+type consumerReply struct {
+	Tag   string `json:"consumer_tag"`
+	Queue struct {
+		VHost string `json:"vhost"`
+		Name  string `json:"name"`
+	} `json:"queue"`
+	Channel   json.RawMessage `json:"channel_details"`
+	Arguments json.RawMessage `json:"arguments"`
+	Exclusive json.RawMessage `json:"exclusive"`
+	Timeout   json.RawMessage `json:"consumer_timeout"`
+}
+
+func (r consumerReply) consumer() (consumer broker.Consumer, channelName string) {
+	var channel struct {
+		Name       string `json:"name"`
+		User       string `json:"user"`
+		Connection string `json:"connection_name"`
 	}
-	for _, consumer := range consumers {
-		var channel struct {
-			Name       string `json:"name"`
-			User       string `json:"user"`
-			Connection string `json:"connection_name"`
-		}
-		_ = json.Unmarshal(consumer.Channel, &channel) // an empty list when the channel is gone
-		visit(consumer.Queue.Name, channel.Name, broker.Consumer{Tag: consumer.Tag, User: channel.User, Connection: channel.Connection,
-			Relay: ofRelay(optionalTable(consumer.Arguments)), Exclusive: isTrue(consumer.Exclusive), Timeout: consumerTimeout(consumer.Timeout)})
-	}
-	return nil
+	_ = json.Unmarshal(r.Channel, &channel) // an empty list when the channel is gone
+
+	return broker.Consumer{Tag: r.Tag, User: channel.User, Connection: channel.Connection,
+		Relay: ofRelay(optionalTable(r.Arguments)), Exclusive: isTrue(r.Exclusive), Timeout: consumerTimeout(r.Timeout)}, channel.Name
 }
 
 // Redeclaration implements broker.Fetcher. The management API checks a declaration as an AMQP channel does.

@@ -73,9 +73,7 @@ func (c *client) vhostTraits(ctx context.Context, vhost string) (kind broker.Que
 	if reply.Name != vhost {
 		return "", nil, misdirected(op, reply.Name)
 	}
-	if name := optionalName(reply.DefaultQueueType); name != nil && *name != "undefined" {
-		kind = broker.QueueType(*name)
-	}
+	kind = queueTypeOf(reply.DefaultQueueType)
 	traits = map[string]string{"tags": strings.Join(tags(reply.Tags), ",")}
 	if text := optionalName(reply.Description); text != nil {
 		traits["description"] = *text

@@ -22,6 +22,19 @@ func (c *client) explainPolicies(ctx context.Context, vhost string, queues []bro
 	if err != nil {
 		return err
 	}
+	var read map[string]queueReply
+	if len(operator) > 0 {
+		read, err = late.get(ctx)
+		if err != nil {
+			return err
+		}
+	}
+	explain(queues, policies, operator, read)
+	return nil
+}
+
+// explain needs the statistics only if there are operator policies.
+func explain(queues []broker.Queue, policies, operator []broker.Policy, statistics map[string]queueReply) {
 	definitions := make(map[string]map[string]any, len(policies))
 	for _, policy := range policies {
 		definitions[policy.Name] = policy.Definition
@@ -30,19 +43,10 @@ func (c *client) explainPolicies(ctx context.Context, vhost string, queues []bro
 		nameFromSilence(&queues[i])
 		if len(operator) == 0 {
 			explainByDefinition(&queues[i], definitions)
+		} else {
+			explainByStatistics(&queues[i], statistics[queues[i].Name])
 		}
 	}
-	if len(operator) == 0 {
-		return nil
-	}
-	read, err := late.get(ctx)
-	if err != nil {
-		return err
-	}
-	for i := range queues {
-		explainByStatistics(&queues[i], read[queues[i].Name])
-	}
-	return nil
 }
 
 func needExplaining(queues []broker.Queue) bool {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"time"
 
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
@@ -16,6 +17,10 @@ func (c *client) post(ctx context.Context, object path, action string, request c
 	if err := c.get(ctx, request.op, object, url.Values{"disable_stats": {"true"}}, &struct{}{}); err != nil {
 		return err
 	}
+	return c.postUnchecked(ctx, object, action, request, out)
+}
+
+func (c *client) postUnchecked(ctx context.Context, object path, action string, request call, out any) error {
 	request.method, request.path = http.MethodPost, object.and(action)
 	body, err := c.do(ctx, request)
 	if err != nil {
@@ -65,6 +70,12 @@ func (c *client) HoldsNothing(ctx context.Context, vhost, queue string) (bool, e
 
 // Declarations implements broker.Linker.
 func (c *client) Declarations(ctx context.Context, queue string) ([]broker.Declaration, error) {
+	op := fmt.Sprintf("read the events in queue %q", queue)
+	place := at("queues").named(broker.EventVHost, queue)
+	if empty, err := c.knownEmpty(ctx, op, place); err != nil || empty {
+		return nil, err
+	}
+
 	var events []struct {
 		Properties struct {
 			Headers struct {
@@ -74,8 +85,8 @@ func (c *client) Declarations(ctx context.Context, queue string) ([]broker.Decla
 			} `json:"headers"`
 		} `json:"properties"`
 	}
-	err := c.post(ctx, at("queues").named(broker.EventVHost, queue), "get", call{
-		op: fmt.Sprintf("read the events in queue %q", queue), reads: true,
+	err := c.postUnchecked(ctx, place, "get", call{
+		op: op, reads: true,
 		body: map[string]any{"count": broker.MostEvents, "ackmode": "ack_requeue_false", "encoding": "auto"},
 	}, &events)
 	var out []broker.Declaration
@@ -83,4 +94,26 @@ func (c *client) Declarations(ctx context.Context, queue string) ([]broker.Decla
 		out = append(out, broker.Declaration{VHost: e.Properties.Headers.VHost, Name: e.Properties.Headers.Name + e.Properties.Headers.Source})
 	}
 	return out, err
+}
+
+// uncountedFor is how long a broker that does not report the length of a single queue is not asked for it again.
+const uncountedFor = 10 * time.Second
+
+// knownEmpty reads the length of a classic queue, which is cheaper than getting messages: for that the broker opens a connection.
+// It replaces the check of post. A broker that reports no length is older than 3.13.2, and needs no such check.
+func (c *client) knownEmpty(ctx context.Context, op string, queue path) (bool, error) {
+	if since := c.uncounted.Load(); since != nil && time.Since(*since) < uncountedFor {
+		return false, nil
+	}
+
+	var reply queueReply
+	if err := c.get(ctx, op, queue, withTotals(), &reply); err != nil {
+		return false, err
+	}
+
+	if reply.Ready == nil && reply.state() == "running" {
+		c.uncounted.Store(new(time.Now()))
+	}
+	ready := optional[int64](reply.Ready)
+	return ready != nil && *ready == 0, nil
 }

@@ -12,7 +12,7 @@ import (
 type Options struct {
 	// CallTimeout bounds one HTTP request with its answer; 0 means 10 s.
 	CallTimeout time.Duration
-	// ListTimeout bounds a whole listing with all its pages and restarts, and the deletion of a vhost; 0 means 60 s.
+	// ListTimeout bounds a whole listing with all its pages and restarts, and the deletion of a vhost; 0 means six times CallTimeout, and at least 60 s.
 	ListTimeout time.Duration
 	// MaxResponse bounds the body of one answer in bytes; 0 means 32 MiB. A page of 500 queues is under 1 MiB.
 	MaxResponse int64
@@ -44,7 +44,7 @@ func (o Options) withDefaults() Options {
 		o.CallTimeout = 10 * time.Second
 	}
 	if o.ListTimeout <= 0 {
-		o.ListTimeout = time.Minute
+		o.ListTimeout = max(time.Minute, 6*o.CallTimeout)
 	}
 	if o.MaxResponse <= 0 {
 		o.MaxResponse = 32 << 20

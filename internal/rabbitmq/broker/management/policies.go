@@ -42,15 +42,19 @@ func (c *client) policiesOf(ctx context.Context, word, vhost string) ([]broker.P
 	if err := c.get(ctx, op, at(word).named(vhost), nil, &replies); err != nil {
 		return nil, err
 	}
+	if err := allIn(op, vhost, replies); err != nil {
+		return nil, err
+	}
+	return c.policiesFrom(word, replies), nil
+}
+
+func (c *client) policiesFrom(word string, replies []policyReply) []broker.Policy {
 	policies := make([]broker.Policy, 0, len(replies))
 	for _, reply := range replies {
-		if reply.VHost != vhost {
-			return nil, misdirected(op, reply.VHost)
-		}
 		policies = append(policies, c.withAdditions(word, reply.policy()))
 	}
 	slices.SortFunc(policies, func(a, b broker.Policy) int { return strings.Compare(a.Name, b.Name) })
-	return policies, nil
+	return policies
 }
 
 // wholePriority rounds down: the broker stores fractions that others sent, and one of them must not spoil the list.

@@ -25,10 +25,7 @@ func (c *client) Queues(ctx context.Context, vhost string, options ...broker.Lis
 	if err != nil {
 		return nil, err
 	}
-	queues := make([]broker.Queue, len(replies))
-	for i, reply := range replies {
-		queues[i] = reply.described()
-	}
+	queues := queuesFrom(replies)
 	statistics := statistics{client: c, op: op, vhost: vhost}
 	if err := c.explainPolicies(ctx, vhost, queues, &statistics); err != nil {
 		return nil, err
@@ -43,8 +40,16 @@ func (c *client) Queues(ctx context.Context, vhost string, options ...broker.Lis
 			return nil, err
 		}
 	}
-	slices.SortFunc(queues, func(a, b broker.Queue) int { return strings.Compare(a.Name, b.Name) })
 	return queues, nil
+}
+
+func queuesFrom(replies []queueReply) []broker.Queue {
+	queues := make([]broker.Queue, len(replies))
+	for i, reply := range replies {
+		queues[i] = reply.described()
+	}
+	slices.SortFunc(queues, func(a, b broker.Queue) int { return strings.Compare(a.Name, b.Name) })
+	return queues
 }
 
 func (c *client) addTotals(ctx context.Context, op, vhost string, queues []broker.Queue) error {
@@ -55,6 +60,11 @@ func (c *client) addTotals(ctx context.Context, op, vhost string, queues []broke
 	if err != nil {
 		return err
 	}
+	countTotals(queues, totals)
+	return nil
+}
+
+func countTotals(queues []broker.Queue, totals map[string]queueReply) {
 	for i := range queues {
 		reply, found := totals[queues[i].Name]
 		if !found {
@@ -65,7 +75,6 @@ func (c *client) addTotals(ctx context.Context, op, vhost string, queues []broke
 			queues[i].State = reply.state() // asked of the queue itself
 		}
 	}
-	return nil
 }
 
 // Depths implements broker.Fetcher.
@@ -111,13 +120,17 @@ func (s *statistics) addTo(ctx context.Context, queues []broker.Queue) error {
 	if err != nil {
 		return err
 	}
+	countStatistics(queues, read)
+	return nil
+}
+
+func countStatistics(queues []broker.Queue, read map[string]queueReply) {
 	for i := range queues {
 		if reply, found := read[queues[i].Name]; found {
 			reply.count(&queues[i])
 			queues[i].Taken = optionalTable(reply.EffectiveDefinition)
 		}
 	}
-	return nil
 }
 
 // Queue implements broker.QueueInspector with three requests: the metadata, the length now (4.x), the statistics.

@@ -66,18 +66,28 @@ func (c *client) DropExchange(ctx context.Context, vhost, name string) error {
 
 // Upstreams implements broker.Linker.
 func (c *client) Upstreams(ctx context.Context, vhost string) (map[string]bool, error) {
-	var declared []struct {
-		Name string `json:"name"`
-	}
+	var declared []upstreamReply
 	op := fmt.Sprintf("list federation upstreams of vhost %q", vhost)
-	if err := c.list(ctx, op, at("parameters", "federation-upstream").named(vhost), nil, &declared); err != nil || len(declared) == 0 {
+	if err := c.list(ctx, op, at("parameters", "federation-upstream").named(vhost), nil, &declared); err != nil {
 		return nil, err
+	}
+	return upstreamsFrom(declared), nil
+}
+
+type upstreamReply struct {
+	VHost string `json:"vhost"`
+	Name  string `json:"name"`
+}
+
+func upstreamsFrom(declared []upstreamReply) map[string]bool {
+	if len(declared) == 0 {
+		return nil
 	}
 	out := map[string]bool{}
 	for _, upstream := range declared {
 		out[upstream.Name] = true
 	}
-	return out, nil
+	return out
 }
 
 // PutUpstream implements broker.Linker.

@@ -66,6 +66,9 @@ func (c *connector) scrapePage(ctx context.Context, through *pool, op, address, 
 	request.URL = &url.URL{Scheme: base.Scheme, Host: base.Host, Path: path, RawQuery: query}
 	request.Host = base.Host
 	request.Header.Set("Accept", "text/plain; version=0.0.4")
+	if path == "/metrics" { // compressing this short page would cost a node half as much CPU time as writing it
+		request.Header.Set("Accept-Encoding", "identity")
+	}
 	c.options.OnRequest(http.MethodGet, "")
 	got, err := exchange(through.http, op, request, c.options.CallTimeout, c.options.MaxResponse)
 	if err != nil {

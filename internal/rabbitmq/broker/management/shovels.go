@@ -12,32 +12,40 @@ import (
 // Clients of this package fetch too.
 var _ broker.Fetcher = (*client)(nil)
 
+type shovelReply struct {
+	VHost  string `json:"vhost"`
+	Name   string `json:"name"`
+	State  string `json:"state"`
+	Reason any    `json:"reason"`
+	Since  string `json:"timestamp"`
+}
+
+// Without columns, RabbitMQ 4.1 formats every message that a blocked shovel holds, which can raise its memory alarm.
+const shovelColumns = "vhost,name,state,reason,timestamp"
+
 // RunningShovels implements broker.Fetcher.
 func (c *client) RunningShovels(ctx context.Context, vhost string) ([]broker.ShovelRun, error) {
-	var replies []struct {
-		VHost  string `json:"vhost"`
-		Name   string `json:"name"`
-		State  string `json:"state"`
-		Reason any    `json:"reason"`
-		Since  string `json:"timestamp"`
-	}
+	var replies []shovelReply
 	op := fmt.Sprintf("list running shovels of vhost %q", vhost)
-	// Without columns, RabbitMQ 4.1 formats every message that a blocked shovel holds, which can raise its memory alarm.
-	if err := c.get(ctx, op, at("shovels").named(vhost), columns("vhost,name,state,reason,timestamp"), &replies); err != nil {
+	if err := c.get(ctx, op, at("shovels").named(vhost), columns(shovelColumns), &replies); err != nil {
 		return nil, err
 	}
+	if err := allIn(op, vhost, replies); err != nil {
+		return nil, err
+	}
+	return runsFrom(replies), nil
+}
+
+func runsFrom(replies []shovelReply) []broker.ShovelRun {
 	var out []broker.ShovelRun
 	for _, r := range replies {
-		if r.VHost != vhost {
-			return nil, misdirected(op, r.VHost)
-		}
-		run := broker.ShovelRun{VHost: vhost, Name: r.Name, State: broker.ShovelState(r.State), Since: r.Since}
+		run := broker.ShovelRun{VHost: r.VHost, Name: r.Name, State: broker.ShovelState(r.State), Since: r.Since}
 		if r.Reason != nil {
 			run.Reason = fmt.Sprint(r.Reason)
 		}
 		out = append(out, run)
 	}
-	return out, nil
+	return out
 }
 
 // PutFetch implements broker.Fetcher. Messages go to the queue by a connection within the cluster, which needs no credentials.

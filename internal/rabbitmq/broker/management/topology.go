@@ -29,18 +29,25 @@ type exchangeReply struct {
 // Exchanges implements broker.Topology. The broker leaves the policy out where there is none.
 func (c *client) Exchanges(ctx context.Context, vhost string) ([]broker.Exchange, error) {
 	op := fmt.Sprintf("list exchanges of vhost %q", vhost)
-	query := url.Values{"columns": {"vhost,name,type,durable,auto_delete,internal,arguments,policy"}, "disable_stats": {"true"}}
 	var replies []exchangeReply
-	if err := c.list(ctx, op, at("exchanges").named(vhost), query, &replies); err != nil {
+	if err := c.list(ctx, op, at("exchanges").named(vhost), exchangeQuery(), &replies); err != nil {
 		return nil, err
 	}
+	if err := allIn(op, vhost, replies); err != nil {
+		return nil, err
+	}
+	return exchangesFrom(replies), nil
+}
+
+func exchangeQuery() url.Values {
+	return url.Values{"columns": {"vhost,name,type,durable,auto_delete,internal,arguments,policy"}, "disable_stats": {"true"}}
+}
+
+func exchangesFrom(replies []exchangeReply) []broker.Exchange {
 	exchanges := make([]broker.Exchange, 0, len(replies))
 	for _, r := range replies {
-		if r.VHost != vhost {
-			return nil, misdirected(op, r.VHost)
-		}
 		e := broker.Exchange{
-			VHost: vhost, Name: r.Name, Type: r.Type, Durable: isTrue(r.Durable), AutoDelete: isTrue(r.AutoDelete),
+			VHost: r.VHost, Name: r.Name, Type: r.Type, Durable: isTrue(r.Durable), AutoDelete: isTrue(r.AutoDelete),
 			Internal: isTrue(r.Internal), Arguments: optionalTable(r.Arguments), Policy: optionalName(r.Policy),
 		}
 		if e.Policy == nil {
@@ -50,7 +57,7 @@ func (c *client) Exchanges(ctx context.Context, vhost string) ([]broker.Exchange
 		exchanges = append(exchanges, e)
 	}
 	slices.SortFunc(exchanges, func(a, b broker.Exchange) int { return strings.Compare(a.Name, b.Name) })
-	return exchanges, nil
+	return exchanges
 }
 
 // list is get with the time that an answer about everything in a vhost may take.
@@ -106,11 +113,15 @@ func (c *client) Bindings(ctx context.Context, vhost string) ([]broker.Binding, 
 	if err := c.list(ctx, op, at("bindings").named(vhost), query, &replies); err != nil {
 		return nil, err
 	}
+	if err := allIn(op, vhost, replies); err != nil {
+		return nil, err
+	}
+	return bindingsFrom(replies), nil
+}
+
+func bindingsFrom(replies []bindingReply) []broker.Binding {
 	bindings := make([]broker.Binding, 0, len(replies))
 	for _, r := range replies {
-		if r.VHost != vhost {
-			return nil, misdirected(op, r.VHost)
-		}
 		if r.Source != "" {
 			bindings = append(bindings, r.binding())
 		}
@@ -118,7 +129,7 @@ func (c *client) Bindings(ctx context.Context, vhost string) ([]broker.Binding, 
 	slices.SortStableFunc(bindings, func(a, b broker.Binding) int {
 		return strings.Compare(a.Source+"\x00"+a.Destination+"\x00"+a.RoutingKey, b.Source+"\x00"+b.Destination+"\x00"+b.RoutingKey)
 	})
-	return bindings, nil
+	return bindings
 }
 
 // PutBinding implements broker.Topology. The broker answers the same when the binding is there already.
