@@ -444,6 +444,11 @@ bench-burst: ## Measure latency during a burst, before and after a cluster becom
 bench-isolation: ## Run isolation-long with three rounds, with controls, and with a core for each broker (on a quiet machine)
 	@$(MAKE) isolation-long ARGS='-measure $(ARGS)'
 
+.PHONY: bench-cost
+bench-cost: ## Measure what Warren costs its brokers: 500 vhosts, a slow API, 5,000 connections, idle CPU (ARGS="--only vhosts", "--help")
+	@$(LOCAL) images
+	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); go run ./test/bench/cost --out $(OUT)/bench/bench-cost.json $(ARGS)
+
 .PHONY: bench-mirrors
 bench-mirrors: ## Measure the safe ways to move a mirrored queue against a plain shovel; needs micromamba or conda
 	@$(MAKE) versions-long ARGS='-run TestVersionsOfAShovelWhenAMirrorTakesOver -measure $(ARGS)'

@@ -42,6 +42,7 @@ type Reconciler struct {
 
 	followers followers
 	meters    meters
+	intervals reconciler.Memo[types.UID, *interval]
 }
 
 // +kubebuilder:rbac:groups=rabbitmq.warren.dev,resources=clustersplits,verbs=list;watch;patch

@@ -19,7 +19,6 @@ import (
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
-	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
 
@@ -179,9 +178,8 @@ func source(ctx context.Context, r observe.Reader, namespace string, from target
 
 // content of some vhosts. What goes wrong with one is told.
 func content(ctx context.Context, b observe.Broker, vhosts []string, notOlderThan time.Time, into *definitions.Document, tell func(vhost string, err error) error) error {
-	parts := observe.Parts{Needs: topology.Needs{Counts: true, Bytes: true, Topology: true}, Operators: true}
 	for _, name := range vhosts {
-		v, err := b.Vhost(ctx, name, parts, notOlderThan)
+		v, err := b.Vhost(ctx, name, wholeVHost, notOlderThan)
 		if err != nil {
 			if err := tell(name, err); err != nil {
 				return err
@@ -236,7 +234,9 @@ func observeTarget(ctx context.Context, r observe.Reader, namespace string, to t
 	if err != nil {
 		return fail(err)
 	}
+	all := len(has)
 	has = slices.DeleteFunc(has, func(name string) bool { return !in.Concerns(name) })
+	b.Prefetch(ctx, has, all, wholeVHost.Inventory(), notOlderThan)
 	t.Has = &definitions.Document{}
 	if err := content(ctx, b, has, notOlderThan, t.Has, func(_ string, err error) error {
 		if broker.IsNotFound(err) {

@@ -39,6 +39,7 @@ func readVHosts(ctx context.Context, b observe.Broker, notOlderThan time.Time, p
 	if err != nil {
 		return err
 	}
+	b.Prefetch(ctx, names, len(names), wholeVHost.Inventory(), notOlderThan)
 	gone := false
 	for i := range names {
 		progress(i+1, len(names))
@@ -91,6 +92,7 @@ func readClients(ctx context.Context, b observe.Broker, source *split.Source) er
 		return err
 	}
 	source.Consumers = map[split.Object][]broker.Consumer{}
+	inventory := observe.InventoryOf(ctx, b, len(vhostsWithQueues(source)), broker.InventoryParts{Consumers: true})
 	read := map[string]bool{}
 	for i := range source.Has.Queues {
 		q := &source.Has.Queues[i]
@@ -98,7 +100,7 @@ func readClients(ctx context.Context, b observe.Broker, source *split.Source) er
 			continue
 		}
 		read[q.VHost] = true
-		consumers, err := b.Consumers(ctx, q.VHost)
+		consumers, err := consumersIn(ctx, b, q.VHost, inventory)
 		if err != nil {
 			return err
 		}

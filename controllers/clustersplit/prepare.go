@@ -113,7 +113,7 @@ func configureVHosts(ctx context.Context, i *importer.Importer, limits []broker.
 	if err := carryLimits(ctx, i.API, limits); err != nil || wanted == "" || !converts {
 		return err
 	}
-	for _, v := range i.Want.VHosts {
+	for _, v := range maybeUntyped(ctx, i) {
 		kind, err := i.API.DefaultQueueType(ctx, v.Name)
 		if err == nil && kind == "" {
 			err = i.API.SetDefaultQueueType(ctx, v.Name, wanted)

@@ -115,6 +115,7 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 
 	revoked, err := r.revoke(ctx, s, approved.Plan)
 	if revoked != "" {
+		r.abandonInterval(s)
 		out.Problems = []string{"the links were removed, and messages stay in their relays: " + errors.Join(errors.New(revoked), err).Error()}
 		r.Metrics.forget(s)
 		r.measureMembers(s, approved, nil, nil) // no cluster may be read
@@ -133,9 +134,11 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 		return nil, err
 	}
 	if s.DeletionTimestamp.IsZero() {
-		r.followers.follow(s, all.followed(retiring), approved.Plan.VHosts(), r.Now().Sub(began))
+		r.follow(s, all.followed(retiring), approved.Plan.VHosts(), r.Now().Sub(began))
 	}
 	r.measureMembers(s, approved, all, retiring)
+	unlock := r.endInterval(ctx, s, approved.Plan, all, began)
+	defer unlock()
 	previous, err := r.recallRelays(ctx, s)
 	if err != nil {
 		return nil, err
@@ -157,6 +160,7 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 	in.Now = r.Now()
 	out.Decision = relay.Next(in)
 	out.Warnings = append(out.Warnings, deniedRetries...)
+	r.beginInterval(in, all, out.Decision)
 
 	// The record announces the writes, so it is stored first. No step is skipped after a failure: the relays need their
 	// maintenance, whatever else fails.
@@ -227,7 +231,7 @@ func (r *Reconciler) departed(ctx context.Context, s *v1alpha1.ClusterSplit, pla
 	return out, err
 }
 
-// longestPoll is the longest time between two checks of the relays. A queue counts as idle only while it is observed.
+// longestPoll is the longest time between two checks of the relays.
 const longestPoll = 30 * time.Second
 
 // soon is how long the next reconcile may wait. Each reads every queue of every cluster.

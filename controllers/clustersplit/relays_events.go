@@ -2,6 +2,7 @@ package clustersplit
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -19,18 +20,23 @@ import (
 
 const (
 	// eventInterval is how often the events of a cluster are fetched. The operator can reach only the management API.
-	eventInterval = 200 * time.Millisecond
-	// followFor is how long a cluster's events are followed after the last reconcile that asked for them.
+	eventInterval = 700 * time.Millisecond
+	// Declarations come in bursts, so for burstLasts after an event the next ones are fetched every burstInterval.
+	burstInterval = 200 * time.Millisecond
+	burstLasts    = 5 * time.Second
+	// renewInterval is how often the queue of events is used, so that it does not expire. Reading its length is no use.
+	renewInterval = time.Minute
+	// followFor is how long a cluster's events are followed after the last reconcile that asked for them, beside the time of readings.
 	followFor = 3 * longestPoll
 )
 
-// followers reconcile a split as soon as one of its clusters reports a declaration. An event is only a reason to read the clusters, so
+// followers act as soon as a cluster of a split reports a declaration. An event is only a reason to read the clusters, so
 // one that is lost costs a poll interval.
 type followers struct {
 	mu sync.Mutex
 	// ctx and queue are the controller's.
 	ctx   context.Context
-	queue workqueue.TypedInterface[reconcile.Request]
+	queue workqueue.TypedDelayingInterface[reconcile.Request]
 	// all by the name of their queue, which is different for each split and cluster.
 	all map[string]*follower
 }
@@ -39,8 +45,11 @@ type follower struct {
 	api    broker.Client
 	vhosts []string
 	until  time.Time
-	// pause is how long the last reconcile read the clusters. Events wait for twice that, so that readings take at most half of the time.
+	// pause is how long the last reconcile read the clusters. Events start reconciles at least twice that apart, so that
+	// complete readings take at most half of the time.
 	pause time.Duration
+	// copyIn copies the declarations of some vhosts, and reports whether that leaves nothing for a reconcile.
+	copyIn func(ctx context.Context, vhosts []string) (done bool)
 }
 
 // Start implements source.Source.
@@ -51,7 +60,7 @@ func (f *followers) Start(ctx context.Context, queue workqueue.TypedRateLimiting
 	return nil
 }
 
-// followed are the members whose events are of use. Fetching them opens a connection, which would keep a cluster from retiring.
+// followed are the members whose events are of use. Fetching them can open a connection, which would keep a cluster from retiring.
 func (m members) followed(retiring map[string]bool) members {
 	return slices.DeleteFunc(slices.Clone(m), func(one *member) bool {
 		return !one.seen.Events || one.seen.Unreadable != "" || retiring[one.seen.Key]
@@ -59,7 +68,14 @@ func (m members) followed(retiring map[string]bool) members {
 }
 
 // follow follows the events of these members for another followFor.
-func (f *followers) follow(s *v1alpha1.ClusterSplit, all members, vhosts []string, pause time.Duration) {
+func (r *Reconciler) follow(s *v1alpha1.ClusterSplit, all members, vhosts []string, pause time.Duration) {
+	between := r.intervalOf(s)
+	copyIn := func(ctx context.Context, vhosts []string) bool { return r.copyDeclarations(ctx, between, vhosts) }
+
+	// The next reconcile may read the clusters for a plan, and then for the relays.
+	until := time.Now().Add(followFor + 3*pause)
+
+	f := &r.followers
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.ctx == nil { // the controller has not started its sources
@@ -70,7 +86,7 @@ func (f *followers) follow(s *v1alpha1.ClusterSplit, all members, vhosts []strin
 		if f.all[name] == nil {
 			go f.run(name, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(s)})
 		}
-		f.all[name] = &follower{api: m.Client, vhosts: vhosts, until: time.Now().Add(followFor), pause: pause}
+		f.all[name] = &follower{api: m.Client, vhosts: vhosts, until: until, pause: pause, copyIn: copyIn}
 	}
 }
 
@@ -85,28 +101,98 @@ func (f *followers) current(name string) *follower {
 }
 
 func (f *followers) run(name string, request reconcile.Request) {
-	ctx, failed := writelog.WithReason(f.ctx, "following the declarations of applications"), false
-	for is, first := f.current(name), true; is != nil; is, first = f.current(name), false {
-		wait := eventInterval
-		declared, err := is.api.Declarations(ctx, name)
-		if broker.IsNotFound(err) || (first && err == nil) { // the queue of an earlier release has fewer bindings
-			err = broker.SendAll(ctx, is.api, broker.SubscribeToDeclarations(name))
-		}
-		switch {
-		case err != nil:
-			if wait = longestPoll; !failed && ctx.Err() == nil {
-				ctrl.LoggerFrom(ctx).Error(err, "cannot follow the events of a cluster; changes are found by polling", "ClusterSplit", request)
-			}
-		case slices.ContainsFunc(declared, func(d broker.Declaration) bool {
-			return slices.Contains(is.vhosts, d.VHost) && !broker.OfRelay(d.Name)
-		}):
-			f.queue.Add(request)
-			wait = max(wait, 2*is.pause)
+	log := ctrl.LoggerFrom(f.ctx).WithValues("ClusterSplit", request)
+	ctx := writelog.WithReason(ctrl.LoggerInto(f.ctx, log), "following the declarations of applications")
+	events := subscription{queue: name}
+	failed := false
+
+	for is := f.current(name); is != nil; is = f.current(name) {
+		declared, err := events.fetch(ctx, is.api)
+		if err != nil && !failed && ctx.Err() == nil {
+			log.Error(err, "cannot follow the events of a cluster; changes are found by polling")
 		}
 		failed = err != nil
+
+		if vhosts := is.vhostsOf(declared); len(vhosts) > 0 {
+			events.lastEvent = time.Now()
+			overflowed := len(declared) >= broker.MostEvents
+			if overflowed || !is.tryCopy(ctx, vhosts) {
+				f.queue.AddAfter(request, events.scheduleReconcile(2*is.pause))
+			}
+		}
+
 		select {
 		case <-ctx.Done():
-		case <-time.After(wait):
+		case <-time.After(events.wait(failed)):
 		}
 	}
+}
+
+// vhostsOf returns those of the split in which an application has declared something.
+func (f *follower) vhostsOf(declared []broker.Declaration) (vhosts []string) {
+	for _, d := range declared {
+		if slices.Contains(f.vhosts, d.VHost) && !broker.OfRelay(d.Name) {
+			vhosts = append(vhosts, d.VHost)
+		}
+	}
+	slices.Sort(vhosts)
+	return slices.Compact(vhosts)
+}
+
+// tryCopy recovers a panic as controller-runtime does for a reconcile, so that one split cannot end the operator.
+func (f *follower) tryCopy(ctx context.Context, vhosts []string) (done bool) {
+	defer func() {
+		if cause := recover(); cause != nil {
+			ctrl.LoggerFrom(ctx).Error(fmt.Errorf("panic: %v", cause), "cannot copy a declaration; a reconcile follows")
+		}
+	}()
+	return f.copyIn(ctx, vhosts)
+}
+
+// subscription is the queue of one cluster's events.
+type subscription struct {
+	queue              string
+	renewed, lastEvent time.Time
+	// reconcileAt is when the last reconcile is due that an event has asked for.
+	reconcileAt time.Time
+}
+
+// fetch returns the new events, and keeps the queue in existence.
+func (s *subscription) fetch(ctx context.Context, api broker.Client) ([]broker.Declaration, error) {
+	declared, err := api.Declarations(ctx, s.queue)
+
+	switch {
+	case broker.UnlessGone(err) != nil:
+		return nil, err
+	case err != nil || s.renewed.IsZero(): // the queue of an earlier release has fewer bindings
+		err = broker.SendAll(ctx, api, broker.SubscribeToDeclarations(s.queue))
+	case time.Since(s.renewed) >= renewInterval:
+		_, err = api.HoldsNothing(ctx, broker.EventVHost, s.queue)
+	default:
+		return declared, nil
+	}
+
+	if err == nil {
+		s.renewed = time.Now()
+	}
+	return declared, err
+}
+
+// scheduleReconcile returns the delay of a reconcile, so that those of this subscription begin so far apart.
+func (s *subscription) scheduleReconcile(apart time.Duration) time.Duration {
+	if sinceLast := time.Since(s.reconcileAt); sinceLast > 0 {
+		s.reconcileAt = time.Now().Add(max(0, apart-sinceLast))
+	}
+	return time.Until(s.reconcileAt)
+}
+
+// wait is the time until the next fetch.
+func (s *subscription) wait(failed bool) time.Duration {
+	switch {
+	case failed:
+		return longestPoll
+	case time.Since(s.lastEvent) < burstLasts:
+		return burstInterval
+	}
+	return eventInterval
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/base/schedule"
@@ -118,10 +119,8 @@ func (r *Reconciler) readContent(ctx context.Context, s *v1alpha1.ClusterSplit, 
 		m.seen.Shovelling = m.seen.Shovelling || len(shovels) > 0
 	}
 	vhosts, err := m.VHosts(ctx)
-	for _, name := range plan.VHosts() {
-		if err == nil && slices.Contains(vhosts, name) {
-			m.seen.VHosts[name], err = r.readVHost(ctx, s, plan, m, name, shovels)
-		}
+	if err == nil {
+		err = r.readVHosts(ctx, s, plan, m, vhosts, shovels)
 	}
 	if _, left := relay.Left(s, plan, m.seen.Key); err == nil && left {
 		err = r.readRemains(ctx, m, vhosts, relay.NamesUse(s, plan, m.seen.Key))
@@ -136,32 +135,99 @@ func (r *Reconciler) readContent(ctx context.Context, s *v1alpha1.ClusterSplit, 
 	return err
 }
 
-func (r *Reconciler) readVHost(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, m *member, name string,
+// wholeVHost is what plans and relays read of a vhost.
+var wholeVHost = observe.Parts{Needs: topology.Needs{Counts: true, Bytes: true, Topology: true}, Operators: true}
+
+// readVHosts reads those of a plan that are among the existing ones.
+func (r *Reconciler) readVHosts(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, m *member, existing []string,
 	shovels []broker.Shovel,
+) (err error) {
+	names := slices.DeleteFunc(plan.VHosts(), func(name string) bool { return !slices.Contains(existing, name) })
+
+	parts := wholeVHost.Inventory()
+	parts.Consumers = true
+	parts.GlobalQoS = m.hasClassToMove(s, plan)
+	parts.Upstreams = m.seen.Federation || m.unknownPlugins
+	parts.RunningShovels = m.seen.Shovelling
+
+	began := r.Now()
+	m.Prefetch(ctx, names, len(existing), parts, began)
+	for _, name := range names {
+		m.seen.VHosts[name], err = m.readVHost(ctx, s, plan, name, shovels, began)
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// hasClassToMove reports whether a class has yet to leave the member for its target.
+func (m *member) hasClassToMove(s *v1alpha1.ClusterSplit, plan *split.Plan) bool {
+	return slices.ContainsFunc(s.Status.Classes, func(c v1alpha1.SplitClassStatus) bool {
+		return c.Home != v1alpha1.HomeTarget && slices.Contains(plan.Relays.MoveOf(c.Name).Origins, m.seen.Key)
+	})
+}
+
+// readAgain renews some vhosts of the members that could be read. A member for which that fails becomes unreadable.
+func (r *Reconciler) readAgain(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, all members, vhosts []string) (complete bool) {
+	unreadable := func(m *member) bool { return m.seen.Unreadable != "" }
+	readable := slices.DeleteFunc(slices.Clone(all), unreadable)
+
+	var reads sync.WaitGroup
+	for _, m := range readable {
+		reads.Go(func() {
+			if err := r.renew(ctx, s, plan, m, vhosts); err != nil {
+				m.seen.Unreadable = err.Error()
+				m.seen.VHosts = nil
+			}
+		})
+	}
+	reads.Wait()
+	return !slices.ContainsFunc(readable, unreadable)
+}
+
+func (r *Reconciler) renew(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, m *member, vhosts []string) (err error) {
+	var shovels []broker.Shovel
+	if m.seen.Shovelling {
+		shovels, err = m.Shovels(ctx)
+	}
+	for _, name := range vhosts {
+		if err == nil && m.seen.VHosts[name] != nil {
+			m.seen.VHosts[name], err = m.readVHost(ctx, s, plan, name, shovels, r.Now())
+		}
+	}
+	if err != nil {
+		return err
+	}
+
+	m.seen.Nodes, err = m.Nodes(ctx)
+	m.seen.NodesReadAt = r.Now()
+	return err
+}
+
+func (m *member) readVHost(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, name string,
+	shovels []broker.Shovel, began time.Time,
 ) (out *relay.VHost, err error) {
 	out = &relay.VHost{Shovels: map[string]relay.Shovel{}}
-	parts := observe.Parts{Needs: topology.Needs{Counts: true, Bytes: true, Topology: true}, Operators: true}
-	if out.Vhost, err = m.Vhost(ctx, name, parts, r.Now()); err != nil {
+	if out.Vhost, err = m.Vhost(ctx, name, wholeVHost, began); err != nil {
 		return nil, err
 	}
-	if out.Consumers, err = m.Consumers(ctx, name); err != nil {
+	if out.Consumers, err = m.ConsumersSince(ctx, name, began); err != nil {
 		return nil, err
 	}
 	if m.seen.Federation || m.unknownPlugins {
-		if out.Upstreams, err = m.Upstreams(ctx, name); err != nil {
+		if out.Upstreams, err = m.UpstreamsSince(ctx, name, began); err != nil {
 			return nil, err
 		}
 		m.seen.Federation = m.seen.Federation || len(out.Upstreams) > 0
 	}
-	if slices.ContainsFunc(s.Status.Classes, func(c v1alpha1.SplitClassStatus) bool {
-		return c.Home != v1alpha1.HomeTarget && slices.Contains(plan.Relays.MoveOf(c.Name).Origins, m.seen.Key)
-	}) {
-		out.GlobalQoS, err = m.SharedGlobalQoS(ctx, name)
+	if m.hasClassToMove(s, plan) {
+		out.GlobalQoS, err = m.GlobalQoSBefore(ctx, name, began)
 	}
 	if err != nil || !m.seen.Shovelling {
 		return out, err
 	}
-	running, err := m.RunningShovels(ctx, name)
+	running, err := m.RunningShovelsSince(ctx, name, began)
 	states := map[string]broker.ShovelRun{}
 	for _, run := range running {
 		states[run.Name] = run
@@ -179,11 +245,13 @@ func (r *Reconciler) readVHost(ctx context.Context, s *v1alpha1.ClusterSplit, pl
 // readRemains reads the queues of a cluster's vhosts without relays, and on request its connections.
 func (r *Reconciler) readRemains(ctx context.Context, m *member, vhosts []string, connections bool) (err error) {
 	m.seen.Others = map[string]*topology.Vhost{}
-	for _, name := range vhosts {
-		if m.seen.VHosts[name] != nil {
-			continue
-		}
-		m.seen.Others[name], err = m.Vhost(ctx, name, observe.Parts{Needs: topology.Needs{Counts: true}}, r.Now().Add(-r.PollInterval))
+	others := slices.DeleteFunc(slices.Clone(vhosts), func(name string) bool { return m.seen.VHosts[name] != nil })
+	parts := observe.Parts{Needs: topology.Needs{Counts: true}}
+	notOlderThan := r.Now().Add(-r.PollInterval)
+
+	m.Prefetch(ctx, others, len(vhosts), parts.Inventory(), notOlderThan)
+	for _, name := range others {
+		m.seen.Others[name], err = m.Vhost(ctx, name, parts, notOlderThan)
 		if broker.KindOf(err) != broker.Unauthorized && broker.UnlessGone(err) != nil {
 			return err
 		}

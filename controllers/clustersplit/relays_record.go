@@ -87,6 +87,7 @@ func (r *Reconciler) storeRecord(ctx context.Context, s *v1alpha1.ClusterSplit, 
 }
 
 func (r *Reconciler) forgetRelays(s *v1alpha1.ClusterSplit) {
+	r.abandonInterval(s)
 	r.relays.Delete(s.UID)
 	r.Metrics.forget(s)
 }

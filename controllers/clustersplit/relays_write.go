@@ -71,17 +71,25 @@ func (w *writes) send(ctx context.Context, m *member, actions []broker.Action) {
 
 // applyRelays returns the first failure.
 func (r *Reconciler) applyRelays(ctx context.Context, s *v1alpha1.ClusterSplit, all members, d relay.Decision) error {
-	w := &writes{now: r.Now, until: r.Now().Add(writeFor), failed: map[string]bool{}}
+	w := r.newWrites()
 
+	w.sendTopology(ctx, all, d)
+	stillLinked := w.removeLinks(ctx, all, d.Unlink)
+	w.createLinks(ctx, all, d.Link, stillLinked)
+	closeErr := r.closeConnections(ctx, s, all, d.Close, w.failed)
+
+	return cmp.Or(w.failure, closeErr)
+}
+
+func (r *Reconciler) newWrites() *writes {
+	return &writes{now: r.Now, until: r.Now().Add(writeFor), failed: map[string]bool{}}
+}
+
+func (w *writes) sendTopology(ctx context.Context, all members, d relay.Decision) {
 	for _, m := range all {
 		w.send(ctx, m, d.Actions[m.seen.Key])
 		w.sendSubscriptions(ctx, m, d.Subscriptions[m.seen.Key])
 	}
-	stillLinked := w.removeLinks(ctx, all, d.Unlink)
-	w.createLinks(ctx, all, d.Link, stillLinked)
-	w.closeConnections(ctx, s, all, d.Close)
-
-	return w.failure
 }
 
 func (w *writes) sendSubscriptions(ctx context.Context, m *member, actions []broker.Action) {
@@ -117,16 +125,6 @@ func (w *writes) createLinks(ctx context.Context, all members, links []relay.Lin
 			w.do(func() error { return all.link(ctx, l) }, l.From, l.To)
 		}
 	})
-}
-
-func (w *writes) closeConnections(ctx context.Context, s *v1alpha1.ClusterSplit, all members, byCluster map[string][]string) {
-	closing := writelog.WithReason(ctx, "the class has another home")
-	reason := fmt.Sprintf("Warren is moving queues to another cluster, please reconnect (ClusterSplit %s/%s)", s.Namespace, s.Name)
-	for key, names := range byCluster {
-		for _, name := range names {
-			w.do(func() error { return broker.UnlessGone(all.at(key).CloseConnectionWithReason(closing, name, reason)) }, key)
-		}
-	}
 }
 
 // unlessRejected ignores the answer to a write about a subscriber that has left since the reading.

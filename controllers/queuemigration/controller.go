@@ -71,6 +71,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	outcome := Migration{Object: &m}
 	decision, err := r.pass(ctx, &m, &outcome)
 	if err != nil {
+		r.heard.Set(m.UID, migration.AfterFailure(r.heard.Get(m.UID)))
 		cleanup := r.revoke(ctx, &m, &outcome)
 		if errors.Is(cleanup, errReturning) { // it has written the status
 			return ctrl.Result{RequeueAfter: reconciler.Jitter(min(migrationLook, r.PollInterval))}, nil

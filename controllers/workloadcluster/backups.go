@@ -85,8 +85,9 @@ func Export(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster) 
 		return nil, err
 	}
 	var hidden []broker.Exchange
+	inventory := observe.InventoryOf(ctx, api, len(vhosts), broker.InventoryParts{Topology: true})
 	for _, vhost := range vhosts {
-		exchanges, err := api.Exchanges(ctx, vhost)
+		exchanges, err := vhostReader{api, vhost, inventory[vhost]}.exchanges(ctx)
 		if err != nil && !broker.IsNotFound(err) {
 			return nil, err
 		}

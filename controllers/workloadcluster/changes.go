@@ -15,11 +15,11 @@ import (
 )
 
 // changes records what has changed on the running nodes, and measures its effect. It needs no read of the broker beyond the nodes'
-// metrics, which every reconcile has.
+// metrics. Reused metrics are no sample.
 func (r *Reconciler) changes(ctx context.Context, s *state) error {
 	c, now := s.Object, r.Now()
 	sight := tuning.Sight{InFlux: inFlux(s)}
-	if benchmarked, err := Measured(ctx, r.Reader, c); err == nil && allResponded(s) {
+	if benchmarked, err := Measured(ctx, r.Reader, c); err == nil && allResponded(s) && !s.runtimeReused {
 		replication := r.replication(ctx, c)
 		sight.Values, sight.Nodes, sight.Disturbance = runningValues(s), s.Runtime, disturbance(s, benchmarked, replication.Busy)
 		sight.Values.ReplicationPolicy = replication.Text

@@ -13,8 +13,9 @@ import (
 
 // history holds the measurements of one cluster that are too volatile for its status. Only that cluster's reconcile uses it.
 type history struct {
-	uid  types.UID
-	load tuning.Tracker
+	uid    types.UID
+	load   tuning.Tracker
+	scrape scrape
 	// reading is the last one for the rules of package advise, and nextReading is when another is due.
 	reading     *advise.Reading
 	nextReading time.Time

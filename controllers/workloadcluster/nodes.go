@@ -27,7 +27,15 @@ func (r *Reconciler) brokerNodes(ctx context.Context, s *state) error {
 
 // nodeRuntime reads each node's own metrics.
 func (r *Reconciler) nodeRuntime(ctx context.Context, s *state) error {
-	s.Runtime = Runtime(ctx, r.Reader, s)
+	h := r.histories.of(s.Object)
+	s.runtimeReused = h.scrape.reusable(s, r.Now(), r.PollInterval)
+	if s.runtimeReused {
+		s.Runtime = h.scrape.nodes
+	} else {
+		s.Runtime = Runtime(ctx, r.Reader, s)
+		h.scrape = h.scrape.followedBy(s, r.Now())
+	}
+
 	s.Broker = WithRuntime(s.Object, s.Pods, s.Broker, s.Runtime)
 	return nil
 }

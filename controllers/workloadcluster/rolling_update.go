@@ -219,11 +219,9 @@ func Queues(ctx context.Context, r observe.Reader, s *state, counted bool) ([]br
 		}
 	}
 	var out []broker.Queue
+	inventory := observe.InventoryOf(ctx, api, len(vhosts), broker.InventoryParts{Queues: true, Counts: options == nil})
 	for _, vhost := range vhosts {
-		queues, err := api.Queues(ctx, vhost, options...)
-		if err == nil {
-			err = inferDefinitions(ctx, api, s.Broker.Overview.RabbitMQVersion, queues)
-		}
+		queues, err := definedQueues(ctx, vhostReader{api, vhost, inventory[vhost]}, s.Broker.Overview.RabbitMQVersion, options)
 		if broker.IsNotFound(err) { // it went meanwhile
 			continue
 		}

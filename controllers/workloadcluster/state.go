@@ -102,6 +102,8 @@ type state struct {
 	Stop gate.StopDecision
 	// Runtime figures by pod name.
 	Runtime map[string]broker.Runtime
+	// runtimeReused: they are those of an earlier reconcile, because the cluster is idle.
+	runtimeReused bool
 	// Critical tells by pod whether the cluster cannot spare its node.
 	Critical map[string]bool
 	// Ahead is the next version line; nil when it was not looked for.

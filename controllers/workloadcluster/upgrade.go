@@ -172,16 +172,15 @@ func mirroring(ctx context.Context, api broker.Client) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
+	inventory := observe.InventoryOf(ctx, api, len(vhosts), broker.InventoryParts{})
 	for _, vhost := range vhosts {
-		for _, list := range []func(context.Context, string) ([]broker.Policy, error){api.Policies, api.OperatorPolicies} {
-			policies, err := list(ctx, vhost)
-			if err != nil && !broker.IsNotFound(err) {
-				return nil, err
-			}
-			for _, p := range policies {
-				if slices.ContainsFunc(slices.Collect(maps.Keys(p.Definition)), broker.IsMirrorKey) {
-					names = append(names, gate.Name(&broker.Queue{VHost: vhost, Name: p.Name}))
-				}
+		ordinary, operator, err := vhostReader{api, vhost, inventory[vhost]}.policies(ctx)
+		if err != nil && !broker.IsNotFound(err) {
+			return nil, err
+		}
+		for _, p := range slices.Concat(ordinary, operator) {
+			if slices.ContainsFunc(slices.Collect(maps.Keys(p.Definition)), broker.IsMirrorKey) {
+				names = append(names, gate.Name(&broker.Queue{VHost: vhost, Name: p.Name}))
 			}
 		}
 	}

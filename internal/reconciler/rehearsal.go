@@ -42,6 +42,7 @@ type Stage struct {
 // The error is that of a cleanup, which the next reconcile repeats.
 func (s Stage) Rehearse(ctx context.Context, state *rehearsal.State, script *rehearsal.Script) error {
 	ctx = writelog.WithReason(ctx, "rehearsing a move with scratch queues")
+	state.JustEnded = false
 	if len(state.Running) == 0 {
 		if err := s.Clean(ctx); err != nil {
 			return err
@@ -49,6 +50,7 @@ func (s Stage) Rehearse(ctx context.Context, state *rehearsal.State, script *reh
 	}
 	if script != nil {
 		state.Begin(*script, s.Now())
+		state.JustEnded = !state.Active() // it has no trials
 	}
 	for end := time.Now().Add(rehearseFor); state.Active() && time.Now().Before(end); {
 		failure := s.play(ctx, state)
@@ -60,6 +62,7 @@ func (s Stage) Rehearse(ctx context.Context, state *rehearsal.State, script *reh
 			state.End(link.Redact(failure.Error()), s.Now())
 		} else if !state.Active() {
 			state.End("", s.Now())
+			state.JustEnded = true
 		}
 		if err := s.sweep(ctx, places); err != nil {
 			return err
@@ -70,7 +73,11 @@ func (s Stage) Rehearse(ctx context.Context, state *rehearsal.State, script *reh
 
 // play begins the next trials unless some are running, and removes those from Running that have passed.
 func (s Stage) play(ctx context.Context, state *rehearsal.State) error {
+	// A trial can need several checks, and slow readings may have left no time for them.
 	checks := 1
+	if s.Now().Sub(state.Since) >= rehearsal.Within {
+		checks = quickChecks
+	}
 	if len(state.Running) == 0 {
 		state.Take(s.Now())
 		failures := make([]error, len(state.Running))
@@ -87,9 +94,14 @@ func (s Stage) play(ctx context.Context, state *rehearsal.State) error {
 		}
 		checks, state.Since = quickChecks, s.Now()
 	}
+	return s.await(ctx, state, checks)
+}
+
+// await checks the running trials so many times. Those that are late fail at the last check.
+func (s Stage) await(ctx context.Context, state *rehearsal.State, checks int) error {
 	for ; checks > 0 && len(state.Running) > 0; checks-- {
 		var failure error
-		late := s.Now().Sub(state.Since) >= rehearsal.Within
+		late := checks == 1 && s.Now().Sub(state.Since) >= rehearsal.Within
 		state.Running = slices.DeleteFunc(slices.Clone(state.Running), func(t rehearsal.Trial) bool {
 			passed, err := s.check(ctx, t, state)
 			if !passed && late {

@@ -69,6 +69,8 @@ type Health struct {
 	// started is when the shovel last began to run, in the broker's words, and reconnects are when that changed, latest first.
 	started    string
 	reconnects [3]time.Time
+	// inARow counts the reconnects since two samples last showed the same run.
+	inARow int
 	// slowing: the queue has a backlog, and the broker measures no acknowledgements.
 	slowing           bool
 	restarted, failed time.Time
@@ -122,8 +124,12 @@ var protocolError = regexp.MustCompile(`[A-Z_]{6,} - [^"]+`)
 // listen notes reconnects, and why the shovel terminated. One cause shows as several reasons in turn, of which an AMQP error is the
 // most exact.
 func (h *Health) listen(s Shovel, now time.Time) {
+	if h.runs && s.Since == h.started {
+		h.inARow = 0
+	}
 	if h.runs && s.Since != h.started {
 		if h.started != "" {
+			h.inARow++
 			h.reconnects = [3]time.Time{now, h.reconnects[0], h.reconnects[1]}
 		}
 		h.started = s.Since
@@ -138,8 +144,11 @@ func (h *Health) listen(s Shovel, now time.Time) {
 	}
 }
 
-// Flapping reports whether the shovel keeps restarting by itself.
-func (h Health) Flapping(now time.Time) bool { return now.Sub(h.reconnects[2]) < flapsWithin }
+// Flapping reports whether the shovel keeps restarting by itself. Samples that are far apart show one reconnect each.
+func (h Health) Flapping(now time.Time) bool {
+	inEverySample := h.runs && h.inARow >= len(h.reconnects)
+	return inEverySample || now.Sub(h.reconnects[2]) < flapsWithin
+}
 
 // Doubtful reports whether the next samples have to come soon, to decide whether the link has stalled or keeps restarting.
 func (h Health) Doubtful(now time.Time) bool {

@@ -14,8 +14,8 @@ const (
 	StatisticsRounds = 3
 	// enoughLooks at an empty queue: one may have been between two messages.
 	enoughLooks = 3
-	// LongestGap between two looks that say something of the time between them.
-	LongestGap = 45 * time.Second
+	// usualGap between two looks is never an interruption.
+	usualGap = 45 * time.Second
 )
 
 // Patience extends a wait that relies on the statistics of a vhost to their real interval. It has no end while that is unknown.
@@ -38,6 +38,8 @@ type Idle struct {
 	Since, Last time.Time
 	Looks       int
 	events      int64
+	// longestGap between two looks shows how slow the readings are.
+	longestGap time.Duration
 }
 
 // Observe adds a look at a queue. It is unused if it is empty, and its statistics count no new publish or delivery.
@@ -55,10 +57,26 @@ func (i Idle) add(unused bool, events int64, at time.Time) Idle {
 		return Idle{Last: at}
 	case at.Equal(i.Last) && events == i.events:
 		return i
-	case i.Since.IsZero() || at.Sub(i.Last) > LongestGap || events != i.events:
+	case i.Since.IsZero():
 		return Idle{Since: at, Last: at, Looks: 1, events: events}
 	}
-	return Idle{Since: i.Since, Last: at, Looks: i.Looks + 1, events: events}
+
+	// A gap is an interruption only if it is unusual. Readings that are always slow begin the wait again once, and then count.
+	gap := at.Sub(i.Last)
+	interrupted := gap > max(usualGap, 2*i.longestGap)
+
+	next := Idle{Since: i.Since, Last: at, Looks: i.Looks + 1, events: events, longestGap: max(i.longestGap, gap)}
+	if interrupted || events != i.events {
+		next.Since = at
+		next.Looks = 1
+	}
+	return next
+}
+
+// Failed notes a reading that has failed. A long gap with a failure in it is an outage, however slow the readings were before.
+func (i Idle) Failed() Idle {
+	i.longestGap = 0
+	return i
 }
 
 // For is how long the queue has been unused.

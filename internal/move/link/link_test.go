@@ -106,7 +106,7 @@ func TestIdle(t *testing.T) {
 		idle   bool
 	}{
 		"unused":            {20 * time.Second, func(*broker.Queue, int64) {}, true},
-		"seldom observed":   {time.Minute, func(*broker.Queue, int64) {}, false},
+		"seldom observed":   {time.Minute, func(*broker.Queue, int64) {}, true},
 		"publishes":         {20 * time.Second, func(q *broker.Queue, n int64) { q.Published = &n }, false},
 		"deliveries":        {20 * time.Second, func(q *broker.Queue, n int64) { q.Delivered = &n }, false},
 		"without a leader":  {20 * time.Second, func(q *broker.Queue, _ int64) { q.State = "minority" }, false},

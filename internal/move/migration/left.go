@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/move/link"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
@@ -100,7 +99,7 @@ func (e ebb) look(q *broker.Queue, at time.Time) ebb {
 	switch apart := at.Sub(e.at); {
 	case !known:
 		return ebb{}
-	case e.at.IsZero() || apart > link.LongestGap:
+	case e.at.IsZero():
 		return ebb{at: at, holds: holds}
 	case apart < ebbing:
 		return e

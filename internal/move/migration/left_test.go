@@ -99,7 +99,7 @@ func TestHowFastItBecomesLess(t *testing.T) {
 		{10 * time.Second, []int64{0, 500}, false, "500 messages, 5000 bytes, -10 a second"},
 		{10 * time.Second, []int64{0, 400}, true, "400 messages, 4000 bytes"},
 		{10 * time.Second, []int64{0, 300}, false, "300 messages, 3000 bytes, 10 a second"},
-		{time.Minute, []int64{0, 200}, false, "200 messages, 2000 bytes"},
+		{100 * time.Second, []int64{0, 200}, false, "200 messages, 2000 bytes, 1 a second"},
 	} {
 		if now = now.Add(look.after); look.anew {
 			heard = nil

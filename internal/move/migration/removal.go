@@ -21,7 +21,7 @@ type Old struct {
 	Kept []v1alpha1.BlockedQueue
 }
 
-// unhurried is how often old queues are looked at that could go: more seldom, what is heard of them would say nothing.
+// unhurried is how often old queues are looked at that could go.
 const unhurried = 20 * time.Second
 
 // remove old queues that nobody needs any more.

@@ -51,6 +51,17 @@ func (s Silence) unattended(q *broker.Queue, at time.Time) Silence {
 	return Silence{Idle: s.While(isZero(q.Consumers), at)}
 }
 
+// AfterFailure returns what was heard, once a reconcile has failed.
+func AfterFailure(heard map[string]Silence) map[string]Silence {
+	out := make(map[string]Silence, len(heard))
+	for name, s := range heard {
+		s.Idle = s.Failed()
+		s.ebb = ebb{}
+		out[name] = s
+	}
+	return out
+}
+
 // hoarded tells whether messages have been unacknowledged for so long, while none came and none went.
 func (s Silence) hoarded(long time.Duration) bool {
 	return s.held > 0 && s.Last.Sub(s.heldSince) >= long

@@ -109,3 +109,21 @@ func (c *Cell[T]) last() T {
 	defer c.mu.Unlock()
 	return c.value
 }
+
+// readSince reports whether the value was asked for at that time or later.
+func (c *Cell[T]) readSince(notOlderThan time.Time) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return !c.begun.IsZero() && !c.begun.Before(notOlderThan)
+}
+
+// put stores a value that was read together with others, unless the cell has a newer one.
+func (c *Cell[T]) put(value T, begun time.Time) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !c.begun.After(begun) {
+		c.value = value
+		c.begun = begun
+		c.err = nil
+	}
+}

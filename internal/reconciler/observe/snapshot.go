@@ -23,6 +23,8 @@ type Snapshots struct {
 	mu      sync.Mutex
 	brokers map[string]*brokerSnapshot // by cluster UID
 	swept   time.Time
+	// slowest is the longest that a reading has taken.
+	slowest time.Duration
 	secrets map[string]*Cell[secret] // by namespace/name
 	// sources by kind and namespace/name.
 	sources map[string]*Cell[desired.Source]
@@ -54,6 +56,7 @@ type brokerSnapshot struct {
 	clients, recentClients Cell[broker.Clients]
 	// stoppedVHosts are by node.
 	stoppedVHosts Cell[map[string][]string]
+	inventory     Cell[prefetch]
 	// unshared is held during a listing of QueuesNamed.
 	unshared *semaphore.Weighted
 
@@ -67,6 +70,9 @@ type vhostSnapshot struct {
 	exchanges           Cell[[]broker.Exchange]
 	bindings            Cell[[]broker.Binding]
 	globalQoS           Cell[map[string]broker.Consumer]
+	consumers           Cell[map[string][]broker.Consumer]
+	upstreams           Cell[map[string]bool]
+	shovels             Cell[[]broker.ShovelRun]
 	used                time.Time
 }
 
@@ -155,7 +161,15 @@ func (s *Snapshots) vhost(b *brokerSnapshot, name string) *vhostSnapshot {
 		b.vhosts[name] = v
 	}
 	v.used = s.now()
+	b.used = v.used
 	return v
+}
+
+// noteReading is called at the end of one. What a slow reconcile has read must last until it returns to that broker.
+func (s *Snapshots) noteReading(begun time.Time) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.slowest = max(s.slowest, s.now().Sub(begun))
 }
 
 // sweep drops what was not asked for, once a poll.
@@ -164,7 +178,7 @@ func (s *Snapshots) sweep(now time.Time) {
 		return
 	}
 	s.swept = now
-	oldest := now.Add(-EvictAfter * s.poll)
+	oldest := now.Add(-EvictAfter * max(s.poll, s.slowest))
 	for key, b := range s.brokers {
 		if b.used.Before(oldest) && now.Sub(b.used) > clockLifetime {
 			delete(s.brokers, key)
@@ -309,6 +323,8 @@ func (b Broker) Vhost(ctx context.Context, name string, parts Parts, notOlderTha
 		return nil, err
 	}
 	s, v := b.snapshots, b.snapshots.vhost(b.shared, name)
+	defer s.noteReading(s.now())
+	b.pollTogether(ctx, v, parts, notOlderThan)
 	out := &topology.Vhost{Name: name, Capabilities: facts.Capabilities}
 	nodesInto(out, facts.Nodes)
 	var begun time.Time
@@ -388,8 +404,12 @@ func (b Broker) list(ctx context.Context, name string, parts Parts, previous *li
 	if err := b.checkComplete(ctx, name, previous, queues); err != nil {
 		return nil, err
 	}
+	return newListing(queues, parts.Inventory()), nil
+}
+
+func newListing(queues []broker.Queue, parts broker.InventoryParts) *listing {
 	compact(queues)
-	return &listing{queues: queues, counted: parts.Counts || parts.Bytes, sized: parts.Bytes, matches: map[string]*topology.Matches{}}, nil
+	return &listing{queues: queues, counted: parts.Counts, sized: parts.Statistics, matches: map[string]*topology.Matches{}}
 }
 
 // settledAfter is how long every node has to run before a cluster counts as settled, in milliseconds.
@@ -475,10 +495,11 @@ const channelsAge = 10 * time.Second
 
 // SharedGlobalQoS is GlobalQoS, shared by all reconciles.
 func (b Broker) SharedGlobalQoS(ctx context.Context, vhost string) (map[string]broker.Consumer, error) {
+	return b.GlobalQoSBefore(ctx, vhost, b.snapshots.now())
+}
+
+// GlobalQoSBefore is SharedGlobalQoS for a reading that began earlier.
+func (b Broker) GlobalQoSBefore(ctx context.Context, vhost string, began time.Time) (map[string]broker.Consumer, error) {
 	s := b.snapshots
-	read := func(ctx context.Context) (map[string]broker.Consumer, error) {
-		return b.Client.GlobalQoS(ctx, vhost)
-	}
-	found, _, err := s.vhost(b.shared, vhost).globalQoS.Get(ctx, s, s.now().Add(-min(channelsAge, s.poll)), anything, read)
-	return found, err
+	return shared(ctx, b, &s.vhost(b.shared, vhost).globalQoS, b.GlobalQoS, vhost, began.Add(-min(channelsAge, s.poll)))
 }

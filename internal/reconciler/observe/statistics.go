@@ -31,6 +31,9 @@ func (b Broker) statisticsInterval(ctx context.Context, notOlderThan time.Time) 
 		return shared.last().Observe(nodes, s.now()), err
 	})
 	slow, measured = clock.Interval()
+	if bound, known := clock.AtMost(); known && !measured {
+		return bound, true, err
+	}
 	return slow, measured, err
 }
 

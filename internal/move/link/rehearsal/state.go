@@ -43,6 +43,8 @@ type State struct {
 	Places Places
 	// Since is when they began, or when the rehearsal ended.
 	Since time.Time
+	// JustEnded: no decision has followed its end. It is valid for that decision, however long the reading takes.
+	JustEnded bool
 	// Failure names the step that failed, and quotes the broker. It stays until a rehearsal of the same subject succeeds.
 	Failure string
 	// Shovels are what the brokers report of the running trials, by name.
@@ -67,13 +69,16 @@ type Verdict struct {
 
 // Judge decides whether a move may begin now. A nil State stands for moves that need no rehearsal.
 func (s *State) Judge(subject string, now time.Time) Verdict {
-	switch {
-	case s == nil:
+	if s == nil {
 		return Verdict{}
+	}
+
+	valid := s.JustEnded || now.Sub(s.Since) < validFor
+	switch {
 	case s.Subject == subject && s.Failure != "":
 		return Verdict{WaitsFor: "a successful rehearsal of " + subject, Due: !s.Active() && now.Sub(s.Since) >= retryAfter,
 			Failure: "the rehearsal of " + subject + " failed, so nothing has switched, and it will be repeated: " + s.Failure}
-	case s.Subject == subject && !s.Active() && now.Sub(s.Since) < validFor:
+	case s.Subject == subject && !s.Active() && valid:
 		return Verdict{}
 	}
 	return Verdict{WaitsFor: "the rehearsal of " + subject, Due: !s.Active()}

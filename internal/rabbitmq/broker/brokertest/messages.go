@@ -221,9 +221,28 @@ func (s *Server) postGet(r exchange) (reply, *refusal) {
 		s.crashesOnMissing()
 		return reply{}, notFound
 	}
+	if events := q.events; len(events) > 0 {
+		q.events = nil
+		q.ready = 0
+		return reply{http.StatusOK, events}, nil
+	}
 	messages := []map[string]any{}
 	if q.ready > 0 {
 		messages = append(messages, map[string]any{"payload": strings.Repeat("x", 1), "payload_bytes": 1, "message_count": q.ready - 1})
 	}
 	return reply{http.StatusOK, messages}, nil
+}
+
+// ReportDeclaration puts the event of a declaration in a vhost into a queue of events, and reports whether that queue exists.
+func (s *Server) ReportDeclaration(queue, vhost string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	q := s.vhosts[broker.EventVHost].queues[queue]
+	if q == nil {
+		return false
+	}
+
+	q.events = append(q.events, map[string]any{"properties": map[string]any{"headers": map[string]string{"vhost": vhost}}})
+	q.ready++
+	return true
 }

@@ -60,6 +60,9 @@ func (v *vhost) names() []string {
 
 // queue is a queue and what is in force on it.
 type queue struct {
+	// events are the messages of ReportDeclaration. The next get takes them all.
+	events []map[string]any
+
 	name       string
 	kind       broker.QueueType
 	durable    bool

@@ -64,7 +64,7 @@ func (j judge) overdue(id string) bool {
 	return j.vhost.AnySite(func(s *snapshot.Site) bool {
 		since, missing := j.result.Memory.missing[s.Place(id)]
 		mayBeRestarting := !s.Readable() && !s.Retired
-		return missing && !mayBeRestarting && j.result.snap.Age(since) >= removedAfter
+		return missing && !mayBeRestarting && j.result.snap.ReadAfter(s, since) >= removedAfter
 	})
 }
 

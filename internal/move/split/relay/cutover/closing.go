@@ -1,6 +1,7 @@
 package cutover
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -12,8 +13,6 @@ import (
 )
 
 const (
-	// closeAtOnce is how many connections of a class one reconcile closes.
-	closeAtOnce = 50
 	// closeRounds is how often a client is closed that keeps its class from settling. One that returns each time does not use the Service.
 	closeRounds = 3
 	// reconnectsWithin is how long a closed client takes to reconnect, to publish, and to appear in the statistics.
@@ -24,9 +23,44 @@ const (
 type round struct {
 	// number is 0 before the first round of a phase.
 	number int
-	began  time.Time
+	// began is when the last of its clients was closed, and so began to reconnect.
+	began time.Time
 	// open are its connections that are not known to be gone, and queued those whose turn has yet to come.
 	open, queued []connection
+	// closing are those in the Close of the last decision.
+	closing []connection
+}
+
+// Closing is how far the Close of a decision was executed.
+type Closing struct {
+	// Left are the connections whose turn has not come, by cluster key. The last of the others was closed At.
+	Left map[string][]string
+	At   time.Time
+}
+
+// After queues the connections again that are left.
+func (m Memory) After(progress Closing) Memory {
+	left := map[connection]bool{}
+	for cluster, names := range progress.Left {
+		for _, name := range names {
+			left[connection{cluster, name}] = true
+		}
+	}
+
+	m.rounds = maps.Clone(m.rounds)
+	for key, current := range m.rounds {
+		if len(current.closing) == 0 {
+			continue
+		}
+
+		current.queued = slices.DeleteFunc(slices.Clone(current.closing), func(c connection) bool { return !left[c] })
+		current.closing = nil
+		if progress.At.After(current.began) {
+			current.began = progress.At
+		}
+		m.rounds[key] = current
+	}
+	return m
 }
 
 type roundKey struct {
@@ -60,11 +94,11 @@ func (d *decider) closeConnections(c *snapshot.Class) {
 		census.Closed = d.snap.Now.Truncate(time.Second).UTC()
 	}
 
-	batch := current.queued[:min(len(current.queued), closeAtOnce)]
-	for _, closed := range batch {
+	for _, closed := range current.queued {
 		d.result.Close[closed.cluster] = append(d.result.Close[closed.cluster], closed.name)
 	}
-	current.queued = current.queued[len(batch):]
+	current.closing = current.queued
+	current.queued = nil
 	d.result.Memory.rounds[roundOf(c)] = current
 }
 

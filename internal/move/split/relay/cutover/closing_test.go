@@ -12,9 +12,6 @@ import (
 	"github.com/warren-mq/warren/test/relaytest"
 )
 
-// closeAtOnce is how many connections of a class one reconcile may close.
-const closeAtOnce = 50
-
 func publisher(name, host string, unconfirmed bool) broker.ClientConnection {
 	return broker.ClientConnection{Name: name, Host: host, Published: 9, DirectReplies: new(false), Unconfirmed: unconfirmed}
 }
@@ -72,19 +69,33 @@ func TestAVHostWithoutLastingQueuesMovesWhole(t *testing.T) {
 	w.HasClosed("unconfirmed")
 }
 
-func TestConnectionsAreClosedInSteps(t *testing.T) {
+func TestTheRestOfARoundIsClosedOnlyWhileThatIsSafe(t *testing.T) {
 	w := relaytest.New(t, true)
-	for i := range 2*closeAtOnce + 1 {
+	for i := range 100 {
 		w.Connect(relay.Source, publisher(fmt.Sprint("publisher ", i), "", false))
 	}
 	w.Connect(relay.Source, broker.ClientConnection{Name: "z consumer"}, "a.q")
 	w.CloseFirst()
-	if len(w.Closed) != closeAtOnce || w.Closed[0] != "z consumer" {
-		t.Errorf("the first step closes %q", w.Closed)
+	if len(w.Closed) != 101 || w.Closed[0] != "z consumer" {
+		t.Fatalf("the round closes %q", w.Closed)
 	}
-	if w.Pass(10 * time.Second); len(w.Closed) != 2*closeAtOnce+2 {
-		t.Errorf("%d are closed after three steps", len(w.Closed))
-	}
+
+	left := w.Closed[60:]
+	w.Closed = nil
+	w.Memory = w.Memory.After(relay.Closing{Left: map[string][]string{relay.Source: left}, At: w.Now})
+	w.Split.Spec.Paused = true
+	w.Pass(5 * time.Minute)
+	w.HasClosed()
+
+	w.Memory = w.Memory.After(relay.Closing{})
+	w.Split.Spec.Paused = false
+	w.Step()
+	w.HasClosed(left...)
+
+	// Its clients have migration.quiet to leave, from when the last was closed.
+	w.Memory = w.Memory.After(relay.Closing{At: w.Now})
+	w.Step()
+	w.HasClosed(left...)
 }
 
 func TestARestartInTheClosingSparesTheClientsThatHaveReturned(t *testing.T) {
@@ -96,22 +107,25 @@ func TestARestartInTheClosingSparesTheClientsThatHaveReturned(t *testing.T) {
 		one.Opened = opened
 		w.Connect(relay.Source, one)
 	}
-	const clients = closeAtOnce + 1
+	const clients, beforeRestart = 51, 50
+	closed := 0
 	for range clients {
 		open()
 	}
 	w.Move(0)
 	for end := w.Now.Add(5 * time.Minute); w.Now.Before(end); {
 		w.Step()
-		for _, name := range w.Last.Close[relay.Source] {
+		round := w.Last.Close[relay.Source]
+		for _, name := range round[:min(len(round), beforeRestart)] {
+			closed++
 			w.Disconnect(relay.Source, name)
 			open()
 		}
-		if len(w.Last.Close[relay.Source]) == closeAtOnce {
+		if len(round) > beforeRestart {
 			w.Memory = relay.Memory{} // the operator restarts
 		}
 	}
-	if w.Expect(relaytest.Half, relaytest.LinksHalf); len(w.Closed) != clients {
-		t.Errorf("%d clients were closed %d times", clients, len(w.Closed))
+	if w.Expect(relaytest.Half, relaytest.LinksHalf); closed != clients {
+		t.Errorf("%d clients were closed %d times", clients, closed)
 	}
 }

@@ -144,7 +144,7 @@ func (l *lease) suspects() (quiet, busy []*snapshot.Site) {
 
 // outlives reports whether the copy on a site shows that an application uses it there.
 func (l *lease) outlives(s *snapshot.Site) bool {
-	return l.queue.On(s) != nil && l.sinceRenewal(s) > l.length+expiresWithin
+	return l.queue.On(s) != nil && l.snap.ReadAfter(s, l.renewed[s.Key]) > l.length+expiresWithin
 }
 
 // survived reports whether a copy that Warren had kept alive has outlived its test.

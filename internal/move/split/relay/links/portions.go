@@ -67,7 +67,7 @@ func (r *Result) deliverPortion(l snapshot.Link, q *snapshot.Queue, fit int64, o
 
 	observed := observeRelayLink(l, q, from)
 	delivering := runner.Shovels[l.Name].Most > 0
-	lastIsCounted := r.snap.Age(began) >= link.Patience(q.Home.Vhost, link.StalledAfter)
+	lastIsCounted := r.snap.ReadAfter(q.Home, began) >= link.Patience(q.Home.Vhost, link.StalledAfter)
 	switch {
 	case delivering:
 		began = cmp.Or(began, r.snap.Now)

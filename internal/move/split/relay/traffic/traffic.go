@@ -50,7 +50,7 @@ func Watch(snap *snapshot.Snapshot, previous Memory, outdated func(*snapshot.Que
 			for _, s := range v.Sites {
 				if hasStatistics(q.On(s)) && (s != q.Home || outdated(q, s)) {
 					place := s.Place(q.Name)
-					r.Memory.histories[place] = previous.histories[place].after(q.On(s), s.Consumed(q.Name), snap.Now)
+					r.Memory.histories[place] = previous.histories[place].after(q.On(s), s.Consumed(q.Name), snap.ReadAt(s), snap.Now)
 				}
 			}
 
@@ -70,16 +70,16 @@ func Watch(snap *snapshot.Snapshot, previous Memory, outdated func(*snapshot.Que
 func hasStatistics(q *broker.Queue) bool { return q != nil && q.Consumers != nil }
 
 // after returns the history with another reading.
-func (h history) after(q *broker.Queue, consumed bool, now time.Time) history {
+func (h history) after(q *broker.Queue, consumed bool, readAt, now time.Time) history {
 	h.polls = h.polls.after(q, now)
 
-	h.idle = h.idle.Observe(q, now)
+	h.idle = h.idle.Observe(q, readAt)
 	if consumed {
 		h.idle = link.Idle{}
 	}
 
 	if q.State == "running" && snapshot.IsZero(q.Ready) {
-		h.drained = now
+		h.drained = readAt
 	}
 
 	delivered := snapshot.OrZero(q.Delivered)
