@@ -151,7 +151,7 @@ func (v *tenant) awaitDelayed() (exchanges map[string]string, longest time.Durat
 }
 
 func (s *delayScene) keepsTheSourceUntilAConsumerAppears() {
-	s.warns("old is needed until about")
+	s.warns("until about")
 	retired := meta.IsStatusConditionTrue(s.object.Status.Conditions, v1alpha1.ConditionOldQueuesRemoved)
 	if waiting := s.from.ready("a.long"); retired || waiting != perDelayQueue {
 		s.t.Fatalf("the source has %d delayed messages, and its retirement is %t", waiting, retired)

@@ -321,7 +321,7 @@ func TestIsolation(t *testing.T) {
 		if n.endure("stopped", stopLasts(), n.stop); len(n.alarms) > 0 {
 			t.Fatalf("class a had alarms: %q", n.alarms)
 		}
-		m.warns("relays on a have rejected")
+		m.warns("have rejected, dropped or expired")
 
 		t.Log("without a budget:")
 		m.edit(func(o *v1alpha1.ClusterSplit) { o.Spec.Classes[0].RelayBudget = new(resource.MustParse("100Ti")) })

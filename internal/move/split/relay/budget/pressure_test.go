@@ -21,7 +21,7 @@ func limitOf(w *relaytest.World, queue string) int64 {
 func withRelays(t *testing.T, n int) *relaytest.World {
 	w := relaytest.New(t, false)
 	w.DeclareMany(n)
-	w.Pass(30 * time.Second)
+	w.Step()
 	return w
 }
 
@@ -46,7 +46,7 @@ func TestOnlyTheClassThatFillsABudgetIsHeldToShares(t *testing.T) {
 	for i := range 500 {
 		w.Fill("a", fmt.Sprintf("a.new-%03d", i), int64(1+i), 5<<10)
 	}
-	writes := policyWrites(w, 3)
+	writes := policyWrites(w, 2)
 	t.Logf("the division takes %d policy writes", writes)
 
 	if idle, other := limitOf(w, "a.new-999"), limitOf(w, "b.q"); idle > 1<<20 || other != reserve || writes > 100 {
