@@ -97,7 +97,6 @@ type expectingScene struct {
 	*wholeScene
 	// workers retry their tasks. Each is named after its queue.
 	workers map[string]*plainApp
-	callers []*plainApp
 	late    int
 }
 
@@ -131,10 +130,8 @@ func newExpectingScene(t *testing.T, from, to string) *expectingScene {
 	must(t, s.from.api.PutTopicPermission(t.Context(), "a.keyed", broker.TopicPermission{VHost: namespace, Exchange: "tasks", Write: `^a\.`}))
 
 	s.start("server", "", servingBothWays)
-	s.callers = []*plainApp{
-		s.start("direct", "", consuming("shop", calling(directReplyTo))),
-		s.start("bus", "", consuming("shop", callingWithExchange)),
-	}
+	s.start("direct", "", consuming("shop", calling(directReplyTo)))
+	s.start("bus", "", consuming("shop", callingWithExchange))
 	s.start("feed", "", func(ctx context.Context, _ *plainApp, channel *amqp.Channel) {
 		for sleep(ctx, 200*time.Millisecond) && channel.Publish("ev", "shop", false, false, amqp.Publishing{}) == nil {
 		}
@@ -165,7 +162,8 @@ func (s *expectingScene) resolveBlockers() {
 	trial.stop()
 	listener := s.start("listener", "", locator)
 
-	until(s.t, "the callers have a history", func() bool { return s.callers[0].done.Load() > 60 })
+	// The status keeps the examples of a blocker for minutes, so the first plan has to see the direct replies.
+	s.reports(source, func(all map[string]broker.ClientConnection) bool { return all["direct"].UnexplainedWrites > 40 })
 	s.apply()
 	if trial.missed.Load() > 0 {
 		s.planNames(split.DeclarationRejected, "of listener", "queue_master_locator")

@@ -58,12 +58,12 @@ func findReplyExchanges(v *topology.Vhost, uses []*Use) {
 }
 
 // findDirectReplies decides for the connections whose deliveries hide the bytes of their replies. It takes two signs: the connection
-// gets something for most of its publishes, and about as many messages to the default exchange have reached no queue.
+// gets something for many of its publishes, and about as many messages to the default exchange have reached no queue.
 func findDirectReplies(uses []*Use, unqueued int64) {
 	unattributed := unqueued
 	for _, u := range uses {
 		replies := u.UnexplainedWrites
-		matchesRequests := replies >= max(enoughReplies, u.requests()/2) && replies <= 2*u.requests()
+		matchesRequests := replies >= max(enoughReplies, u.requests()/4) && replies <= 2*u.requests()
 		if u.undecided() && matchesRequests && unqueued >= replies/2 {
 			u.DirectReplies = new(true)
 		}
