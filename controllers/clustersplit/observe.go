@@ -19,6 +19,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
 
@@ -28,6 +29,7 @@ func (r *Reconciler) observeSplit(ctx context.Context, st *state) (in split.Inpu
 	s, notOlderThan := st.Object, r.Now().Add(-planPolls*r.PollInterval)
 	in = split.Read(s.Spec, s.Namespace)
 	in.Name = s.Name
+	in.Compares = execution.Compares(s, st.approved)
 	clusters, err := r.Reader.Clusters(ctx, nil)
 	if err != nil {
 		return in, err
@@ -104,7 +106,7 @@ func observeTargets(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSp
 			t.Made = true
 			ours := to.Cluster != nil && to.Cluster.Labels[v1alpha1.LabelSplit] == object.LabelValue(s.Name)
 			if !ours || to.Cluster.Status.Version == "" { // it is about to start for the first time: nobody has to decide anything
-				in.Targets[key] = toBeMade(r, s, class, t, to.Cluster != nil && !ours)
+				in.Targets[key] = toBeMade(ctx, r, s, class, t, to.Cluster != nil && !ours)
 				continue
 			}
 		}
@@ -119,14 +121,14 @@ func observeTargets(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSp
 }
 
 // toBeMade is a target as its template describes it. taken says that somebody else's cluster has its name.
-func toBeMade(r observe.Reader, s *v1alpha1.ClusterSplit, class v1alpha1.SplitClass, t split.Target, taken bool) split.Target {
+func toBeMade(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, class v1alpha1.SplitClass, t split.Target, taken bool) split.Target {
 	c, err := FromTemplate(r, s, class)
 	if err != nil {
 		t = t.Suppose()
 		t.Unusable = "target.template: " + err.Error()
 		return t
 	}
-	t = t.Describe(c)
+	t = withTemplateOffer(ctx, r, c, t.Describe(c))
 	if taken {
 		t.Unusable = "a WorkloadCluster with this name exists and was not created for this ClusterSplit: reference it with clusterRef, or rename the class"
 	}
@@ -162,13 +164,17 @@ func source(ctx context.Context, r observe.Reader, namespace string, from target
 			facts, _, err = b.Facts(ctx)
 		}
 	}
+	end := reconciler.End{Broker: b, At: from}
 	if err == nil {
-		_, err = r.Behind(ctx, from, facts)
+		end.Behind, err = r.Behind(ctx, from, facts)
 	}
 	if err != nil {
 		return split.Source{}, b, err
 	}
 	out, err := ReadSource(ctx, b, from.Cluster, notOlderThan, func(int, int) {})
+	if err == nil {
+		out, err = withSourceOffer(ctx, r, namespace, end, out)
+	}
 	out.Identity, out.Name = b.UID, strings.TrimPrefix(from.Key, namespace+"/")
 	if from.Cluster != nil {
 		out.MessageSize = split.MessageLimitOf(from.Cluster).Configured
@@ -228,6 +234,10 @@ func observeTarget(ctx context.Context, r observe.Reader, namespace string, to t
 	}
 	split.Room(&t, facts.Nodes)
 	if t.Limits, err = observeLimits(ctx, b.Client, to.Cluster, facts.Nodes, in.Source.Limits.CountsConnections()); err != nil {
+		return fail(err)
+	}
+	t.Offer, err = runningOffer(ctx, r, namespace, reconciler.End{Broker: b, At: to})
+	if err != nil {
 		return fail(err)
 	}
 	has, err := b.VHosts(ctx)

@@ -19,6 +19,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/routes"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/execution"
+	"github.com/warren-mq/warren/internal/move/split/offer"
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
@@ -163,7 +164,7 @@ func Wanted(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, c *
 	}
 	needs.VHosts = nil
 	for _, key := range sent.From {
-		accounts, err := accountsOf(ctx, r, s, key, vhosts)
+		accounts, err := accountsOf(ctx, r, s, key, vhosts, offer.StandIns(c, s.Namespace))
 		if err != nil {
 			return needs, err
 		}
@@ -183,16 +184,14 @@ func Wanted(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, c *
 }
 
 // accountsOf reads the users of some vhosts from a member of a split.
-func accountsOf(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, key string, vhosts map[string]bool) (has definitions.Document, err error) {
+func accountsOf(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, key string, vhosts map[string]bool, standIns []string,
+) (has definitions.Document, err error) {
 	clusters, err := r.Clusters(ctx, nil)
 	if err != nil {
 		return has, err
 	}
-	from, err := r.Open(ctx, s.Namespace, target.From(s.Namespace, execution.EndOf(s, key), clusters), false)
-	if err != nil {
-		return has, err
-	}
-	me, err := from.Client.WhoAmI(ctx)
+	at := target.From(s.Namespace, execution.EndOf(s, key), clusters)
+	from, err := r.Open(ctx, s.Namespace, at, false)
 	if err != nil {
 		return has, err
 	}
@@ -200,5 +199,5 @@ func accountsOf(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit,
 	if err == nil {
 		has, err = observe.ParseExport(ctx, text)
 	}
-	return split.Accounts(has, vhosts, me.Name), err
+	return split.Accounts(has, vhosts, standIns, withheldUser(s.Namespace, at.Cluster, from)), err
 }

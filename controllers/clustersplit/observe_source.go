@@ -8,6 +8,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/offer"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
@@ -30,7 +31,16 @@ func ReadSource(ctx context.Context, b observe.Broker, c *v1alpha1.WorkloadClust
 	if err := readAdministration(ctx, b, c, &out); err != nil {
 		return out, err
 	}
-	return out, readClients(ctx, b, &out)
+	if err := readClients(ctx, b, &out); err != nil {
+		return out, err
+	}
+
+	out.Offer = &offer.Offer{Capabilities: out.Capabilities, Plugins: out.Plugins, Config: map[string]offer.Setting{}}
+	learnSettings(&out)
+	if out.Reader == "" {
+		out.Offer.Logins, err = readLogins(ctx, b)
+	}
+	return out, err
 }
 
 // readVHosts reads the content of every vhost that the user has access to, and notes the others.

@@ -164,6 +164,7 @@ func (r *Reconciler) make(ctx context.Context, s *v1alpha1.ClusterSplit, class v
 	plan.AddPlugins(c)
 	plan.AcceptMessages(c)
 	plan.AcceptClients(c)
+	plan.CopySettings(c)
 	if err := r.Writer.Create(ctx, c); err != nil {
 		return "", err
 	}

@@ -192,6 +192,8 @@ func (r *Reconciler) relayInput(ctx context.Context, s *v1alpha1.ClusterSplit, a
 		return relay.Input{}, err
 	}
 
+	r.observeOffers(ctx, s, approved.Plan, all, hold)
+
 	in := relay.Input{Split: s, Plan: approved.Plan, Prepared: approved.Prepared, Hold: hold, Departed: departed,
 		Memory: previous.memory, Record: previous.record, Rehearsal: &previous.rehearsal}
 	for _, m := range all {

@@ -7,6 +7,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/kube/target"
 	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/offer"
 )
 
 // Candidates returns the running targets to which a split may have copied the user of u, and on which u does not manage it yet.
@@ -51,6 +52,13 @@ func copiesFrom(u *v1alpha1.WorkloadUser, s *v1alpha1.ClusterSplit, clusters []*
 
 // copied reports whether the user is a copy. A split copies neither the administrator tag nor the vhosts that do not move.
 func (in Input) copied() bool { return UserIsCopy(in.Object, in.Cluster) }
+
+// standIns are the tags that a copy has instead of administrator, except those that the spec lists itself.
+func (in Input) standIns() []string {
+	return slices.DeleteFunc(offer.StandIns(in.Cluster, in.Object.Namespace), func(tag string) bool {
+		return slices.Contains(in.Object.Spec.Tags, v1alpha1.UserTag(tag))
+	})
+}
 
 // specified are the vhosts of the spec that apply to the cluster.
 func (in Input) specified() []v1alpha1.UserVHost {

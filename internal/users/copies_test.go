@@ -51,7 +51,7 @@ func TestACopyIsManagedWhileItsClusterGrantsTheNamespace(t *testing.T) {
 		t.Errorf("after the source is deleted, the clusters are %+v", targets)
 	}
 	plan := PlanOf(Input{Object: u, Cluster: target, Password: "x", VHosts: []string{"moved"}})
-	if len(plan.Actions) != 2 || plan.MissingVHosts != nil || plan.RejectedTag != nil || !slices.Equal(plan.User.Tags, []string{Marker(u)}) {
+	if len(plan.Actions) != 2 || plan.MissingVHosts != nil || plan.RejectedTag != nil || !slices.Equal(plan.User.Tags, []string{"management", "monitoring", Marker(u)}) {
 		t.Errorf("the plan is %+v", plan)
 	}
 }

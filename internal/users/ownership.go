@@ -50,6 +50,7 @@ func (in Input) tags() (allowed []string, rejected *status.Problem) {
 	for _, tag := range u.Spec.Tags {
 		switch {
 		case tag == v1alpha1.TagAdministrator && in.copied():
+			allowed = append(allowed, in.standIns()...)
 		case !in.local() && (tag == v1alpha1.TagAdministrator || tag == v1alpha1.TagImpersonator):
 			rejected = &status.Problem{Reason: v1alpha1.ReasonTagNotAllowed, Message: fmt.Sprintf(
 				"the tag %s is not allowed from another namespace: remove it, or create the WorkloadUser in namespace %s", tag, in.Cluster.Namespace)}

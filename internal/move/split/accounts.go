@@ -3,19 +3,16 @@ package split
 import (
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/move/split/offer"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
 )
 
-// ownUsers begin the names of users that Warren makes for a while.
-const ownUsers = "warren-"
-
-// Accounts are the users who may do something in some vhosts of a broker, with these vhosts and what they may do there. Passwords stay hashes. Nobody
-// comes along as an administrator, nor do guest, Warren's own users and those in without.
-func Accounts(has definitions.Document, vhosts map[string]bool, without ...string) definitions.Document {
+// Accounts are the users that have permissions in some vhosts of a broker, with those vhosts and permissions. Passwords stay hashes.
+// standIns replace the administrator tag. The users in without are left out, and so are those that no split copies.
+func Accounts(has definitions.Document, vhosts map[string]bool, standIns []string, without ...string) definitions.Document {
 	var out definitions.Document
 	for _, v := range has.VHosts {
 		if vhosts[v.Name] {
@@ -23,7 +20,7 @@ func Accounts(has definitions.Document, vhosts map[string]bool, without ...strin
 		}
 	}
 	leave := func(user, vhost string) bool {
-		return !vhosts[vhost] || user == "guest" || strings.HasPrefix(user, ownUsers) || slices.Contains(without, user)
+		return !vhosts[vhost] || !offer.Copies(user) || slices.Contains(without, user)
 	}
 	may := map[string]bool{}
 	for _, p := range has.Permissions {
@@ -38,7 +35,7 @@ func Accounts(has definitions.Document, vhosts map[string]bool, without ...strin
 	}
 	for _, u := range has.Users {
 		if may[u.Name] {
-			u.Tags = slices.DeleteFunc(slices.Clone(u.Tags), func(tag string) bool { return tag == "administrator" })
+			u.Tags = offer.CopiedTags(u.Tags, standIns)
 			out.Users = append(out.Users, u)
 		}
 	}

@@ -40,6 +40,7 @@ func (p *planner) conclude() {
 	p.applications()
 	p.load()
 	p.protocols()
+	p.compareOffers()
 	p.abilities()
 	p.exportFindings()
 	if !plan.Live {

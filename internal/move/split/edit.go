@@ -213,6 +213,7 @@ func (e *editor) merge(part *planner) {
 		}
 	}
 	plan.Applications, plan.MessageSize = part.plan.Applications, max(plan.MessageSize, part.plan.MessageSize)
+	plan.Differences = append(plan.Differences, part.plan.Differences...)
 	plan.Protocols, plan.Features = append(plan.Protocols, part.plan.Protocols...), append(plan.Features, part.plan.Features...)
 	if r, of := plan.Relays, part.plan.Relays; e.NoSource && of.Links > r.Links {
 		r.Links, r.MemoryBytes, r.Directions, r.Budgets, r.Federation = of.Links, of.MemoryBytes, of.Directions, of.Budgets, of.Federation

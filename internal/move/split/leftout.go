@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/warren-mq/warren/internal/cluster/desired"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
 )
@@ -63,12 +64,12 @@ func leftOutOfCluster(s Source, moves map[string]bool, omit func(fmt.Stringer, s
 		}
 	}
 	copied := map[string]bool{}
-	for _, u := range Accounts(s.Has, moves).Users {
+	for _, u := range Accounts(s.Has, moves, nil).Users {
 		copied[u.Name] = true
 	}
 	for _, u := range s.Has.Users {
 		switch at := (definitions.Object{Kind: definitions.KindUser, Name: u.Name}); {
-		case definitions.OfWarren(u.Name):
+		case definitions.OfWarren(u.Name), u.Name == desired.AdminUser:
 		case !copied[u.Name]:
 			omit(at, "guest, or without permissions in a vhost that moves")
 		case slices.Contains(u.Tags, broker.Administrator):

@@ -14,16 +14,19 @@ var noteOrder = []Code{
 	DelayedMessages, PublishersUnconfirmed, SubscribersReconnect, RelayLimited, DeadLettersVanish, FederatedExchange, OfFederation,
 	LocalDelayQueue, DelaysKept, DelayMayRestart,
 	// Applications or the move can stop working.
+	CutoverWaits, ClientsToCheck,
 	ConsumersChangeService, ClientsNeedRestart, SeparationAllowed, CallersMustFollow, RepliesDoNotCross, LimitIsTight, MessageSizeDiffers, ExchangeTypeUnverified,
 	CallersUncertain, NewCallersFail, RetriesUnchecked, RetriesPermitted,
 	IsStream, LeftOut, MirrorsMoveSlowly,
 	// Queues have no replicas, or other settings than the plan intends.
 	LosesMirrors, FewerReplicas, UnsupportedArgument, Transient, PolicyDiffers, RelayRedeclared, HoldsMessages, HashOrder,
 	// The plan is incomplete, or could not check something.
+	SettingsToCheck, ManagementReduced,
 	SingleVHost, ApplicationsUnknown, PolicyUnknown, CapacityUnknown, MatchesNothing, FromExport,
 	// Applications can notice a difference.
 	UsesRelays, BecomesQuorum, ShovelRepublishes, Federated, RepliesForwarded, ConsumersLeaveFirst, AutoDelete, TransientKept,
 	// Nothing has to be done.
+	SettingsCopied,
 	DeliveryLimit, UsesOutbox, MirrorsUseOutbox, LimitsCopied, NotAssigned, Exclusive, ServerNamed, SettingsIgnored,
 }
 

@@ -25,6 +25,10 @@ type Plan struct {
 	WithoutQueues []string `json:"vhostsWithoutQueues,omitempty"`
 	// LeftOut are objects of the source, other than queues, that no target gets: the first 1000.
 	LeftOut []string `json:"leftOut,omitempty"`
+	// Differences between what the source and the targets offer their clients: the first 1000.
+	Differences []*Difference `json:"differences,omitempty"`
+	// Compared: the operator has looked for such differences before the approval, which earlier releases did not.
+	Compared bool `json:"clustersCompared,omitempty"`
 	// Relays is nil for a plan without them.
 	Relays *Relays `json:"relays,omitempty"`
 	// Applications is nil for a plan from an export.
@@ -176,6 +180,8 @@ type Sent struct {
 	Relays int `json:"relays,omitempty"`
 	// Limits of vhosts that it gets. A plan that was stored has none.
 	Limits []broker.Limit `json:"-"`
+	// Settings of the source that it gets when it is created. A plan that was stored has none.
+	Settings []broker.ConfigLine `json:"-"`
 	// From are the keys of the clusters whose users it gets. A plan that was stored has none.
 	From []string `json:"-"`
 	// Needs is all of that as definitions. A plan that was stored has none.

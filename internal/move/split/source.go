@@ -4,6 +4,7 @@ package split
 
 import (
 	"github.com/warren-mq/warren/internal/move/flow"
+	"github.com/warren-mq/warren/internal/move/split/offer"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
 )
@@ -24,6 +25,8 @@ type Input struct {
 	Accepted map[Object]bool
 	// Reviewed is the stored plan that waits for its approval; nil for none.
 	Reviewed *Plan
+	// Compares is the Compared of the plan.
+	Compares bool
 	// Converted are the queues with x-expires that the last approved plan makes quorum queues.
 	Converted map[Object]bool
 	// Relayed: the split has created relays.
@@ -77,6 +80,8 @@ type Source struct {
 	// Consumers by queue, and Clients; nil if they were not read.
 	Consumers map[Object][]broker.Consumer
 	Clients   *broker.Clients
+	// Offer is nil for an export.
+	Offer *offer.Offer
 	// Traffic is nil if it was not sampled.
 	Traffic *flow.Model
 }
@@ -101,6 +106,8 @@ type Class struct {
 	// Service: its applications connect through its Service. ServiceFault is why they could not.
 	Service      bool
 	ServiceFault string
+	// HasLogin: it has a loginSecretRef.
+	HasLogin bool
 	// RelayEverywhere: all its queues get relays on all clusters.
 	RelayEverywhere bool
 	// SeparatesCallers and SeparatesStreams lift the blockers CallersSeparated and StreamStaysBehind.
@@ -143,6 +150,8 @@ type Target struct {
 	Declarations *Declarations
 	// Denied are the deprecated features that clients can need, and that its spec shows it to reject.
 	Denied []string
+	// Offer is nil if its spec is unknown.
+	Offer *offer.Offer
 	// MessageLimit is nil if its spec is unknown.
 	MessageLimit *MessageLimit
 	// Limits by its spec, and as it reports them.
@@ -168,6 +177,8 @@ type Options struct {
 	AllowUnmirrored bool
 	// MessageSize is the size of the largest message in bytes; 0 for the limit of the source.
 	MessageSize int64
+	// AcceptedDifferences are those of the spec.
+	AcceptedDifferences []string
 	// Budgets are those of OwnBudgets.
 	Budgets map[string]int64
 	// MessagesPerSecond and BytesPerSecond are what a move is assumed to reach.

@@ -12,6 +12,7 @@ import (
 	"github.com/warren-mq/warren/internal/cluster/tuning"
 	"github.com/warren-mq/warren/internal/kube/object"
 	"github.com/warren-mq/warren/internal/kube/target"
+	"github.com/warren-mq/warren/internal/move/split/offer"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
@@ -31,6 +32,7 @@ func Read(spec v1alpha1.ClusterSplitSpec, namespace string) Input {
 		}
 		class.Strict = cmp.Or(c.Ordering, spec.Migration.Ordering) == v1alpha1.OrderingStrict
 		class.Fenced, class.PeakRate = len(c.FencedUsers) > 0, number(c.PeakRate)
+		class.HasLogin = c.LoginSecretRef != nil
 		class.DeclaresQuorum = c.ClientsDeclareQuorum
 		class.Service, class.RelayEverywhere = c.Service, c.RelayEverywhere
 		class.SeparatesCallers = slices.Contains(c.AllowSeparating, v1alpha1.SeparateCallers)
@@ -53,6 +55,7 @@ func Read(spec v1alpha1.ClusterSplitSpec, namespace string) Input {
 		Throttled:         spec.Migration.MessagesPerSecond != nil, Relays: relayMode(spec), MaxInFlight: int(spec.Migration.MaxInFlight),
 	}
 	in.Options.AllowUnmirrored, in.Options.Budgets = spec.AllowUnmirrored, OwnBudgets(spec, namespace)
+	in.Options.AcceptedDifferences = spec.AcceptedDifferences
 	if spec.MaxMessageSize != nil {
 		in.Options.MessageSize = spec.MaxMessageSize.Value()
 	}
@@ -112,6 +115,7 @@ func (t Target) Describe(c *v1alpha1.WorkloadCluster) Target {
 	t.Capabilities, t.Assumed = resolved.Capabilities, "assumed to be empty"
 	t.Declarations, t.MessageLimit, t.Limits = declarationsOf(c, t.Capabilities), MessageLimitOf(c), LimitsOf(c)
 	t.Denied = deniedBy(c, t.Capabilities)
+	t.Offer = offer.Of(c, t.Capabilities, desired.Sources{})
 	nodes := int(c.Spec.Nodes())
 	t.Nodes = &nodes
 	settings := tuning.Decide(c.Spec)

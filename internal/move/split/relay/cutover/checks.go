@@ -20,7 +20,7 @@ func (d *decider) heldBack(c *snapshot.Class) string {
 	if fault := cmp.Or(earlier.Broken, earlier.Blockers[c.Name], d.sharedConnection(c), globalPrefetch(c)); fault != "" {
 		return "a fix: " + fault
 	}
-	return cmp.Or(earlier.Pending, schedule.Outside(d.snap.Split.Spec.Migration.Window, d.snap.Now))
+	return cmp.Or(earlier.Pending, schedule.Outside(d.snap.Split.Spec.Migration.Window, d.snap.Now), d.unservedClient(c))
 }
 
 // sharedConnection names a connection that also consumes from another class, and would stop doing so after the cutover.
@@ -89,13 +89,15 @@ func (d *decider) unfitHome(c *snapshot.Class) string {
 func (d *decider) unswitchedClients(c *snapshot.Class) string {
 	switch {
 	case !c.Service:
-		return consumersNotArrived(c)
+		return cmp.Or(d.unservedClient(c), consumersNotArrived(c))
 	case d.in.Services[c.Name] != c.Want:
 		return "the Service of the class to be updated"
 	case d.snap.Age(c.Since) < d.snap.Quiet():
 		return "DNS caches to expire (migration.quiet)"
 	}
-	return ""
+
+	// This is the last moment at which a client that has connected meanwhile can keep its connection.
+	return d.unservedClient(c)
 }
 
 func consumersNotArrived(c *snapshot.Class) string {

@@ -7,6 +7,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/flow"
 	"github.com/warren-mq/warren/internal/move/link"
 	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/offer"
 	"github.com/warren-mq/warren/internal/move/split/relay/record"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
@@ -53,6 +54,9 @@ type Cluster struct {
 	Clients broker.Clients
 	// Traffic is nil if it is not measured.
 	Traffic *flow.History
+	// Offer is what it offers its clients. OfferPending is why that is not known, as at any time except before a switch.
+	Offer        *offer.Offer
+	OfferPending string
 	// Connections and Others are read only on a cluster that the classes have left; Connections only if relay.NamesUse holds. Others are the
 	// vhosts without relays, each nil if it cannot be read.
 	Connections []broker.Connection
