@@ -1,0 +1,45 @@
+package execution
+
+import (
+	"crypto/sha256"
+	"crypto/x509"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/move/split"
+)
+
+func TestAFixCountsOnceAllNodesRunIt(t *testing.T) {
+	certificate := &x509.Certificate{Raw: []byte("certificate")}
+
+	for name, c := range map[string]struct {
+		change func(*v1alpha1.WorkloadCluster)
+		want   string
+	}{
+		"applied":           {func(*v1alpha1.WorkloadCluster) {}, ""},
+		"an unseen edit":    {func(c *v1alpha1.WorkloadCluster) { c.Generation++ }, "configuration"},
+		"a rolling update":  {func(c *v1alpha1.WorkloadCluster) { c.Status.Configuration.Revision = "2" }, "configuration"},
+		"an unseen renewal": {func(c *v1alpha1.WorkloadCluster) { c.Status.TLS.Fingerprint = "old" }, "certificate"},
+		"a renewal":         {func(c *v1alpha1.WorkloadCluster) { c.Status.TLS.InForce = false }, "certificate"},
+	} {
+		cluster := &v1alpha1.WorkloadCluster{}
+		cluster.Status.Configuration = &v1alpha1.ConfigurationStatus{Revision: "1", LastGood: "1"}
+		cluster.Status.TLS = &v1alpha1.TLSStatus{InForce: true, Fingerprint: fmt.Sprintf("%x", sha256.Sum256(certificate.Raw))}
+		c.change(cluster)
+
+		if got := Unapplied(cluster, []*x509.Certificate{certificate}); !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
+			t.Errorf("%s: %q", name, got)
+		}
+	}
+}
+
+func TestOnlyAnApprovalFromAnEarlierReleaseIsExempt(t *testing.T) {
+	s := &v1alpha1.ClusterSplit{Spec: v1alpha1.ClusterSplitSpec{ApprovedPlan: "1"}}
+	for kept, want := range map[*split.Plan]bool{nil: true, {Hash: "1"}: false, {Hash: "1", Compared: true}: true, {Hash: "0"}: true} {
+		if Compares(s, kept) != want {
+			t.Errorf("%+v: want %t", kept, want)
+		}
+	}
+}
