@@ -160,7 +160,9 @@ func TestASplitIsCarriedOut(t *testing.T) {
 		}
 		users, err := api.Users(t.Context())
 		must(t, err)
-		if !slices.ContainsFunc(users, func(u broker.User) bool { return u.Name == "app" && len(u.Tags) == 0 }) {
+		if !slices.ContainsFunc(users, func(u broker.User) bool {
+			return u.Name == "app" && slices.Equal(u.Tags, []string{"management", "monitoring", "policymaker"})
+		}) {
 			t.Errorf("users are %+v", users)
 		}
 	}

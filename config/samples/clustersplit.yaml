@@ -36,6 +36,7 @@ spec:
       # allowSeparating: [Callers]       # only if you move the RPC callers of this class yourself
   sharedQueues: ['^dead-letters$']       # every cluster gets one
   maxMessageSize: 16Mi                   # no message is larger; by default, the targets must accept all that the source does
+  acceptedDifferences: ["setting:channel_max"] # no application opens that many channels
   migration:
     strategy: Shovel                     # the targets shovel the messages from the source queues; with Drain, consumers empty them
     ordering: Strict                     # publishers pause briefly to preserve message order; the default is BestEffort

@@ -113,8 +113,13 @@ func specifiedOffer(ctx context.Context, r observe.Reader, namespace string, c *
 		failures = errors.Join(failures, err)
 		return source
 	}
-	entry := func(secret v1alpha1.LocalSecretReference, key string) string {
-		return read(&v1alpha1.LocalReference{Name: secret.Name}, nil).Data[key]
+
+	// These Secrets bypass the cache of sources, which would keep private keys and miss a certificate that was just corrected.
+	entry := func(ref v1alpha1.LocalSecretReference, key string) string {
+		var secret corev1.Secret
+		_, err := r.Get(ctx, c.Namespace, ref.Name, &secret)
+		failures = errors.Join(failures, err)
+		return string(secret.Data[key])
 	}
 
 	var sources desired.Sources

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -65,6 +66,9 @@ func TestTheTLSGuideSplitsACluster(t *testing.T) {
 	})
 	g.follow(issue)
 
+	// An edit of the spec spares the test the two minutes until the next plan. This entry only removes a note.
+	s.patch(types.MergePatchType, `{"spec": {"acceptedDifferences": ["name:`+tlsSourceHost+`"]}}`)
+
 	plan := g.follow(g.next("ExternalName"))
 	g.follow(g.next("approve"), "b41f9c02", regexp.MustCompile(`\b[0-9a-f]{8}\b`).FindString(plan))
 	g.admitLateDevice(s)
@@ -100,7 +104,12 @@ func openTLSGuide(t *testing.T) *tlsGuide {
 		leaf() { issue "$@" -CA ca.crt -CAkey ca.key -addext basicConstraints=CA:FALSE; }
 		issue ca; issue other; leaf device; leaf legacy -addext 'subjectAltName=NAMES'`,
 		"NAMES", fmt.Sprintf("DNS:%s,DNS:*.legacy-nodes.%s.svc,DNS:%s", tlsSourceHost, tlsSourceNamespace, tlsRepointedHost))
-	g.roots.AppendCertsFromPEM([]byte(g.run("cat ca.crt")))
+
+	ca, err := os.ReadFile(filepath.Join(g.directory, "ca.crt"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	g.roots.AppendCertsFromPEM(ca)
 	return g
 }
 

@@ -1,4 +1,4 @@
-//go:build broker && (!suite || suite_test_broker)
+//go:build broker && (!suite || suite_versions_long)
 
 package logins
 

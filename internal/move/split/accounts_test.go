@@ -9,6 +9,19 @@ import (
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
 )
 
+func TestAnAdministratorArrivesWithItsStandIns(t *testing.T) {
+	var has definitions.Document
+	for _, name := range []string{"admin", "withheld", "guest", "warren"} {
+		has.Users = append(has.Users, definitions.User{Name: name, Tags: []string{"team", broker.Administrator}})
+		has.Permissions = append(has.Permissions, definitions.Permission{User: name, VHost: "/"})
+	}
+
+	users := Accounts(has, map[string]bool{"/": true}, []string{"management"}, "withheld").Users
+	if len(users) != 1 || fmt.Sprint(users[0].Tags) != "[management team]" {
+		t.Errorf("the copies are %+v", users)
+	}
+}
+
 func TestOnlyAFencedUserArrivesWithoutItsConnectionLimit(t *testing.T) {
 	limits := map[string]any{broker.MaxConnections: int64(0), "max-channels": int64(9)}
 	users := Unfenced([]definitions.User{{Name: "fenced", Limits: limits}, {Name: "locked", Limits: limits}},

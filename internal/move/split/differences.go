@@ -68,7 +68,7 @@ func (d *Difference) String() string {
 	targets := strings.Join(d.Targets, " and ")
 	switch len(d.Applications) {
 	case 0:
-		return fmt.Sprintf("%s, for %s", d.Text, targets)
+		return fmt.Sprintf("%s for %s", d.Text, targets)
 	case 1:
 		return fmt.Sprintf("%s on %s: %s", d.Applications[0], targets, d.Text)
 	}

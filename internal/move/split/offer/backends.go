@@ -38,7 +38,8 @@ func (o *Offer) asks(backend string) bool {
 }
 
 // backendGaps checks a client that an external backend has accepted. If the source has several, it may have been any of them.
-func (m *Comparison) backendGaps(c Client) (gaps []Gap) {
+// ownPermissions: the internal database has the permissions of its user.
+func (m *Comparison) backendGaps(c Client, ownPermissions bool) (gaps []Gap) {
 	backends := m.From.backends()
 	if len(backends) == 0 {
 		return []Gap{{Topic: OfLogin, ID: "user:" + c.User,
@@ -49,9 +50,9 @@ func (m *Comparison) backendGaps(c Client) (gaps []Gap) {
 		gap := Gap{Topic: OfLogin, ID: "backend:" + backend,
 			Text: fmt.Sprintf("Warren cannot try a login by %s: check that it works on the target", backend)}
 
-		if fix := m.backendFix(backend); fix != "" {
+		if fix := m.backendFix(backend, ownPermissions); fix != "" {
 			gap.Weight = Rejects
-			gap.Text = fmt.Sprintf("it is no internal user, and the target cannot ask %s as the source does: %s", backend, fix)
+			gap.Text = fmt.Sprintf("its login needs an external backend, and the target cannot ask %s as the source does: %s", backend, fix)
 			if len(backends) > 1 {
 				gap.Weight = Differs
 			}
@@ -62,7 +63,7 @@ func (m *Comparison) backendGaps(c Client) (gaps []Gap) {
 }
 
 // backendFix returns what the target lacks to ask a backend; "" for nothing that Warren can see.
-func (m *Comparison) backendFix(backend string) string {
+func (m *Comparison) backendFix(backend string, ownPermissions bool) string {
 	prefix := "auth_" + backend + "."
 	var steps []string
 
@@ -73,7 +74,7 @@ func (m *Comparison) backendFix(backend string) string {
 		return strings.Join(steps, "; ")
 	}
 	if !m.To.asks(backend) {
-		steps = append(steps, "set "+m.To.extended("auth_backends", []string{"internal"}, backendModule+backend)+" in config")
+		steps = append(steps, m.To.addBackend(backendModule+backend, ownPermissions))
 	}
 
 	// Only the keys are compared. The values can be secret, or be paths that differ between the clusters.
@@ -88,18 +89,39 @@ func (m *Comparison) backendFix(backend string) string {
 	return strings.Join(steps, "; ")
 }
 
-// extended returns the lines that add a value to a numbered list. The first line of a list replaces its defaults, so they are repeated.
-func (o *Offer) extended(list string, defaults []string, value string) string {
-	values := []string{value}
-	if len(o.keysBelow(list+".")) == 0 {
-		values = slices.Concat(defaults, values)
+// addBackend tells how to make a cluster ask a backend. One that only authenticates on the source must not authorise on the target,
+// since LDAP permits everything by default.
+func (o *Offer) addBackend(module string, onlyAuthenticates bool) string {
+	const list = "auth_backends"
+	if onlyAuthenticates {
+		return o.extend(list, []string{"internal"}, "{"+module+", "+backendModule+"internal}", ".authn = "+module, ".authz = internal")
+	}
+	return o.extend(list, []string{"internal"}, module, " = "+module)
+}
+
+// extend tells how to add an entry to a list. term is the entry in advanced.config, and endings follow its key in rabbitmq.conf.
+func (o *Offer) extend(list string, defaults []string, term string, endings ...string) string {
+	key := func(number int) string { return fmt.Sprint(list, ".", number) }
+	if o.Config[key(1)].Field == fieldAdvanced {
+		return fmt.Sprintf("append %s to %s in %s", term, list, fieldAdvanced)
 	}
 
+	// The first line of a list replaces its defaults, so they are repeated.
 	var lines []string
-	for number := 1; len(lines) < len(values); number++ {
-		if key := fmt.Sprint(list, ".", number); len(o.keysBelow(key)) == 0 {
-			lines = append(lines, key+" = "+values[len(lines)])
+	if len(o.keysBelow(list+".")) == 0 {
+		for i, value := range defaults {
+			lines = append(lines, key(i+1)+" = "+value)
 		}
 	}
-	return strings.Join(lines, ", ")
+
+	free := len(lines) + 1
+	for len(o.keysBelow(key(free))) > 0 {
+		free++
+	}
+	for _, ending := range endings {
+		lines = append(lines, key(free)+ending)
+	}
+	return setInConfig(lines)
 }
+
+func setInConfig(lines []string) string { return "set " + strings.Join(lines, ", ") + " in config" }

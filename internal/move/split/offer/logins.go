@@ -17,15 +17,19 @@ func Copies(user string) bool {
 
 // loginGaps checks that the target can authenticate and authorise the user of a client.
 func (m *Comparison) loginGaps(c Client) []Gap {
-	if m.From.Logins == nil || c.User == "" {
+	if c.User == "" {
 		return nil
+	}
+	if m.From.Logins == nil {
+		return []Gap{{Topic: OfLogin, ID: "users", Text: "Warren cannot list the source's users: check that its login works on the target"}}
 	}
 
 	// No broker reports which backend has accepted a connection. It was another one if the internal database could not have.
 	login := m.From.Logins[c.User]
 	_, permitted := permissionIn(login, c.VHost)
-	if authenticated := login.Hash != "" || c.Subject != ""; !authenticated || !permitted {
-		return m.backendGaps(c)
+	authenticated := login.Hash != "" || m.logsInByCertificate(c)
+	if !authenticated || !permitted {
+		return m.backendGaps(c, permitted)
 	}
 
 	weight, text := m.userFault(c, login)

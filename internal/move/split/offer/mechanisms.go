@@ -21,11 +21,11 @@ var passwordMechanisms = []string{"PLAIN", "AMQPLAIN"}
 
 // mechanismGaps checks that the target accepts the way in which a client proves its identity.
 func (m *Comparison) mechanismGaps(c Client) (gaps []Gap) {
-	var steps, lines []string
+	var steps []string
 	mechanism := c.Mechanism
 
 	if c.usesSASL() && !m.To.offersMechanism(mechanism) {
-		lines = append(lines, m.To.extended("auth_mechanisms", passwordMechanisms, mechanism))
+		steps = append(steps, m.To.extend("auth_mechanisms", passwordMechanisms, "'"+mechanism+"'", " = "+mechanism))
 	}
 	if mechanism == external && !slices.Contains(m.To.Plugins, certificatePlugin) {
 		steps = append(steps, "add "+certificatePlugin+" to plugins")
@@ -35,10 +35,9 @@ func (m *Comparison) mechanismGaps(c Client) (gaps []Gap) {
 	}
 	if m.logsInByCertificate(c) {
 		mechanism = external
-		lines = append(lines, m.To.certificateLines(c)...)
-	}
-	if len(lines) > 0 {
-		steps = append(steps, "set "+strings.Join(lines, ", ")+" in config")
+		if lines := m.To.certificateLines(c); len(lines) > 0 {
+			steps = append(steps, setInConfig(lines))
+		}
 	}
 
 	if len(steps) > 0 {

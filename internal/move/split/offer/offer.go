@@ -38,6 +38,8 @@ type Offer struct {
 	TLS TLS
 }
 
+const fieldAdvanced = "advancedConfig"
+
 // Setting is the value of a key.
 type Setting struct {
 	Value string
@@ -93,7 +95,7 @@ func (o *Offer) addAdvanced(c *v1alpha1.WorkloadCluster, sources []desired.Sourc
 	for _, setting := range broker.AdvancedLines(o.Advanced) {
 		maps.DeleteFunc(o.Config, func(key string, _ Setting) bool { return strings.HasPrefix(key, setting.Key+".") })
 		for _, line := range setting.Lines {
-			o.set(line.Key, Setting{Value: line.Value, Secret: secret, Field: "advancedConfig"})
+			o.set(line.Key, Setting{Value: line.Value, Secret: secret, Field: fieldAdvanced})
 		}
 	}
 }

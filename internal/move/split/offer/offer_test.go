@@ -80,13 +80,17 @@ func onTarget(lines string, plugins ...string) step {
 	return func(s *scene) { configure(s.To, lines, plugins...) }
 }
 
-func namesake(l broker.Login) step { return func(s *scene) { s.To.Logins = map[string]broker.Login{"app": l} } }
+func namesake(l broker.Login) step {
+	return func(s *scene) { s.To.Logins = map[string]broker.Login{"app": l} }
+}
 
 func administeredWith(password string) step {
 	return func(s *scene) { s.To.Administrator = broker.User{Name: "app", Password: password} }
 }
 
-func sourceNames(names ...string) step { return func(s *scene) { s.From.TLS = s.serving(s.ca, names...) } }
+func sourceNames(names ...string) step {
+	return func(s *scene) { s.From.TLS = s.serving(s.ca, names...) }
+}
 
 func asGuest(s *scene)        { s.User = "guest" }
 func atTheSwitch(s *scene)    { s.Copied = true }
@@ -206,6 +210,22 @@ func TestAFixClosesItsGapAndKeepsPasswordsWorking(t *testing.T) {
 		configure(s.To, fix, spec.Plugins...)
 		if after, _ := s.gaps(); before == "" || after != "" || !s.To.offersMechanism("PLAIN") {
 			t.Errorf("%s: %q leaves %q", name, fix, after)
+		}
+	}
+}
+
+func TestABackendIsAddedWhereItTakesEffectAndPermitsNoMore(t *testing.T) {
+	for advanced, want := range map[string]string{
+		"": "auth_backends.2.authn = rabbit_auth_backend_ldap, auth_backends.2.authz = internal in config",
+		"[{rabbit, [{auth_backends, [rabbit_auth_backend_internal]}]}].": "rabbit_auth_backend_internal} to auth_backends in advancedConfig",
+	} {
+		s := newScene(t)
+		byLDAP(s)
+		s.From.Logins[s.User] = broker.Login{Permissions: []broker.Permission{{VHost: "/"}}}
+		s.To = s.cluster(v1alpha1.WorkloadClusterSpec{AdvancedConfig: advanced})
+
+		if _, fix := s.gaps(); !strings.Contains(fix, want) {
+			t.Errorf("the fix is %q", fix)
 		}
 	}
 }

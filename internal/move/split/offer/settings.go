@@ -83,15 +83,17 @@ func (o *Offer) Inherit(from *Offer, messageSize int64) (*Offer, []broker.Config
 	var lines []broker.ConfigLine
 	for _, key := range from.keysBelow("") {
 		setting := from.Config[key]
+		line := broker.ConfigLine{Key: key, Value: setting.Value}
 		r, noticed := ruleFor(key)
 		_, own := o.Config[key]
 
 		switch {
-		case !noticed, own, setting.Secret, setting.Value == r.usual, !o.supports(key, from):
+		case !noticed, own, setting.Secret, setting.Value == r.usual:
+		case !o.supports(key, from), o.Capabilities.ValueFault(line) != "":
 		case key == broker.KeyMQTTPacketSize && amount(setting.Value) > messageSize: // the node would not start
 		default:
 			heir.Config[key] = Setting{Value: setting.Value}
-			lines = append(lines, broker.ConfigLine{Key: key, Value: setting.Value})
+			lines = append(lines, line)
 		}
 	}
 	return &heir, lines
@@ -160,9 +162,9 @@ func (m *Comparison) UnreadSettings() (checks []string) {
 	_, timeoutKnown := m.From.Config[keyConsumerTimeout]
 	switch {
 	case !m.From.Complete && !timeoutKnown:
-		checks = append(checks, "the source's rabbitmq.conf, above all its consumer_timeout")
+		checks = append(checks, "the source's rabbitmq.conf (above all consumer_timeout)")
 	case !m.From.Complete:
-		checks = append(checks, "the source's rabbitmq.conf, except consumer_timeout")
+		checks = append(checks, "the source's rabbitmq.conf (except consumer_timeout)")
 	case m.From.Advanced != "" && m.From.Advanced != m.To.Advanced:
 		checks = append(checks, "the source's advanced.config")
 	}
@@ -175,7 +177,7 @@ func (m *Comparison) UnreadSettings() (checks []string) {
 
 	// A client that is not connected now may need it, and so may one that has an internal user of the same name.
 	for _, backend := range m.From.backends() {
-		if m.backendFix(backend) != "" && !m.accepts("backend:"+backend) {
+		if m.backendFix(backend, false) != "" && !m.accepts("backend:"+backend) {
 			checks = append(checks, "logins by "+backend)
 		}
 	}
