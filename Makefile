@@ -336,6 +336,7 @@ versions-long: ## Run test-series, and then splits, migrations and rehearsals be
 	@$(if $(ARGS),$(LOCAL) images $(VERSIONS),$(MAKE) test-series)
 	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); \
 	go test -v -tags broker$(SUITE) -timeout 90m -parallel 3 -count 1 ./test/migration -long $(ARGS) 2>&1 | tee $(OUT)/versions-long.log
+	@go test -v -tags broker$(SUITE) -timeout 20m -count 1 ./test/logins $(ARGS) 2>&1 | tee -a $(OUT)/versions-long.log
 
 .PHONY: e2e
 e2e: ## Run the end-to-end tests on a real Kubernetes (NODES=3, CLUSTER=kind|current)

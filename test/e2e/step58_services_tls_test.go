@@ -18,6 +18,7 @@ import (
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -151,20 +152,45 @@ func (g *tlsGuide) deployNotify(name string) (*stockRun, deployment) {
 	return run, startCommand(g.t, name, strings.Fields(nodeNotify.commands[0]), environment, func(out io.Reader) { run.read(class, out) })
 }
 
-// connectDevice logs in with the client certificate. This machine does not resolve Services, so it dials the pod.
-func (g *tlsGuide) connectDevice(r *cluster.Rabbit) {
-	g.t.Helper()
+// dialDevice logs in with the client certificate. This machine does not resolve Services, so it follows their aliases itself.
+func (g *tlsGuide) dialDevice(ctx context.Context) (*amqp.Connection, error) {
 	pair, err := tls.LoadX509KeyPair(filepath.Join(g.directory, "device.crt"), filepath.Join(g.directory, "device.key"))
 	if err != nil {
-		g.t.Fatal(err)
+		return nil, err
 	}
 
-	connection, err := amqp.DialTLS_ExternalAuth("amqps://"+podAddresses(g.t, r)[0]+":5671",
-		&tls.Config{RootCAs: g.roots, ServerName: tlsRepointedHost, Certificates: []tls.Certificate{pair}})
-	if err != nil {
-		g.t.Fatalf("the device cannot log in to %s: %v", r.Name, err)
+	var service corev1.Service
+	for host := tlsRepointedHost; host != ""; host = service.Spec.ExternalName {
+		labels := strings.Split(host, ".")
+		service = corev1.Service{}
+		if err := k.Client.Get(ctx, client.ObjectKey{Namespace: labels[1], Name: labels[0]}, &service); err != nil {
+			return nil, err
+		}
 	}
-	g.t.Cleanup(func() { _ = connection.Close() })
+	return amqp.DialTLS_ExternalAuth("amqps://"+service.Spec.ClusterIP+":5671",
+		&tls.Config{RootCAs: g.roots, ServerName: tlsRepointedHost, Certificates: []tls.Certificate{pair}})
+}
+
+// deployDevice connects a device, which reconnects until the test ends.
+func (g *tlsGuide) deployDevice() {
+	g.t.Helper()
+	ctx := g.t.Context()
+	connection, err := g.dialDevice(ctx)
+	if err != nil {
+		g.t.Fatalf("the device cannot log in: %v", err)
+	}
+
+	go func() {
+		for ; ctx.Err() == nil; time.Sleep(time.Second) {
+			if !connection.IsClosed() {
+				continue
+			}
+			if next, err := g.dialDevice(ctx); err == nil {
+				connection = next
+			}
+		}
+		_ = connection.Close()
+	}()
 }
 
 // admitLateDevice connects the device after the approval, and applies the fix that its class then waits for.
@@ -173,7 +199,7 @@ func (g *tlsGuide) admitLateDevice(s *serviceSplit) {
 	eventually(g.t, 2*time.Minute, "the target is created", func(ctx context.Context) (string, error) {
 		return "", k.Client.Get(ctx, client.ObjectKey{Namespace: tlsNamespace, Name: nodeNotify.class}, target)
 	})
-	g.connectDevice(s.source)
+	g.deployDevice()
 
 	fix := ""
 	s.await("the class waits for a fix", func(is *v1alpha1.ClusterSplit) bool {
@@ -183,7 +209,7 @@ func (g *tlsGuide) admitLateDevice(s *serviceSplit) {
 			}
 			fix = class.WaitsFor
 		}
-		return strings.Contains(fix, "a fix: user device")
+		return strings.Contains(fix, "device") && strings.Contains(fix, "mechanism:EXTERNAL")
 	})
 	g.run("kubectl warren status csplit/split")
 
@@ -198,7 +224,7 @@ func (g *tlsGuide) admitLateDevice(s *serviceSplit) {
 func (g *tlsGuide) redeploy(target *cluster.Rabbit) {
 	notify, _ := g.deployNotify("after")
 	notify.openLedger()
-	g.connectDevice(target)
+	g.deployDevice()
 
 	autoscaler := http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: g.roots, ServerName: tlsRepointedHost}}}
 	address := fmt.Sprintf("https://autoscaler:%s@%s:15671/api/", stockPassword, podAddresses(g.t, target)[0])

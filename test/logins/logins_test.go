@@ -109,7 +109,7 @@ func fixedCluster(t *testing.T, source split.Source, version string) *v1alpha1.W
 
 		blocked = append(blocked, d.Applications[0].User)
 		printedfix.Apply(&c.Spec, d.Text)
-		if strings.Contains(d.Text, "copy the source's auth_oauth2.* settings") {
+		if strings.Contains(d.Text, "auth_oauth2.*") {
 			c.Spec.Config = append(c.Spec.Config, oauthSettings...)
 		}
 	}

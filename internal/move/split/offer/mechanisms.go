@@ -27,7 +27,7 @@ func (m *Comparison) mechanismGaps(c Client) (gaps []Gap) {
 	if c.usesSASL() && !m.To.offersMechanism(mechanism) {
 		steps = append(steps, m.To.extend("auth_mechanisms", passwordMechanisms, "'"+mechanism+"'", " = "+mechanism))
 	}
-	if mechanism == external && !slices.Contains(m.To.Plugins, certificatePlugin) {
+	if c.usesSASL() && mechanism == external && !slices.Contains(m.To.Plugins, certificatePlugin) {
 		steps = append(steps, "add "+certificatePlugin+" to plugins")
 	}
 	if mechanism == anonymous && m.To.Capabilities.AnonymousLogin && m.To.Config["anonymous_login_user"].Value != c.User {
@@ -47,8 +47,11 @@ func (m *Comparison) mechanismGaps(c Client) (gaps []Gap) {
 	return append(gaps, m.issuerGaps(c)...)
 }
 
-// usesSASL reports whether auth_mechanisms applies to a client. Plugins report their own ways to log in with lower-case words.
+// usesSASL reports whether auth_mechanisms applies to a client. Brokers report an unknown mechanism with a lower-case word.
 func (c Client) usesSASL() bool {
+	if strings.HasSuffix(c.Family, "MQTT") || strings.HasSuffix(c.Family, "STOMP") {
+		return false
+	}
 	return c.Mechanism != "" && c.Mechanism == strings.ToUpper(c.Mechanism)
 }
 
