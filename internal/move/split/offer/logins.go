@@ -90,7 +90,11 @@ func permissionIn(login broker.Login, vhost string) (broker.Permission, bool) {
 	if at < 0 {
 		return broker.Permission{}, false
 	}
-	return login.Permissions[at], true
+
+	// The split maintains its own additions on each cluster.
+	permission := login.Permissions[at]
+	permission.Write = definitions.WithoutInletGrants(permission.Write)
+	return permission, true
 }
 
 func covers(has, needs broker.Permission) bool {

@@ -12,6 +12,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/cluster/desired"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
 	"github.com/warren-mq/warren/test/authority"
 	"github.com/warren-mq/warren/test/printedfix"
 )
@@ -149,6 +150,10 @@ func TestWhatAClientWouldLack(t *testing.T) {
 		"LDAP on both":                {[]step{byLDAP, askingLDAP, onTarget("auth_ldap.servers.1 = replica")}, "backend:ldap?"},
 		"an anonymous client":         {[]step{func(s *scene) { s.Mechanism = anonymous }}, "mechanism:ANONYMOUS"},
 		"a certificate of another CA": {[]step{byCertificate, func(s *scene) { s.Issuer = "CN=ca2" }}, "mechanism:EXTERNAL issuer:CN=ca2"},
+		"a permission that the split has extended": {[]step{namesake(login("secret", "^a")), func(s *scene) {
+			s.From.Logins["app"] = login("secret", "^a")
+			s.From.Logins["app"].Permissions[0].Write += definitions.InletGrant("warren-0123456789ab-", definitions.EveryInlet)
+		}}, ""},
 
 		"the same names and CA": {[]step{withTLS}, ""},
 		"no TLS on the target":  {[]step{withTLS, func(s *scene) { s.To.TLS = TLS{} }}, "tls"},
