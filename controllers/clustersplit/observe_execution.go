@@ -199,5 +199,5 @@ func accountsOf(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit,
 	if err == nil {
 		has, err = observe.ParseExport(ctx, text)
 	}
-	return split.Accounts(has, vhosts, standIns, withheldUser(s.Namespace, at.Cluster, from)), err
+	return split.Accounts(has, vhosts, standIns, offer.Withheld(at.Cluster, s.Namespace, from.Target().Username)), err
 }

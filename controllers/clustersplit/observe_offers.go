@@ -66,22 +66,13 @@ func runningOffer(ctx context.Context, r observe.Reader, namespace string, end r
 
 	if c := end.At.Cluster; c != nil {
 		out.Administrator = broker.User{Name: end.Target().Username, Password: end.Target().Password}
-		out.Withheld = withheldUser(namespace, c, end.Broker)
+		out.Withheld = offer.Withheld(c, namespace, end.Target().Username)
 	} else {
 		readServedCertificate(ctx, end.Broker, &out.TLS)
 	}
 
 	out.Logins, err = readLogins(ctx, end.Broker)
 	return out, err
-}
-
-// withheldUser is the administrator of a WorkloadCluster in another namespace: its grant does not extend to that password's hash. The
-// split's namespace knows any other login that Warren uses, and applications often share it.
-func withheldUser(namespace string, c *v1alpha1.WorkloadCluster, b observe.Broker) string {
-	if c == nil || c.Namespace == namespace {
-		return ""
-	}
-	return b.Target().Username
 }
 
 // readServedCertificate asks the address of a connection Secret, since a proxy or the management API may have another certificate.

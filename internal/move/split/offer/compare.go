@@ -113,8 +113,10 @@ func (m *Comparison) Gaps(c Client) []Gap {
 func (m *Comparison) accepts(id string) bool { return slices.Contains(m.Accepted, id) }
 
 func (m *Comparison) weightOf(gap Gap) Weight {
+	closedByRepointing := gap.ofAddress || (m.OtherLogin && gap.Topic == OfLogin)
+
 	switch {
-	case !m.Service && (gap.ofAddress || (m.OtherLogin && gap.Topic == OfLogin)):
+	case closedByRepointing && !m.Service:
 		return Unverified
 	case gap.ofConfig && !m.To.Complete:
 		return Unverified

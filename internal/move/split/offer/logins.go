@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/cluster/desired"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
@@ -13,6 +14,15 @@ import (
 // Copies reports whether a split copies a user of this name. It leaves out guest, whose password is public, and Warren's own users.
 func Copies(user string) bool {
 	return user != "guest" && user != desired.AdminUser && !strings.HasPrefix(user, desired.AdminUser+"-")
+}
+
+// Withheld returns Warren's own login on a cluster if a split in a namespace may not copy it; "" if it may. c is nil for a connection
+// Secret. Applications often share that login, but the grant of another namespace does not extend to its administrator's hash.
+func Withheld(c *v1alpha1.WorkloadCluster, namespace, login string) string {
+	if c == nil || c.Namespace == namespace {
+		return ""
+	}
+	return login
 }
 
 // loginGaps checks that the target can authenticate and authorise the user of a client.

@@ -72,7 +72,8 @@ func (m *Comparison) logsInByCertificate(c Client) bool {
 
 	// MQTT reports no mechanism.
 	login, internal := m.From.Logins[c.User]
-	return c.User == c.Subject || (internal && login.Hash == "") || m.From.Config["mqtt.ssl_cert_login"].Value == "true"
+	passwordless := internal && login.Hash == ""
+	return c.User == c.Subject || passwordless || m.From.Config["mqtt.ssl_cert_login"].Value == "true"
 }
 
 // certificateLines are the settings that a cluster lacks to derive the user of a client from its certificate.

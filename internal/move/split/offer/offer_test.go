@@ -297,3 +297,13 @@ func TestAnAdministratorGetsWhatTheTargetGrants(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyTheLoginOfAnotherNamespaceIsWithheld(t *testing.T) {
+	c := &v1alpha1.WorkloadCluster{}
+	c.Namespace = "mq"
+
+	got := []string{Withheld(nil, "shop", "admin"), Withheld(c, "mq", "admin"), Withheld(c, "shop", "admin")}
+	if !slices.Equal(got, []string{"", "", "admin"}) {
+		t.Errorf("withheld are %q", got)
+	}
+}
