@@ -42,7 +42,8 @@ func (last scrape) reusable(s *state, now time.Time, poll time.Duration) bool {
 	age := now.Sub(last.at)
 	recent := age >= 0 && age < idlePolls*poll
 	sameNodes := last.starts == startsOf(s) && silent(s.Broker) == ""
-	return last.idle && recent && sameNodes && !needsMetrics(s)
+	stillValid := last.idle && recent && sameNodes
+	return stillValid && !needsMetrics(s)
 }
 
 // needsMetrics reports whether Warren acts on the metrics of a cluster, or waits for a change in them.

@@ -73,6 +73,14 @@ func (i Idle) add(unused bool, events int64, at time.Time) Idle {
 	return next
 }
 
+// ReadUntil notes when the reading of the last look ended. A first look may have taken place that late, so the wait counts from then.
+func (i Idle) ReadUntil(end time.Time) Idle {
+	if i.Looks == 1 && end.After(i.Since) {
+		i.Since = end
+	}
+	return i
+}
+
 // Failed notes a reading that has failed. A long gap with a failure in it is an outage, however slow the readings were before.
 func (i Idle) Failed() Idle {
 	i.longestGap = 0
@@ -84,7 +92,7 @@ func (i Idle) For() time.Duration {
 	if i.Since.IsZero() {
 		return 0
 	}
-	return i.Last.Sub(i.Since)
+	return max(0, i.Last.Sub(i.Since))
 }
 
 // Lasted reports whether the queue has been unused for so long, in enough looks.

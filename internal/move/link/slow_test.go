@@ -44,3 +44,14 @@ func TestSlowReadingsShowALinkThatKeepsRestarting(t *testing.T) {
 		}
 	}
 }
+
+func TestTheTimeOfAFirstReadingIsNoSilence(t *testing.T) {
+	idle := Idle{}.While(true, began).ReadUntil(began.Add(40 * time.Second))
+	for _, after := range []time.Duration{41 * time.Second, 42 * time.Second} {
+		idle = idle.While(true, began.Add(after)).ReadUntil(began.Add(after))
+	}
+
+	if idle.For() != 2*time.Second {
+		t.Errorf("the queue counts as unused for %s", idle.For())
+	}
+}

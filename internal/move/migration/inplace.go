@@ -68,7 +68,7 @@ func (p *pass) listenHere() {
 	for i, step := range p.ledger {
 		for _, q := range []*broker.Queue{p.source[p.name(i)], p.transit(i)} {
 			if q != nil && step.InFlight() {
-				p.out.Heard[q.Name] = p.in.Heard[q.Name].hear(q, p.in.Source.ReadAt)
+				p.out.Heard[q.Name] = p.in.Heard[q.Name].hear(q, p.in.Source.ReadAt).readUntil(p.in.Now)
 			}
 		}
 	}

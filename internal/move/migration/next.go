@@ -258,11 +258,11 @@ func (p *pass) listen() {
 		switch {
 		case q == nil:
 		case step == Watches:
-			p.out.Heard[consumersOf(q.Name)] = p.in.Heard[consumersOf(q.Name)].unattended(q, p.in.Source.ReadAt)
+			p.out.Heard[consumersOf(q.Name)] = p.in.Heard[consumersOf(q.Name)].unattended(q, p.in.Source.ReadAt).readUntil(p.in.Now)
 		case step.rank() >= HandsOver.rank():
-			p.out.Heard[q.Name] = p.in.Heard[q.Name].hear(q, p.in.Source.ReadAt)
+			p.out.Heard[q.Name] = p.in.Heard[q.Name].hear(q, p.in.Source.ReadAt).readUntil(p.in.Now)
 			if step == Moved && p.in.Object.Spec.SourceRetention != nil {
-				p.out.Heard[consumersOf(q.Name)] = p.in.Heard[consumersOf(q.Name)].unattended(q, p.in.Source.ReadAt)
+				p.out.Heard[consumersOf(q.Name)] = p.in.Heard[consumersOf(q.Name)].unattended(q, p.in.Source.ReadAt).readUntil(p.in.Now)
 			}
 		}
 	}

@@ -51,6 +51,12 @@ func (s Silence) unattended(q *broker.Queue, at time.Time) Silence {
 	return Silence{Idle: s.While(isZero(q.Consumers), at)}
 }
 
+// readUntil is link.Idle.ReadUntil.
+func (s Silence) readUntil(end time.Time) Silence {
+	s.Idle = s.ReadUntil(end)
+	return s
+}
+
 // AfterFailure returns what was heard, once a reconcile has failed.
 func AfterFailure(heard map[string]Silence) map[string]Silence {
 	out := make(map[string]Silence, len(heard))

@@ -73,7 +73,7 @@ func hasStatistics(q *broker.Queue) bool { return q != nil && q.Consumers != nil
 func (h history) after(q *broker.Queue, consumed bool, readAt, now time.Time) history {
 	h.polls = h.polls.after(q, now)
 
-	h.idle = h.idle.Observe(q, readAt)
+	h.idle = h.idle.Observe(q, readAt).ReadUntil(now)
 	if consumed {
 		h.idle = link.Idle{}
 	}
