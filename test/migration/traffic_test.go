@@ -271,7 +271,9 @@ func TestVersionsOfCrossings(t *testing.T) {
 func (s *trafficScene) forecastsUnderTheSameHash() {
 	s.awaitTrue(v1alpha1.ConditionExecutable)
 	hash := s.object.Status.Plan.Hash
-	s.await("the plan has a forecast", func(now *v1alpha1.ClusterSplitStatus) bool { return now.Traffic != nil && now.Traffic.Forecast != nil })
+	s.await("the forecast has both publishers", func(now *v1alpha1.ClusterSplitStatus) bool {
+		return now.Traffic != nil && now.Traffic.Forecast != nil && len(now.Traffic.Forecast.Publishers) == 2
+	})
 	s.t.Log(s.statusPage())
 	s.printed(s.statusPage(), `stray .* split-b\nshop .* split-a\n`)
 

@@ -126,12 +126,33 @@ func (i *interval) compare(previous, next *Tally) {
 			i.miss(counter)
 		}
 	}
+	i.addNewChannels(previous, next)
 
 	// Heartbeats add bytes to every connection, and only those of publishers are of use.
 	for s := range i.grown {
 		published := source{broker.Counter{Kind: broker.ChannelPublished, VHost: s.counter.VHost}, s.application}
 		if s.counter.Kind == broker.ConnectionBytes && i.grown[published] == 0 {
 			delete(i.grown, s)
+		}
+	}
+}
+
+// addNewChannels credits an application with what it has published before the first reading of its channel. Its rate would otherwise
+// match that of no exchange. No signal gets these messages, because it is chance whether a reading sees a short connection.
+func (i *interval) addNewChannels(previous, next *Tally) {
+	entered := map[string]float64{}
+	for s, growth := range i.grown {
+		if s.counter.Kind == broker.ExchangeIn {
+			entered[s.counter.VHost] += growth
+		}
+	}
+
+	for counter, now := range next.counters {
+		isNew := counter.Kind == broker.ChannelPublished && previous.counters[counter] == nil
+
+		// A larger count is that of an old channel, which the previous listing has missed.
+		if isNew && now.value > 0 && now.value <= entered[counter.VHost] {
+			i.grown[source{broker.Counter{Kind: counter.Kind, VHost: counter.VHost}, next.owners[counter.Connection]}] += now.value
 		}
 	}
 }

@@ -69,3 +69,22 @@ func TestAHistoryIsBoundedAndKnowsWhatItLacks(t *testing.T) {
 		t.Error("a signal that was not read counts as silent")
 	}
 }
+
+func TestANewChannelCountsFromItsFirstMessage(t *testing.T) {
+	for earlier, want := range map[float64]float64{0: 3, 1000: 2} {
+		h := &History{}
+		for i := range 4 {
+			sent := 3 * float64(i)
+			reading := broker.TrafficReading{Counters: map[broker.Counter]float64{{Kind: broker.ExchangeIn}: sent}}
+			if i > 0 {
+				reading.Connections = []broker.Connection{{Name: "c", User: "shop"}}
+				reading.Counters[broker.Counter{Kind: broker.ChannelPublished, Connection: "c"}] = earlier + sent
+			}
+			h = h.With(reading, broker.Number{}, time.Unix(int64(i), 0))
+		}
+
+		if got := h.Model(Window{}, nil).Applications[Application{User: "shop"}].Published; got != broker.Known(want) {
+			t.Errorf("with %g earlier messages, the rate is %+v", earlier, got)
+		}
+	}
+}
