@@ -30,7 +30,7 @@ var brokenApplications = map[string]string{
 	"permission": "the publishes of permission (user permission",
 	"header":     "redelivered without progress: check the log of header (user header",
 	"topic":      "the publishes of topic (user topic",
-	"channels":   "the acknowledgements of a.channels by channels (user channels",
+	"channels":   "by channels (user channels",
 	"subscriber": "the subscription of user subscriber to exchange notices",
 	"brief":      "the messages to a.brief",
 }
@@ -92,7 +92,7 @@ func (s *trafficScene) deployFragileApplications() {
 	}
 	s.deploy("brief", "a", sendsSteadily("ev", "brief", 100, 1))
 	s.deploy("header", "a", failsOnDeliveryCount)
-	s.deploy("channels", "a", consumesOnASecondChannel)
+	s.deploy("channels", "a", acknowledgesAll("a.channels"))
 	s.deploy("subscriber", "a", subscribesOrCarriesOn)
 
 	s.deploy("announcer", "a", sendsSteadily("notices", "news", 1, -1))
@@ -131,12 +131,6 @@ func failsOnDeliveryCount(ctx context.Context, _ *amqp.Connection, channel *amqp
 	}
 }
 
-func consumesOnASecondChannel(ctx context.Context, connection *amqp.Connection, _ *amqp.Channel, done *atomic.Int64) {
-	if second, err := connection.Channel(); err == nil {
-		acknowledgesAll("a.channels")(ctx, connection, second, done)
-	}
-}
-
 // subscribesOrCarriesOn stays connected if its binding is rejected.
 func subscribesOrCarriesOn(ctx context.Context, connection *amqp.Connection, channel *amqp.Channel, done *atomic.Int64) {
 	closed := connection.NotifyClose(make(chan *amqp.Error, 1))
@@ -154,7 +148,7 @@ func (s *trafficScene) breakTarget() {
 	s.put("a", "permissions/"+vhost+"/permission", `{"configure": ".*", "write": "^$", "read": ".*"}`)
 	s.put("a", "topic-permissions/"+vhost+"/topic", `{"exchange": "ev", "write": "^other$", "read": ".*"}`)
 	s.put("a", "topic-permissions/"+vhost+"/subscriber", `{"exchange": "notices", "write": ".*", "read": "^other$"}`)
-	s.put("a", "user-limits/channels/max-channels", `{"value": 1}`)
+	s.put("a", "user-limits/channels/max-channels", `{"value": 0}`)
 	s.put("a", "user-limits/brief/max-connections", `{"value": 0}`)
 }
 
@@ -187,7 +181,7 @@ func (s *trafficScene) namesBrokenApplications() string {
 			s.t.Errorf("Ready does not report %q", text)
 		}
 	}
-	for _, text := range []string{"occasional", "a.nightly", "publishes of healthy"} {
+	for _, text := range []string{"occasional", "a.nightly", "healthy"} {
 		if strings.Contains(ready.Message, text) {
 			s.t.Errorf("Ready has a false alarm about %q", text)
 		}

@@ -12,6 +12,7 @@ import (
 	"net/http/httputil"
 	"net/url"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -130,6 +131,9 @@ func (n *Network) Front(c *v1alpha1.WorkloadCluster, b *brokers.Broker) error {
 	n.servers[cluster.Hostname()].Pretend(b.Version)
 	n.real[cluster.Hostname()] = &httputil.ReverseProxy{ErrorLog: log.New(io.Discard, "", 0), Rewrite: func(r *httputil.ProxyRequest) {
 		r.SetURL(at)
+		if attempts := "/api/auth/attempts/"; strings.HasPrefix(r.Out.URL.Path, attempts) { // the operator knows the node by its pod
+			r.Out.URL.Path = attempts + b.Name + "@localhost"
+		}
 		r.Out.SetBasicAuth(b.Username, b.Password)
 	}}
 	return nil

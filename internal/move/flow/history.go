@@ -181,12 +181,15 @@ func (h *History) WhyUnknown() string {
 	return h.Unknown
 }
 
+// Empty reports whether the history has no interval yet.
+func (h *History) Empty() bool { return len(h.within(Window{})) == 0 }
+
 // Covers reports whether the whole history Fills a length.
 func (h *History) Covers(length time.Duration) bool { return h.Fills(Window{}, length) }
 
 // Rest is the least time until the next reading. It grows with the number of busy queues and applications.
 func (h *History) Rest() time.Duration {
-	if len(h.intervals) == 0 {
+	if h.Empty() {
 		return 0
 	}
 	last := h.intervals[len(h.intervals)-1]

@@ -41,6 +41,7 @@ func TestTheRhythmOfASignal(t *testing.T) {
 		{"........xxxx", "", 5},
 		{"x..x..x..x", "occasional", 30},
 		{".......xxx", "occasional", 30},
+		{"x.........xx", "occasional", 5},
 		{"...", "silent", 5},
 		{"???", "", 5},
 	} {

@@ -15,7 +15,7 @@ const (
 	steadyShare = 0.8
 	// missedTick is the silence that results when two readings get the same statistics.
 	missedTick = 7 * time.Second
-	// longAbsence tells a client that runs now and then from one that was restarted.
+	// longAbsence tells a client that runs now and then from one that has just been deployed.
 	longAbsence = 2 * time.Minute
 )
 
@@ -158,20 +158,18 @@ func (s Series) Steady() bool {
 	return r.trailing <= usualPause && silent.Seconds() <= (1-steadyShare)*r.length.Seconds()
 }
 
-// Occasional reports whether a client that is present now was absent for most of the time, and not just for one start.
+// Occasional reports whether a client that is present now was absent for most of the time, and is not just new.
 func (s Series) Occasional() bool {
 	if s.Count() == 0 {
 		return s.Observed() >= longAbsence
 	}
 
 	r := s.rhythm()
-	var absent time.Duration
-	absences := 0
-	for _, absence := range append(r.pauses, r.leading, r.trailing) {
-		if absence > 0 {
-			absent += absence
-			absences++
-		}
+	absent := r.leading + r.trailing
+	for _, pause := range r.pauses {
+		absent += pause
 	}
-	return 2*absent >= r.length && (absences > 1 || absent >= longAbsence)
+
+	hasLeftBefore := absent > r.leading
+	return 2*absent >= r.length && (hasLeftBefore || absent >= longAbsence)
 }

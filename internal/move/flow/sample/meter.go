@@ -15,6 +15,8 @@ const (
 	mostFailures = 3
 	// restFactor is how many times as long as a reading has taken the broker is left alone.
 	restFactor = 2
+	// Of idleCycle readings of an idle cluster, two in a row have the failed logins. That gives each history a rate of them.
+	idleCycle = 8
 )
 
 // Pace is how often a Meter reads.
@@ -30,6 +32,7 @@ type Meter struct {
 
 	history        *flow.History
 	mark, lastMark string
+	readings       int
 	failures       int
 	// began and ended are the times of the last attempt.
 	began, ended time.Time
@@ -71,11 +74,13 @@ func (m *Meter) read(ctx context.Context, api broker.TrafficReader, pace Pace) {
 	}
 
 	var failedLogins broker.Number
-	if reading.Unknown == "" && (pace.Urgent || !reading.Unchanged) {
+	loginsDue := pace.Urgent || !reading.Unchanged || m.readings%idleCycle < 2
+	if reading.Unknown == "" && loginsDue {
 		// A hosted broker may hide its nodes. The number then stays unknown, and the rest of the reading is still of use.
 		failedLogins, _ = api.FailedLogins(ctx)
 	}
 
+	m.readings++
 	m.failures = 0
 	m.history = m.history.With(reading, failedLogins, m.began)
 

@@ -48,8 +48,8 @@ func TestAMeterSparesItsCluster(t *testing.T) {
 		t.Errorf("there is no first sample after %d readings", c.polls)
 	}
 
-	run(5*time.Minute, false)
-	if c.polls != 10 || c.listings+c.logins > 0 {
+	run(4*time.Minute, false)
+	if c.polls != 8 || c.listings > 0 || c.logins != 2 {
 		t.Errorf("an idle cluster: %+v", c)
 	}
 

@@ -18,6 +18,8 @@ const (
 	baselineLength = time.Minute
 	// mostFlows bounds each list of a baseline, which has to fit into a ConfigMap.
 	mostFlows = 5_000
+	// countedProtocol is the one whose messages every version of RabbitMQ counts.
+	countedProtocol = "AMQP 0-9-1"
 )
 
 // wholeHistory is the window of a baseline.
@@ -31,6 +33,11 @@ func (d *decider) unmeasured(c *snapshot.Class) string {
 		if old.Traffic.WhyUnknown() == "" && !old.Traffic.Covers(length) {
 			return fmt.Sprintf("the traffic of %s to be measured for %s", old.Name, length)
 		}
+	}
+
+	// The failed logins of the target need one interval.
+	if next := d.snap.Cluster(c.Target); next.Traffic.WhyUnknown() == "" && next.Traffic.Empty() {
+		return "the traffic of " + next.Name + " to be measured"
 	}
 	return ""
 }
@@ -104,10 +111,11 @@ func sendersOf(snap *snapshot.Snapshot) map[flow.Queue][]flow.Application {
 // failedLoginsBefore adds up both ends of a move, because a client with a wrong password follows its Service too.
 func (d *decider) failedLoginsBefore(c *snapshot.Class, to v1alpha1.SplitHome) *float64 {
 	old := d.failedLogins(c.ClustersBefore(to), wholeHistory)
-	if old.Observed() == 0 {
+	next := d.failedLogins(c.ClustersAt(to), wholeHistory)
+	if old.Observed() == 0 || next.Observed() == 0 {
 		return nil
 	}
-	return new(old.Rate().Value + d.failedLogins(c.ClustersAt(to), wholeHistory).Rate().Value)
+	return new(old.Rate().Value + next.Rate().Value)
 }
 
 func (d *decider) failedLogins(clusters []string, w flow.Window) flow.Series {
@@ -185,7 +193,7 @@ func ofOneProcess(q *snapshot.Queue) bool {
 	return expires
 }
 
-func uncounted(u *split.Use) bool { return u.Wire.Family() != "AMQP 0-9-1" }
+func uncounted(u *split.Use) bool { return u.Wire.Family() != countedProtocol }
 
 func consumersByQueue(s *snapshot.Site) map[string][]*split.Use {
 	consumers := map[string][]*split.Use{}

@@ -17,7 +17,7 @@ const (
 	// comparedLength is how much of the latest traffic is compared with a baseline.
 	comparedLength = time.Minute
 	// resumesWithin is how long after the connections were closed a flow may take to resume before it is reported.
-	resumesWithin = 90 * time.Second
+	resumesWithin = 75 * time.Second
 	// conclusiveLength is how long the new home has to be measured to conclude that something does not happen there.
 	conclusiveLength = 40 * time.Second
 	// resumedShare of its slowest rate is the least with which a flow counts as resumed.
@@ -224,6 +224,10 @@ func (d *decider) trafficOf(c *snapshot.Class, b *record.Baseline) v1alpha1.Cuto
 	}
 	report := v1alpha1.CutoverTraffic{
 		Class: c.Name, Unknown: b.Unknown, Steady: int32(len(b.Flows)), Resumed: int32(len(byState[v1alpha1.FlowResumed])),
+	}
+
+	if b.FailedLogins == nil {
+		report.Unknown = cmp.Or(b.Unknown, "failed logins are not compared: a cluster has not reported them")
 	}
 
 	flows := slices.Concat(byState[v1alpha1.FlowAwaited], byState[v1alpha1.FlowReleased], byState[v1alpha1.FlowResumed])

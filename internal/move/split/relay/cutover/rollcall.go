@@ -9,6 +9,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/kube/status"
+	"github.com/warren-mq/warren/internal/move/flow"
 	"github.com/warren-mq/warren/internal/move/link"
 	"github.com/warren-mq/warren/internal/move/split/relay/effects"
 	"github.com/warren-mq/warren/internal/move/split/relay/record"
@@ -130,7 +131,7 @@ func (r rollCall) crossOff(expected []record.Client, out *effects.List) (absent 
 func (r rollCall) hasReturned(v *snapshot.VHost, c record.Client) bool {
 	switch {
 	case c.Queue == "":
-		return v.AnySite(func(s *snapshot.Site) bool { return r.connected(s, c) })
+		return v.AnySite(func(s *snapshot.Site) bool { return r.connected(s, c) }) || r.cameAndWent(v, c)
 	case c.AutoDelete:
 		// Such a queue can return anywhere, and in the end under another name.
 		return v.AnySite(func(s *snapshot.Site) bool {
@@ -139,6 +140,15 @@ func (r rollCall) hasReturned(v *snapshot.VHost, c record.Client) bool {
 	}
 	q := v.Queue(c.Queue)
 	return q != nil && r.usedAtHome(q)
+}
+
+// cameAndWent reports whether a reading of the traffic has seen a user since the closing. Those are more frequent than lists of clients.
+func (r rollCall) cameAndWent(v *snapshot.VHost, c record.Client) bool {
+	closed := r.result.Census[r.class.Name].Closed
+	if closed.IsZero() || c.Protocol != countedProtocol || usesOtherProtocol(v, c.User) {
+		return false
+	}
+	return v.Follow(flow.Connected, c.User, flow.Window{After: closed}).Count() > 0
 }
 
 func (r rollCall) connected(s *snapshot.Site, c record.Client) bool {
