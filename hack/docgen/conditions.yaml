@@ -186,7 +186,7 @@ reasons:
     - "An RPC caller is on another cluster than its server, and [gets no replies](../design/cutover.md#rpc-callers)."
     - "Connect it to the server's cluster, or set `allowSeparating: [Callers]` on the class."
   ClientsMissing:
-    - "Clients [have not returned](../design/cutover.md#the-census) two minutes after their class changed its home. No other class moves."
+    - "Clients or their traffic [have not returned](../migration/traffic.md#check-a-cutover) after their class changed its home, or faults have risen. No other class moves."
     - "Follow the cause that the message gives for each, or roll the class back. List clients that you stopped on purpose in the annotation `accept-missing-clients`."
   Cancelled:
     - "`cancel` stopped the migration; unstarted queues stay on the source."
