@@ -71,7 +71,7 @@ func (r *Reconciler) prepareTarget(ctx context.Context, s *v1alpha1.ClusterSplit
 		return "", err
 	}
 	sent := &plan.Targets[slices.IndexFunc(plan.Targets, func(t split.Sent) bool { return t.Key == key })]
-	if i.Want, err = Wanted(ctx, r.Reader, s, c, i.API, sent); err != nil {
+	if i.Want, err = Wanted(ctx, r.Reader, s, c, i.API, sent, plan.Compared); err != nil {
 		return "", err
 	}
 	return r.fill(ctx, s, plan, sent, &i)

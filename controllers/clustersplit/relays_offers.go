@@ -12,6 +12,9 @@ import (
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
+// longestFix bounds the texts in the status that can name a client by its distinguished name, followed by several settings.
+const longestFix = 1024
+
 // observeOffers reads what the clusters of the next cutovers offer their clients. A split at rest reads nothing.
 func (r *Reconciler) observeOffers(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, all members, hold string) {
 	mayBegin := hold == "" && schedule.Outside(s.Spec.Migration.Window, r.Now()) == ""

@@ -46,7 +46,7 @@ func forRelays(d *Relayed, out *v1alpha1.ClusterSplitStatus, set status.Setter) 
 			out.Clusters = d.Clusters
 		}
 		for i := range out.Classes {
-			out.Classes[i].WaitsFor = status.Cut(out.Classes[i].WaitsFor, status.ExampleMost)
+			out.Classes[i].WaitsFor = status.Cut(out.Classes[i].WaitsFor, longestFix)
 		}
 		if next := summaryOf(d, set.Now); relaysRenewed(out.Relays, next, set.Now) {
 			out.Relays = next

@@ -230,7 +230,7 @@ func planOf(p *split.Plan, pages []string, now time.Time) *v1alpha1.SplitPlan {
 	for _, f := range p.Findings {
 		finding := v1alpha1.SplitFinding{Reason: string(f.Code), InTheWay: f.Weight == split.Blocks, About: f.About, Count: int32(f.Count), Message: f.Message}
 		for _, example := range f.Examples {
-			finding.Examples = append(finding.Examples, status.Cut(example, status.ExampleMost))
+			finding.Examples = append(finding.Examples, status.Cut(example, longestFix))
 		}
 		out.Findings = append(out.Findings, finding)
 	}

@@ -81,6 +81,7 @@ func (m *Comparison) userFault(c Client, login broker.Login) (Weight, string) {
 func namesakeFault(c Client, login, there broker.Login) (Weight, string) {
 	needs, _ := permissionIn(login, c.VHost)
 	has, permitted := permissionIn(there, c.VHost)
+	topic, restricted := restrictedTopic(login, there, c.VHost)
 
 	switch {
 	case there.Hash == "" && c.Subject == "":
@@ -88,6 +89,9 @@ func namesakeFault(c Client, login, there broker.Login) (Weight, string) {
 	case permitted && !covers(has, needs):
 		return Differs, fmt.Sprintf("the user has other permissions in vhost %q of the target: set them to configure '%s', write '%s', read '%s'",
 			c.VHost, needs.Configure, needs.Write, needs.Read)
+	case restricted:
+		return Differs, fmt.Sprintf("the user has other topic permissions on exchange %q in vhost %q of the target: "+
+			"set them to write '%s', read '%s'", topic.Exchange, c.VHost, topic.Write, topic.Read)
 	case there.Hash != login.Hash:
 		// Hashes are salted, so the password may still be the same.
 		return Unverified, "the target has this user with another password hash: check that the application's password works there"
@@ -105,6 +109,27 @@ func permissionIn(login broker.Login, vhost string) (broker.Permission, bool) {
 	permission := login.Permissions[at]
 	permission.Write = definitions.WithoutInletGrants(permission.Write)
 	return permission, true
+}
+
+// restrictedTopic returns what a user may do on an exchange of the source, if it may do less on the target. Without a topic permission,
+// a user may use every routing key.
+func restrictedTopic(login, there broker.Login, vhost string) (broker.TopicPermission, bool) {
+	for _, has := range there.TopicPermissions {
+		if has.VHost != vhost {
+			continue
+		}
+
+		needs := broker.TopicPermission{Exchange: has.Exchange, Write: ".*", Read: ".*"}
+		for _, own := range login.TopicPermissions {
+			if own.VHost == vhost && own.Exchange == has.Exchange {
+				needs = own
+			}
+		}
+		if !includes(has.Write, needs.Write) || !includes(has.Read, needs.Read) {
+			return needs, true
+		}
+	}
+	return broker.TopicPermission{}, false
 }
 
 func covers(has, needs broker.Permission) bool {

@@ -49,6 +49,12 @@ func login(password, pattern string) broker.Login {
 		Permissions: []broker.Permission{{VHost: "/", Configure: pattern, Write: pattern, Read: pattern}}}
 }
 
+func topicLogin(write string) broker.Login {
+	l := login("secret", ".*")
+	l.TopicPermissions = []broker.TopicPermission{{VHost: "/", Exchange: "events", Write: write, Read: ".*"}}
+	return l
+}
+
 func configure(o *Offer, lines string, plugins ...string) {
 	o.Plugins = append(o.Plugins, plugins...)
 	for _, line := range printedfix.Lines(lines) {
@@ -154,7 +160,10 @@ func TestWhatAClientWouldLack(t *testing.T) {
 			s.From.Logins["app"] = login("secret", "^a")
 			s.From.Logins["app"].Permissions[0].Write += definitions.InletGrant("warren-0123456789ab-", definitions.EveryInlet)
 		}}, ""},
+		"fewer topics":    {[]step{namesake(topicLogin("^eu"))}, "user:app"},
+		"the same topics": {[]step{namesake(topicLogin("^eu")), func(s *scene) { s.From.Logins["app"] = topicLogin("^eu") }}, ""},
 
+		"perhaps a proxy":       {[]step{earlier, func(s *scene) { s.From.TLS.Required = true }}, "tls?"},
 		"the same names and CA": {[]step{withTLS}, ""},
 		"no TLS on the target":  {[]step{withTLS, func(s *scene) { s.To.TLS = TLS{} }}, "tls"},
 		"only TLS there":        {[]step{func(s *scene) { s.To.TLS.Required = true }}, "plaintext"},

@@ -61,6 +61,8 @@ func (m *Comparison) tlsGaps(c Client) []Gap {
 		return tlsGap(Rejects, "plaintext", "it connects without TLS, which the target requires: unset tls.required")
 	case !c.Secured && !from.Required: // behind a proxy that ends TLS, only the source's address shows it
 		return nil
+	case !to.Enabled && !c.Secured:
+		return tlsGap(Differs, "tls", "it may connect through a proxy that ends TLS, and the target serves no TLS: set tls")
 	case !to.Enabled:
 		return tlsGap(Rejects, "tls", "it connects with TLS, which the target does not serve: set tls")
 	case from.Chain == nil:
@@ -73,7 +75,7 @@ func (m *Comparison) tlsGaps(c Client) []Gap {
 }
 
 func (m *Comparison) clientCertificateGaps(c Client) []Gap {
-	if c.Subject != "" || m.To.Config[keyRequireCertificate].Value != "true" {
+	if !c.Secured || c.Subject != "" || m.To.Config[keyRequireCertificate].Value != "true" {
 		return nil
 	}
 	return tlsGap(Rejects, "setting:"+keyRequireCertificate,

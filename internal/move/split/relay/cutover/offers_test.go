@@ -10,17 +10,17 @@ import (
 	"github.com/warren-mq/warren/test/relaytest"
 )
 
-// connectNewUser connects a consumer whose user the target does not have.
-func connectNewUser(w *relaytest.World) {
+// connectNewUser connects a client whose user the target does not have.
+func connectNewUser(w *relaytest.World, queues ...string) {
 	logins := map[string]broker.Login{"app": {Hash: "hash", Permissions: []broker.Permission{{VHost: "/"}}}}
 	w.Cluster(relay.Source).Offer = &offer.Offer{Logins: logins}
 	w.Cluster("a").Offer = &offer.Offer{}
-	w.Connect(relay.Source, broker.ClientConnection{Name: "late"}, "a.q")
+	w.Connect(relay.Source, broker.ClientConnection{Name: "late"}, queues...)
 }
 
 func TestAClassWaitsForAClientThatItsTargetWouldReject(t *testing.T) {
 	w := relaytest.New(t, true)
-	connectNewUser(w)
+	connectNewUser(w, "a.q")
 	w.Move(0)
 	w.Settle()
 	w.Expect(relaytest.Before, relaytest.LinksBefore)
@@ -39,12 +39,23 @@ func TestAClassWaitsForAClientThatItsTargetWouldReject(t *testing.T) {
 func TestAClientThatConnectsDuringTheSwitchKeepsItsConnection(t *testing.T) {
 	w := relaytest.New(t, true)
 	w.Reach(v1alpha1.CutoverSwitching)
-	connectNewUser(w)
+	connectNewUser(w, "a.q")
 	w.Settle()
 	w.Expect(relaytest.Switching, relaytest.LinksBefore)
 	w.Reports("add user:app to spec.acceptedDifferences")
 	w.HasClosed()
 
 	w.Split.Spec.AcceptedDifferences = []string{"user:app"}
+	w.Reach(v1alpha1.CutoverDraining)
+}
+
+func TestAnIdleClientDoesNotStopTheSwitchOfAnEarlierRelease(t *testing.T) {
+	w := relaytest.New(t, true)
+	w.Plan.Compared = true
+	w.Reach(v1alpha1.CutoverSwitching)
+	connectNewUser(w)
+	w.Expect(relaytest.Switching, relaytest.LinksBefore)
+
+	w.Plan.Compared = false
 	w.Reach(v1alpha1.CutoverDraining)
 }
