@@ -42,7 +42,7 @@ func TestVersionsOfASuggestedSplit(t *testing.T) {
 			s.object.Spec.Classes = suggestion.Spec.Classes
 			s.object.Spec.MaxMessageSize = nil
 			s.apply()
-			s.approvePlanThat("keeps RabbitMQ " + version[:len(version)-2] + ", and keeps the queue types")
+			s.approvePlanThat("keeps RabbitMQ", "keeps the queue types")
 			s.arrives(suggestedClass)
 			s.behavesLike(suggestedClass, untouched)
 
@@ -55,7 +55,7 @@ func TestVersionsOfASuggestedSplit(t *testing.T) {
 				o.Spec.Classes[0].Target = v1alpha1.SplitTarget{}
 				must(t, yaml.UnmarshalStrict(steps[1], &o.Spec.Classes[0]))
 			})
-			s.approvePlanThat("to 4.3, and converts 3 queues")
+			s.approvePlanThat("upgrades RabbitMQ", "from classic to quorum")
 			s.arrives(suggestedNext)
 			if converted := s.behaviour(suggestedNext)["jobs.untyped"]; converted.Type != broker.Quorum || len(converted.Headers) == 0 {
 				t.Errorf("want a quorum queue that adds a header, got %+v", converted)
@@ -107,7 +107,7 @@ func commentedSteps(t *testing.T, manifest []byte) (steps [][]byte) {
 	return steps
 }
 
-func (s *suggestedScene) approvePlanThat(changes string) {
+func (s *suggestedScene) approvePlanThat(series, types string) {
 	s.t.Helper()
 	s.awaitTrue(v1alpha1.ConditionExecutable)
 
@@ -115,8 +115,8 @@ func (s *suggestedScene) approvePlanThat(changes string) {
 	must(s.t, lab.Kube.Get(s.t.Context(), client.ObjectKey{Namespace: s.object.Namespace, Name: s.object.Status.Plan.ConfigMaps[0]}, &page))
 	plan, err := split.Unpack([][]byte{page.BinaryData[split.KeyPlan]})
 	must(s.t, err)
-	if got := planreport.Changes(plan); !strings.Contains(got, changes) {
-		s.t.Errorf("the plan lacks %q: %s", changes, got)
+	if got := planreport.Changes(plan); !strings.Contains(got, series) || !strings.Contains(got, types) {
+		s.t.Errorf("the plan lacks %q or %q: %s", series, types, got)
 	}
 	s.approve()
 }

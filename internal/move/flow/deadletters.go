@@ -15,8 +15,13 @@ func (m *Model) WithDeadLetters(queues []broker.Queue, bindings []broker.Binding
 
 	with := *m
 	with.Flows = slices.DeleteFunc(slices.Clone(m.Flows), func(f Flow) bool {
+		if !f.unattributed() || len(f.Copies) != 1 {
+			return false
+		}
+
 		// The deliveries of a queue without publishes were taken for an unknown publisher's.
-		return f.unattributed() && len(f.Copies) == 1 && receivers[f.Copies[0].Queue] && m.Queues[f.Copies[0].Queue].onlyDelivers()
+		queue := f.Copies[0].Queue
+		return receivers[queue] && m.Queues[queue].onlyDelivers()
 	})
 
 	for i := range queues {
