@@ -119,7 +119,8 @@ func privateExchanges(v *topology.Vhost) map[string]string {
 
 // answeredByExchange reports whether it has published, and has received messages through an exchange of its own.
 func (u *Use) answeredByExchange() bool {
-	return u.replyQueue != nil && u.Publishes() && u.replyQueue.Published != nil && *u.replyQueue.Published > 0
+	answered := u.replyQueue != nil && u.replyQueue.Published != nil && *u.replyQueue.Published > 0
+	return answered && u.Publishes()
 }
 
 // lasting are the queues that tie it to a class.
