@@ -83,12 +83,25 @@ func (r *Reconciler) measureMembers(s *v1alpha1.ClusterSplit, course *execution.
 	measured := map[string]bool{}
 
 	for _, m := range all {
-		if key := m.seen.Key; m.Client != nil && !retiring[key] {
-			measured[key] = true
-			m.seen.Traffic = r.measure(s, key, m.Broker, urgent)
+		key := m.seen.Key
+		if m.Client == nil || retiring[key] {
+			continue
 		}
+		m.seen.Traffic = r.measure(s, key, m.Broker, urgent).WithSlowStatistics(slowStatistics(m.seen))
+
+		// After a long outage the meter starts again, so that the next cutover waits for a baseline.
+		measured[key] = m.seen.Unreadable == "" || m.seen.Traffic.WhyUnknown() == ""
 	}
 	r.meters.stop(client.ObjectKeyFromObject(s), measured)
+}
+
+func slowStatistics(c *relay.Cluster) (interval time.Duration) {
+	for _, v := range c.VHosts {
+		if v != nil {
+			interval = max(interval, v.SlowStatistics)
+		}
+	}
+	return interval
 }
 
 // nearCutover reports whether a class is changing its home, or may begin to.

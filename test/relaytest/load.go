@@ -84,6 +84,7 @@ func clientsOf(cluster *relay.Cluster) (reading broker.TrafficReading) {
 			s.Queue.VHost = "/"
 			s.Queue.Name = queue
 			s.Channel.Connection = c.Connection
+			s.Channel.User = c.User
 			reading.Subscriptions = append(reading.Subscriptions, s)
 		}
 	}

@@ -30,6 +30,8 @@ type History struct {
 	present      map[Signal]bool
 	failedLogins broker.Number
 	intervals    []interval
+	// grain is the shortest time in which the broker is sure to renew its counters; 0 for one interval.
+	grain time.Duration
 }
 
 // interval is what happened between two readings.
@@ -211,7 +213,7 @@ func (h *History) within(w Window) []interval {
 
 	selected := h.intervals
 	for len(selected) > 0 {
-		tooOld := w.Last > 0 && len(selected) > EnoughIntervals && h.ReadAt.Sub(selected[0].to) >= w.Last
+		tooOld := w.Last > 0 && len(selected) > EnoughIntervals && h.ReadAt.Sub(selected[0].to) >= max(w.Last, 2*EnoughIntervals*h.grain)
 		if !tooOld && !selected[0].from.Before(w.After) {
 			break
 		}
@@ -223,7 +225,7 @@ func (h *History) within(w Window) []interval {
 // Fills reports whether a window has EnoughIntervals, and is at least so long.
 func (h *History) Fills(w Window, length time.Duration) bool {
 	intervals := h.within(w)
-	return len(intervals) >= EnoughIntervals && h.ReadAt.Sub(intervals[0].from) >= length
+	return len(h.grains(intervals)) >= EnoughIntervals && h.ReadAt.Sub(intervals[0].from) >= length
 }
 
 // Model returns the traffic within a window. Its Queues are only those that were in use.

@@ -40,7 +40,8 @@ func TestTheRhythmOfASignal(t *testing.T) {
 		{"xxxxxxxx..", "", 5},
 		{"........xxxx", "", 5},
 		{"x..x..x..x", "occasional", 30},
-		{".......xxx", "occasional", 30},
+		{"........xx", "occasional", 30},
+		{"x......xxx", "steady", 30},
 		{"x.........xx", "occasional", 5},
 		{"...", "silent", 5},
 		{"???", "", 5},
@@ -87,5 +88,15 @@ func TestANewChannelCountsFromItsFirstMessage(t *testing.T) {
 		if got := h.Model(Window{}, nil).Applications[Application{User: "shop"}].Published; got != broker.Known(want) {
 			t.Errorf("with %g earlier messages, the rate is %+v", earlier, got)
 		}
+	}
+}
+
+func TestSlowStatisticsHideNoSteadyFlow(t *testing.T) {
+	h := historyOf(strings.Repeat("x.", 6), 30*time.Second)
+	if !Follow(Signal{Kind: Received, Name: "q"}, Window{}, h.WithSlowStatistics(time.Minute)).Steady() {
+		t.Error("the flow is not steady")
+	}
+	if h.WithSlowStatistics(time.Hour).WhyUnknown() == "" {
+		t.Error("statistics that stand still count as measured")
 	}
 }

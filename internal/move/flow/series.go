@@ -15,6 +15,8 @@ const (
 	steadyShare = 0.8
 	// missedTick is the silence that results when two readings get the same statistics.
 	missedTick = 7 * time.Second
+	// sustainedFor is after how long without a break it no longer matters what came before, such as a failed cutover.
+	sustainedFor = time.Minute
 	// longAbsence tells a client that runs now and then from one that has just been deployed.
 	longAbsence = 2 * time.Minute
 )
@@ -135,7 +137,23 @@ func (s Series) rhythm() rhythm {
 	return r
 }
 
-// Steady reports whether messages flowed for nearly the whole time, and still did at its end.
+// sustained reports whether the last counts of a series, without a longer pause than this, cover sustainedFor.
+func (s Series) sustained(pause time.Duration) bool {
+	var run []span
+	var end time.Time
+	for _, one := range s.active() {
+		if one.from.Sub(end) > pause {
+			run = nil
+		}
+		run = append(run, one)
+		if one.to.After(end) {
+			end = one.to
+		}
+	}
+	return Series{run}.Times() >= EnoughIntervals && end.Sub(run[0].from) >= sustainedFor
+}
+
+// Steady reports whether messages still flow at the end, and have done so for a minute or for nearly the whole time.
 func (s Series) Steady() bool {
 	if s.Times() < EnoughIntervals {
 		return false
@@ -155,7 +173,8 @@ func (s Series) Steady() bool {
 		silent += r.leading
 	}
 
-	return r.trailing <= usualPause && silent.Seconds() <= (1-steadyShare)*r.length.Seconds()
+	throughout := silent.Seconds() <= (1-steadyShare)*r.length.Seconds()
+	return r.trailing <= usualPause && (throughout || s.sustained(longestPause))
 }
 
 // Occasional reports whether a client that is present now was absent for most of the time, and is not just new.
@@ -165,6 +184,10 @@ func (s Series) Occasional() bool {
 	}
 
 	r := s.rhythm()
+	if r.trailing == 0 && s.sustained(missedTick) {
+		return false
+	}
+
 	absent := r.leading + r.trailing
 	for _, pause := range r.pauses {
 		absent += pause

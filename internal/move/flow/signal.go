@@ -33,7 +33,8 @@ const (
 
 // These kinds count one for each interval at whose end they hold.
 const (
-	// Connected is about a user, and Subscribed about a queue with a consumer.
+	// Connected is about a user, Subscriber about a user with a consumer, and Subscribed about a queue with one.
+	Subscriber SignalKind = "subscriber"
 	Connected  SignalKind = "connected"
 	Subscribed SignalKind = "subscribed"
 	// OtherProtocol is about a user that is connected with another protocol than AMQP 0-9-1, or without a Name about any such user.
@@ -83,6 +84,7 @@ func presentIn(reading broker.TrafficReading) map[Signal]bool {
 	for _, s := range reading.Subscriptions {
 		if !(broker.Connection{User: s.Channel.User}).Internal() {
 			present[Signal{Subscribed, s.Queue.VHost, s.Queue.Name}] = true
+			present[Signal{Subscriber, s.Queue.VHost, s.Channel.User}] = true
 		}
 	}
 	return present
@@ -106,15 +108,25 @@ func (h *History) reports(s Signal) bool {
 func Follow(s Signal, w Window, clusters ...*History) Series {
 	series := make(Series, len(clusters))
 	for c, h := range clusters {
-		for _, i := range h.within(w) {
-			one := span{from: i.from, to: i.to, known: !i.unknown[s] && h.reports(s)}
-			if i.present[s] {
-				one.count = 1
-			} else if one.known {
-				one.count = i.counts[s]
-			}
-			series[c] = append(series[c], one)
+		for _, group := range h.grains(h.within(w)) {
+			series[c] = append(series[c], h.spanOf(s, group))
 		}
 	}
 	return series
+}
+
+func (h *History) spanOf(s Signal, intervals []interval) span {
+	unknown := span{from: intervals[0].from, to: intervals[len(intervals)-1].to}
+	sum := span{from: unknown.from, to: unknown.to, known: true}
+
+	for _, i := range intervals {
+		if i.unknown[s] || !h.reports(s) {
+			return unknown
+		}
+		sum.count += i.counts[s]
+		if i.present[s] {
+			sum.count++
+		}
+	}
+	return sum
 }

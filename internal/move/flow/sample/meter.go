@@ -1,6 +1,7 @@
 package sample
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -11,8 +12,8 @@ import (
 const (
 	// FirstSample is for how long a Meter reads at every Tick after its start.
 	FirstSample = 30 * time.Second
-	// mostFailures in a row make the traffic unknown. Fewer only make an interval longer.
-	mostFailures = 3
+	// longestOutage is for how long readings have to fail to make the traffic unknown. A shorter one only makes an interval longer.
+	longestOutage = 2 * time.Minute
 	// restFactor is how many times as long as a reading has taken the broker is left alone.
 	restFactor = 2
 	// Of idleCycle readings of an idle cluster, two in a row have the failed logins. That gives each history a rate of them.
@@ -33,7 +34,7 @@ type Meter struct {
 	history        *flow.History
 	mark, lastMark string
 	readings       int
-	failures       int
+	failingSince   time.Time
 	// began and ended are the times of the last attempt.
 	began, ended time.Time
 }
@@ -65,8 +66,8 @@ func (m *Meter) due(pace Pace) bool {
 func (m *Meter) read(ctx context.Context, api broker.TrafficReader, pace Pace) {
 	reading, err := api.PollTraffic(ctx, m.mark)
 	if err != nil {
-		m.failures++
-		if m.failures >= mostFailures {
+		m.failingSince = cmp.Or(m.failingSince, m.began)
+		if m.began.Sub(m.failingSince) >= longestOutage {
 			m.history = &flow.History{Unknown: err.Error()}
 			m.mark = ""
 		}
@@ -81,7 +82,7 @@ func (m *Meter) read(ctx context.Context, api broker.TrafficReader, pace Pace) {
 	}
 
 	m.readings++
-	m.failures = 0
+	m.failingSince = time.Time{}
 	m.history = m.history.With(reading, failedLogins, m.began)
 
 	// A new queue is in the totals before it has statistics, so a mark counts only once two readings have had it.

@@ -58,7 +58,11 @@ func TestAMeterSparesItsCluster(t *testing.T) {
 		t.Errorf("a slow cluster: %+v", c)
 	}
 
+	c.takes = 0
 	c.failure = errors.New("timeout")
+	if h := run(time.Minute, true); !h.Covers(time.Minute) {
+		t.Errorf("a short outage: %+v", h)
+	}
 	if h := run(20*time.Minute, true); h.Unknown != "timeout" {
 		t.Errorf("a cluster that fails: %+v", h)
 	}

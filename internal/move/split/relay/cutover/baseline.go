@@ -28,9 +28,17 @@ var wholeHistory flow.Window
 // unmeasured waits for a baseline, after an early approval or a restart of the operator. It does not wait for a cluster that gives none.
 func (d *decider) unmeasured(c *snapshot.Class) string {
 	length := min(baselineLength, d.snap.Quiet())
+
+	// The time of an earlier cutover, which may have failed, does not count.
+	w := wholeHistory
+	earlier := cmp.Or(d.snap.Split.Status.Traffic, &v1alpha1.SplitTrafficStatus{}).Cutovers
+	if slices.ContainsFunc(earlier, func(t v1alpha1.CutoverTraffic) bool { return t.Class == c.Name }) {
+		w.After = c.Since
+	}
+
 	for _, key := range c.Move.Origins {
 		old := d.snap.Cluster(key)
-		if old.Traffic.WhyUnknown() == "" && !old.Traffic.Covers(length) {
+		if old.Traffic.WhyUnknown() == "" && !old.Traffic.Fills(w, length) {
 			return fmt.Sprintf("the traffic of %s to be measured for %s", old.Name, length)
 		}
 	}
@@ -149,6 +157,7 @@ func (s *survey) addPublishers(leaving departure) {
 			continue
 		}
 
+		s.baseline.Busy = true
 		application := u.Identity().String()
 		s.addIfSteady(record.Flow{Kind: flow.Published, VHost: v.Name, Name: u.User, Application: application}, published)
 		s.baseline.Publishers = append(s.baseline.Publishers, record.Publisher{
@@ -230,6 +239,7 @@ func withUser(users []string, user string) []string {
 
 func (s *survey) addConsumed(q *snapshot.Queue, consumers []*split.Use) {
 	acknowledged := q.Follow(flow.Acknowledged, wholeHistory)
+	s.baseline.Busy = s.baseline.Busy || acknowledged.Count() > 0
 	if acknowledged.Observed() > 0 && !deliveries(q, wholeHistory).Loop() && !deliveries(q, flow.Window{Last: comparedLength}).Loop() {
 		s.sound++
 		if s.sound <= mostFlows {

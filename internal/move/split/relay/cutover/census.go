@@ -78,9 +78,14 @@ func judgeByHistory(old *snapshot.Site, clients []record.Client, out *effects.Li
 func runsOccasionally(old *snapshot.Site, c record.Client, subscribes bool) bool {
 	kind := flow.Connected
 	name := c.User
-	if subscribes {
+	switch {
+	case subscribes:
 		kind = flow.Subscribed
 		name = c.Queue
+	case c.Exchange != "":
+		kind = flow.Subscriber
+	case pollsInPassing(old, c):
+		return true
 	}
 
 	// A plugin within the broker has no login to follow.
@@ -93,6 +98,18 @@ func runsOccasionally(old *snapshot.Site, c record.Client, subscribes bool) bool
 		return anywhere.Occasional()
 	}
 	return old.Follow(kind, name, wholeHistory).Occasional()
+}
+
+// pollsInPassing reports whether a queue is polled neither steadily nor over a connection that lasts.
+func pollsInPassing(old *snapshot.Site, c record.Client) bool {
+	q := old.Parent.Queue(c.Queue)
+	if q == nil || old.Parent.AnySite(func(s *snapshot.Site) bool { return s.Consumed(q.Name) }) {
+		return false
+	}
+
+	lasts := func(u *split.Use) bool { return old.Follow(flow.Connected, u.User, wholeHistory).Times() > 1 }
+	delivered := q.Follow(flow.Delivered, wholeHistory)
+	return delivered.Observed() > 0 && !delivered.Steady() && !slices.ContainsFunc(old.Pollers(q.Name), lasts)
 }
 
 // consumersOf returns the consumers and pollers of the queues that move.

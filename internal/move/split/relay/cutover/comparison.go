@@ -43,8 +43,8 @@ type comparison struct {
 	window   flow.Window
 }
 
-func windowAfter(b *record.Baseline) flow.Window {
-	return flow.Window{After: b.Drained, Last: comparedLength}
+func windowAfter(census *record.Census) flow.Window {
+	return flow.Window{After: cmp.Or(census.Baseline.Drained, census.Closed), Last: comparedLength}
 }
 
 // compareTraffic crosses off the flows that have resumed. It returns what the class waits for, and all that it lacks once that is overdue.
@@ -54,24 +54,23 @@ func (r rollCall) compareTraffic(census *record.Census) (waitsFor string, overdu
 		return "", nil
 	}
 
-	// Until then, the backlog would pass for the messages of publishers.
-	if b.Drained.IsZero() {
-		if undrained := r.undrained(r.class); undrained != "" {
-			return undrained, nil
-		}
+	if b.Drained.IsZero() && r.undrained(r.class) == "" {
 		b.Drained = r.snap.Now.Truncate(time.Second).UTC()
 	}
+	c := comparison{rollCall: r, baseline: b, window: windowAfter(census)}
+	if c.window.After.IsZero() {
+		return r.undrained(r.class), nil
+	}
 
-	c := comparison{rollCall: r, baseline: b, window: windowAfter(b)}
 	faults := c.faults()
 	lacks := append(faults, c.missingFlows()...)
 
 	// An operator that has just restarted sees no fault, because it has no readings.
-	conclusive := c.conclusive()
+	conclusive := c.measuredFor(conclusiveLength)
 	b.Faulty = len(faults) > 0 || (b.Faulty && !conclusive)
 
 	switch {
-	case len(lacks) == 0 && b.Faulty:
+	case len(lacks) == 0 && c.mayHideFaults():
 		return "more readings of the traffic of class " + r.class.Name, nil
 	case len(lacks) == 0:
 		return "", nil
@@ -81,10 +80,16 @@ func (r rollCall) compareTraffic(census *record.Census) (waitsFor string, overdu
 	return lacks[0].awaited, nil
 }
 
-// conclusive reports whether the new home has been measured for long enough, or cannot be measured.
-func (c comparison) conclusive() bool {
+// mayHideFaults reports whether there are too few readings to rule faults out. Flows that have resumed have taken enough of them.
+func (c comparison) mayHideFaults() bool {
+	onlySparse := c.baseline.Busy && !slices.ContainsFunc(c.baseline.Flows, func(f record.Flow) bool { return f.Before >= sparseRate })
+	return c.baseline.Faulty || (onlySparse && !c.measuredFor(0))
+}
+
+// measuredFor reports whether the new home has been measured for so long, or cannot be measured.
+func (c comparison) measuredFor(length time.Duration) bool {
 	return !slices.ContainsFunc(c.histories(c.class.ClustersAt(c.class.Home)), func(h *flow.History) bool {
-		return h.WhyUnknown() == "" && !h.Fills(c.window, conclusiveLength)
+		return h.WhyUnknown() == "" && !h.Fills(c.window, length)
 	})
 }
 
@@ -98,6 +103,8 @@ func (c comparison) missingFlows() []lack {
 
 		after := seriesOf(c.snap, *f, c.window)
 		switch {
+		case c.hasResumed(*f, after) && f.Kind != flow.Published && c.baseline.Drained.IsZero():
+			// These may be the messages of the backlog.
 		case c.hasResumed(*f, after):
 			f.State = v1alpha1.FlowResumed
 			f.After = flow.Rounded(seriesOf(c.snap, *f, flow.Window{After: after.Began()}).Rate().Value)
@@ -156,7 +163,8 @@ func (c comparison) releases(f record.Flow) bool {
 	}
 
 	q := v.Queue(f.Name)
-	return f.Backlog && emptyAtHome(q) && !deliveries(q, c.window).MostlyFail()
+	workedOff := f.Backlog && !c.baseline.Drained.IsZero() && emptyAtHome(q)
+	return workedOff && !deliveries(q, c.window).MostlyFail()
 }
 
 func emptyAtHome(q *snapshot.Queue) bool {
@@ -211,13 +219,15 @@ func (c comparison) causeOf(f record.Flow, after flow.Series) string {
 func (d *decider) reportTraffic() (all []v1alpha1.CutoverTraffic) {
 	for _, c := range d.snap.Classes {
 		if census := d.result.Census[c.Name]; census != nil && census.Baseline != nil {
-			all = append(all, d.trafficOf(c, census.Baseline))
+			all = append(all, d.trafficOf(c, census))
 		}
 	}
 	return all
 }
 
-func (d *decider) trafficOf(c *snapshot.Class, b *record.Baseline) v1alpha1.CutoverTraffic {
+func (d *decider) trafficOf(c *snapshot.Class, census *record.Census) v1alpha1.CutoverTraffic {
+	b := census.Baseline
+	window := windowAfter(census)
 	byState := map[v1alpha1.FlowState][]record.Flow{}
 	for _, f := range b.Flows {
 		byState[f.State] = append(byState[f.State], f)
@@ -233,10 +243,10 @@ func (d *decider) trafficOf(c *snapshot.Class, b *record.Baseline) v1alpha1.Cuto
 	flows := slices.Concat(byState[v1alpha1.FlowAwaited], byState[v1alpha1.FlowReleased], byState[v1alpha1.FlowResumed])
 	for _, f := range flows[:min(len(flows), mostShown)] {
 		shown := v1alpha1.CutoverFlow{Name: describeFlow(f), State: f.State, Before: f.Before}
-		after := seriesOf(d.snap, f, windowAfter(b)).Rate()
+		after := seriesOf(d.snap, f, window).Rate()
 		if f.State == v1alpha1.FlowResumed {
 			shown.After = new(f.After)
-		} else if after.Known && !b.Drained.IsZero() {
+		} else if after.Known && !window.After.IsZero() {
 			shown.After = new(flow.Rounded(after.Value))
 		}
 		report.Flows = append(report.Flows, shown)

@@ -133,6 +133,17 @@ func TestWhatACutoverDoesNotWaitFor(t *testing.T) {
 			w.Pass(30 * time.Second)
 			w.CutOver()
 		}},
+		{Name: "a poller that has left", Want: classSettled, Do: func(w *relaytest.World) {
+			w.Load(relay.Source)
+			w.Pass(time.Minute)
+			w.Load(relay.Source).Count("a.q", 10, broker.QueueDelivered)
+			w.Queue(relay.Source, "a.q").Polled = new(int64(1))
+			w.Queue(relay.Source, "a.q").PolledLately = true
+			w.Step()
+			w.Reach(v1alpha1.CutoverSwitching)
+			w.Queue(relay.Source, "a.q").PolledLately = false
+			w.CutOver()
+		}},
 		{Name: "a backlog that has been worked off", Want: classSettled, Do: func(w *relaytest.World) {
 			connectShop(w, relay.Source)
 			w.Load(relay.Source).Count("a.q", 10, broker.QueueDelivered, broker.QueueAcknowledged)
@@ -176,8 +187,38 @@ func TestWhatACutoverDoesNotWaitFor(t *testing.T) {
 	}))
 }
 
+func TestNothingHidesABrokenApplication(t *testing.T) {
+	relaytest.Run(t, untilReported([]relaytest.Case{
+		{Name: "a backlog that is still draining", Want: "the publishes of shop", Do: func(w *relaytest.World) {
+			busyShop(w)
+			w.Fill(relay.Source, "a.q", 500, 1)
+			shopReturns(w)
+		}},
+		{Name: "a failed cutover just before", Want: "the publishes of shop", Do: func(w *relaytest.World) {
+			w.Load(relay.Source)
+			w.Pass(3 * time.Minute)
+			w.Split.Status.Traffic = &v1alpha1.SplitTrafficStatus{Cutovers: []v1alpha1.CutoverTraffic{{Class: "a"}}}
+			busyShop(w)
+			w.Step()
+			w.Split.Status.Classes[0].Since.Time = w.Now
+			shopReturns(w)
+		}},
+		{Name: "traffic that is not steady", Want: "redelivered without progress", Do: func(w *relaytest.World) {
+			busyShop(w)
+			w.Pass(10 * time.Second)
+			clear(w.Load(relay.Source).Rates)
+			shopReturns(w)
+			w.Load("a").Count("a.q", 50, broker.QueueDelivered, broker.QueueRedelivered)
+		}},
+	}))
+}
+
 func TestASubscriptionHasToBeBoundAgain(t *testing.T) {
 	w := relaytest.New(t, true)
+	w.Load(relay.Source)
+	w.Connect(relay.Source, broker.ClientConnection{Name: "listener"}, "before a reconnect")
+	w.Pass(3 * time.Minute)
+	w.Disconnect(relay.Source, "listener")
 	w.Subscribe(relay.Source, "first", "k")
 	w.Connect(relay.Source, broker.ClientConnection{Name: "listener"}, "first")
 	w.CutOver()

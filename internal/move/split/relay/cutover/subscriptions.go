@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/warren-mq/warren/internal/move/flow"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/relay/record"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
@@ -35,10 +34,6 @@ func subscriptionsOf(leaving departure) (clients []record.Client) {
 
 	for _, u := range slices.DeleteFunc(leaving.Followers(), unlisted) {
 		for _, q := range u.Temporary {
-			if old.Follow(flow.Subscribed, q.Name, wholeHistory).Occasional() {
-				continue
-			}
-
 			for _, exchange := range exchanges[q.Name] {
 				private := exchange == q.Name || split.Generated(exchange)
 				if !private {

@@ -18,10 +18,12 @@ type Baseline struct {
 	Publishers []Publisher `json:"publishers,omitempty"`
 	// Sound are the queues whose consumers are known to have had no requeue loop, by vhost.
 	Sound map[string][]string `json:"sound,omitempty"`
+	// Busy: the class had any traffic, steady or not.
+	Busy bool `json:"busy,omitempty"`
 	// FailedLogins is the rate on all clusters together; nil if it is unknown.
 	FailedLogins *float64 `json:"failedLogins,omitempty"`
 
-	// Drained is when the clients and the backlog had left the previous home. Only later traffic is compared.
+	// Drained is when the clients and the backlog had left the previous home. Only then can a queue's flow resume.
 	Drained time.Time `json:"drained,omitzero"`
 	// Faulty: redeliveries, unroutable messages or failed logins had risen at the last comparison.
 	Faulty bool `json:"faulty,omitempty"`
