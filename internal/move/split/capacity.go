@@ -101,9 +101,8 @@ func (p *planner) needs(i int) needs {
 		if q.target != i || q.stays() {
 			continue
 		}
-		copies := max(1, q.replicas)
+		copies := p.copiesOf(q)
 		if q.TargetType == broker.Quorum {
-			copies = quorumCopies
 			if q.Messages != nil {
 				memory = append(memory, replicated{quorumMetadata * float64(*q.Messages), copies})
 			}

@@ -21,6 +21,9 @@ func init() {
 		"the publisher a connection to the Service of each class. To get classes by load, run warren plan --suggest."}
 }
 
+// ConversionCaveat follows the gain of a split that converts queues.
+const ConversionCaveat = "The gain leaves out the conversion to quorum queues, whose replicas can cost more than the split adds."
+
 // Load estimates from a sample of the source's traffic whether the split adds capacity. It does not enter the hash of a plan.
 type Load struct {
 	// Unknown is why there is no Forecast.

@@ -1,6 +1,7 @@
 package split
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
@@ -59,4 +60,17 @@ func (v *vhost) judgeReplicas(q *Queue, has *broker.Queue, onTarget map[string]a
 	if q.replicas < today && !q.Unchanged && !q.is(LosesMirrors) {
 		v.find(FewerReplicas, fmt.Sprintf("%s (%d instead of %d)", v.named(q.Name), q.replicas, today))
 	}
+}
+
+// copiesOf returns on how many nodes of its target a queue takes room. Earlier releases counted no mirrors, and their approvals stay valid.
+func (p *planner) copiesOf(q *Queue) int {
+	usual := 1
+	if q.TargetType == broker.Quorum {
+		usual = quorumCopies
+	}
+
+	if p.in.Accepted[Object{q.VHost, q.Name}] {
+		return min(usual, cmp.Or(q.replicas, usual))
+	}
+	return cmp.Or(q.replicas, usual)
 }

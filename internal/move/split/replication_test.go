@@ -34,6 +34,11 @@ func TestMirrorsAreCountedOnTheTarget(t *testing.T) {
 		if note, disk := finding(plan, FewerReplicas), plan.Targets[0].Capacity[1].Verdict; note != c.note || disk != c.disk {
 			t.Errorf("%s: got %q and %s, want %q and %s", name, note, disk, c.note, c.disk)
 		}
+
+		in.Accepted = map[Object]bool{{"/", "runtime.a"}: true}
+		if got := finding(Make(in), TooSmall); got != "" {
+			t.Errorf("%s: an approved plan is blocked by %s", name, got)
+		}
 	}
 }
 

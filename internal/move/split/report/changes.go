@@ -23,7 +23,21 @@ func Changes(p *split.Plan) string {
 		layout = "splits the cluster"
 	}
 	changes := slices.Concat([]string{layout}, seriesChanges(p, moving))
-	return "It " + strings.Join(changes, ", ") + ", and " + conversion(moving) + "."
+	return "It " + strings.Join(changes, ", ") + ", and " + conversion(moving) + "." + lostReplicas(p)
+}
+
+func lostReplicas(p *split.Plan) string {
+	queues := 0
+	for _, f := range p.Findings {
+		if f.Code == split.FewerReplicas || f.Code == split.LosesMirrors {
+			queues += f.Count
+		}
+	}
+
+	if queues == 0 {
+		return ""
+	}
+	return " It reduces the replicas of " + split.Counted(queues, "queues") + "."
 }
 
 // divides reports whether queues that share a cluster today end on different ones.

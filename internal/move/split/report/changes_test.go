@@ -12,6 +12,9 @@ func TestTheHeadlineNamesEachChange(t *testing.T) {
 		"It splits the cluster, keeps RabbitMQ 3.13, and keeps the queue types.":        func(*split.Plan) {},
 		"It moves the queues together, keeps RabbitMQ 3.13, and keeps the queue types.": func(p *split.Plan) { p.Queues[1].Target = "a" },
 		"It moves no queue.": func(p *split.Plan) { p.Queues = nil },
+		"It splits the cluster, keeps RabbitMQ 3.13, and keeps the queue types. It reduces the replicas of 2 queues.": func(p *split.Plan) {
+			p.Findings = []split.Finding{{Code: split.FewerReplicas, Count: 2}}
+		},
 		"It splits the cluster, and keeps the queue types.": func(p *split.Plan) {
 			p.Targets[0].FromSeries = ""
 			p.Targets[1].FromSeries = ""

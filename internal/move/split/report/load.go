@@ -81,6 +81,9 @@ func loadOf(p *split.Plan) loadView {
 	if p.Load == nil || p.Load.Forecast == nil {
 		return v
 	}
+	if p.Totals.Retyped > 0 {
+		v.Answer += " " + split.ConversionCaveat
+	}
 
 	clusters := p.Load.Forecast.Clusters
 	middle := func(i int) float64 { return 100 * (float64(i) + 0.5) / float64(len(clusters)) }

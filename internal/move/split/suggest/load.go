@@ -74,7 +74,7 @@ func byLoad(in Input, whole *graph) Suggestion {
 	model := in.Source.Traffic
 	load := ratesOf(model, whole.queues)
 	divisions := divisionsOf(in, whole, load)
-	sizes := sizerOf(in, whole.queues)
+	sizes := sizerOf(in, whole.queues, load)
 
 	undivided := newSearch(in, nil, whole.queues, load).evaluate(nil, 1)
 	unsplit := Suggestion{
@@ -110,6 +110,10 @@ func byLoad(in Input, whole *graph) Suggestion {
 				bestGain = gain
 			}
 		}
+	}
+
+	if in.Upgrade && best != &unsplit {
+		best.Basis += " " + split.ConversionCaveat
 	}
 	return *best
 }

@@ -75,6 +75,7 @@ func TestClassesByLoad(t *testing.T) {
 func TestTemplatesHaveHeadroom(t *testing.T) {
 	in := input("a", "b").sends("p", 3400, "a").sends("q", 1000, "b")
 	in.Source.Has.Queues[0].MessageBytes = new(int64(20 << 30))
+	in.Upgrade = true
 
 	s, err := Make(*in)
 	for _, want := range []string{
@@ -82,6 +83,17 @@ func TestTemplatesHaveHeadroom(t *testing.T) {
 	} {
 		if err != nil || !strings.Contains(string(s.Manifest()), want) {
 			t.Errorf("the manifest lacks %q: %v\n%s", want, err, s.Manifest())
+		}
+	}
+}
+
+func TestUnreplicatedQueuesSpreadTheirLoadOverTheNodes(t *testing.T) {
+	for nodes, want := range map[int]int{1: 4, 3: 2} {
+		in := input("a", "b", "c").sends("p", 4000, "a", "b", "c")
+		in.Source.Nodes = make([]broker.Node, nodes)
+
+		if s, err := Make(*in); err != nil || s.Classes[0].Size.CPUs != want {
+			t.Errorf("with %d nodes, want %d CPUs: %v\n%s", nodes, want, err, s.Manifest())
 		}
 	}
 }

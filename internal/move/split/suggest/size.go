@@ -5,13 +5,15 @@ import (
 	"math"
 
 	"github.com/warren-mq/warren/internal/move/flow"
+	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 const (
 	headroom = 1.3
-	// messagesPerCPU is what three nodes with one CPU each carried on a quorum queue; see docs/design/traffic.md.
-	messagesPerCPU = 1700
+	// The messages per second for one CPU of each node, on the slowest brokers that were measured; see docs/design/traffic.md.
+	replicatedPerCPU   = 1700
+	unreplicatedPerCPU = 3400
 	// leastStorageGiB is the default volume of a WorkloadCluster.
 	leastStorageGiB = 10
 	// usableStorage is the share of a volume that the disk alarm and the relay budget leave to queues.
@@ -38,13 +40,15 @@ type Size struct {
 
 // sizer has the totals of the source, of which each class gets a part.
 type sizer struct {
-	queues, targetNodes int
+	queues  int
+	targets Targets
+	load    rates
 	// memory is what all its nodes use together, and backlog the size of all messages.
 	memory, backlog broker.Number
 }
 
-func sizerOf(in Input, all []*queue) sizer {
-	s := sizer{queues: len(all), targetNodes: targetsOf(in, all).Nodes, backlog: backlogOf(all)}
+func sizerOf(in Input, all []*queue, load rates) sizer {
+	s := sizer{queues: len(all), targets: targetsOf(in, all), load: load, backlog: backlogOf(all)}
 	for _, node := range in.Source.Nodes {
 		if node.MemoryUsed == nil {
 			s.memory = broker.Number{}
@@ -70,7 +74,7 @@ func backlogOf(queues []*queue) broker.Number {
 
 func (s sizer) of(queues []*queue, forecast flow.Forecast, cluster int) *Size {
 	today, after := forecast.Shares(cluster)
-	size := &Size{Share: today, CPUs: max(1, int(math.Ceil(headroom*forecast.After[cluster]/messagesPerCPU)))}
+	size := &Size{Share: today, CPUs: max(1, int(math.Ceil(headroom*forecast.After[cluster]*s.cpuPerMessage(queues))))}
 
 	backlog := backlogOf(queues)
 	if backlog.Known {
@@ -88,9 +92,31 @@ func (s sizer) of(queues []*queue, forecast flow.Forecast, cluster int) *Size {
 
 	// A target has a relay for every queue, and for its own ones a link from each other cluster.
 	linkEnds := s.queues + len(queues)*(len(forecast.After)-1)
-	perNode := (share*s.memory.Value + float64(linkEnds)*relayBytes) / float64(s.targetNodes)
+	perNode := (share*s.memory.Value + float64(linkEnds)*relayBytes) / float64(s.targets.Nodes)
 	size.MemoryGiB = gibibytes((headroom*perNode + logBytes) / alarmShare)
 	return size
+}
+
+// cpuPerMessage returns the CPU seconds of the busiest node for an average message of some queues. A replicated queue loads every node.
+// The others spread over the nodes, but each stays on one.
+func (s sizer) cpuPerMessage(queues []*queue) float64 {
+	nodes := s.targets.Nodes
+	var replicated, unreplicated, busiest float64
+	for _, q := range queues {
+		rate := s.load[q.key()]
+		if s.targets.Upgraded || split.Replicas(q.Queue, q.definition, nodes) > 1 {
+			replicated += rate
+		} else {
+			unreplicated += rate
+			busiest = max(busiest, rate)
+		}
+	}
+
+	if replicated+unreplicated == 0 { // the load is that of temporary queues
+		return 1.0 / unreplicatedPerCPU
+	}
+	onBusiestNode := max(busiest, unreplicated/float64(nodes))
+	return (replicated/replicatedPerCPU + onBusiestNode/unreplicatedPerCPU) / (replicated + unreplicated)
 }
 
 func gibibytes(bytes float64) int { return int(math.Ceil(bytes / (1 << 30))) }

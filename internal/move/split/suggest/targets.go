@@ -60,7 +60,8 @@ func (t Targets) comment() string {
 	if t.Upgraded {
 		return "# The targets run RabbitMQ " + broker.NewestLine + ", and classic queues become quorum queues. To only split, omit --upgrade."
 	}
-	return "# The targets run RabbitMQ " + t.Capabilities.Version.Line() + " like the source, and queues keep their type and replication."
+	return "# The targets run RabbitMQ " + t.Capabilities.Version.Line() + " like the source, and queues keep their type.\n" +
+		"# They also keep their replicas, unless the plan names them in the note FewerReplicas."
 }
 
 const laterSteps = `
