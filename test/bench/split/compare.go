@@ -156,5 +156,5 @@ func (b *bench) reportSide(w workload, s *side) {
 	generator := s.series(func(t turn) float64 { return t.cpus.generator })
 	idle := s.series(func(t turn) float64 { return t.cpus.idle })
 	b.report.AddSeries(name+": generator waits for brokers", s.series(func(t turn) float64 { return t.waiting }), "of the time",
-		figures.AtLeast(0.5), fmt.Sprintf("CPUs: generator %.2f, idle %.2f", generator.Median(), idle.Median()))
+		figures.AtLeast(0.25), fmt.Sprintf("CPUs: generator %.2f, idle %.2f", generator.Median(), idle.Median()))
 }

@@ -37,17 +37,17 @@ func (n *node) dial(vhost, application string) (*amqp.Connection, error) {
 
 // declare creates the vhost of a workload, with its user and its topology.
 func (n *node) declare(ctx context.Context, w workload, queueType string) error {
-	if err := n.api.PutVHost(ctx, w.name); err != nil {
+	if err := n.api.PutVHost(ctx, w.vhost()); err != nil {
 		return err
 	}
 	if err := n.api.PutUser(ctx, broker.User{Name: login, Password: login}); err != nil {
 		return err
 	}
-	if err := n.api.PermitAll(ctx, login, w.name); err != nil {
+	if err := n.api.PermitAll(ctx, login, w.vhost()); err != nil {
 		return err
 	}
 
-	connection, err := n.dial(w.name, "setup")
+	connection, err := n.dial(w.vhost(), "setup")
 	if err != nil {
 		return err
 	}
@@ -97,7 +97,7 @@ func (g *generator) connect(w workload, places placement, size int) error {
 		publishers: map[string]*amqp.Channel{}, inFlight: map[string]chan struct{}{},
 	}
 	for application, n := range places {
-		connection, err := n.dial(w.name, application)
+		connection, err := n.dial(w.vhost(), application)
 		if err != nil {
 			return err
 		}

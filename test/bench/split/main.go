@@ -47,7 +47,7 @@ func main() {
 	flag.DurationVar(&o.sample, "sample", 15*time.Second, "--sample of warren plan")
 	flag.Float64Var(&o.sampleRate, "sample-rate", 300, "deliveries per second during the sample; 0 saturates the source")
 	flag.DurationVar(&o.poll, "poll", 30*time.Second, "--poll-interval of the operator during the turns")
-	flag.DurationVar(&o.patience, "patience", 6*time.Minute, "time limit of one workload")
+	flag.DurationVar(&o.patience, "patience", 10*time.Minute, "time limit of one split with its turns")
 	flag.Parse()
 
 	figures.Main("bench-split", func(ctx context.Context) error { return run(ctx, o) })
@@ -75,44 +75,53 @@ func run(ctx context.Context, o options) (err error) {
 	defer network.Close()
 
 	b := &bench{options: o, lab: lab, pool: &pool{version: o.version, cpus: o.cpus, network: network}}
-	defer func() { err = errors.Join(err, b.pool.stop(), b.report.Write(os.Stdout, o.out)) }()
+	defer func() { err = errors.Join(err, b.report.Write(os.Stdout, o.out)) }()
 
-	for _, w := range selected {
-		if err := b.run(ctx, w); err != nil {
-			return fmt.Errorf("workload %s: %w", w.name, err)
+	for _, group := range byVHost(selected) {
+		if err := b.run(ctx, group); err != nil {
+			return fmt.Errorf("%s: %w", group[0].vhost(), err)
 		}
 	}
 	return nil
 }
 
-// run plans, splits and measures one workload, in a vhost and a namespace of its name.
-func (b *bench) run(ctx context.Context, w workload) (err error) {
+// run plans and measures each of the workloads that share one split.
+func (b *bench) run(ctx context.Context, group []workload) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, b.patience)
 	defer cancel()
 
+	// Each split gets new brokers, since the remains of one would block the next.
+	defer func() { err = errors.Join(err, b.pool.stop()) }()
 	if err := b.pool.grow(0); err != nil {
 		return err
 	}
-	for _, n := range []*node{b.pool.control(), b.pool.source()} {
-		if err := n.declare(ctx, w, b.queueType); err != nil {
+
+	advised := make([]*advice, len(group))
+	for i, w := range group {
+		for _, n := range []*node{b.pool.control(), b.pool.source()} {
+			if err := n.declare(ctx, w, b.queueType); err != nil {
+				return err
+			}
+		}
+		advised[i], err = b.plan(ctx, w)
+		if err != nil {
 			return err
 		}
 	}
-	defer func() { err = errors.Join(err, b.pool.deleteVHost(context.WithoutCancel(ctx), w.name)) }()
-
-	advice, err := b.plan(ctx, w)
-	if err != nil {
-		return err
-	}
-	if len(advice.split.Spec.Classes) == 1 {
-		b.reportNoSplit(w)
+	if len(advised[0].split.Spec.Classes) == 1 {
+		b.reportNoSplit(group[0])
 		return nil
 	}
 
-	running := &runningSplit{bench: b, object: advice.split}
+	running := &runningSplit{bench: b, object: advised[0].split}
 	defer func() { err = errors.Join(err, running.stop()) }()
 	if err := running.start(ctx); err != nil {
 		return err
 	}
-	return b.compare(ctx, w, advice, running)
+	for i, w := range group {
+		if err := b.compare(ctx, w, advised[i], running); err != nil {
+			return err
+		}
+	}
+	return nil
 }

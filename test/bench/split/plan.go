@@ -58,23 +58,24 @@ func (b *bench) plan(ctx context.Context, w workload) (_ *advice, err error) {
 		err = errors.Join(err, <-ended)
 	}()
 
-	if err := b.pool.source().awaitStatistics(ctx, w.name, len(g.publishers)); err != nil {
+	if err := b.pool.source().awaitStatistics(ctx, w); err != nil {
 		return nil, err
 	}
 	return b.advise(ctx, w)
 }
 
-// awaitStatistics waits until the management API has counted the messages of every publisher of a vhost.
-func (n *node) awaitStatistics(ctx context.Context, vhost string, publishers int) error {
+// awaitStatistics waits until the management API has counted publishes and deliveries of every busy queue.
+func (n *node) awaitStatistics(ctx context.Context, w workload) error {
 	return wait.PollUntilContextCancel(ctx, 2*time.Second, false, func(ctx context.Context) (bool, error) {
 		reading, err := n.api.Traffic(ctx)
-		counted := 0
-		for counter, value := range reading.Counters {
-			if counter.Kind == broker.ChannelPublished && counter.VHost == vhost && value > 0 {
-				counted++
+		for queue := range w.keys() {
+			for _, kind := range []broker.CounterKind{broker.QueuePublished, broker.QueueDelivered} {
+				if reading.Counters[broker.Counter{Kind: kind, VHost: w.vhost(), Queue: queue}] == 0 {
+					return false, err
+				}
 			}
 		}
-		return counted == publishers, err
+		return true, nil
 	})
 }
 
@@ -91,7 +92,7 @@ func (b *bench) advise(ctx context.Context, w workload) (_ *advice, err error) {
 	if err := yaml.UnmarshalStrict(manifest, a.split); err != nil {
 		return nil, err
 	}
-	a.split.Namespace = w.name
+	a.split.Namespace = w.vhost()
 	if len(a.split.Spec.Classes) == 1 {
 		return a, nil
 	}

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -24,7 +23,7 @@ const login = "application"
 // plugins are those that the operator adds to a template.
 var plugins = slices.Concat(split.ShovelPlugins, split.FederationPlugins, []string{"rabbitmq_event_exchange"})
 
-// pool has the brokers, which all workloads share: the control, the source, and then the targets.
+// pool has the brokers of one split: the control, the source, and then the targets.
 type pool struct {
 	version string
 	cpus    float64
@@ -78,15 +77,7 @@ func (p *pool) stop() (err error) {
 	for _, n := range p.nodes {
 		err = errors.Join(err, n.Stop())
 	}
-	return err
-}
-
-func (p *pool) deleteVHost(ctx context.Context, vhost string) (err error) {
-	for _, n := range p.nodes {
-		if n.api != nil { // otherwise it failed to start
-			err = errors.Join(err, n.api.DeleteVHost(ctx, vhost))
-		}
-	}
+	p.nodes = nil
 	return err
 }
 

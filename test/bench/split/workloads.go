@@ -37,7 +37,7 @@ func workloads() []workload {
 		{name: "bus", routes: bus},
 		story(),
 		// An application has one address, so half of its messages cross.
-		{name: "one-service", badLayout: true, routes: []route{{"shop", 1, []string{"a.orders"}}, {"shop", 1, []string{"b.mail"}}}},
+		{name: "one-service", badLayout: true, routes: []route{{"web", 1, []string{"a.jobs"}}, {"web", 1, []string{"b.jobs"}}}},
 		// The publisher consumes the queue of a, so four of its five copies cross.
 		{name: "divided-bus", badLayout: true, routes: bus, consumers: map[string]string{"a.orders": "shop"}},
 	}
@@ -88,6 +88,26 @@ func selectWorkloads(list string) (selected []workload, err error) {
 		selected = append(selected, workloads()[i])
 	}
 	return selected, nil
+}
+
+// vhost is also the namespace of the split. The bad layouts have the same classes, and share a split to save its cutovers.
+func (w workload) vhost() string {
+	if w.badLayout {
+		return "bad-layouts"
+	}
+	return w.name
+}
+
+func byVHost(all []workload) (groups [][]workload) {
+	for _, w := range all {
+		i := slices.IndexFunc(groups, func(group []workload) bool { return group[0].vhost() == w.vhost() })
+		if i < 0 {
+			groups = append(groups, []workload{w})
+		} else {
+			groups[i] = append(groups[i], w)
+		}
+	}
+	return groups
 }
 
 // keys returns the routing key of each busy queue.
