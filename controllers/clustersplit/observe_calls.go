@@ -14,7 +14,7 @@ func readCalls(ctx context.Context, api broker.Client, source *split.Source) (er
 	}
 
 	source.Access, err = api.AllPermissions(ctx)
-	if broker.KindOf(err) == broker.Unauthorized {
+	if withheld(err) {
 		source.Access = map[string]broker.Login{} // the plan then lists every consumer as unchecked
 	} else if err != nil {
 		return err

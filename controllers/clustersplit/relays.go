@@ -149,17 +149,15 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 	}
 
 	// Consumers may write to an inlet before its link delivers through it.
-	deniedRetries, retriesErr := r.permitRetries(ctx, s, all, retiring)
-	if retriesErr != nil {
-		in.Hold = cmp.Or(in.Hold, "a fix: "+retriesErr.Error())
-	}
+	retried := r.permitRetries(ctx, s, all, retiring)
+	in.Hold = cmp.Or(in.Hold, retried.hold())
 
 	// The Services follow the recorded status, and the decision needs to know where they lead afterwards.
 	services, servicesErr := r.switchServices(ctx, relay.Current(s, approved.Plan), approved.Plan, all[0].Where.Hosts)
 	in.Services = services
 	in.Now = r.Now()
 	out.Decision = relay.Next(in)
-	out.Warnings = append(out.Warnings, deniedRetries...)
+	out.Warnings = slices.Concat(out.Warnings, retried.denied, retried.unchecked)
 	r.beginInterval(in, all, out.Decision)
 
 	// The record announces the writes, so it is stored first. No step is skipped after a failure: the relays need their
@@ -168,9 +166,10 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 	brokersErr := r.applyRelays(ctx, s, all, out.Decision)
 	usersErr := r.narrowUsers(ctx, s, all)
 	rehearsalErr := r.rehearse(ctx, s, all, out)
+	out.Unswept = out.Unswept || retried.failure != nil // a deletion also waits for the removal of inlet grants
 
 	// The status names one failure, by preference that of a broker.
-	if failure := cmp.Or(brokersErr, servicesErr, recordErr, usersErr, retriesErr, rehearsalErr); failure != nil {
+	if failure := cmp.Or(brokersErr, servicesErr, recordErr, usersErr, retried.failure, rehearsalErr); failure != nil {
 		out.Failure = failure.Error()
 	}
 	checkLimits(ctx, all, retiring, out)

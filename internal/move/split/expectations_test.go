@@ -62,6 +62,7 @@ func TestConsumersThatCouldNotRetry(t *testing.T) {
 		"a scoped user":     {nil, RetriesPermitted, "worker (user app"},
 		"topic permissions": {restrict, RetriesDenied, "on runtime.a (append |^warren-"},
 		"an approved plan":  {func(s *clientScene) { restrict(s); s.approveRuntime() }, RetriesDenied, ""},
+		"a waiver":          {func(s *clientScene) { restrict(s); s.Options.AcceptedDifferences = []string{"retries:app"} }, RetriesDenied, ""},
 		"another backend":   {func(s *clientScene) { clear(s.Source.Access) }, RetriesUnchecked, "worker"},
 		"no relays":         {func(s *clientScene) { s.Options = Options{Shovel: true} }, RetriesDenied, "relayEverywhere"},
 		"no shovels":        {func(s *clientScene) { s.Options = Options{} }, RetriesDenied, ""},

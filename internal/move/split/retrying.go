@@ -2,6 +2,7 @@ package split
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/warren-mq/warren/internal/move/split/retries"
 )
@@ -19,12 +20,14 @@ func init() {
 		"message by publishing it to the exchange that it came from. "
 
 	meanings[RetriesDenied] = meaning{"consumers", Blocks, cause + "These users may not write to it, so they would lose such messages, " +
-		"and Warren cannot permit it safely. Apply the named fix. A user that may write to it can reach that queue with any routing key."}
+		"and Warren cannot permit it safely. Apply the named fix. A user that may write to it can reach that queue with any routing key. " +
+		"If its applications never retry in that way, add retries:USER to spec.acceptedDifferences instead."}
 	meanings[RetriesUnchecked] = meaning{"consumers", Notes, cause + "Warren cannot read or evaluate the permissions of these users. " +
 		"If they retry in that way, check that they may write to it."}
 	meanings[RetriesPermitted] = meaning{"consumers", Notes, cause + "Warren adds it to the write permission of these users on all " +
-		"clusters, including the source, for queues to which they can already publish. If another tool resets their permissions, make " +
-		"the named change there."}
+		"clusters, including the source, for queues to which they can already publish. It does the same for users that are not connected. " +
+		"If another tool resets their permissions, make the named change there. To leave a user unchanged, add retries:USER to " +
+		"spec.acceptedDifferences."}
 }
 
 // judgeRetries reports each user once for each queue whose shovelled messages it could not retry.
@@ -39,6 +42,9 @@ func (v *vhost) judgeRetries(uses []*Use) {
 	polled := PolledQueues(&v.has)
 
 	for _, u := range uses {
+		if slices.Contains(v.in.Options.AcceptedDifferences, retries.Waiver(u.User)) {
+			continue
+		}
 		for _, name := range append(namesOf(u.Consumes), u.mayPoll(polled)...) {
 			at, exists := v.at[name]
 			if key := (consumer{u.User, name}); exists && !reported[key] {

@@ -40,9 +40,25 @@ func ByVHost(logins map[string]broker.Login) map[string]map[string]broker.Login 
 	return grouped
 }
 
+// Waiver is the entry of spec.acceptedDifferences for a user that never retries through an inlet. Such a user gets no grant.
+func Waiver(user string) string { return "retries:" + user }
+
+// Revocations remove all grants of a split from a cluster.
+func Revocations(logins map[string]broker.Login, owner string) (changes []Change) {
+	for user, login := range logins {
+		for _, permission := range login.Permissions {
+			if revoked := (Access{Permission: permission, owner: owner}).Revoked(); revoked != permission {
+				changes = append(changes, Change{User: user, From: permission, To: revoked})
+			}
+		}
+	}
+	return changes
+}
+
 // Decide covers users whether they are connected or not, so that the first retry of a worker succeeds too. On a cluster that is
-// leaving the split, the grants end with the last inlet.
-func (v *VHost) Decide(users map[string]broker.Login, consumers map[string][]broker.Consumer, leaving bool) (decision Decision) {
+// leaving the split, the grants end with the last inlet. accepted is spec.acceptedDifferences.
+func (v *VHost) Decide(users map[string]broker.Login, consumers map[string][]broker.Consumer, leaving bool, accepted ...string,
+) (decision Decision) {
 	ended := leaving && !slices.ContainsFunc(v.has.Exchanges, func(e broker.Exchange) bool {
 		return strings.HasPrefix(e.Name, v.owner) && strings.HasSuffix(e.Name, link.InletSuffix)
 	})
@@ -50,16 +66,18 @@ func (v *VHost) Decide(users map[string]broker.Login, consumers map[string][]bro
 	for _, user := range slices.Sorted(maps.Keys(users)) {
 		access, _ := v.Of(users[user])
 		wanted := access.Wanted()
-		if ended {
+		exempt := ended || slices.Contains(accepted, Waiver(user))
+		if exempt {
 			wanted = access.Revoked()
 		}
 		if wanted != access.Permission {
 			decision.Changes = append(decision.Changes, Change{User: user, From: access.Permission, To: wanted})
 		}
 
-		if queue := access.firstDenied(user, consumers); queue != "" && !ended {
+		if queue := access.firstDenied(user, consumers); queue != "" && !exempt {
 			decision.Denied = append(decision.Denied, fmt.Sprintf("user %s cannot retry a relayed message of queue %s in vhost %s through "+
-				"the exchange that it came from: append %s to its write permission", user, queue, v.has.Name, Alternative(v.has.Name, queue)))
+				"the exchange that it came from: append %s to its write permission, or add %s to spec.acceptedDifferences",
+				user, queue, v.has.Name, Alternative(v.has.Name, queue), Waiver(user)))
 		}
 	}
 	return decision

@@ -35,7 +35,8 @@ func (v *VHost) reachedBy(writable topology.Matcher, topics []broker.TopicPermis
 	for i := range v.has.Queues {
 		q := &v.has.Queues[i]
 		relayable := definitions.Nature(q) == "" && !definitions.OfWarren(q.Name)
-		if need := max(everyQueue, bound[q.Name]); relayable && need != Nothing {
+		ofMQTT := strings.HasPrefix(q.Name, "mqtt-subscription-") // its client cannot name an exchange
+		if need := max(everyQueue, bound[q.Name]); relayable && !ofMQTT && need != Nothing {
 			reached[q.Name] = need
 		}
 	}

@@ -121,3 +121,12 @@ func TestAnImportDoesNotCountAGrantAsDrift(t *testing.T) {
 		t.Error("only the rest of the permission may differ")
 	}
 }
+
+func TestAnMQTTSessionNeedsNothing(t *testing.T) {
+	has := shop()
+	has.Queues[0].Name = "mqtt-subscription-deviceqos1"
+	has.Bindings[0].Destination = has.Queues[0].Name
+	if access, _ := retries.In(has, owner).Of(login("^events$", ".*", "^tasks")); len(access.Needs) > 0 {
+		t.Errorf("it needs %v", access.Needs)
+	}
+}
