@@ -24,25 +24,55 @@ func tenant(i int) string { return fmt.Sprintf("tenant-%03d", i) }
 
 // manyVHosts measures a split whose class has yet to move, so that the operator also keeps planning and preparing it.
 func (p *pair) manyVHosts(ctx context.Context) error {
+	for _, step := range []func(context.Context) error{p.splitVHosts, p.addQueues, p.timeBindings, p.countRequests} {
+		if err := step(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// splitVHosts begins with one queue, because the rehearsal takes its time for each vhost that has any.
+func (p *pair) splitVHosts(ctx context.Context) error {
 	for i := range p.vhosts {
-		if err := p.declare(ctx, tenant(i)); err != nil {
+		if err := p.from.api.PutVHost(ctx, tenant(i)); err != nil {
+			return err
+		}
+	}
+	if err := p.declare(ctx, tenant(0)); err != nil {
+		return err
+	}
+
+	p.move.Spec.Classes[0].RollBack = true
+	p.move.Spec.Classes[0].QueueType = v1alpha1.SplitToClassic
+	p.move.Spec.Classes[0].ClientsDeclareQuorum = false
+	return p.move.runUntil(ctx, v1alpha1.ConditionRelaysHealthy)
+}
+
+func (p *pair) addQueues(ctx context.Context) error {
+	began := time.Now()
+	for i := range p.vhosts {
+		if err := p.from.api.PutQueue(ctx, broker.Queue{VHost: tenant(i), Name: queue, Durable: true}); err != nil {
 			return err
 		}
 	}
 
-	began := time.Now()
-	p.move.Spec.Classes[0].RollBack = true
-	p.move.Spec.Classes[0].QueueType = v1alpha1.SplitToClassic
-	p.move.Spec.Classes[0].ClientsDeclareQuorum = false
-	if err := p.move.runUntil(ctx, v1alpha1.ConditionRelaysHealthy); err != nil {
+	err := cluster.WaitEvery(ctx, time.Second, p.patience, func(ctx context.Context) (string, error) {
+		shovels, err := p.to.api.Shovels(ctx)
+		if len(shovels) < p.vhosts {
+			return fmt.Sprintf("the target has %d links", len(shovels)), err
+		}
+		return "", nil
+	})
+	if err == nil {
+		err = p.move.await(ctx, v1alpha1.ConditionRelaysHealthy)
+	}
+	if err != nil {
 		return err
 	}
-	p.add("apply -> relays in all vhosts", time.Since(began).Seconds(), "s", figures.Goal{}, fmt.Sprintf("%d vhosts", p.vhosts))
 
-	if err := p.timeBindings(ctx); err != nil {
-		return err
-	}
-	return p.countRequests(ctx)
+	p.add("a new queue in each vhost -> all links", time.Since(began).Seconds(), "s", figures.Goal{}, fmt.Sprintf("%d vhosts", p.vhosts))
+	return pause(ctx, burstOver)
 }
 
 // timeBindings lasts for longer than a poll interval. It alternates between a binding after a silence, and a burst of them.
