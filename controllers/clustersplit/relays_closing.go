@@ -17,11 +17,13 @@ import (
 )
 
 const (
-	// fewConnections need no pacing. They are closed in turn, within the reconcile.
+	// fewConnections may be closed after each decision whatever the pace is, because it has just checked that this is safe.
 	fewConnections = 50
 	waveInterval   = time.Second
 	// closesAtOnce leaves some of the operator's connections to a broker for its readings.
 	closesAtOnce = 6
+	// mostFailedWaves in a row end the closing until the next decision.
+	mostFailedWaves = 3
 )
 
 // closer executes the Close of a decision. It continues after the reconcile, so that its speed does not depend on that of the readings,
@@ -77,7 +79,8 @@ func (r *Reconciler) closeConnections(ctx context.Context, s *v1alpha1.ClusterSp
 
 	ctx = writelog.WithReason(ctx, "the class has another home")
 	if c.left() <= fewConnections {
-		return c.closeWave(ctx, fewConnections, 1)
+		err := c.closeWave(ctx, fewConnections, 1)
+		return cmp.Or(err, previous.failure)
 	}
 	c.start(ctx, waveInterval)
 	return previous.failure
@@ -113,43 +116,50 @@ func (c *closer) left() (n int) {
 	return n
 }
 
-func (c *closer) closeInWaves(ctx context.Context, interval time.Duration) error {
+func (c *closer) closeInWaves(ctx context.Context, interval time.Duration) (err error) {
 	ticker := time.NewTicker(interval)
 	defer ticker.Stop()
 
-	for c.left() > 0 && c.wanted(ctx) {
-		open, err := c.countConnections(ctx)
-		if err != nil {
-			return fmt.Errorf("the closing of connections waits for all clusters to respond: %w", err)
-		}
-
-		c.pace = c.pace.With(open, c.now())
-		if err := c.closeWave(ctx, c.pace.Wave(), closesAtOnce); err != nil {
-			return err
+	least := fewConnections
+	failures := 0
+	for c.left() > 0 && failures < mostFailedWaves && c.wanted(ctx) {
+		err = c.nextWave(ctx, least)
+		least = 0
+		failures++
+		if err == nil {
+			failures = 0
 		}
 
 		select {
 		case <-c.stopping:
-			return nil
+			return err
 		case <-ctx.Done():
 			return nil
 		case <-ticker.C:
 		}
 	}
-	return nil
+	return err
 }
 
-// countConnections counts those of all clusters, because a client that does not use the Service returns to the previous home.
-// A cluster that reports no number has accepted nobody, as far as is known.
-func (c *closer) countConnections(ctx context.Context) (open int, err error) {
+// nextWave counts the connections of all clusters, because a client that does not use the Service returns to the previous home.
+func (c *closer) nextWave(ctx context.Context, least int) error {
+	open := 0
+	known := true
 	for _, api := range c.clusters {
 		totals, err := api.Totals(ctx)
 		if err != nil {
-			return 0, err
+			return fmt.Errorf("the closing of connections waits for all clusters to respond: %w", err)
 		}
 		open += int(totals.Objects.Connections.Value)
+		known = known && totals.Objects.Connections.Known
 	}
-	return open, nil
+
+	size := least
+	if known {
+		c.pace = c.pace.With(open, c.now())
+		size = max(least, c.pace.Wave())
+	}
+	return c.closeWave(ctx, size, closesAtOnce)
 }
 
 // closeWave closes the next connections in their order.
@@ -162,6 +172,7 @@ func (c *closer) closeWave(ctx context.Context, size, workers int) error {
 		untried, err := c.closeOn(ctx, c.clusters[key], wave, workers)
 		c.progress.Left[key] = slices.Concat(untried, names[len(wave):])
 		c.progress.At = c.now()
+		c.pace = c.pace.After(len(wave) - len(untried))
 		if err != nil {
 			return err
 		}

@@ -18,17 +18,23 @@ type crowded struct {
 	// next is where closed clients go; nil if they stay away.
 	next    *crowded
 	failure error
+	// uncounted: it does not report its connections. flaky: the answer to every 1,000th closing is lost.
+	uncounted, flaky bool
 }
 
 func (c *crowded) Totals(context.Context) (totals broker.Totals, err error) {
 	totals.Objects.Connections = broker.NumberOf(new(c.open.Load()))
+	totals.Objects.Connections.Known = !c.uncounted
 	return totals, c.failure
 }
 
 func (c *crowded) CloseConnectionWithReason(context.Context, string, string) error {
-	c.open.Add(-1)
+	open := c.open.Add(-1)
 	if c.next != nil {
 		c.next.open.Add(1)
+	}
+	if c.flaky && open%1000 == 500 {
+		return errors.New("timeout")
 	}
 	return nil
 }
@@ -36,28 +42,26 @@ func (c *crowded) CloseConnectionWithReason(context.Context, string, string) err
 func TestConnectionsAreClosedWithoutAReading(t *testing.T) {
 	const clients = 5000
 	for name, c := range map[string]struct {
-		accepts        bool
-		failure        error
-		wavesUntilEdit int
-		closed         int
+		fault                  func(source, target *crowded)
+		wavesUntilEdit, closed int
 	}{
-		"the target accepts them":   {true, nil, 30, clients},
-		"the target accepts none":   {false, nil, 30, 400},
-		"the target is unreachable": {true, errors.New("connection refused"), 30, 0},
-		"the split is paused":       {true, nil, 1, 200},
+		"the target accepts them":   {func(_, _ *crowded) {}, 40, clients},
+		"some requests fail":        {func(source, _ *crowded) { source.flaky = true }, 40, clients},
+		"the target accepts none":   {func(source, _ *crowded) { source.next = nil }, 40, 400},
+		"a count is unknown":        {func(source, _ *crowded) { source.uncounted = true }, 40, fewConnections},
+		"the target is unreachable": {func(_, target *crowded) { target.failure = errors.New("connection refused") }, 40, 0},
+		"the split is paused":       {func(_, _ *crowded) {}, 1, 200},
 	} {
-		source := &crowded{}
-		target := &crowded{failure: c.failure}
+		target := &crowded{}
+		source := &crowded{next: target}
 		source.open.Store(clients)
-		if c.accepts {
-			source.next = target
-		}
+		c.fault(source, target)
 
 		waves := 0
 		closing := &closer{
 			clusters: map[string]broker.Client{relay.Source: source, "target": target},
 			progress: relay.Closing{Left: map[string][]string{relay.Source: make([]string, clients)}},
-			now:      func() time.Time { return time.Unix(0, 0) },
+			now:      func() time.Time { return time.Unix(int64(waves), 0) },
 			wanted: func(context.Context) bool {
 				waves++
 				return waves <= c.wavesUntilEdit
@@ -67,7 +71,7 @@ func TestConnectionsAreClosedWithoutAReading(t *testing.T) {
 		<-closing.stopped
 
 		left := len(closing.stop().Left[relay.Source])
-		if left != clients-c.closed || left != int(source.open.Load()) || !errors.Is(closing.failure, c.failure) {
+		if left != clients-c.closed || left != int(source.open.Load()) || !errors.Is(closing.failure, target.failure) {
 			t.Errorf("%s: %d are left, %d are open, and the failure is %v", name, left, source.open.Load(), closing.failure)
 		}
 	}

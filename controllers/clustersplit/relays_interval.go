@@ -29,6 +29,10 @@ type interval struct {
 	// copied is when an event last changed the record or the brokers, by vhost.
 	copied map[string]time.Time
 	closer *closer
+
+	// turn is held by an event from before its rest, which lasts until rested. So events read for at most half of the time.
+	turn   sync.Mutex
+	rested time.Time
 }
 
 // intervalOf is only for reconciles, of which one runs at a time.
@@ -101,12 +105,34 @@ func (r *Reconciler) unedited(ctx context.Context, s *v1alpha1.ClusterSplit) boo
 // copyDeclarations reads only the vhosts that events name, and copies what is new in them. Unless it is done, a reconcile has to
 // follow, which also reports any failure.
 func (r *Reconciler) copyDeclarations(ctx context.Context, between *interval, vhosts []string) (done bool) {
+	between.turn.Lock()
+	defer between.turn.Unlock()
+	select {
+	case <-ctx.Done():
+		return false
+	case <-time.After(time.Until(between.rested)):
+	}
+
 	between.mu.Lock()
 	defer between.mu.Unlock()
 	if between.input == nil || len(vhosts) > mostEventVHosts || !r.unedited(ctx, between.input.Split) {
 		return false
 	}
 
+	record := r.relays.Get(between.input.Split.UID).record
+	worthReading := slices.DeleteFunc(slices.Clone(vhosts), func(vhost string) bool { return !relay.MayCopy(record, vhost) })
+	if len(worthReading) == 0 {
+		return false
+	}
+
+	began := time.Now()
+	done = r.copyIn(ctx, between, worthReading)
+	between.rested = time.Now().Add(time.Since(began))
+	return done && len(worthReading) == len(vhosts)
+}
+
+// copyIn reads, decides and writes for some vhosts of a locked interval.
+func (r *Reconciler) copyIn(ctx context.Context, between *interval, vhosts []string) (done bool) {
 	in := *between.input
 	if complete := r.readAgain(ctx, in.Split, in.Plan, between.members, vhosts); !complete {
 		between.input = nil
@@ -119,10 +145,15 @@ func (r *Reconciler) copyDeclarations(ctx context.Context, between *interval, vh
 	in.Now = r.Now()
 	d, done := relay.CopyDeclarations(in, vhosts)
 
+	touched := slices.DeleteFunc(slices.Clone(vhosts), func(vhost string) bool { return !d.Touches(in.Record, vhost) })
+	if len(touched) == 0 {
+		return done
+	}
+
 	recordErr := r.rememberRelays(ctx, in.Split, previous, &d)
 	w := r.newWrites()
 	w.sendTopology(ctx, between.members, d)
-	for _, vhost := range vhosts {
+	for _, vhost := range touched {
 		between.copied[vhost] = r.Now()
 	}
 	return done && recordErr == nil && w.failure == nil

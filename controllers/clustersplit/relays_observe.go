@@ -120,7 +120,8 @@ func (r *Reconciler) readContent(ctx context.Context, s *v1alpha1.ClusterSplit, 
 	}
 	vhosts, err := m.VHosts(ctx)
 	if err == nil {
-		err = r.readVHosts(ctx, s, plan, m, vhosts, shovels)
+		planned := slices.DeleteFunc(plan.VHosts(), func(name string) bool { return !slices.Contains(vhosts, name) })
+		err = r.readVHosts(ctx, s, plan, m, planned, len(vhosts), shovels)
 	}
 	if _, left := relay.Left(s, plan, m.seen.Key); err == nil && left {
 		err = r.readRemains(ctx, m, vhosts, relay.NamesUse(s, plan, m.seen.Key))
@@ -138,12 +139,10 @@ func (r *Reconciler) readContent(ctx context.Context, s *v1alpha1.ClusterSplit, 
 // wholeVHost is what plans and relays read of a vhost.
 var wholeVHost = observe.Parts{Needs: topology.Needs{Counts: true, Bytes: true, Topology: true}, Operators: true}
 
-// readVHosts reads those of a plan that are among the existing ones.
-func (r *Reconciler) readVHosts(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, m *member, existing []string,
+// readVHosts reads some of the existing vhosts of a member.
+func (r *Reconciler) readVHosts(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, m *member, names []string, existing int,
 	shovels []broker.Shovel,
 ) (err error) {
-	names := slices.DeleteFunc(plan.VHosts(), func(name string) bool { return !slices.Contains(existing, name) })
-
 	parts := wholeVHost.Inventory()
 	parts.Consumers = true
 	parts.GlobalQoS = m.hasClassToMove(s, plan)
@@ -151,7 +150,7 @@ func (r *Reconciler) readVHosts(ctx context.Context, s *v1alpha1.ClusterSplit, p
 	parts.RunningShovels = m.seen.Shovelling
 
 	began := r.Now()
-	m.Prefetch(ctx, names, len(existing), parts, began)
+	m.Prefetch(ctx, names, existing, parts, began)
 	for _, name := range names {
 		m.seen.VHosts[name], err = m.readVHost(ctx, s, plan, name, shovels, began)
 		if err != nil {
@@ -191,10 +190,15 @@ func (r *Reconciler) renew(ctx context.Context, s *v1alpha1.ClusterSplit, plan *
 	if m.seen.Shovelling {
 		shovels, err = m.Shovels(ctx)
 	}
-	for _, name := range vhosts {
-		if err == nil && m.seen.VHosts[name] != nil {
-			m.seen.VHosts[name], err = m.readVHost(ctx, s, plan, name, shovels, r.Now())
-		}
+
+	// Other work waits for this reading, so beyond a few vhosts its requests matter more than the size of an inventory.
+	names := slices.DeleteFunc(slices.Clone(vhosts), func(name string) bool { return m.seen.VHosts[name] == nil })
+	existing := len(m.seen.VHosts)
+	if len(names) > mostEventVHosts {
+		existing = len(names)
+	}
+	if err == nil {
+		err = r.readVHosts(ctx, s, plan, m, names, existing, shovels)
 	}
 	if err != nil {
 		return err

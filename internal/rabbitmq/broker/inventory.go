@@ -17,7 +17,7 @@ type InventoryReader interface {
 	// Inventory returns the vhosts by name, in a number of requests that does not depend on theirs.
 	//
 	// A vhost that is absent from the result is unknown, and has to be read by itself. That applies to one that is stopped on a node, or is
-	// created or deleted meanwhile. It applies to all if the user is no administrator, or if the queues exceed MostInventoried.
+	// created or deleted meanwhile. It applies to all if the user is no administrator. Over MostInventoried queues are ErrTooLarge.
 	Inventory(ctx context.Context, parts InventoryParts) (map[string]*VHostContent, error)
 }
 

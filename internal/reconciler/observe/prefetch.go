@@ -2,6 +2,7 @@ package observe
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"time"
@@ -63,13 +64,20 @@ func (b Broker) takeInventory(ctx context.Context, wanted prefetch, notOlderThan
 		begun := s.now()
 		defer s.noteReading(begun)
 
-		content, err := b.Inventory(ctx, wanted.parts)
+		log := logr.FromContextOrDiscard(ctx)
+		parts := wanted.parts
+		content, err := b.Inventory(ctx, parts)
+		if errors.Is(err, broker.ErrTooLarge) {
+			log.Info("cannot list the queues of all vhosts at once, so those of each are listed by themselves", "error", err.Error())
+			parts.Queues = false
+			content, err = b.Inventory(ctx, parts)
+		}
 		if err != nil {
-			logr.FromContextOrDiscard(ctx).Info("cannot read all vhosts at once, so each is read by itself", "error", err.Error())
+			log.Info("cannot read all vhosts at once, so each is read by itself", "error", err.Error())
 		}
 		for name, v := range b.vhostsInUse() {
 			if content[name] != nil {
-				v.put(content[name], wanted.parts, begun)
+				v.put(content[name], parts, begun)
 			}
 		}
 		return wanted, err

@@ -130,3 +130,26 @@ func TestSlowReadingsBoundTheAgeOfStatistics(t *testing.T) {
 		}
 	}
 }
+
+// huge is a broker with too many queues for one listing.
+type huge struct{ broker.Client }
+
+func (h huge) Inventory(ctx context.Context, parts broker.InventoryParts) (map[string]*broker.VHostContent, error) {
+	if parts.Queues {
+		return nil, broker.ErrTooLarge
+	}
+	return h.Client.Inventory(ctx, parts)
+}
+
+func TestVeryManyQueuesAreListedByVHost(t *testing.T) {
+	server, names := withTenants(t, broker.ManyVHosts)
+	b, clock := snapshotOf(t, server)
+	b.Client = huge{b.Client}
+
+	b.Prefetch(t.Context(), names, len(names), allParts.Inventory(), clock.now())
+
+	v, err := b.Vhost(t.Context(), names[0], allParts, clock.now())
+	if err != nil || len(v.Queues) != 1 || reads(server, "/api/bindings/") > 0 {
+		t.Errorf("got %+v, %v, after the requests %v", v, err, server.Requests())
+	}
+}

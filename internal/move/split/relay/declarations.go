@@ -3,6 +3,7 @@ package relay
 import (
 	"cmp"
 	"maps"
+	"reflect"
 	"slices"
 
 	"github.com/warren-mq/warren/internal/move/split"
@@ -39,6 +40,15 @@ func CopyDeclarations(in Input, vhosts []string) (d Decision, done bool) {
 		}
 	}
 	return d, done
+}
+
+// MayCopy reports whether CopyDeclarations can do anything for a vhost, so that it is worth reading.
+func MayCopy(r Record, vhost string) bool { return nothingMissing(r, vhost) }
+
+// Touches reports whether a decision of CopyDeclarations writes to a vhost, or changes its part of the previous record.
+func (d Decision) Touches(previous Record, vhost string) bool {
+	writes := len(inVHost(d.Actions, vhost))+len(inVHost(d.Subscriptions, vhost)) > 0
+	return writes || !reflect.DeepEqual(d.Record.VHosts[vhost], previous.VHosts[vhost])
 }
 
 // nothingMissing reports whether a vhost is recorded, and no removal in it waits to be confirmed. The Memory times that wait.

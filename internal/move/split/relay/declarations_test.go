@@ -24,6 +24,7 @@ func TestAnEventOnlyAddsToTheVHostsThatWereRead(t *testing.T) {
 	}{
 		"a binding":                  {bind, []string{"/"}, broker.Bind, true},
 		"a binding of another vhost": {bind, nil, "", true},
+		"nothing new":                {func(*relaytest.World) {}, []string{"/"}, "", true},
 		"a queue":                    {func(w *relaytest.World) { w.Declare(relay.Source, "a.new") }, []string{"/"}, broker.DeclareQueue, false},
 		"a new removal":              {unbind, []string{"/"}, "", false},
 		"a removal that is taken back": {func(w *relaytest.World) {
@@ -47,8 +48,8 @@ func TestAnEventOnlyAddsToTheVHostsThatWereRead(t *testing.T) {
 			if want := c.writes != ""; hasVerb != want || d.Writes() != want || recorded != want {
 				t.Errorf("it writes %+v; the record changes: %t", d.Actions, recorded)
 			}
-			if done != c.done {
-				t.Errorf("done is %t", done)
+			if touched := d.Touches(w.Record, "/"); done != c.done || touched != recorded {
+				t.Errorf("done is %t, and touched %t", done, touched)
 			}
 		})
 	}

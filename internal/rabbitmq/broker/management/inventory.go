@@ -2,6 +2,7 @@ package management
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"net/url"
 	"slices"
@@ -25,10 +26,13 @@ func (c *client) Inventory(ctx context.Context, parts broker.InventoryParts) (ma
 	if err != nil || len(before) == 0 {
 		return nil, err
 	}
-	if parts.Queues || parts.Topology {
+	if parts.Queues {
 		totals, err := c.Totals(ctx)
-		if err != nil || totals.Objects.Queues.Value > broker.MostInventoried {
+		if err != nil {
 			return nil, err
+		}
+		if totals.Objects.Queues.Value > broker.MostInventoried {
+			return nil, fmt.Errorf("%w: the cluster has more than %d queues", broker.ErrTooLarge, broker.MostInventoried)
 		}
 	}
 

@@ -13,7 +13,7 @@ func TestClosingFollowsWhatTheClustersAccept(t *testing.T) {
 		"clients return at once":    {1, 1000, 25, 25},
 		"clients return after 10 s": {10, 1000, 40, 60},
 		"the target accepts slowly": {1, 20, 75, 95},
-		"the clients never return":  {1, 0, 120, 140},
+		"the clients never return":  {1, 0, 1000, 1000},
 	} {
 		var pace cutover.Pace
 		var closed, waiting, returned, second int
@@ -28,6 +28,7 @@ func TestClosingFollowsWhatTheClustersAccept(t *testing.T) {
 			pace = pace.With(clients-closed+returned, time.Unix(int64(second), 0))
 			waves[second] = pace.Wave()
 			closed += waves[second]
+			pace = pace.After(waves[second])
 		}
 
 		if second < c.leastSeconds || second > c.mostSeconds {
