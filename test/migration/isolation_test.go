@@ -330,10 +330,14 @@ func TestIsolation(t *testing.T) {
 	})
 	t.Run("one cluster", func(t *testing.T) {
 		shareTheMachine(t)
-		n := oneCluster(t)
-		n.endure("burst", window, n.b.burst)
-		n.endure("memory alarm", window, n.memoryAlarm)
-		n.overrun()
+		t.Run("running", func(t *testing.T) {
+			n := oneCluster(t)
+			n.endure("burst", window, n.b.burst)
+			n.endure("memory alarm", window, n.memoryAlarm)
+		})
+
+		// It needs a new broker: the statistics would still show the memory alarm.
+		t.Run("stopped", func(t *testing.T) { oneCluster(t).overrun() })
 	})
 	if *measure {
 		t.Run("own cores", measureOnOwnCores)

@@ -19,7 +19,8 @@ func init() { maps.Copy(meanings, delayMeanings) }
 
 var delayMeanings = map[Code]meaning{
 	DelaysKept: {queues, Notes, "While these delay queues have no consumers, their messages expire on the cluster that has them, and so " +
-		"keep their delay. Keep the previous home running for the named time after its last publisher has moved. The longest time comes first."},
+		"keep their delay. Keep the previous home running for the named time after its last publisher has moved. The longest time comes first. " +
+		"If one is a work queue whose consumers are scaled to zero, start a consumer once, so that its backlog moves."},
 	DelayMayRestart: {queues, Notes, "These queues dead-letter and have no consumers, but for the named cause a shovel moves their messages, " +
 		"which restarts each TTL. If they are delay queues, use relays, and list those that are still named here in sharedQueues."},
 }
@@ -51,15 +52,15 @@ func DelayOf(q *broker.Queue) (delay Delay) {
 
 func orZero[T int64 | float64](n *T) T { return *cmp.Or(n, new(T)) }
 
-// undelivered counts the published messages that have left a queue without a delivery.
-func undelivered(q *broker.Queue) int64 {
+// Undelivered counts the published messages that have left a queue without a delivery.
+func Undelivered(q *broker.Queue) int64 {
 	return orZero(q.Published) - orZero(q.Delivered) - orZero(q.Messages)
 }
 
 // HasExpiredMessages reports whether messages have left a queue by themselves. That is the only sign of a per-message TTL.
 func HasExpiredMessages(q *broker.Queue) bool {
 	uncounted := int64(orZero(q.PublishRate) * statisticsSeconds)
-	if lengthUnknown(q) || undelivered(q) <= uncounted {
+	if lengthUnknown(q) || Undelivered(q) <= uncounted {
 		return false
 	}
 
@@ -71,11 +72,19 @@ func HasExpiredMessages(q *broker.Queue) bool {
 // WasConsumed reports whether consumers have taken most of the messages that have left a queue. A delay queue that has been a relay
 // has some deliveries too.
 func WasConsumed(q *broker.Queue) bool {
-	return orZero(q.Delivered)-orZero(q.Polled) > max(0, undelivered(q))
+	return orZero(q.Delivered)-orZero(q.Polled) > max(0, Undelivered(q))
 }
 
 // mayDelay reports whether a queue dead-letters, and shows no consumer.
 func mayDelay(q *broker.Queue) bool { return orZero(q.Consumers) == 0 && DelayOf(q).DeadLetters }
+
+// keepsDelayed reports whether a queue on target number i can be a previous home, whose messages are left to expire. On a cluster that
+// is new to the split, it belongs to another application.
+func (p *planner) keepsDelayed(i int, q *broker.Queue) bool {
+	layout := p.in.Layout
+	member := layout == nil || (layout.Approved != nil && slices.Contains(layout.Approved.Members(), p.plan.Targets[i].Key))
+	return p.in.Relayed && member && mayDelay(q)
+}
 
 // delayNote is what a plan reports of one delay queue.
 type delayNote struct {

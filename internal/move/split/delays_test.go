@@ -53,3 +53,15 @@ func TestDelayedMessagesOnAnotherTargetBlockOnlyANewSplit(t *testing.T) {
 		}
 	}
 }
+
+func TestAClusterThatAnEditAddsHasNoDelayedMessagesOfTheSplit(t *testing.T) {
+	delay := queue("worker.d", with("x-dead-letter-exchange", "events"))
+	approved := Make(crossing(t, definitions.Document{}))
+	edit := Make(crossing(t, definitions.Document{}))
+	edit.Targets[1].Key = "added"
+	p := &planner{in: Input{Relayed: true, Layout: &Layout{Approved: approved}}, plan: edit}
+
+	if member, added := p.keepsDelayed(0, &delay), p.keepsDelayed(1, &delay); !member || added {
+		t.Errorf("a member can have them: %t; the added cluster: %t", member, added)
+	}
+}

@@ -379,7 +379,7 @@ func (p *planner) existing(i int, queues []broker.Queue) {
 		switch {
 		case q == nil && definitions.Nature(there) == "" && !there.IsRelay() && !p.in.Relayed:
 			p.plan.Relays.Foreign = append(p.plan.Relays.Foreign, Object{there.VHost, there.Name})
-		case p.in.Relayed && mayDelay(there): // its messages are left to expire on a previous home
+		case p.keepsDelayed(i, there):
 		case q != nil && q.relayOn(i) && used && !there.IsRelay():
 			v.block(q, RelayNameTaken, "on "+p.plan.Targets[i].Name)
 		}

@@ -21,6 +21,8 @@ type Memory struct {
 	growth map[string]gauge
 	// pressure is that on each budget, by cluster key.
 	pressure map[string]pressure
+	// delayed are the copies that have kept delayed messages, and have not been empty since.
+	delayed map[snapshot.Place]bool
 	// full are the queues that reject messages at home.
 	full map[split.Object]fullness
 }
@@ -52,7 +54,7 @@ type Result struct {
 func Divide(snap *snapshot.Snapshot, previous Memory, wanted *copies.Result, health map[string]link.Health, out *effects.List) *Result {
 	r := &Result{
 		Memory: Memory{holders: map[snapshot.Place]*holder{}, growth: map[string]gauge{}, pressure: map[string]pressure{},
-			full: map[split.Object]fullness{}},
+			delayed: map[snapshot.Place]bool{}, full: map[split.Object]fullness{}},
 		Rejections: map[string]record.Rejections{},
 		Defaults:   map[string]int64{},
 		snap:       snap,
@@ -154,7 +156,7 @@ func (r *Result) limitHolders(a account, out *effects.List) {
 	r.Memory.pressure[a.cluster.Key] = pressure
 
 	// The limits add up to more than the budget, so only frequent readings keep its use within it.
-	if used, _ := a.used(); used >= a.reserve() || pressure.divided.closed {
+	if used, _ := a.used(); used >= a.reserve() || pressure.divided.closed || a.fillsQuickly() {
 		r.Filling = true
 	}
 

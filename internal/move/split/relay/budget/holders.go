@@ -35,6 +35,8 @@ type holder struct {
 	size      int64
 	published gauge
 	ledger    ledger
+	// delayed are the messages of its site that may expire into it.
+	delayed backlog
 	// home are the last known settings of its queue at home.
 	home map[string]any
 	// drained: it is on the previous home of a cutover, and has been seen empty there.
@@ -68,11 +70,13 @@ func (r *Result) holder(name string, s *snapshot.Site) *holder {
 // addHolders remembers the holders of a site, and returns those that count for its budget.
 func (r *Result) addHolders(s *snapshot.Site) (counted []*holder) {
 	r.existing[s] = readOwnPolicies(s)
+	delayed := r.noteDelayed(s)
 
 	for _, q := range s.Parent.Queues {
 		for _, held := range r.wanted.RelayAndOutbox(q, s) {
 			h := r.addHolder(s, held.Name, "queue "+q.String())
 			h.class = classOf(q)
+			h.delayed = delayed.reaching(q).peak(h.delayed)
 			if settings := homeSettings(q); settings != nil {
 				h.home = settings
 			}
@@ -131,6 +135,7 @@ func (r *Result) addHolder(s *snapshot.Site, name, recipient string) *holder {
 	h.known = previous.known
 	h.ledger = previous.ledger
 	h.home = previous.home
+	h.delayed = previous.delayed
 	h.flow = previous.flow
 	h.size = previous.size
 	h.published = previous.published
@@ -166,7 +171,8 @@ func (r *Result) exempt(q *snapshot.Queue, s *snapshot.Site, h *holder) bool {
 	if isPreviousHome(q, s) {
 		return !h.drained && r.homeTakes(q, s)
 	}
-	return s == q.Home || isNextHome(q, s)
+	fetchesDelayed := r.Memory.delayed[s.Place(q.Name)] && r.homeTakes(q, s)
+	return s == q.Home || isNextHome(q, s) || fetchesDelayed
 }
 
 // homeTakes reports whether nothing keeps the messages of a relay from its home. A new link has some time to start.

@@ -60,6 +60,15 @@ func (p pressure) after(a account, now time.Time) pressure {
 // size on disk, stay below the disk alarm of a cluster with the default budget.
 func (a account) openLimit() int64 { return a.bytes / 4 * 3 }
 
+// fillsQuickly reports whether the holders would take more than two open limits within a minute, if their links stopped now.
+func (a account) fillsQuickly() bool {
+	var expected int64
+	for _, h := range a.holders {
+		expected += min(h.flow, h.limit)
+	}
+	return expected > 2*a.openLimit()
+}
+
 // reserve is the least limit in a class that holds little, while others fill the budget.
 func (a account) reserve() int64 { return a.bytes / split.ReserveDivisor }
 
@@ -95,6 +104,8 @@ func (p pressure) setLimits(a account) {
 
 // setLimit changes the limit of a holder as far as that drops no message. A holder that rejects keeps what it has under any limit.
 func (h *holder) setLimit(wanted int64) {
+	wanted += h.delayed.room(h.cost)
+
 	switch {
 	case h.fixed && h.limit == 0:
 		// It could hold more than any limit.

@@ -134,3 +134,19 @@ func TestALowerLimitDropsNothing(t *testing.T) {
 		}
 	})
 }
+
+func TestEmptyRelaysAreWatchedIfTheirTrafficCouldFillTheDisk(t *testing.T) {
+	for busy, watched := range map[int]bool{2: false, 3: true} {
+		w := withRelays(t, 3)
+		w.Pass(10 * time.Second)
+		for i := range busy {
+			w.Queue("a", fmt.Sprintf("a.new-%03d", i)).Published = new(int64(200_000))
+		}
+
+		w.Pass(10 * time.Second)
+
+		if w.Last.Filling != watched {
+			t.Errorf("with %d busy relays, filling is %t", busy, w.Last.Filling)
+		}
+	}
+}

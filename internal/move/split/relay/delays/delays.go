@@ -101,8 +101,12 @@ func (r *Result) keepsMessages(q *snapshot.Queue, s *snapshot.Site, signs signs)
 		return false
 	}
 
+	if delay.TTL != nil {
+		return !r.Memory.copies[s.Place(q.Name)].overdue(*delay.TTL)
+	}
+
 	// A message without a TTL would stay for good, and without the operator nothing would fetch it.
-	return delay.TTL != nil || (signs.expiring && !r.snap.Deleting())
+	return signs.expiring && !r.snap.Deleting()
 }
 
 // isRelay reports whether Warren has begun to make a relay of a copy. The queue itself can report its policy late.

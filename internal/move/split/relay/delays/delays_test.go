@@ -43,6 +43,19 @@ func TestWhichMessagesExpireWhereTheyAre(t *testing.T) {
 			w.Fill(relay.Source, "a.q", 5, 10)
 		}},
 		{Name: "messages that have expired", Want: "the TTL of each message", Not: shovelled, Do: perMessage(map[string]any{}, 9)},
+		{Name: "none for a day", Want: shovelled, Do: func(w *relaytest.World) {
+			perMessage(map[string]any{}, 9)(w)
+			w.Step()
+			w.Now = w.Now.Add(24 * time.Hour)
+		}},
+		{Name: "an hourly poller", Want: shovelled, Do: func(w *relaytest.World) {
+			delayByPolicy(w)
+			for polls := range int64(3) {
+				w.Queue(relay.Source, "a.q").Polled = &polls
+				w.Step()
+				w.Now = w.Now.Add(time.Hour)
+			}
+		}},
 		{Name: "none that has expired", Want: shovelled, Do: perMessage(map[string]any{}, 5)},
 		{Name: "messages that have overflowed", Want: shovelled, Do: perMessage(map[string]any{"max-length": int64(5)}, 9)},
 		{Name: "a queue that expires", Want: shovelled, Do: perMessage(map[string]any{"expires": int64(9)}, 9)},
@@ -80,6 +93,7 @@ func TestHowLongDelayedMessagesStay(t *testing.T) {
 		{Name: "a home that is down", Not: "PutPolicy", Do: func(w *relaytest.World) { w.Cluster("a").Unreadable = "down" }},
 		{Name: "an unknown length", Not: shovelled, Do: func(w *relaytest.World) { w.Queue(relay.Source, "a.q").Messages = nil }},
 		{Name: "they have expired", Want: shovelled, Not: "is needed", Do: empty},
+		{Name: "they outlast the TTL", Want: shovelled, Do: func(w *relaytest.World) { w.Now = w.Now.Add(2 * time.Hour) }},
 		{Name: "a consumer", Want: shovelled, Do: func(w *relaytest.World) { w.On("a").Consumers["a.q"] = relaytest.App }},
 		{Name: "a consumer between readings", Want: shovelled, Do: func(w *relaytest.World) { w.Queue("a", "a.q").Delivered = new(int64(1)) }},
 		{Name: "a poller", Want: shovelled, Do: func(w *relaytest.World) { w.Queue("a", "a.q").Polled = new(int64(1)) }},
