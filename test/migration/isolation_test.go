@@ -312,13 +312,16 @@ func TestIsolation(t *testing.T) {
 	t.Run("split", func(t *testing.T) {
 		shareTheMachine(t)
 		n, m := splitNeighbours(t)
+
+		// The stop comes first, so that it finds the limits open and the operator at its longest interval.
+		n.endure("stopped", stopLasts(), n.stop)
 		if *measure {
 			n.measureBesideAStranger()
 		} else {
 			n.endure("burst", window, n.b.burst)
 			n.endure("memory alarm", window, n.memoryAlarm)
 		}
-		if n.endure("stopped", stopLasts(), n.stop); len(n.alarms) > 0 {
+		if len(n.alarms) > 0 {
 			t.Fatalf("class a had alarms: %q", n.alarms)
 		}
 		m.warns("have rejected, dropped or expired")
@@ -379,7 +382,7 @@ func measureOnOwnCores(t *testing.T) {
 }
 
 func oneCluster(t *testing.T) *neighbours {
-	v := newTenant(t, startNode(t, "4.3.6", "iso-"+nameOf(t), nil, smallNode...), "isolation")
+	v := newTenant(t, startNode(t, "4.3.6", nameOf(t), nil, smallNode...), "isolation")
 	declareNeighbours(v)
 	return startNeighbours(t, v, v)
 }
