@@ -5,6 +5,7 @@ package budget
 import (
 	"cmp"
 	"maps"
+	"slices"
 
 	"github.com/warren-mq/warren/internal/move/link"
 	"github.com/warren-mq/warren/internal/move/split"
@@ -151,8 +152,15 @@ func (r *Result) limitHolders(a account, out *effects.List) {
 		overflowed[i] = h.overflows()
 	}
 
-	pressure := r.previous.pressure[a.cluster.Key].after(a, r.snap.Now)
-	pressure.setLimits(a)
+	previous := r.previous.pressure[a.cluster.Key]
+	pressure := previous.after(a, r.snap.Now)
+
+	// A replaced policy can apply until it is deleted, and that takes a decision which writes no new one.
+	before := a.limits()
+	if !previous.rewritten || slices.Contains(before, 0) {
+		pressure.setLimits(a)
+		pressure.rewritten = pressure.divided.closed && !slices.Equal(before, a.limits())
+	}
 	r.Memory.pressure[a.cluster.Key] = pressure
 
 	// The limits add up to more than the budget, so only frequent readings keep its use within it.

@@ -33,6 +33,8 @@ func (l latch) after(used, threshold int64, now time.Time) latch {
 type pressure struct {
 	divided latch
 	classes map[string]latch
+	// rewritten: the decision has changed a limit of the divided budget.
+	rewritten bool
 }
 
 func (p pressure) after(a account, now time.Time) pressure {
@@ -71,6 +73,15 @@ func (a account) fillsQuickly() bool {
 
 // reserve is the least limit in a class that holds little, while others fill the budget.
 func (a account) reserve() int64 { return a.bytes / split.ReserveDivisor }
+
+// limits returns those of the holders, in their order.
+func (a account) limits() []int64 {
+	all := make([]int64, len(a.holders))
+	for i, h := range a.holders {
+		all[i] = h.limit
+	}
+	return all
+}
 
 // setLimits gives each holder of an account its limit.
 func (p pressure) setLimits(a account) {

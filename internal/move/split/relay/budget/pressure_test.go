@@ -150,3 +150,17 @@ func TestEmptyRelaysAreWatchedIfTheirTrafficCouldFillTheDisk(t *testing.T) {
 		}
 	}
 }
+
+func TestANewLimitTakesEffectWhileRelaysFill(t *testing.T) {
+	w := withRelays(t, 20)
+	w.Fill("a", "a.q", 520, 1<<20)
+
+	for mebibytes := int64(8); mebibytes <= 512; mebibytes *= 3 {
+		w.Fill("a", "a.new-000", mebibytes, 1<<20)
+		w.Step()
+
+		if policies := w.PoliciesOf("a", "a.new-000"); len(policies) > 2 {
+			t.Fatalf("the relay keeps replaced policies: %+v", policies)
+		}
+	}
+}

@@ -87,8 +87,12 @@ func dueShares(budget int64, claims []*claim) []int64 {
 	}
 
 	granted := min(1, float64(left)/extraSum)
-	for i := range due {
-		due[i] = coarse(due[i], int64(extra[i]*granted))
+	for i, c := range claims {
+		// A queue can hold more than its share, and a share that grew towards that in steps would give it no room.
+		taken := max(due[i], c.used)
+		if grown := coarse(taken, int64(extra[i]*granted)); grown > taken {
+			due[i] = grown
+		}
 	}
 	return due
 }

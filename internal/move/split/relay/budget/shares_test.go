@@ -86,3 +86,13 @@ func TestARateIsMeasuredOverTheLagOfStatistics(t *testing.T) {
 		}
 	}
 }
+
+func TestAQueueAboveItsShareGetsRoomInOneStep(t *testing.T) {
+	c := &claim{share: 100, used: 800}
+
+	divide(1000, []*claim{c})
+
+	if c.share <= c.used || c.share > 1000 {
+		t.Errorf("its share is %d", c.share)
+	}
+}
