@@ -46,6 +46,7 @@ func relays(t *testing.T, version string) {
 	// Class a moves under traffic, while Warren is killed and the source is cut off.
 	s.edit(func(o *v1alpha1.ClusterSplit) { o.Spec.Classes[0].RollBack = false })
 	s.under("move-a", func() {
+		s.await("class a switches", func(now *v1alpha1.ClusterSplitStatus) bool { return now.Classes[0].Phase != v1alpha1.CutoverSettled })
 		s.killed(ctx, &s.apps)
 		s.await("class a has its new home", func(now *v1alpha1.ClusterSplitStatus) bool { return now.Classes[0].Home == v1alpha1.HomeTarget })
 		s.lines[source].Cut()
