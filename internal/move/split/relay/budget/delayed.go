@@ -13,6 +13,7 @@ func (r *Result) noteDelayed(s *snapshot.Site) (waiting backlog) {
 	for _, q := range s.Parent.Queues {
 		place := s.Place(q.Name)
 		listed := q.On(s)
+		drained := listed == nil || snapshot.IsZero(listed.Ready)
 
 		switch {
 		case q.ExpiresOn(s):
@@ -21,7 +22,7 @@ func (r *Result) noteDelayed(s *snapshot.Site) (waiting backlog) {
 			waiting.unplanned = waiting.unplanned || q.Planned == nil
 			waiting.messages += snapshot.OrZero(listed.Messages)
 			waiting.bytes += snapshot.OrZero(listed.MessageBytes)
-		case r.previous.delayed[place] && q.Relayed(s) && listed != nil && !snapshot.IsZero(listed.Ready):
+		case r.previous.delayed[place] && q.Relayed(s) && !drained:
 			r.Memory.delayed[place] = true
 		}
 	}

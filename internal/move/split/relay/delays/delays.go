@@ -7,6 +7,7 @@ package delays
 import (
 	"slices"
 
+	"github.com/warren-mq/warren/internal/move/link"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/relay/record"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
@@ -90,8 +91,7 @@ func delayOn(q *snapshot.Queue, s *snapshot.Site) split.Delay {
 
 // keepsMessages reports whether the copy of a delay queue has messages that a link would take before they expire.
 func (r *Result) keepsMessages(q *snapshot.Queue, s *snapshot.Site, signs signs) bool {
-	mayHoldMessages := snapshot.HasMessages(q.On(s)) || snapshot.LengthUnknown(q.On(s))
-	if !mayHoldMessages || !q.Relayed(s) || r.isRelay(q, s) {
+	if !r.mayHoldMessages(q, s) || !q.Relayed(s) || r.isRelay(q, s) {
 		return false
 	}
 
@@ -107,6 +107,17 @@ func (r *Result) keepsMessages(q *snapshot.Queue, s *snapshot.Site, signs signs)
 
 	// A message without a TTL would stay for good, and without the operator nothing would fetch it.
 	return signs.expiring && !r.snap.Deleting()
+}
+
+// mayHoldMessages is true of a previous home until its statistics are newer than the change of home.
+func (r *Result) mayHoldMessages(q *snapshot.Queue, s *snapshot.Site) bool {
+	if q.On(s) == nil {
+		return false
+	}
+
+	previousHome := s == q.Away && q.Class.Draining()
+	justLeft := previousHome && r.snap.Age(q.Class.Since) < link.Patience(s.Vhost, snapshot.StatisticsLag)
+	return justLeft || snapshot.HasMessages(q.On(s)) || snapshot.LengthUnknown(q.On(s))
 }
 
 // isRelay reports whether Warren has begun to make a relay of a copy. The queue itself can report its policy late.

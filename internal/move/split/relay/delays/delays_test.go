@@ -144,3 +144,16 @@ func TestADelayQueueWithExpiryAndAPolicyHasNoLinks(t *testing.T) {
 
 	w.Expect(relaytest.Before, "b.q:a>old b.q:b>old")
 }
+
+func TestMessagesThatTheStatisticsShowLateAreKept(t *testing.T) {
+	w := relaytest.New(t, true)
+	delayByPolicy(w)
+	w.Fill(relay.Source, "a.q", 0, 0)
+	w.Reach(v1alpha1.CutoverDraining)
+	w.Step()
+
+	w.Fill(relay.Source, "a.q", 5, 10)
+	w.Pass(time.Minute)
+
+	w.Expect(relaytest.Half, "a.q:b>a b.q:a>old b.q:b>old")
+}
