@@ -96,11 +96,7 @@ func (s *delayScene) keepsDelays(from, to string, move func()) {
 	previous := s.on(from, s.from)
 	next := s.on(to, s.from)
 
-	// Only a message that has expired shows that the messages of a queue have their own TTL.
-	previous.send(letters(5*perDelayQueue, "delay", "a.message", "1"))
-	previous.gets("a.due", 5*perDelayQueue, "a.message")
-	previous.awaitQueue("a.message", "shows its expired messages", split.HasExpiredMessages)
-
+	previous.expireSomeMessages()
 	previous.send(delayedLetters())
 	s.untouched.send(delayedLetters())
 	move()
@@ -120,6 +116,19 @@ func (s *delayScene) keepsDelays(from, to string, move func()) {
 		previous.awaitQueue(queue, "becomes a relay", (*broker.Queue).IsRelay)
 	}
 	s.awaitTrue(v1alpha1.ConditionRelaysHealthy)
+}
+
+// expireSomeMessages shows that the messages of a queue have their own TTL. The channel stays open until the statistics have them,
+// because the broker can lose the last counts of a closed one.
+func (v *tenant) expireSomeMessages() {
+	channel, done := v.channel()
+	defer done()
+	for _, l := range letters(5*perDelayQueue, "delay", "a.message", "1") {
+		must(v.t, channel.Publish(l.exchange, l.key, false, false, l.Publishing))
+	}
+
+	v.gets("a.due", 5*perDelayQueue, "a.message")
+	v.awaitQueue("a.message", "shows its expired messages", split.HasExpiredMessages)
 }
 
 func delayedLetters() (all []letter) {
