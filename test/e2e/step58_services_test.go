@@ -3,6 +3,7 @@
 package e2e_test
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -246,7 +247,7 @@ func consumerNodes(ctx context.Context, r *cluster.Rabbit, a stockApplication) (
 	}
 	err = r.Call(ctx, http.MethodGet, "consumers/%2F", nil, &consumers)
 	for _, c := range consumers {
-		if c.Queue.Name == a.queue && c.Channel.User == a.class {
+		if c.Queue.Name == a.queue && c.Channel.User == cmp.Or(a.user, a.class) {
 			nodes = append(nodes, c.Channel.Node)
 		}
 	}

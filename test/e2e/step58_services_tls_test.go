@@ -74,11 +74,14 @@ func TestTheTLSGuideSplitsACluster(t *testing.T) {
 	g.follow(g.next("approve"), "b41f9c02", regexp.MustCompile(`\b[0-9a-f]{8}\b`).FindString(plan))
 	g.admitLateDevice(s)
 	g.follow(g.next("Moved"), "1h", "10m")
-	s.consumesOnly(nodeNotify, target, s.source)
+
+	asPlanner := nodeNotify
+	asPlanner.user = "planner"
+	s.consumesOnly(asPlanner, target, s.source)
 
 	s.patch(types.JSONPatchType, `[{"op": "add", "path": "/spec/classes/0/rollBack", "value": true}]`)
 	s.settles()
-	s.consumesOnly(nodeNotify, s.source, target)
+	s.consumesOnly(asPlanner, s.source, target)
 	s.patch(types.JSONPatchType, `[{"op": "remove", "path": "/spec/classes/0/rollBack"}]`)
 	s.settles()
 

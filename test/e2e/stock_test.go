@@ -19,6 +19,9 @@ import (
 
 // stockApplication is an application of testdata/stock. It knows one address, and nothing of Warren.
 type stockApplication struct {
+	// user is set if the application does not log in under the name of its class.
+	user string
+
 	class, client, queue string
 	commands             []string
 	// reconnect is how long its consumer pauses when a plain broker closes its connection.
