@@ -100,11 +100,13 @@ func (b *bench) startClusters(ctx context.Context, k *cluster.Cluster, nodes map
 			}
 		}
 		m := b.newMove(k.Client, idleNamespace, v1alpha1.SplitSource{ClusterRef: &v1alpha1.PolicyClusterReference{Name: sourceName}})
-		if err := m.runUntil(ctx, v1alpha1.ConditionReady); err != nil {
+		if err := m.runUntil(ctx, v1alpha1.ConditionMoved); err != nil {
 			return err
 		}
 	}
-	return pause(ctx, cluster.PollInterval)
+
+	// The operator samples the traffic of a new split more often at first.
+	return pause(ctx, 3*cluster.PollInterval)
 }
 
 func idleCluster(name string, replicas int32) *v1alpha1.WorkloadCluster {

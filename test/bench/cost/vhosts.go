@@ -22,7 +22,7 @@ const (
 
 func tenant(i int) string { return fmt.Sprintf("tenant-%03d", i) }
 
-// manyVHosts measures a split whose class has yet to move, so that the operator also keeps planning and preparing it.
+// manyVHosts measures a split whose class has yet to move, so that the operator also keeps planning it.
 func (p *pair) manyVHosts(ctx context.Context) error {
 	for _, step := range []func(context.Context) error{p.splitVHosts, p.addQueues, p.timeBindings, p.countRequests} {
 		if err := step(ctx); err != nil {
