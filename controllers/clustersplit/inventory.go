@@ -2,7 +2,9 @@ package clustersplit
 
 import (
 	"context"
+	"maps"
 	"slices"
+	"time"
 
 	"github.com/warren-mq/warren/controllers/internal/importer"
 	"github.com/warren-mq/warren/internal/move/split"
@@ -11,21 +13,23 @@ import (
 	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
 
-func vhostsWithQueues(source *split.Source) map[string]bool {
+// consumerLister lists the consumers of a vhost by queue.
+type consumerLister func(ctx context.Context, vhost string) (map[string][]broker.Consumer, error)
+
+// consumersOf a source with many vhosts may be as old as its queues, so that a plan shares them with the relays.
+func consumersOf(ctx context.Context, b observe.Broker, source *split.Source, notOlderThan time.Time) consumerLister {
 	vhosts := map[string]bool{}
 	for i := range source.Has.Queues {
 		vhosts[source.Has.Queues[i].VHost] = true
 	}
-	return vhosts
-}
-
-// consumersIn asks the broker only if the inventory lacks the vhost.
-func consumersIn(ctx context.Context, api broker.ConsumerReader, vhost string, inventory map[string]*broker.VHostContent,
-) (map[string][]broker.Consumer, error) {
-	if content := inventory[vhost]; content != nil {
-		return content.Consumers, nil
+	if len(vhosts) < broker.ManyVHosts {
+		return b.Consumers
 	}
-	return api.Consumers(ctx, vhost)
+
+	b.Prefetch(ctx, slices.Collect(maps.Keys(vhosts)), len(vhosts), broker.InventoryParts{Consumers: true}, notOlderThan)
+	return func(ctx context.Context, vhost string) (map[string][]broker.Consumer, error) {
+		return b.ConsumersSince(ctx, vhost, notOlderThan)
+	}
 }
 
 // maybeUntyped returns the vhosts of an import that are not known to have a default queue type.

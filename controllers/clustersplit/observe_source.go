@@ -31,7 +31,7 @@ func ReadSource(ctx context.Context, b observe.Broker, c *v1alpha1.WorkloadClust
 	if err := readAdministration(ctx, b, c, &out); err != nil {
 		return out, err
 	}
-	if err := readClients(ctx, b, &out); err != nil {
+	if err := readClients(ctx, b, notOlderThan, &out); err != nil {
 		return out, err
 	}
 
@@ -96,13 +96,13 @@ func readAdministration(ctx context.Context, b observe.Broker, c *v1alpha1.Workl
 }
 
 // readClients reads the connections of the source, and the consumers of each vhost that has queues.
-func readClients(ctx context.Context, b observe.Broker, source *split.Source) error {
+func readClients(ctx context.Context, b observe.Broker, notOlderThan time.Time, source *split.Source) error {
 	clients, err := b.SharedClients(ctx)
 	if source.Clients = &clients; err != nil || source.StatisticsOff {
 		return err
 	}
 	source.Consumers = map[split.Object][]broker.Consumer{}
-	inventory := observe.InventoryOf(ctx, b, len(vhostsWithQueues(source)), broker.InventoryParts{Consumers: true})
+	consumersIn := consumersOf(ctx, b, source, notOlderThan)
 	read := map[string]bool{}
 	for i := range source.Has.Queues {
 		q := &source.Has.Queues[i]
@@ -110,12 +110,12 @@ func readClients(ctx context.Context, b observe.Broker, source *split.Source) er
 			continue
 		}
 		read[q.VHost] = true
-		consumers, err := consumersIn(ctx, b, q.VHost, inventory)
+		consumers, err := consumersIn(ctx, q.VHost)
 		if err != nil {
 			return err
 		}
 		for queue, list := range consumers {
-			source.Consumers[split.Object{VHost: q.VHost, Name: queue}] = list
+			source.Consumers[split.Object{VHost: q.VHost, Name: queue}] = slices.Clone(list)
 		}
 	}
 	return readCalls(ctx, b.Client, source)
