@@ -46,7 +46,7 @@ func (p *planner) conclude() {
 	if !plan.Live {
 		p.find(FromExport, plan.Source)
 	}
-	p.summarize(hashOf(p, nil))
+	p.summarize(hashOf(p, additions{}))
 	plan.asReviewed = p.hashAsReviewed()
 }
 
@@ -199,7 +199,7 @@ func (s *sum) finish(o Options) {
 
 // hashOf all that decides how queues move: not what is in them, nor queues that applications make.
 // It leaves out the added queues and their bindings.
-func hashOf(p *planner, added map[Object]bool) string {
+func hashOf(p *planner, added additions) string {
 	type queue struct {
 		VHost, Name, Class, Target string
 		From, To                   broker.QueueType
@@ -221,7 +221,7 @@ func hashOf(p *planner, added map[Object]bool) string {
 	fleeting := p.fleeting()
 	for _, v := range p.vhosts {
 		for i, q := range v.queues {
-			if fleeting(q.VHost, q.Name) || added[Object{q.VHost, q.Name}] {
+			if fleeting(q.VHost, q.Name) || added.queues[Object{q.VHost, q.Name}] {
 				continue
 			}
 			if q.TargetType != "" || q.bit() != 0 || q.Fate == Blocked {
@@ -239,8 +239,8 @@ func hashOf(p *planner, added map[Object]bool) string {
 		}
 		write([]any{t.Key, identity, p.in.Targets[t.Key].Capabilities.Version.Line(),
 			except(t.Shared, func(q Object) bool { return fleeting(q.VHost, q.Name) }),
-			except(t.Exchanges, func(e Exchange) bool { return fleeting(e.VHost, "") }),
-			except(withoutBindingsTo(added, t.Bindings), func(b Binding) bool { return fleeting(b.VHost, b.Destination) })})
+			except(t.Exchanges, func(e Exchange) bool { return fleeting(e.VHost, "") || added.exchanges[e.Object] }),
+			except(t.Bindings, func(b Binding) bool { return fleeting(b.VHost, b.Destination) || added.hasDestination(b) })})
 		for _, one := range except(t.Policies, func(one Policy) bool { return fleeting(one.VHost, "") }) {
 			one.Changes = nil // words, which another version of Warren may choose otherwise
 			write(one)

@@ -204,6 +204,11 @@ type Exchange struct {
 	// DeadLetters only come to it, from brokers.
 	DeadLetters bool           `json:"deadLettersOnly,omitempty"`
 	Arguments   map[string]any `json:"arguments,omitempty"`
+	// Added: it was declared after the plan got its hash, and needs no review of its own.
+	Added bool `json:"added,omitempty"`
+
+	// needsReview: it is never a routine addition. A plan that was stored does not say.
+	needsReview bool
 }
 
 // Binding that a target needs.

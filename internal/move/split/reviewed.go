@@ -38,7 +38,7 @@ func reviewOf(plan *Plan) review {
 
 	for _, target := range plan.Targets {
 		for _, exchange := range target.Exchanges {
-			r.exchanges[exchange.Object] = true
+			r.exchanges[exchange.Object] = !exchange.Added
 		}
 		for _, policy := range target.Policies {
 			r.policies[policy.Object] = true
@@ -70,39 +70,14 @@ func (r review) covers(q *Queue) bool {
 	})
 }
 
-// RoutineAdditions returns the queues that a reviewed plan lacks, and that need no review of their own: a class matches them, they
-// raise no finding, and they use only the vhosts, exchanges and policies of that plan.
-func (p *Plan) RoutineAdditions(reviewed *Plan) map[Object]bool {
-	r := reviewOf(reviewed)
-	added := map[Object]bool{}
-	for i := range p.Queues {
-		if q := &p.Queues[i]; r.covers(q) {
-			added[Object{q.VHost, q.Name}] = true
-		}
-	}
-
-	for _, target := range p.Targets {
-		sent := map[Object]bool{} // it lacks the exchanges that every vhost has
-		for _, exchange := range target.Exchanges {
-			sent[exchange.Object] = true
-		}
-		for _, b := range target.Bindings {
-			if source := (Object{b.VHost, b.Source}); !b.ToExchange && sent[source] && !r.exchanges[source] {
-				delete(added, Object{b.VHost, b.Destination})
-			}
-		}
-	}
-	return added
-}
-
 // hashAsReviewed returns the hash that the plan would have without its routine additions.
 func (p *planner) hashAsReviewed() string {
 	if p.in.Reviewed == nil {
 		return p.plan.Hash
 	}
 
-	added := p.plan.RoutineAdditions(p.in.Reviewed)
-	if len(added) == 0 {
+	added := p.plan.additionsTo(p.in.Reviewed)
+	if len(added.queues)+len(added.exchanges) == 0 {
 		return p.plan.Hash
 	}
 	return hashOf(p, added)
@@ -114,18 +89,17 @@ func (p *Plan) KeepHash(reviewed *Plan) {
 		return
 	}
 
-	// This plan may replace the stored one, and then has to show which queues the hash covers.
-	covered := reviewOf(reviewed).queues
+	// This plan may replace the stored one, and then has to show which queues and exchanges the hash covers.
+	covered := reviewOf(reviewed)
 	for i := range p.Queues {
 		q := &p.Queues[i]
-		q.Added = q.Fate == Moves && !covered[Object{q.VHost, q.Name}]
+		q.Added = q.Fate == Moves && !covered.queues[Object{q.VHost, q.Name}]
+	}
+	for _, target := range p.Targets {
+		for i := range target.Exchanges {
+			exchange := &target.Exchanges[i]
+			exchange.Added = !covered.exchanges[exchange.Object]
+		}
 	}
 	p.As(reviewed.Hash)
-}
-
-func withoutBindingsTo(queues map[Object]bool, all []Binding) []Binding {
-	if len(queues) == 0 {
-		return all
-	}
-	return except(all, func(b Binding) bool { return !b.ToExchange && queues[Object{b.VHost, b.Destination}] })
 }

@@ -37,9 +37,11 @@ func (p *planner) send(i int) {
 			sent.Needs.VHosts = append(sent.Needs.VHosts, definitions.VHost{Name: name})
 		}
 	}
+	toReview := p.exchangesToReview()
 	for _, e := range mapped.Exchanges {
 		sent.Exchanges = append(sent.Exchanges, Exchange{Object: Object{e.VHost, e.Name}, Type: e.Type, Durable: e.Durable, AutoDelete: e.AutoDelete,
-			Internal: e.Internal, DeadLetters: p.byName[e.VHost].deadOnly(e.Name), Arguments: e.Arguments})
+			Internal: e.Internal, DeadLetters: p.byName[e.VHost].deadOnly(e.Name), Arguments: e.Arguments,
+			needsReview: toReview[Object{e.VHost, e.Name}]})
 		p.byName[e.VHost].exchangeType(i, e)
 	}
 	for _, b := range mapped.Bindings {

@@ -13,6 +13,9 @@ func TestAnEditKeepsItsHashAndItsApprovalWhileQueuesAppear(t *testing.T) {
 			home := &r.clusters["n/"+queue[:1]].Has
 			home.Queues = append(home.Queues, broker.Queue{VHost: "/", Name: queue, Type: broker.Quorum, Durable: true})
 			home.Bindings = append(home.Bindings, broker.Binding{VHost: "/", Source: "events", Destination: queue})
+
+			home.Exchanges = append(home.Exchanges, broker.Exchange{VHost: "/", Name: queue, Type: "fanout", Durable: true})
+			home.Bindings = append(home.Bindings, broker.Binding{VHost: "/", Source: queue, Destination: queue})
 		}
 		r.s.Spec.Classes = edit.classes
 		r.reviewed = r.plan()
