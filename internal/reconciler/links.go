@@ -87,6 +87,8 @@ func (e LinkEnds) write(ctx context.Context, l link.Link, w link.Write, password
 		return secretly(at.PutFetch(ctx, l.Shovel(link.Addresses(peer, l.Name, password, e.Trust), e.Can)))
 	case link.DeleteUser:
 		return at.DeleteUser(ctx, l.Name)
+	case link.BindForRetries:
+		return at.PutBinding(ctx, l.RetryBinding())
 	case link.UnbindInlet:
 		return at.DeleteBinding(ctx, binding)
 	default:

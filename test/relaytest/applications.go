@@ -32,6 +32,9 @@ func (w *World) Drop(key, queue string) {
 
 func (w *World) Unbind(v *relay.VHost, gone broker.Binding) {
 	v.Bindings = slices.DeleteFunc(v.Bindings, func(b broker.Binding) bool { return record.BindingID(b) == record.BindingID(gone) })
+	if slices.ContainsFunc(v.Bindings, func(b broker.Binding) bool { return b.Source == gone.Source }) {
+		return
+	}
 	v.Exchanges = slices.DeleteFunc(v.Exchanges, func(e broker.Exchange) bool { return e.AutoDelete && e.Name == gone.Source })
 }
 

@@ -83,6 +83,9 @@ func (w *World) relink() {
 			delete(w.On(runner).Upstreams, l.Name)
 		}
 		delete(w.On(l.From).Consumers, "federation: "+l.Name)
+		if l.KeepInlet {
+			w.bindForRetries(l)
+		}
 		w.Unbind(w.On(l.To), binding)
 	}
 	for _, l := range w.Last.Link {
@@ -100,8 +103,23 @@ func (w *World) relink() {
 			w.t.Fatalf("link %+v has no home, or a relay without its policy", l)
 		}
 		inlet, binding := l.Inlet()
-		w.On(l.To).Exchanges = append(w.On(l.To).Exchanges, inlet)
+		if !slices.ContainsFunc(w.On(l.To).Exchanges, func(e broker.Exchange) bool { return e.Name == inlet.Name }) {
+			w.On(l.To).Exchanges = append(w.On(l.To).Exchanges, inlet)
+		}
 		w.On(l.To).Bindings = append(w.On(l.To).Bindings, binding)
+	}
+}
+
+func (w *World) bindForRetries(l relay.Link) {
+	home := w.On(l.To)
+	binding := l.Shovel().RetryBinding()
+
+	hasInlet := slices.ContainsFunc(home.Exchanges, func(e broker.Exchange) bool { return e.Name == binding.Source })
+	bound := slices.ContainsFunc(home.Bindings, func(b broker.Binding) bool {
+		return b.Source == binding.Source && b.RoutingKey == binding.RoutingKey
+	})
+	if hasInlet && !bound && w.Queue(l.To, binding.Destination) != nil {
+		home.Bindings = append(home.Bindings, binding)
 	}
 }
 

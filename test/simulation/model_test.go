@@ -189,11 +189,17 @@ func (m *model) send(c *cluster, a broker.Action) {
 
 func (m *model) unlink(l relay.Link) {
 	runner, _ := l.Ends()
-	inlet, _ := l.Inlet()
+	inlet, binding := l.Inlet()
 	if c := m.clusters[runner]; !c.unreadable {
 		delete(c.shovels, l.Name)
 	}
-	if home := m.clusters[l.To]; !home.unreadable {
+
+	switch home := m.clusters[l.To]; {
+	case home.unreadable:
+	case l.KeepInlet:
+		home.send(broker.Action{Verb: broker.Bind, Binding: l.Shovel().RetryBinding()})
+		home.send(broker.Action{Verb: broker.Unbind, Binding: binding})
+	default:
 		home.remove(inlet.Name)
 	}
 }

@@ -15,6 +15,9 @@ const Prefetch = 1000
 // InletSuffix follows the name of a link in the name of its inlet.
 const InletSuffix = "-in"
 
+// RetryKey is the routing key of the binding that keeps an inlet after its link. A fanout exchange ignores it.
+const RetryKey = "retries"
+
 // Direction is where the queue and the inlet of a link are, seen from the cluster that runs its shovel.
 type Direction int
 
@@ -39,6 +42,8 @@ type Link struct {
 	Relay, First bool
 	// Mirrored: a policy mirrors the queue, so a mirror may become its leader.
 	Mirrored bool
+	// KeepInlet: its removal leaves the inlet, for applications that retry a message to the exchange that it came from.
+	KeepInlet bool
 	// Exchange is set for a link without an inlet, which publishes to that existing exchange.
 	Exchange string
 	// Most is the number of messages after which the shovel ends; 0 for no limit.
@@ -61,6 +66,13 @@ func (l Link) Inlet() (broker.Exchange, broker.Binding) {
 	name := l.Name + InletSuffix
 	return broker.Exchange{VHost: l.VHost, Name: name, Type: "fanout", Durable: true, AutoDelete: true},
 		broker.Binding{VHost: l.VHost, Source: name, Destination: cmp.Or(l.Into, l.Queue)}
+}
+
+// RetryBinding returns the binding that replaces that of the inlet when the link is removed with KeepInlet.
+func (l Link) RetryBinding() broker.Binding {
+	_, binding := l.Inlet()
+	binding.RoutingKey = RetryKey
+	return binding
 }
 
 // User returns the login of the link on its peer.
@@ -105,6 +117,7 @@ const (
 	PermitUser
 	PutShovel
 	DeleteUser
+	BindForRetries
 	UnbindInlet
 	DeleteInlet
 )
@@ -132,11 +145,15 @@ func (l Link) Creation() []Write {
 	return []Write{DeleteShovel, PutInlet, BindInlet, PutUser, PermitUser, PutShovel}
 }
 
-// Removal returns the writes that remove a link. The inlet goes last, since it shows that the removal is unfinished.
+// Removal returns the writes that remove a link. The inlet goes last, since it shows that the removal is unfinished. An inlet
+// that is kept shows that by its original binding, and is never without a binding.
 func (l Link) Removal() []Write {
 	out := []Write{DeleteShovel}
 	if l.Direction != Local {
 		out = append(out, DeleteUser)
+	}
+	if l.KeepInlet {
+		return append(out, BindForRetries, UnbindInlet)
 	}
 	if l.Queue != "" { // otherwise only an inlet that was never bound is left
 		out = append(out, UnbindInlet)

@@ -183,9 +183,9 @@ var meanings = map[Code]meaning{
 		"need quorum_queue.property_equivalence.relaxed_checks_on_redeclaration = true on the target. Warren sets it on clusters that " +
 		"it creates from a template."},
 	ShovelRepublishes: {clusters, Notes, "Shovels republish the backlog on these clusters. Body, properties, headers and routing key " +
-		"are kept. The exchange name changes, TTLs restart, BCC keys are dropped, and RabbitMQ 4 restarts x-death counts. The new exchange is " +
-		"deleted with its shovel, and a retry that publishes to it then fails, as in Celery. For such applications, set " +
-		"migration.strategy: Drain, or with relays a sourceRetention that outlasts their tasks."},
+		"are kept. The exchange name changes, TTLs restart, BCC keys are dropped, and RabbitMQ 4 restarts x-death counts. Without relays, the " +
+		"new exchange is deleted with its shovel, and a retry that publishes to it then fails, as in Celery. For such applications, set " +
+		"migration.strategy: Drain. With relays, the exchange stays for as long as the queue is at home on that cluster."},
 	LosesMirrors: {queues, Notes, "These queues lose their mirrors, because the target's RabbitMQ version has no classic queue " +
 		"mirroring. They will be unavailable while their node is down. Set queueType: Quorum to keep them replicated."},
 	DeliveryLimit: {queues, Notes, "Quorum queues of RabbitMQ 4 drop a message after 20 deliveries by default, so Warren lifts that " +

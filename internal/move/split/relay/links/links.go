@@ -90,11 +90,14 @@ func (r *Result) Keep(v *snapshot.VHost, name string) {
 	r.kept[split.Object{VHost: v.Name, Name: name}] = true
 }
 
-// RemoveUnwanted removes the links of a vhost that no step has kept.
+// RemoveUnwanted removes the links of a vhost that no step has kept, and the inlets that retries no longer need.
 func (r *Result) RemoveUnwanted(v *snapshot.VHost, out *effects.List) {
+	r.releaseInlets(v, out)
+
 	byName := func(a, b snapshot.Link) int { return cmp.Compare(a.Name, b.Name) }
 	for _, l := range slices.SortedFunc(v.Links(), byName) {
-		if !r.kept[split.Object{VHost: v.Name, Name: l.Name}] {
+		if !r.kept[split.Object{VHost: v.Name, Name: l.Name}] && !r.mayBeKeptInlet(v, l) {
+			l.KeepInlet = r.keepsInlet(v, l)
 			r.Remove = append(r.Remove, l)
 			out.Wait("the removal of link %s from %s", cmp.Or(l.Queue, l.Name), v.Site(l.From).Name)
 		}

@@ -99,11 +99,15 @@ func (s *Site) index() {
 	}
 
 	s.inlets = map[string]string{}
+	s.retryBindings = map[string]broker.Binding{}
 	s.bindings = map[string]broker.Binding{}
 	for _, b := range s.Bindings {
-		if s.Parent.Names.Owns(b.Source) {
+		switch names := s.Parent.Names; {
+		case names.IsFixture(b.Source, link.InletSuffix) && b.RoutingKey == link.RetryKey:
+			s.retryBindings[b.Source] = b
+		case names.Owns(b.Source):
 			s.inlets[b.Source] = b.Destination
-		} else if s.hasEnds(b) {
+		case s.hasEnds(b):
 			s.bindings[record.BindingID(b)] = b
 		}
 	}
@@ -181,7 +185,9 @@ func (v *VHost) findLinks(s *Site) {
 		v.addLink(Link{Name: name, Out: shovel.Queue})
 	}
 	for exchange := range s.exchanges {
-		if name, isInlet := strings.CutSuffix(exchange, link.InletSuffix); isInlet {
+		_, kept := s.retryBindings[exchange]
+		onlyForRetries := kept && s.inlets[exchange] == ""
+		if name, isInlet := strings.CutSuffix(exchange, link.InletSuffix); isInlet && !onlyForRetries {
 			v.addLink(Link{Name: name, Into: s.inlets[exchange]})
 		}
 	}

@@ -29,6 +29,8 @@ type Link struct {
 	SingleActive bool
 	// Most is the number of messages after which it ends; 0 for no limit.
 	Most int64
+	// KeepInlet: its removal leaves the inlet for retries.
+	KeepInlet bool
 }
 
 // Consuming returns the link with what its consumer needs for a queue of a site.
@@ -55,7 +57,7 @@ func (l Link) Empties() string { return cmp.Or(l.Out, l.Queue) }
 // Shovel returns the parts of a link that is not a federation upstream.
 func (l Link) Shovel() link.Link {
 	shovel := link.Link{VHost: l.VHost, Name: l.Name, Queue: l.Empties(), Into: cmp.Or(l.Into, l.Queue), Exchange: l.Exchange,
-		Relay: l.Queue != "", First: l.SingleActive, Mirrored: l.Mirrored, Most: l.Most}
+		Relay: l.Queue != "", First: l.SingleActive, Mirrored: l.Mirrored, Most: l.Most, KeepInlet: l.KeepInlet}
 
 	runner, _ := l.Ends()
 	if l.From == l.To {

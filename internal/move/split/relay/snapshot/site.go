@@ -25,12 +25,13 @@ type Site struct {
 	Uses []*split.Use
 
 	// hosts: it is a target, or a previous one that a class has yet to leave.
-	hosts     bool
-	queues    map[string]*broker.Queue
-	exchanges map[string]*broker.Exchange
-	bindings  map[string]broker.Binding
-	inlets    map[string]string
-	outboxes  map[string]*broker.Queue
+	hosts         bool
+	queues        map[string]*broker.Queue
+	exchanges     map[string]*broker.Exchange
+	bindings      map[string]broker.Binding
+	inlets        map[string]string
+	retryBindings map[string]broker.Binding
+	outboxes      map[string]*broker.Queue
 	// withOutbox are the queues that have an outbox, with its messages added to their own.
 	withOutbox map[string]*broker.Queue
 	// rankings leave out the policies of relays.
@@ -75,6 +76,14 @@ func (s *Site) BindingsByID() iter.Seq2[string, broker.Binding] { return maps.Al
 func (s *Site) HasBinding(id string) bool {
 	_, exists := s.bindings[id]
 	return exists
+}
+
+// RetryBindings returns the bindings that keep inlets after their links, sorted by inlet.
+func (s *Site) RetryBindings() (all []broker.Binding) {
+	for _, inlet := range slices.Sorted(maps.Keys(s.retryBindings)) {
+		all = append(all, s.retryBindings[inlet])
+	}
+	return all
 }
 
 // HasInlet reports whether the inlet of a link is bound to its queue.
