@@ -3,6 +3,7 @@ package symptoms
 
 import "strings"
 
+// The thresholds of the symptoms.
 const (
 	// BacklogMessages and BacklogBytes are the sizes from which a queue has a backlog.
 	BacklogMessages = 1000
