@@ -199,7 +199,7 @@ func (s *sum) finish(o Options) {
 
 // hashOf all that decides how queues move: not what is in them, nor queues that applications make.
 // It leaves out the added queues and their bindings.
-func hashOf(p *planner, added additions) string {
+func hashOf(p *planner, added additions) string { //nolint:cyclop // These writes, in this order, are the format of released hashes.
 	type queue struct {
 		VHost, Name, Class, Target string
 		From, To                   broker.QueueType
