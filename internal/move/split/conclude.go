@@ -199,7 +199,7 @@ func (s *sum) finish(o Options) {
 
 // hashOf all that decides how queues move: not what is in them, nor queues that applications make.
 // It leaves out the added queues and their bindings.
-func hashOf(p *planner, added additions) string { //nolint:cyclop // These writes, in this order, are the format of released hashes.
+func hashOf(p *planner, added additions) string {
 	type queue struct {
 		VHost, Name, Class, Target string
 		From, To                   broker.QueueType
@@ -207,13 +207,7 @@ func hashOf(p *planner, added additions) string { //nolint:cyclop // These write
 		Arguments                  map[string]any
 	}
 	sum := sha256.New()
-	write := func(what any) {
-		text, err := json.Marshal(what)
-		if err != nil { // an argument that JSON does not know
-			text = fmt.Append(nil, what)
-		}
-		_, _ = sum.Write(append(text, '\n'))
-	}
+	write := func(what any) { _, _ = sum.Write(hashedLine(what)) }
 	write([]any{p.in.Source.Identity, p.in.Source.Capabilities.Version.Line()})
 	if p.plan.Relays != nil {
 		write(p.plan.Relays.RelayRules)
@@ -247,4 +241,13 @@ func hashOf(p *planner, added additions) string { //nolint:cyclop // These write
 		}
 	}
 	return hex.EncodeToString(sum.Sum(nil)[:4])
+}
+
+// hashedLine is the form in which a value enters the hash.
+func hashedLine(what any) []byte {
+	text, err := json.Marshal(what)
+	if err != nil { // an argument that JSON does not know
+		text = fmt.Append(nil, what)
+	}
+	return append(text, '\n')
 }
