@@ -35,7 +35,7 @@ func gain(p *split.Plan) string {
 
 	f := p.Load.Forecast
 	if dependsOnUnknown(f) {
-		return fmt.Sprintf("Estimated gain: %.2f to %.2f times the capacity of the source. At least %s of the messages will cross clusters.",
+		return fmt.Sprintf("Estimated gain: %.2f to %.2f times the capacity of the source. In the best case, %s of the messages will cross clusters.",
 			f.LowestGain, f.Gain, percent(f.Crossing))
 	}
 	return fmt.Sprintf("Estimated gain: %.2f times the capacity of the source. %s of the messages will cross clusters.",
