@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	// baselineLength is how long the traffic is measured before a cutover, unless migration.quiet is shorter.
+	// baselineLength is how long the traffic is measured before a cutover. For an idle class, a shorter migration.quiet is enough.
 	baselineLength = time.Minute
 	// mostFlows bounds each list of a baseline, which has to fit into a ConfigMap.
 	mostFlows = 5_000
@@ -27,7 +27,11 @@ var wholeHistory flow.Window
 
 // unmeasured waits for a baseline, after an early approval or a restart of the operator. It does not wait for a cluster that gives none.
 func (d *decider) unmeasured(c *snapshot.Class) string {
-	length := min(baselineLength, d.snap.Quiet())
+	// In a shorter time, one reading with late statistics would make every flow look unsteady, and none would be compared.
+	length := baselineLength
+	if !d.hasTraffic(c) {
+		length = min(baselineLength, d.snap.Quiet())
+	}
 
 	// The time of an earlier cutover, which may have failed, does not count.
 	w := wholeHistory
@@ -48,6 +52,18 @@ func (d *decider) unmeasured(c *snapshot.Class) string {
 		return "the traffic of " + next.Name + " to be measured"
 	}
 	return ""
+}
+
+// hasTraffic reports whether a message was counted for a queue or a publisher that would leave with a class.
+func (d *decider) hasTraffic(c *snapshot.Class) bool {
+	inUse := func(q *snapshot.Queue) bool {
+		return received(q, wholeHistory).Count() > 0 || q.Follow(flow.Delivered, wholeHistory).Count() > 0
+	}
+
+	return slices.ContainsFunc(d.departures(c, v1alpha1.HomeTarget), func(leaving departure) bool {
+		publishes := func(u *split.Use) bool { return leaving.old.Follow(flow.Published, u.User, wholeHistory).Count() > 0 }
+		return slices.ContainsFunc(leaving.queues, inUse) || slices.ContainsFunc(leaving.Followers(), publishes)
+	})
 }
 
 // survey builds a baseline.

@@ -252,3 +252,20 @@ func TestAnEarlyApprovalWaitsForABaseline(t *testing.T) {
 		t.Errorf("after it has settled: %+v", c)
 	}
 }
+
+func TestAShortQuietDoesNotShortenTheBaselineOfABusyClass(t *testing.T) {
+	for name, begin := range map[string]func(*relaytest.World){
+		"a publisher and a consumer": busyShop,
+		"an unknown publisher":       func(w *relaytest.World) { w.Load(relay.Source).Count("a.q", 10, broker.QueuePublished) },
+	} {
+		w := relaytest.New(t, true)
+		w.Split.Spec.Migration.Quiet.Duration = 15 * time.Second
+		begin(w)
+		w.Move(0)
+
+		w.Pass(50 * time.Second)
+		if class := w.Split.Status.Classes[0]; !strings.Contains(class.WaitsFor, "to be measured for 1m0s") {
+			t.Errorf("with %s, it does not wait: %+v", name, class)
+		}
+	}
+}
