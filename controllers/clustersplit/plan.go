@@ -161,7 +161,7 @@ func (r *Reconciler) makePlan(in split.Input) *split.Plan {
 	return split.Make(in)
 }
 
-// keep the whole plan in ConfigMaps, and answer their names. They are written anew when the revision or the forecast is another one.
+// keep stores the whole plan in ConfigMaps, and returns their names. It rewrites them when the revision or the forecast changes.
 func (r *Reconciler) keep(ctx context.Context, s *v1alpha1.ClusterSplit, p *split.Plan, newForecast bool) ([]string, error) {
 	live, err := SplitPages(ctx, r.Reader, s, split.Current)
 	if err != nil {

@@ -184,6 +184,7 @@ func (g *tlsGuide) deployDevice() {
 	}
 
 	go func() {
+		// The pause is the device's reconnect delay.
 		for ; ctx.Err() == nil; time.Sleep(time.Second) {
 			if !connection.IsClosed() {
 				continue

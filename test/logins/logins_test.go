@@ -74,6 +74,7 @@ func (n *node) underApplications() split.Source {
 		t.Errorf("%s serves a chain of %d certificates", n.Version, len(chain))
 	}
 
+	// The broker lists clients only after it has renewed its statistics, so this polls for them.
 	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); time.Sleep(time.Second) {
 		source, err := clustersplit.ReadSource(t.Context(), observe.Alone(n.api, time.Now), nil, time.Time{}, func(int, int) {})
 		must(t, err)

@@ -61,7 +61,7 @@ func (p *planner) summarize(hash string) {
 	plan.As(hash)
 }
 
-// revisionOf a plan covers its hash, the queues that were added under that hash, and what is in the way.
+// revisionOf a plan covers its hash, the queues that were added under that hash, and its blockers.
 func revisionOf(plan *Plan) string {
 	sum := sha256.New()
 	fmt.Fprintln(sum, plan.Hash)

@@ -27,7 +27,7 @@ func TestAnEventOnlyAddsToTheVHostsThatWereRead(t *testing.T) {
 		"nothing new":                {func(*relaytest.World) {}, []string{"/"}, "", true},
 		"a queue":                    {func(w *relaytest.World) { w.Declare(relay.Source, "a.new") }, []string{"/"}, broker.DeclareQueue, false},
 		"a new removal":              {unbind, []string{"/"}, "", false},
-		"a removal that is taken back": {func(w *relaytest.World) {
+		"a removal that is reverted": {func(w *relaytest.World) {
 			unbind(w)
 			w.Step()
 			w.Bind(relay.Source, "events", "a.q", "k")

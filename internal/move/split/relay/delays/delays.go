@@ -74,7 +74,7 @@ func (r *Result) follow(q *snapshot.Queue) {
 		return
 	}
 
-	// A link cannot be taken back, so messages also wait while the home has yet to report its consumers.
+	// A link restarts TTLs irreversibly, so messages also wait while the home has yet to report its consumers.
 	waiting := q.VHost.SitesWhere(func(s *snapshot.Site) bool { return r.keepsMessages(q, s, signs) })
 	if known || len(waiting) > 0 {
 		r.Queues[q] = waiting

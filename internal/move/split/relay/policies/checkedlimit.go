@@ -18,7 +18,8 @@ func (w Writer) reportCheckedLimits(s *snapshot.Site, out *effects.List) {
 
 	checkers := link.LimitCheckers(s.Bindings)
 	for _, q := range s.Parent.Queues {
-		if !checkers[q.Name] || q.Class == nil || q.Class.Target != s.Key || !onlyLifted(q.On(s), s) {
+		isItsTarget := q.Class != nil && q.Class.Target == s.Key
+		if !checkers[q.Name] || !isItsTarget || !onlyLifted(q.On(s), s) {
 			continue
 		}
 
