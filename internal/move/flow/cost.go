@@ -11,8 +11,8 @@ type costs struct {
 }
 
 var (
-	quorumCosts  = costs{publish: 0.25, queue: 0.75, relay: 1.0, arrival: 2.2, perLink: 0.45}
-	classicCosts = costs{publish: 0.05, queue: 0.95, relay: 1.1, arrival: 1.6, perLink: 0.1}
+	quorumCosts  = costs{publish: 0.25, queue: 0.75, relay: 1.65, arrival: 2.9, perLink: 0.25}
+	classicCosts = costs{publish: 0.05, queue: 0.95, relay: 1.1, arrival: 2.0, perLink: 0.15}
 )
 
 const (

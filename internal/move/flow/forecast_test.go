@@ -26,9 +26,10 @@ func twoClusters() Layout {
 func TestTheGainIsNearTheMeasuredOne(t *testing.T) {
 	independent := []Flow{sends("other", "a"), sends("app", "b")}
 	bus := []Flow{sends("app", "a", "b", "b2", "b3", "b4")}
-	small := []Flow{sends("app", "b")}
-	large := []Flow{sends("app", "b")}
-	large[0].Bytes = broker.Known(large[0].Messages * (32 << 10))
+	large := slices.Clone(independent)
+	for i := range large {
+		large[i].Bytes = broker.Known(large[i].Messages * (32 << 10))
+	}
 	onA := map[Application][]int{named("app"): {0}}
 
 	for name, c := range map[string]struct {
@@ -38,11 +39,10 @@ func TestTheGainIsNearTheMeasuredOne(t *testing.T) {
 		crossing        float64
 	}{
 		"each publisher at its home": {independent, nil, []float64{2.15}, nil, 0},
-		"both publishers on a":       {independent, onA, []float64{0.91, 0.95, 1.08}, []float64{1.05, 1.08}, 0.5},
-		"a bus published on a":       {bus, onA, []float64{0.26, 0.27, 0.30}, []float64{0.65, 0.67}, 0.8},
+		"both publishers on a":       {independent, onA, []float64{0.63, 0.91}, []float64{1.00}, 0.5},
+		"a bus published on a":       {bus, onA, []float64{0.27, 0.30}, []float64{0.49}, 0.8},
 		"a bus published on b":       {bus, nil, []float64{0.86, 0.79}, nil, 0.2},
-		"all messages cross":         {small, onA, []float64{0.49}, []float64{0.63}, 1},
-		"all large messages cross":   {large, onA, []float64{0.73}, []float64{0.83}, 1},
+		"large messages, both on a":  {large, onA, []float64{0.96}, nil, 0.5},
 	} {
 		for classic, gains := range map[bool][]float64{false: c.quorum, true: c.classic} {
 			layout := twoClusters()

@@ -39,7 +39,7 @@ func main() {
 	flag.StringVar(&b.source, "source", "4.3.6", "RabbitMQ version of the source in the rows vhosts, slow and closing")
 	flag.IntVar(&b.vhosts, "vhosts", 500, "vhosts of the source, each with one queue")
 	flag.IntVar(&b.connections, "connections", 5000, "connections that a cutover closes")
-	flag.DurationVar(&b.delay, "delay", 1500*time.Millisecond, "how long the slow management API takes for each request")
+	flag.DurationVar(&b.delay, "delay", 2600*time.Millisecond, "how long the slow management API takes for each request")
 	flag.DurationVar(&b.idleFor, "idle", 40*time.Second, "how long the CPU time of idle nodes is measured")
 	flag.DurationVar(&b.patience, "patience", 10*time.Minute, "how long one step may take")
 	flag.Parse()

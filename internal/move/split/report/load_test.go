@@ -24,7 +24,7 @@ func TestThePlanStartsWithItsGain(t *testing.T) {
 	}
 	start, _, _ := strings.Cut(strings.Join(strings.Fields(text.String()), " "), "CLASS")
 	for _, want := range []string{
-		"Estimated gain: 0.69 to 0.98", "10% of the messages will cross", "worker 10% 22% 100/s 100/s", "100% of the messages are unknown",
+		"Estimated gain: 0.56 to 0.92", "10% of the messages will cross", "worker 10% 29% 100/s 100/s", "100% of the messages are unknown",
 		"all on one cluster", split.ConversionCaveat,
 	} {
 		if !strings.Contains(start, want) {

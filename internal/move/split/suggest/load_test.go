@@ -47,7 +47,7 @@ func TestClassesByLoad(t *testing.T) {
 		"whole vhosts":                   {input("v|a", "v|b", "w|a").busy("v|a", "w|a"), `v=v,.* rest=.*`, "gain of 2.00"},
 		"two buses": {
 			input("a", "b", "c", "d").sends("p", 500, "a", "c").sends("q", 500, "b", "d"), `a=^a$,^c$ rest=.*`, "gain of 2.00"},
-		"a tenth crosses": {input("a", "b").busy("a", "b").sends("a", 111, "b").sends("b", 111, "a"), `b=^b$ rest=.*`, "gain of 1.61"},
+		"a tenth crosses": {input("a", "b").busy("a", "b").sends("a", 111, "b").sends("b", 111, "a"), `b=^b$ rest=.*`, "gain of 1.45"},
 		"retry queues by name": {
 			input("a", "b", "retry.a", "retry.b").busy("a", "b", "retry.a", "retry.b"), `a=^a$,^retry\.a$ rest=.*`, "gain of 2.00"},
 		"a delay queue": {
