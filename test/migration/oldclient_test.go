@@ -73,6 +73,25 @@ func TestVersionsOfAClientWithAGlobalPrefetchLimit(t *testing.T) {
 	s.notesTheClient("ChangedGlobalQos")
 }
 
+func TestVersionsOfAGlobalPrefetchLimitOnAQuorumQueue(t *testing.T) {
+	s := newClientScene(t, "global-quorum", "3.13.7", "4.1.3")
+	s.object.Spec.Classes[0].QueueType = v1alpha1.SplitToQuorum
+
+	channel, done := s.from.channel()
+	defer done()
+	must(t, channel.Qos(5, 0, true))
+	_, err := channel.Consume("a.jobs", "", false, false, false, false, nil)
+	must(t, err)
+	s.reports(source, func(all map[string]broker.ClientConnection) bool { return all[""].GlobalQoS })
+
+	s.apply()
+	s.awaitCondition(v1alpha1.ConditionExecutable, metav1.ConditionFalse, v1alpha1.ReasonInTheWay,
+		string(split.GlobalPrefetchRejected), "user "+s.from.target.Username)
+
+	s.edit(func(o *v1alpha1.ClusterSplit) { o.Spec.Classes[0].QueueType = v1alpha1.SplitToClassic })
+	s.awaitTrue(v1alpha1.ConditionExecutable)
+}
+
 func dialWithFrames(at broker.Target, vhost string, size int) (*amqp.Connection, error) {
 	address := url.URL{Scheme: "amqp", User: url.UserPassword(at.Username, at.Password), Host: at.Hosts}
 	return amqp.DialConfig(address.String(), amqp.Config{Vhost: vhost, FrameSize: size})

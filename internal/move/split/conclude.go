@@ -27,6 +27,7 @@ func (p *planner) conclude() {
 	p.capacity()
 	p.messageSizes()
 	p.versionChanges()
+	p.globalPrefetchLimits()
 	p.limits()
 	p.delays()
 	for i := range plan.Queues {
