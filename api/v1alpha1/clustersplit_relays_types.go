@@ -85,6 +85,10 @@ type SplitRelayStatus struct {
 	// +listType=atomic
 	// +optional
 	Warnings []string `json:"warnings,omitempty"`
+	// Moves lists the clusters between which edits of the classes move queues, or last moved them. QueuePolicies follow these moves.
+	// +listType=atomic
+	// +optional
+	Moves []SplitMove `json:"moves,omitempty"`
 }
 
 // SplitClusterStatus reports a WorkloadCluster that takes part in a split with relays.

@@ -511,6 +511,10 @@ type ClusterPolicyStatus struct {
 	// +optional
 	Owned *OwnedPolicy `json:"owned,omitempty"`
 
+	// Followed is set if the policy has followed its queues to this cluster, which is a target of a ClusterSplit.
+	// +optional
+	Followed *FollowedPolicy `json:"followed,omitempty"`
+
 	// Reason is "Ready", or the reason why the policy is not yet as specified on this cluster.
 	// +optional
 	Reason string `json:"reason,omitempty"`

@@ -1105,6 +1105,27 @@ spec:
                     maximum: 2147483647
                     minimum: -2147483648
                     type: integer
+                  moves:
+                    description: Moves lists the clusters between which edits of the
+                      classes move queues, or last moved them. QueuePolicies follow
+                      these moves.
+                    items:
+                      description: SplitMove is a move of queues from one target of
+                        a split to another.
+                      properties:
+                        from:
+                          description: From is the WorkloadCluster that the queues
+                            leave, as namespace/name.
+                          type: string
+                        to:
+                          description: To is their new home, as namespace/name.
+                          type: string
+                      required:
+                      - from
+                      - to
+                      type: object
+                    type: array
+                    x-kubernetes-list-type: atomic
                   readAt:
                     description: ReadAt is when the backlogs and rates were read.
                     format: date-time

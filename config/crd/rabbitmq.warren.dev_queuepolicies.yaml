@@ -581,6 +581,23 @@ spec:
                       description: Cluster is the namespace/name of the WorkloadCluster,
                         or secret/NAME.
                       type: string
+                    followed:
+                      description: Followed is set if the policy has followed its
+                        queues to this cluster, which is a target of a ClusterSplit.
+                      properties:
+                        converted:
+                          description: Converted is true if classic queues become
+                            quorum queues on the target. The policy then omits the
+                            keys about classic storage, which would keep it from applying
+                            to them.
+                          type: boolean
+                        from:
+                          description: From is the cluster that the spec named or
+                            selected, as namespace/name or secret/NAME.
+                          type: string
+                      required:
+                      - from
+                      type: object
                     leftBehind:
                       description: 'LeftBehind lists policies in brokers that the
                         connection Secret previously named. Warren cannot delete them,

@@ -275,6 +275,9 @@ reasons:
   ForeignData:
     - "A volume holds [another node's data](../clusters/storage.md#data-of-another-node)."
     - "Migrate that data, or give the node an empty volume."
+  CopyDiffers:
+    - "A target of a split has a version of the policy that matches neither the spec nor the cluster that its queues came from."
+    - "[Replace it](../policies/in-a-split.md#a-copy-that-differs), or give that target its own QueuePolicy."
   ForeignPolicy:
     - "The broker has a different policy of this name that Warren did not create."
     - "[Adopt it](../policies/ownership.md#conflicts), or use another name."

@@ -29,6 +29,7 @@ var stalledReasons = []string{
 	v1alpha1.ReasonPluginMissing, v1alpha1.ReasonForeignData, v1alpha1.ReasonVolumeInTheWay, v1alpha1.ReasonCertificateExpired,
 	v1alpha1.ReasonAdoptionBlocked,
 	// QueuePolicy
+	v1alpha1.ReasonCopyDiffers,
 	v1alpha1.ReasonOtherQueuePolicy, v1alpha1.ReasonForeignPolicy, v1alpha1.ReasonEqualPriority, v1alpha1.ReasonMaskedByPriority,
 	v1alpha1.ReasonUnsupportedForType, v1alpha1.ReasonNeedsMigration, v1alpha1.ReasonOverriddenByArgument,
 	v1alpha1.ReasonOverriddenByOperatorPolicy, v1alpha1.ReasonNeedsAcceptDataLoss, v1alpha1.ReasonNeedsAcceptMaskedKeys,
