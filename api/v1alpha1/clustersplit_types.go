@@ -293,8 +293,9 @@ type SplitTarget struct {
 	// +optional
 	ClusterRef *PolicyClusterReference `json:"clusterRef,omitempty"`
 
-	// Template describes a WorkloadCluster that Warren creates when the plan is approved, in this namespace and named after the class. The
-	// cluster is not updated afterwards, and is kept when the ClusterSplit is deleted.
+	// Template describes a WorkloadCluster that Warren creates when the plan is approved, in this namespace and named after the class. Later
+	// edits reach the cluster without a new approval, and may restart its pods. A field that was changed on the cluster itself keeps its
+	// value. The cluster is kept when the ClusterSplit is deleted.
 	// +optional
 	Template *ClusterTemplate `json:"template,omitempty"`
 
