@@ -1,0 +1,30 @@
+package split
+
+import (
+	"strings"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/kube/target"
+)
+
+// HadSource reports whether a split began with a source, which its spec may have dropped since. approved is nil for none.
+func HadSource(spec v1alpha1.ClusterSplitSpec, approved *Plan) bool {
+	return HasSource(spec) || (approved != nil && approved.Relays != nil && approved.Relays.Source != "")
+}
+
+// SourceRef names the WorkloadCluster that is the source of a split, or was until the spec dropped it. It is nil for an external source.
+func SourceRef(s *v1alpha1.ClusterSplit) *v1alpha1.PolicyClusterReference {
+	if HasSource(s.Spec) || s.Status.Plan == nil {
+		return s.Spec.Source.ClusterRef
+	}
+
+	// A plan names its source by its key, without the namespace of the split.
+	name := s.Status.Plan.Source
+	switch {
+	case name == "" || strings.HasPrefix(name, target.SecretKey("")):
+		return nil
+	case strings.Contains(name, "/"):
+		return new(RefOfKey(name))
+	}
+	return &v1alpha1.PolicyClusterReference{Name: name}
+}
