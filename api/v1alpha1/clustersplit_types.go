@@ -499,7 +499,6 @@ type SplitTargetPlan struct {
 }
 
 // ClusterSplit plans how to distribute the queues of one RabbitMQ cluster across several, and moves them once the plan is approved.
-//
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
 // +kubebuilder:resource:shortName=csplit,categories=warren
@@ -513,7 +512,8 @@ type SplitTargetPlan struct {
 // +kubebuilder:printcolumn:name="Reason",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 200",message="the name must have at most 200 characters, because ConfigMaps are named after it"
-// +kubebuilder:validation:XValidation:rule="!has(oldSelf.status) || !has(oldSelf.status.classes) || (has(self.spec.source) ? has(oldSelf.spec.source) && self.spec.source == oldSelf.spec.source : !has(oldSelf.spec.source))",message="spec.source cannot change once the split has relays"
+// +kubebuilder:validation:XValidation:rule="!has(oldSelf.status) || !has(oldSelf.status.classes) || !has(self.spec.source) || has(oldSelf.spec.source) && self.spec.source == oldSelf.spec.source",message="spec.source cannot change once the split has relays"
+// +kubebuilder:validation:XValidation:rule="has(self.spec.source) || !has(oldSelf.spec.source) || !has(oldSelf.status) || !(has(oldSelf.status.plan) || has(oldSelf.status.classes)) || has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c, c.type == 'OldQueuesRemoved' && c.status == 'True')",message="spec.source cannot be removed until the source has retired: set spec.sourceRetention, and wait for the condition OldQueuesRemoved"
 type ClusterSplit struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`

@@ -1347,9 +1347,14 @@ spec:
             named after it
           rule: size(self.metadata.name) <= 200
         - message: spec.source cannot change once the split has relays
-          rule: '!has(oldSelf.status) || !has(oldSelf.status.classes) || (has(self.spec.source)
-            ? has(oldSelf.spec.source) && self.spec.source == oldSelf.spec.source
-            : !has(oldSelf.spec.source))'
+          rule: '!has(oldSelf.status) || !has(oldSelf.status.classes) || !has(self.spec.source)
+            || has(oldSelf.spec.source) && self.spec.source == oldSelf.spec.source'
+        - message: 'spec.source cannot be removed until the source has retired: set
+            spec.sourceRetention, and wait for the condition OldQueuesRemoved'
+          rule: has(self.spec.source) || !has(oldSelf.spec.source) || !has(oldSelf.status)
+            || !(has(oldSelf.status.plan) || has(oldSelf.status.classes)) || has(oldSelf.status.conditions)
+            && oldSelf.status.conditions.exists(c, c.type == 'OldQueuesRemoved' &&
+            c.status == 'True')
     served: true
     storage: true
     subresources:
