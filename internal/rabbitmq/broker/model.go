@@ -96,6 +96,9 @@ type Node struct {
 	RabbitMQVersion, ErlangVersion string   // "" when not said (before 4.2.4)
 	Files, Sockets, Processes      Usage
 
+	// QueuesCreated counts since RabbitMQ started on the node. Unlike the uptime, it begins again after stop_app.
+	QueuesCreated *int64 `json:"-"`
+
 	// StoppedVHosts do not run on this node, and VHostsUnknown means that reading them failed. They take a request of their own, so
 	// the caller of NodeReader.StoppedVHosts sets them.
 	StoppedVHosts []string

@@ -48,6 +48,7 @@ type nodeReply struct {
 	DiskAlarm       json.RawMessage `json:"disk_free_alarm"`
 	BeingDrained    json.RawMessage `json:"being_drained"`
 	Uptime          json.RawMessage `json:"uptime"`
+	QueuesCreated   json.RawMessage `json:"queue_created"`
 	FilesUsed       broker.Number   `json:"fd_used"`
 	FilesLimit      broker.Number   `json:"fd_total"`
 	SocketsUsed     broker.Number   `json:"sockets_used"`
@@ -100,7 +101,7 @@ func (r nodeReply) node() broker.Node {
 		EnabledPlugins: r.EnabledPlugins, Applications: applications,
 		RabbitMQVersion: version, ErlangVersion: r.ErlangVersion,
 		Files: usage(r.FilesUsed, r.FilesLimit), Sockets: usage(r.SocketsUsed, r.SocketsLimit),
-		Processes: usage(r.ProcessesUsed, r.ProcessesLimit),
+		Processes: usage(r.ProcessesUsed, r.ProcessesLimit), QueuesCreated: optional[int64](r.QueuesCreated),
 	}
 }
 
