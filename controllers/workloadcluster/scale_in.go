@@ -60,6 +60,8 @@ func (r *Reconciler) takeStep(ctx context.Context, s *state, next gate.ScaleDeci
 		}
 	case gate.ScaleMove:
 		waits, err = r.move(ctx, s, next)
+	case gate.ScaleHandOver:
+		waits, err = r.act(ctx, s, desired.HandOver(next.Node, replicasOf(next.Moves)))
 	case gate.ScaleForget:
 		waits, err = r.act(ctx, s, desired.Forget(next.Through, next.Node))
 	case gate.ScaleLeave:
@@ -97,10 +99,7 @@ func (r *Reconciler) bringBack(ctx context.Context, s *state, next gate.ScaleDec
 // move adds members through the management API if the broker supports that. A Job does everything else, because the API would remove
 // a member before the others have copied its messages.
 func (r *Reconciler) move(ctx context.Context, s *state, next gate.ScaleDecision) (waits string, err error) {
-	var replicas []desired.Replica
-	for _, m := range next.Moves {
-		replicas = append(replicas, desired.Replica{VHost: m.VHost, Queue: m.Queue, Node: m.Node, Add: m.Add})
-	}
+	replicas := replicasOf(next.Moves)
 	if next.Streams {
 		return r.act(ctx, s, desired.MoveReplicas(next.Through, replicas))
 	}
@@ -125,6 +124,13 @@ func (r *Reconciler) move(ctx context.Context, s *state, next gate.ScaleDecision
 		}
 	}
 	return "", nil
+}
+
+func replicasOf(moves []gate.Move) (replicas []desired.Replica) {
+	for _, m := range moves {
+		replicas = append(replicas, desired.Replica(m))
+	}
+	return replicas
 }
 
 // drop empty queues. The broker keeps one that holds a message or has a consumer by then.

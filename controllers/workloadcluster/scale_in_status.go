@@ -35,7 +35,7 @@ func scaling(in state, now time.Time) *v1alpha1.ScalingStatus {
 		out.To, out.Verdict, out.DryRun = to, v1alpha1.ScalingRefused, false
 	case gate.ScaleReturn: // what holds for fewer nodes holds for more
 		out.To = max(out.To, to)
-	case gate.ScaleMove:
+	case gate.ScaleMove, gate.ScaleHandOver:
 		left := int32(d.Left)
 		out.QueuesLeft = &left
 	}

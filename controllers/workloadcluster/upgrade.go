@@ -13,6 +13,7 @@ import (
 	"github.com/warren-mq/warren/internal/cluster/gate"
 	"github.com/warren-mq/warren/internal/kube/status"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
@@ -42,6 +43,9 @@ func (r *Reconciler) beginUpgrade(ctx context.Context, s *state, resolved desire
 		}
 		if problem := r.prepareChanges(ctx, s, s.Upgrading); problem != nil {
 			return problem
+		}
+		if waits := facts.AwaitsRelays(); waits != "" {
+			return &status.Problem{Reason: v1alpha1.ReasonUpgradeWaits, Message: waits}
 		}
 		r.Events.Eventf(s.Object, nil, corev1.EventTypeNormal, "Upgrade", "Upgrade", "%s", reconciler.Note("upgrading RabbitMQ: "+next.Why))
 	}
@@ -118,7 +122,7 @@ func InTheWay(ctx context.Context, r observe.Reader, s *state, target broker.Cap
 	queues, err := Queues(ctx, r, s, false)
 	out.Mirrored = []string{}
 	for i := range queues {
-		if len(queues[i].Mirrors) > 0 {
+		if len(queues[i].Mirrors) > 0 && ownership.OfQueue(&queues[i]) != ownership.Split {
 			out.Mirrored = append(out.Mirrored, gate.Name(&queues[i]))
 		}
 	}
@@ -179,7 +183,8 @@ func mirroring(ctx context.Context, api broker.Client) ([]string, error) {
 			return nil, err
 		}
 		for _, p := range slices.Concat(ordinary, operator) {
-			if slices.ContainsFunc(slices.Collect(maps.Keys(p.Definition)), broker.IsMirrorKey) {
+			inherited := ownership.OfPolicy(p.Name) == ownership.Split // it loses the keys when the user's policy does
+			if !inherited && slices.ContainsFunc(slices.Collect(maps.Keys(p.Definition)), broker.IsMirrorKey) {
 				names = append(names, gate.Name(&broker.Queue{VHost: vhost, Name: p.Name}))
 			}
 		}

@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"math"
-	"strings"
 	"time"
 
 	"github.com/warren-mq/warren/internal/base/numbers"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 )
 
 // cluster is an Observation in which each object is paired with its first reading.
@@ -127,13 +127,17 @@ func (q *queue) has(keys ...string) bool {
 	return false
 }
 
-// permanent queues outlive their clients. The transit queues of a QueueMigration do not count.
+// permanent queues outlive their clients. Relays and transit queues do not count.
 func (q *queue) permanent() bool {
 	return q.Durable && !q.Exclusive && !q.AutoDelete && !q.ofWarren()
 }
 
-// ofWarren reports whether a split or a migration has created a queue for its own use.
-func (q *queue) ofWarren() bool { return strings.HasPrefix(q.Name, "warren-") }
+func (q *queue) owner() ownership.Owner {
+	return ownership.OfQueue(&broker.Queue{Name: q.Name, Arguments: q.Arguments, Policy: &q.Policy})
+}
+
+// ofWarren reports whether a queue is a relay, or another one that a split or a migration has created for its own use.
+func (q *queue) ofWarren() bool { return q.owner().IsMove() }
 
 // configured returns the queues whose effective policy is known, and reports the others as a gap. It omits the queues whose
 // policy a split manages: a remedy would outrank that policy.
@@ -141,7 +145,7 @@ func (c *check) configured() (known []*queue) {
 	missing := 0
 	for _, q := range c.queues {
 		switch {
-		case broker.OfRelay(q.Policy) || broker.OfRelay(q.Name):
+		case q.owner() == ownership.Split:
 		case q.Definition == nil:
 			missing++
 		default:

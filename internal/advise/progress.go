@@ -14,8 +14,7 @@ const (
 	minHoarded = 10
 )
 
-// ofApplication excludes relays, whose links a split watches.
-func (q *queue) ofApplication() bool { return !broker.OfRelay(q.Policy) }
+func anyQueue(*queue) bool { return true }
 
 // loops reports whether the same messages are delivered again and again, at any rate.
 func (q *queue) loops() bool {
@@ -25,7 +24,7 @@ func (q *queue) loops() bool {
 func requeueLoop(c *check) {
 	var subjects []Subject
 	severity := c.causeOf(anyAlarm)
-	c.balanced((*queue).ofApplication, func(q *queue) {
+	c.balanced(anyQueue, func(q *queue) {
 		switch {
 		case q.loops():
 			subjects = append(subjects, q.subject(q.requeued(), "%.0f redeliveries, %.0f acknowledgements, %.0f messages waiting",
@@ -66,7 +65,7 @@ func (q *queue) fails() bool {
 func failingConsumers(c *check) {
 	var subjects []Subject
 	rejected, complete := c.counted(func(l broker.Losses) Number { return l.AllRejected })
-	c.balanced((*queue).ofApplication, func(q *queue) {
+	c.balanced(anyQueue, func(q *queue) {
 		switch {
 		case !q.fails() || (complete && rejected == 0):
 		case q.surelyFailed() || (2*rejected >= q.failed() && q.failed() > q.slack()):
@@ -106,7 +105,7 @@ func (c *check) stuck(q *queue) bool {
 func stuckConsumers(c *check) {
 	var backlogs, others []Subject
 	waiting := false
-	c.balanced((*queue).ofApplication, func(q *queue) {
+	c.balanced(anyQueue, func(q *queue) {
 		if !c.stuck(q) {
 			return
 		}

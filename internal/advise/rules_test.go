@@ -282,7 +282,7 @@ func ruleCases(t *testing.T) []ruleCase {
 		{"slow-consumers", "a short wait", v4, "healthy", both(inBoth("orders.new", waiting(10000)),
 			eachQueue("orders.new", func(q *advise.Queue) { q.Stats.Acknowledged.Value += 50000 })), "passed"},
 		{"connection-churn", "a split polls its events", v4, "applications",
-			inBoth("orders.polled", func(q *advise.Queue) { q.Name = "warren-0123456789ab-events" }), "passed"},
+			inBoth("orders.polled", func(q *advise.Queue) { q.Name = "warren-0123456789ab-0123456789abcdef-relay-events" }), "passed"},
 		{"connection-leak", "shovels", v4, "applications", func(o *advise.Observation, _ *advise.Target) {
 			for i := range o.After.Connections {
 				o.After.Connections[i].Protocol = "Direct 0-9-1"

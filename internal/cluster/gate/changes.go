@@ -7,7 +7,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
-	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 )
 
 // Usage is what the applications of a cluster have and do, as far as the changes of an upgrade depend on it.
@@ -25,6 +25,8 @@ type FoundChange struct {
 	Unknown string
 	// Unlimited are the vhosts that still need the operator policy broker.UnlimitedPolicy.
 	Unlimited []string
+	// Unprotected are the relays that have yet to get the limit of that policy from their split.
+	Unprotected []string
 }
 
 // FindChanges applies the changes to a cluster.
@@ -44,30 +46,73 @@ func FindChanges(changes []broker.Change, u Usage) (out []FoundChange) {
 }
 
 func (f *FoundChange) addQueues(u Usage) {
-	unlimited := map[string]bool{}
 	var unreported []string
 	for i := range u.Queues {
 		q := &u.Queues[i]
-		if f.UnknownFor(q) && !definitions.OfWarren(q.Name) {
-			unreported = append(unreported, Name(q))
-		}
-		if !f.AffectsQueue(q) || definitions.OfWarren(q.Name) { // a split manages the limits of its own queues
-			continue
-		}
-		f.Affected = append(f.Affected, "queue "+Name(q))
-		switch policy := q.OperatorPolicy; {
-		case f.Name != broker.ChangeDeliveryLimit:
-		case policy == nil || *policy == "":
-			unlimited[q.VHost] = true
-		case *policy != broker.UnlimitedPolicy: // a queue has only one operator policy
-			f.Broken = append(f.Broken, fmt.Sprintf("queue %s (which has the operator policy %s)", Name(q), *policy))
+		switch {
+		case ofSplit(q) && f.Name == broker.ChangeDeliveryLimit:
+			f.addRelay(q)
+		case f.concerns(q):
+			f.addQueue(q)
+			if f.UnknownFor(q) {
+				unreported = append(unreported, Name(q))
+			}
 		}
 	}
-	f.Unlimited = slices.Sorted(maps.Keys(unlimited))
+	slices.Sort(f.Unlimited)
+	f.Unlimited = slices.Compact(f.Unlimited)
 
 	if len(unreported) > 0 {
 		f.Unknown = "the broker does not report the policies of " + List(unreported)
 	}
+}
+
+// concerns reports whether applications could notice the change on a queue. They do not consume a relay, but they do declare it.
+func (f *FoundChange) concerns(q *broker.Queue) bool {
+	if f.Breaks {
+		return !ownership.OfName(q.Name).IsMove()
+	}
+	return !ownership.OfQueue(q).IsMove()
+}
+
+func (f *FoundChange) addQueue(q *broker.Queue) {
+	if !f.AffectsQueue(q) {
+		return
+	}
+
+	f.Affected = append(f.Affected, "queue "+Name(q))
+	switch policy := q.OperatorPolicy; {
+	case f.Name != broker.ChangeDeliveryLimit:
+	case policy == nil || *policy == "":
+		f.Unlimited = append(f.Unlimited, q.VHost)
+	case *policy != broker.UnlimitedPolicy: // a queue has only one operator policy
+		f.Broken = append(f.Broken, fmt.Sprintf("queue %s (which has the operator policy %s)", Name(q), *policy))
+	}
+}
+
+// addRelay notes a quorum queue of a split without a delivery limit. The policies of relays outrank the InterimPolicy, so the split
+// copies its limit into them.
+func (f *FoundChange) addRelay(q *broker.Queue) {
+	if q.Type != broker.Quorum || q.EffectiveDefinition["delivery-limit"] != nil {
+		return
+	}
+
+	f.Unlimited = append(f.Unlimited, q.VHost)
+	if ownership.IsRelay(q) {
+		f.Unprotected = append(f.Unprotected, Name(q))
+	}
+}
+
+// AwaitsRelays returns what an upgrade waits for once its vhosts have the InterimPolicy; "" for nothing.
+func (f Upgrade) AwaitsRelays() string {
+	for _, change := range f.Found.Changes {
+		if len(change.Unprotected) > 0 && !slices.Contains(f.Accepted, change.Name) {
+			return fmt.Sprintf("waiting for a ClusterSplit to protect its relays from the default delivery limit: %s. If this lasts, check "+
+				"that the ClusterSplit exists and is ready, or add %s to the annotation %s", List(change.Unprotected), change.Name,
+				v1alpha1.AnnotationAcceptChanges)
+		}
+	}
+	return ""
 }
 
 func (f *FoundChange) addClients(clients broker.Clients) {

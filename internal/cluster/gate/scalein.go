@@ -57,6 +57,8 @@ const (
 	ScaleReturn ScaleVerb = "return"
 	// ScaleMove members of quorum queues or streams off the node.
 	ScaleMove ScaleVerb = "move"
+	// ScaleHandOver moves classic queues of splits off the node.
+	ScaleHandOver ScaleVerb = "hand over"
 	// ScaleLeave: the node leaves the cluster before it stops.
 	ScaleLeave ScaleVerb = "leave"
 	// ScaleStop the pod with the highest index.
@@ -209,7 +211,7 @@ func (f ScaleIn) vacate(d ScaleDecision) ScaleDecision {
 			d.Moves, d.Left, waits = f.moves(kind, d.Node, staying)
 		}
 	}
-	d.Drops = f.onlyOn(d.Node)
+	d.Drops = slices.DeleteFunc(f.onlyOn(d.Node), func(q broker.Queue) bool { return ofSplit(&q) })
 	switch {
 	case len(d.Drops) > 0: // all of them empty, or they would be lost
 		return d.is(ScaleDrop, fmt.Sprintf("%d empty classic queues exist only on this node", len(d.Drops)))
@@ -217,6 +219,9 @@ func (f ScaleIn) vacate(d ScaleDecision) ScaleDecision {
 		return d.is(ScaleMove, fmt.Sprintf("%d queues have a member on node %s", d.Left, d.Node))
 	case waits != "":
 		return d.is(ScaleWait, waits)
+	}
+	if next, done := f.handOver(d); !done {
+		return next
 	}
 	if f.Have == 2 {
 		return d.is(ScaleLeave, "no queue has a member on its node, and the remaining node has no majority to remove it alone")
@@ -336,6 +341,9 @@ func among(nodes, names []string) (n int) {
 
 // lostWith says what of a queue would be lost with the nodes that leave; "" if nothing.
 func (f ScaleIn) lostWith(q *broker.Queue, leaving, staying []string) string {
+	if ofSplit(q) && q.Type == broker.Classic && q.Node != "" {
+		return "" // it is handed over
+	}
 	if q.Type != broker.Quorum && q.Type != broker.Stream {
 		return lostClassic(q, leaving, staying, f.DropEmpty)
 	}
@@ -349,7 +357,7 @@ func (f ScaleIn) lostWith(q *broker.Queue, leaving, staying []string) string {
 		return noun(q) + " " + Name(q) + ", because only RabbitMQ 3.13 and later report its members"
 	case q.Members == nil:
 		return noun(q) + " " + Name(q) + ", whose members are unknown"
-	case few:
+	case few && !ofSplit(q):
 		return fmt.Sprintf("%s %s, which has %d members and would have %d", noun(q), Name(q), len(q.Members), len(staying))
 	}
 	return ""

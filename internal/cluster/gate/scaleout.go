@@ -172,7 +172,7 @@ func (f Spreading) missing(nodes int) func(q *broker.Queue) int {
 		switch {
 		case q.EffectiveDefinition == nil: // a policy may keep it small; unreported names it
 			return 0
-		case asked > 0 && f.Others:
+		case asked > 0 && f.Others && !ofSplit(q): // a relay inherits the size of a QueuePolicy, which does not grow it
 			return 0
 		case asked > 0:
 			return min(asked, nodes)

@@ -86,6 +86,10 @@ func Unlimited(kind snapshot.PolicyKind, relay *broker.Queue, forType broker.Que
 		}
 	}
 
+	if forType == broker.Quorum && upgrading(s) {
+		definition[deliveryLimit] = broker.InterimDeliveryLimit
+	}
+
 	delete(definition, "overflow")
 	return definition
 }

@@ -1,0 +1,118 @@
+//go:build broker && (!suite || suite_versions_long)
+
+package migration
+
+import (
+	"context"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/warren-mq/warren/internal/cluster/nodeops"
+	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+)
+
+// A classic queue that a shovel empties leaves its node under traffic, which comes through a binding, through the default exchange and
+// as dead letters. A queue that nothing empties stays.
+func TestVersionsOfARelayThatLeavesItsNode(t *testing.T) {
+	versionsLong(t)
+	for _, version := range []string{"3.10.8", "3.13.7", "4.1.3", "4.3.6"} {
+		t.Run(version, func(t *testing.T) { handOverUnderTraffic(t, version) })
+	}
+}
+
+func handOverUnderTraffic(t *testing.T, version string) {
+	staying := startNode(t, version, "staying", split.ShovelPlugins)
+	leaving := startNode(t, version, "leaving", split.ShovelPlugins, "--join", staying.Name)
+	v := newTenant(t, staying, "handover")
+	v.exchange("bus", "direct", nil)
+	v.queue("home", nil)
+	v.queue("delay", table{"x-message-ttl": int64(0), "x-dead-letter-exchange": "bus", "x-dead-letter-routing-key": "key"})
+
+	there := *v
+	there.api = admin(t, leaving)
+	must(t, there.api.PermitAll(t.Context(), leaving.Username, v.vhost))
+	there.queue("relay", nil)
+	there.queue("stuck", nil)
+	channel, done := v.channel()
+	defer done()
+	must(t, channel.QueueBind("relay", "key", "bus", false, nil))
+	v.send(letters(3, "", "stuck", ""))
+	uri := strconv.Quote("amqp:///" + v.vhost)
+	_, err := staying.Run("rabbitmqctl", "set_parameter", "-p", v.vhost, "shovel", "link",
+		`{"src-uri": `+uri+`, "src-queue": "relay", "dest-uri": `+uri+`, "dest-queue": "home"}`)
+	must(t, err)
+
+	from, to := v.nodeOf("relay"), v.nodeOf("home")
+	if from == to {
+		t.Fatalf("the relay is already on %s", to)
+	}
+	stop := publishEachWay(t, channel)
+	until(t, "messages arrive", func() bool { return v.ready("home") > 0 })
+
+	left, err := leaving.Run("rabbitmqctl", "-q", "eval", nodeops.HandOver([]nodeops.Replica{
+		{VHost: v.vhost, Queue: "relay", Node: to}, {VHost: v.vhost, Queue: "stuck", Node: to}}))
+	must(t, err)
+	if !strings.Contains(string(left), `[{<<"stuck">>,{messages,3}}]`) {
+		t.Fatalf("the script has left %s", left)
+	}
+	sent := stop()
+	until(t, "all messages have arrived", func() bool { return v.ready("home") >= sent })
+	if v.nodeOf("stuck") != from || v.ready("stuck") != 3 {
+		t.Error("the queue with messages has changed")
+	}
+
+	// The node does not take the queue back when it stops or starts.
+	_, err = leaving.Run("rabbitmqctl", "eval", "rabbit:stop(), rabbit:start().")
+	must(t, err)
+	v.send(letters(1, "bus", "key", ""))
+	until(t, "the relay still forwards", func() bool { return v.ready("home") > sent })
+	if node, arrived := v.nodeOf("relay"), v.ready("home"); node != to || arrived != sent+1 {
+		t.Errorf("the relay is on %s, and %d of %d messages have arrived", node, arrived, sent+1)
+	}
+	t.Logf("%d messages were published", sent)
+}
+
+func (v *tenant) nodeOf(queue string) string {
+	all, err := v.api.Queues(v.t.Context(), v.vhost)
+	must(v.t, err)
+	return all[slices.IndexFunc(all, func(q broker.Queue) bool { return q.Name == queue })].Node
+}
+
+// publishEachWay publishes without waiting for confirms. stop checks that all were confirmed, and counts them.
+func publishEachWay(t *testing.T, channel *amqp.Channel) (stop func() int) {
+	must(t, channel.Confirm(false))
+	ctx, cancel := context.WithCancel(t.Context())
+	var confirms []*amqp.DeferredConfirmation
+	var failure error
+	var publisher sync.WaitGroup
+
+	publisher.Go(func() {
+		ways := [][2]string{{"bus", "key"}, {"", "relay"}, {"", "delay"}}
+		for ctx.Err() == nil && failure == nil {
+			way := ways[len(confirms)%len(ways)]
+			var confirm *amqp.DeferredConfirmation
+			confirm, failure = channel.PublishWithDeferredConfirm(way[0], way[1], false, false, amqp.Publishing{DeliveryMode: amqp.Persistent})
+			confirms = append(confirms, confirm)
+			sleep(ctx, 5*time.Millisecond)
+		}
+	})
+
+	return func() int {
+		cancel()
+		publisher.Wait()
+		must(t, failure)
+		for i, confirm := range confirms {
+			if !confirm.Wait() {
+				t.Errorf("message %d was rejected", i)
+			}
+		}
+		return len(confirms)
+	}
+}
