@@ -156,7 +156,7 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 	services, servicesErr := r.switchServices(ctx, relay.Current(s, approved.Plan), approved.Plan, all[0].Where.Hosts)
 	in.Services = services
 	in.Now = r.Now()
-	out.Decision = relay.Next(in)
+	out.Decision = relay.NextWithVHosts(in)
 	out.Warnings = slices.Concat(out.Warnings, retried.denied, retried.unchecked)
 	r.beginInterval(in, all, out.Decision)
 
@@ -166,10 +166,11 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 	brokersErr := r.applyRelays(ctx, s, all, out.Decision)
 	usersErr := r.narrowUsers(ctx, s, all)
 	rehearsalErr := r.rehearse(ctx, s, all, out)
+	vhostsErr := r.amendVHosts(ctx, s, approved, all, out.VHosts)
 	out.Unswept = out.Unswept || retried.failure != nil // a deletion also waits for the removal of inlet grants
 
 	// The status names one failure, by preference that of a broker.
-	if failure := cmp.Or(brokersErr, servicesErr, recordErr, usersErr, retried.failure, rehearsalErr); failure != nil {
+	if failure := cmp.Or(brokersErr, servicesErr, recordErr, usersErr, retried.failure, rehearsalErr, vhostsErr); failure != nil {
 		out.Failure = failure.Error()
 	}
 	checkLimits(ctx, all, retiring, out)
@@ -198,7 +199,8 @@ func (r *Reconciler) relayInput(ctx context.Context, s *v1alpha1.ClusterSplit, a
 	for _, m := range all {
 		in.Clusters = append(in.Clusters, m.seen)
 	}
-	return in, nil
+	in.Shared, err = r.sharedClusters(ctx, s, approved.Plan)
+	return in, err
 }
 
 // holdForBackups returns what the next cutover waits for: hold, or else a backup of one of the clusters.

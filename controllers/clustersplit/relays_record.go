@@ -54,7 +54,7 @@ func (r *Reconciler) rememberRelays(ctx context.Context, s *v1alpha1.ClusterSpli
 	is.memory = d.Memory
 	is.record = d.Record
 
-	if d.Record.Len()+len(d.Record.Census) > 0 || is.stored != nil {
+	if d.Record.Len()+len(d.Record.Census)+len(d.Record.Listings) > 0 || is.stored != nil {
 		is.stored, err = r.storeRecord(ctx, s, is)
 		if is.stored == nil {
 			d.Postpone(s)

@@ -49,7 +49,7 @@ func handOverUnderTraffic(t *testing.T, version string) {
 		`{"src-uri": `+uri+`, "src-queue": "relay", "dest-uri": `+uri+`, "dest-queue": "home"}`)
 	must(t, err)
 
-	from, to := v.nodeOf("relay"), v.nodeOf("home")
+	from, to := v.listed("relay").Node, v.listed("home").Node
 	if from == to {
 		t.Fatalf("the relay is already on %s", to)
 	}
@@ -64,7 +64,7 @@ func handOverUnderTraffic(t *testing.T, version string) {
 	}
 	sent := stop()
 	until(t, "all messages have arrived", func() bool { return v.ready("home") >= sent })
-	if v.nodeOf("stuck") != from || v.ready("stuck") != 3 {
+	if v.listed("stuck").Node != from || v.ready("stuck") != 3 {
 		t.Error("the queue with messages has changed")
 	}
 
@@ -73,16 +73,16 @@ func handOverUnderTraffic(t *testing.T, version string) {
 	must(t, err)
 	v.send(letters(1, "bus", "key", ""))
 	until(t, "the relay still forwards", func() bool { return v.ready("home") > sent })
-	if node, arrived := v.nodeOf("relay"), v.ready("home"); node != to || arrived != sent+1 {
+	if node, arrived := v.listed("relay").Node, v.ready("home"); node != to || arrived != sent+1 {
 		t.Errorf("the relay is on %s, and %d of %d messages have arrived", node, arrived, sent+1)
 	}
 	t.Logf("%d messages were published", sent)
 }
 
-func (v *tenant) nodeOf(queue string) string {
+func (v *tenant) listed(queue string) broker.Queue {
 	all, err := v.api.Queues(v.t.Context(), v.vhost)
 	must(v.t, err)
-	return all[slices.IndexFunc(all, func(q broker.Queue) bool { return q.Name == queue })].Node
+	return all[slices.IndexFunc(all, func(q broker.Queue) bool { return q.Name == queue })]
 }
 
 // publishEachWay publishes without waiting for confirms. stop checks that all were confirmed, and counts them.

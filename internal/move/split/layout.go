@@ -9,6 +9,7 @@ import (
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 )
 
 // Layout is where the queues of a split with relays are.
@@ -69,8 +70,8 @@ func (p *Plan) VHosts() []string {
 	return slices.Sorted(maps.Keys(all))
 }
 
-// vhostsWithoutSource are those of the approved plan that still exist, and those that the classes list. A split that never had a source
-// also takes every vhost of its targets, unless all classes list theirs.
+// vhostsWithoutSource are those of the approved plan and those that the classes list. A split that never had a source
+// also takes every vhost of its targets, unless all classes list theirs. Only the relays can tell a deleted vhost from a lost one.
 func (e *editor) vhostsWithoutSource() (out []string) {
 	approved := e.approved.VHosts()
 	every := e.Sourceless && slices.ContainsFunc(e.rules.Classes, func(c RelayClass) bool { return len(c.VHosts) == 0 })
@@ -80,10 +81,8 @@ func (e *editor) vhostsWithoutSource() (out []string) {
 		}
 	}
 	slices.Sort(out)
-	out = slices.DeleteFunc(slices.Compact(out), func(name string) bool { return !every && !slices.Contains(approved, name) })
-	if len(e.Unreadable) > 0 || slices.ContainsFunc(e.rules.Classes, func(c RelayClass) bool { return !e.Arrived[c.Name] }) {
-		out = append(out, approved...)
-	}
+	out = slices.DeleteFunc(slices.Compact(out), func(name string) bool { return !every || ownership.OfVHost(name) != ownership.Application })
+	out = append(out, approved...)
 	if every && len(out) == 0 {
 		out = append(out, "/")
 	}

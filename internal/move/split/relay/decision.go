@@ -19,6 +19,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 	"github.com/warren-mq/warren/internal/move/split/relay/subscribers"
 	"github.com/warren-mq/warren/internal/move/split/relay/traffic"
+	"github.com/warren-mq/warren/internal/move/split/relay/vhosts"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
@@ -29,6 +30,8 @@ type Input struct {
 	Plan *split.Plan
 	// Clusters are the members of the plan.
 	Clusters []*Cluster
+	// Shared are the keys of those that another split uses too.
+	Shared map[string]bool
 	// Prepared: the targets have what the plan needs, so that the first relays can be created.
 	Prepared bool
 	// Hold is why no class may begin to move to its target; "" if one may.
@@ -74,6 +77,8 @@ type Decision struct {
 	Subscribed    bool
 	// Expiry is the shortest x-expires of a queue; 0 if none has one.
 	Expiry time.Duration
+	// VHosts is how the approved plan has to be amended.
+	VHosts vhosts.Result
 	// Close are connections by cluster key.
 	Close map[string][]string
 	// Rehearse is a rehearsal to begin, and RehearsalFailure why the last one holds the split back.

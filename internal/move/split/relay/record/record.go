@@ -32,6 +32,8 @@ type Record struct {
 	Booted map[string]map[string]time.Time `json:"booted"`
 	// VHosts have an entry for each exchange, queue and binding, under a hash of its name.
 	VHosts map[string]map[string]*Entry `json:"vhosts"`
+	// Listings are kept once the source has retired.
+	Listings Listings `json:"listings,omitempty"`
 	// Census of each class that is changing its home.
 	Census map[string]*Census `json:"census,omitempty"`
 	// Budgets are the default budgets in bytes, by cluster key.

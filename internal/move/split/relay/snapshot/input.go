@@ -46,6 +46,8 @@ type Cluster struct {
 	// Untrusted is why its nodes cannot verify the certificate of another cluster, by that cluster's key.
 	Untrusted map[string]string
 	VHosts    map[string]*Reading
+	// AllVHosts are the names of its vhosts, also of those that have stopped or are not in the split.
+	AllVHosts []string
 	// Nodes were read at NodesReadAt, after the vhosts.
 	Nodes       []broker.Node
 	NodesReadAt time.Time

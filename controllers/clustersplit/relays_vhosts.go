@@ -1,0 +1,119 @@
+package clustersplit
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/controllers/internal/importer"
+	"github.com/warren-mq/warren/internal/base/writelog"
+	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/execution"
+	"github.com/warren-mq/warren/internal/move/split/relay"
+	"github.com/warren-mq/warren/internal/move/split/relay/vhosts"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+	"github.com/warren-mq/warren/internal/reconciler"
+)
+
+// sharedClusters returns the keys of the members of a plan that another split uses too.
+func (r *Reconciler) sharedClusters(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan) (map[string]bool, error) {
+	var list v1alpha1.ClusterSplitList
+	if err := r.Reader.Cached.List(ctx, &list, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("list ClusterSplits: %w", err)
+	}
+
+	shared := map[string]bool{}
+	for _, key := range plan.Members() {
+		shared[key] = slices.ContainsFunc(list.Items, func(other v1alpha1.ClusterSplit) bool {
+			return other.UID != s.UID && split.Names(&other, key)
+		})
+	}
+	return shared, nil
+}
+
+// amendVHosts brings the approved plan in line with the vhosts that users have added and deleted. The plan is stored last, so the next
+// reconcile repeats whatever fails.
+func (r *Reconciler) amendVHosts(ctx context.Context, s *v1alpha1.ClusterSplit, approved *execution.Course, all members,
+	change vhosts.Result,
+) error {
+	plan := vhosts.Amended(approved.Plan, change.Added, change.Deleted)
+	if plan == approved.Plan {
+		return nil
+	}
+
+	for _, c := range change.Members {
+		if err := all.at(c.Key).addVHosts(ctx, s, change.Added); err != nil {
+			return err
+		}
+		if err := all.at(c.Key).dropLinkUsers(ctx, s, change.Deleted); err != nil {
+			return err
+		}
+	}
+
+	live, err := SplitPages(ctx, r.Reader, s, split.Approved)
+	if err != nil {
+		return err
+	}
+	if _, err := r.write(ctx, s, split.Approved, plan, live); err != nil {
+		return err
+	}
+	approved.Plan = plan
+
+	r.Events.Eventf(s, nil, corev1.EventTypeNormal, "VHostsChanged", "Amend", "%s",
+		reconciler.Note(fmt.Sprintf("the vhosts of the split have changed: %q added, %q deleted", change.Added, change.Deleted)))
+	return nil
+}
+
+// addVHosts creates the vhosts that a member lacks, and prepares all of them for relays.
+func (m *member) addVHosts(ctx context.Context, s *v1alpha1.ClusterSplit, names []string) error {
+	if len(names) == 0 {
+		return nil
+	}
+	ctx = writelog.WithReason(ctx, "a vhost has joined the split")
+	me, err := m.WhoAmI(ctx)
+	if err != nil {
+		return err
+	}
+
+	added := importer.Importer{Cluster: m.At.Cluster, API: m.Client}
+	for _, name := range names {
+		if !slices.Contains(m.seen.AllVHosts, name) {
+			if err := m.PutVHost(ctx, name); err != nil {
+				return err
+			}
+		}
+		if err := m.PermitAll(ctx, me.Name, name); err != nil {
+			return err
+		}
+		added.Want.VHosts = append(added.Want.VHosts, definitions.VHost{Name: name})
+	}
+	return configureVHosts(ctx, &added, nil, split.Converts(s.Spec))
+}
+
+// dropLinkUsers deletes the users of the links in deleted vhosts. The broker has removed only their permissions.
+func (m *member) dropLinkUsers(ctx context.Context, s *v1alpha1.ClusterSplit, deleted []string) error {
+	if len(deleted) == 0 {
+		return nil
+	}
+	ctx = writelog.WithReason(ctx, "the vhost of its link was deleted")
+	logins, err := m.Logins(ctx)
+	if err != nil {
+		return err
+	}
+
+	for name, login := range logins {
+		if !strings.HasPrefix(name, relay.Owner(s)) || len(login.Permissions) > 0 {
+			continue
+		}
+		if err := broker.UnlessGone(m.DeleteUser(ctx, name)); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,136 @@
+// Package vhosts decides which vhosts a split has once its source has retired. Until then, they follow from the plan of the source.
+//
+// A new vhost spreads to all clusters. A deletion never does, since it would take queues and messages with it: a vhost leaves the split
+// when users have deleted it on every cluster.
+package vhosts
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/relay/record"
+	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
+)
+
+// Result is how the vhosts of a split change.
+type Result struct {
+	// Listings are those of the next Record.
+	Listings record.Listings
+	// Added join the plan once all Members have them, and Deleted leave it.
+	Added, Deleted []string
+	// Members are the clusters that take part in routing.
+	Members            []*snapshot.Cluster
+	Problems, Warnings []string
+}
+
+// Follow compares the vhosts of each cluster with its previous reading. shared are the keys of the clusters that another split uses too.
+func Follow(in snapshot.Input, shared map[string]bool) (r Result) {
+	retiring := snapshot.Retiring(in.Split, in.Plan, in.Now)
+	running := len(in.Split.Status.Classes) > 0 && in.Split.DeletionTimestamp.IsZero()
+	if !running || !retiring[snapshot.Source] {
+		return r
+	}
+
+	planned := in.Plan.VHosts()
+	r.Listings = record.Listings{}
+	r.Members = slices.DeleteFunc(slices.Clone(in.Clusters), func(c *snapshot.Cluster) bool { return retiring[c.Key] })
+	for _, c := range r.Members {
+		r.Listings[c.Key] = nextListing(in, c, planned)
+	}
+	if slices.ContainsFunc(r.Members, func(c *snapshot.Cluster) bool { return c.Unreadable != "" }) {
+		return r
+	}
+
+	for _, name := range r.names() {
+		if slices.Contains(planned, name) {
+			r.decideDeletion(name)
+		} else if ownership.OfVHost(name) == ownership.Application {
+			r.decideAddition(name, in.Plan.Relays.Classes, shared)
+		}
+	}
+	return r
+}
+
+// names are the vhosts of all listings, sorted.
+func (r *Result) names() []string {
+	all := map[string]record.Presence{}
+	for _, listing := range r.Listings {
+		maps.Copy(all, listing)
+	}
+	return slices.Sorted(maps.Keys(all))
+}
+
+// where returns the names of the members on which a vhost has a state.
+func (r *Result) where(vhost string, state record.Presence) (names []string) {
+	for _, c := range r.Members {
+		if r.Listings[c.Key][vhost] == state {
+			names = append(names, c.Name)
+		}
+	}
+	return names
+}
+
+// holders returns the names of the members that have a vhost now.
+func (r *Result) holders(vhost string) (names []string) {
+	for _, c := range r.Members {
+		if slices.Contains(c.AllVHosts, vhost) {
+			names = append(names, c.Name)
+		}
+	}
+	return names
+}
+
+func (r *Result) decideDeletion(vhost string) {
+	deleted := r.where(vhost, record.Deleted)
+	present := r.where(vhost, record.Present)
+
+	switch {
+	case len(deleted) == len(r.Members):
+		r.Deleted = append(r.Deleted, vhost)
+	case len(deleted) > 0 && len(present) > 0:
+		r.Problems = append(r.Problems, fmt.Sprintf("vhost %q was deleted on %s, but not on %s: delete it there too, or create it again",
+			vhost, strings.Join(deleted, ", "), strings.Join(present, ", ")))
+	}
+}
+
+func (r *Result) decideAddition(vhost string, classes []split.RelayClass, shared map[string]bool) {
+	listed := slices.ContainsFunc(classes, func(c split.RelayClass) bool { return slices.Contains(c.VHosts, vhost) })
+	takesAll := slices.ContainsFunc(classes, func(c split.RelayClass) bool { return len(c.VHosts) == 0 })
+
+	// Relays would take the messages of other applications away from their cluster.
+	onOwnCluster := slices.ContainsFunc(r.Members, func(c *snapshot.Cluster) bool {
+		return !shared[c.Key] && r.Listings[c.Key][vhost] == record.Present
+	})
+	isNew := onOwnCluster && len(r.where(vhost, record.Foreign)) == 0
+
+	// Every cluster begins with the default vhost, also after it has lost its data.
+	byDefault := takesAll && vhost != "/"
+	holders := r.holders(vhost)
+
+	switch {
+	case listed && len(holders) > 0, byDefault && isNew:
+		r.Added = append(r.Added, vhost)
+	case byDefault && len(holders) > 1:
+		r.Warnings = append(r.Warnings, fmt.Sprintf("vhost %q on %s has no relays, because it may belong to other applications: "+
+			"to route it across the clusters, list it in the vhosts of a class", vhost, strings.Join(holders, ", ")))
+	}
+}
+
+// Amended returns a plan with more vhosts and without others, under the same hash. It returns the plan itself if there are neither.
+func Amended(plan *split.Plan, added, deleted []string) *split.Plan {
+	if len(added)+len(deleted) == 0 {
+		return plan
+	}
+	isDeleted := func(vhost string) bool { return slices.Contains(deleted, vhost) }
+
+	next := *plan
+	next.Queues = slices.DeleteFunc(slices.Clone(plan.Queues), func(q split.Queue) bool { return isDeleted(q.VHost) })
+	next.WithoutQueues = slices.DeleteFunc(slices.Concat(plan.WithoutQueues, added), isDeleted)
+	slices.Sort(next.WithoutQueues)
+	next.As(plan.Hash)
+	return &next
+}

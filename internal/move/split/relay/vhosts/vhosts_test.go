@@ -1,0 +1,88 @@
+package vhosts
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
+)
+
+// twoTargets is a split without a source after its first reading. It has the vhosts kept and shop, and target a has another one.
+func twoTargets() snapshot.Input {
+	in := snapshot.Input{Split: &v1alpha1.ClusterSplit{}, Now: time.Unix(10_000, 0),
+		Plan: &split.Plan{WithoutQueues: []string{"kept", "shop"}, Relays: &split.Relays{}}}
+	in.Split.Status.Classes = []v1alpha1.SplitClassStatus{{Name: "a"}}
+	in.Plan.Relays.Classes = []split.RelayClass{{Name: "a", Target: "a"}}
+	in.Record.Booted = map[string]map[string]time.Time{}
+
+	for _, key := range []string{"a", "b"} {
+		marker, _ := snapshot.Names{Owner: snapshot.Owner(in.Split), VHost: "kept"}.Markers(key)
+		in.Record.Booted[key] = map[string]time.Time{"node": in.Now.Add(-time.Hour)}
+		in.Clusters = append(in.Clusters, &snapshot.Cluster{Key: key, Name: key, AllVHosts: []string{"kept", "shop"}, NodesReadAt: in.Now,
+			Nodes:  []broker.Node{{Name: "node", Running: true, Uptime: new(time.Hour.Milliseconds())}},
+			VHosts: map[string]*snapshot.Reading{"kept": {Vhost: &topology.Vhost{Exchanges: []broker.Exchange{marker}}}}})
+	}
+	in.Clusters[0].AllVHosts = append(in.Clusters[0].AllVHosts, "other")
+	in.Record.Listings = Follow(in, nil).Listings
+	return in
+}
+
+func TestWhichVHostsJoin(t *testing.T) {
+	for name, c := range map[string]struct {
+		vhost          string
+		listed         []string
+		shared, joins  bool
+		sourceIsActive bool
+		warnings       int
+	}{
+		"a new one":                      {vhost: "new", joins: true},
+		"before the source retires":      {vhost: "new", sourceIsActive: true},
+		"all classes list other vhosts":  {vhost: "new", listed: []string{"shop"}},
+		"another split uses the cluster": {vhost: "new", shared: true},
+		"of a benchmark":                 {vhost: "warren-bench-1"},
+		"the default vhost":              {vhost: "/"},
+		"an older one":                   {vhost: "other", warnings: 1},
+		"an older one that is listed":    {vhost: "other", listed: []string{"other"}, joins: true},
+	} {
+		in := twoTargets()
+		in.Clusters[1].AllVHosts = append(in.Clusters[1].AllVHosts, c.vhost)
+		in.Plan.Relays.Classes[0].VHosts = c.listed
+		if c.sourceIsActive {
+			in.Split.Spec.Source.ConnectionSecretRef = &v1alpha1.LocalSecretReference{Name: "old"}
+		}
+
+		r := Follow(in, map[string]bool{"b": c.shared})
+		if (len(r.Added) > 0) != c.joins || len(r.Warnings) != c.warnings {
+			t.Errorf("%s: added %q, warnings %q", name, r.Added, r.Warnings)
+		}
+	}
+}
+
+func TestAVHostLeavesOnlyIfEveryClusterShowsItsDeletion(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(*snapshot.Cluster)
+		want   string
+	}{
+		"deleted":        {func(*snapshot.Cluster) {}, "[shop]"},
+		"still listed":   {func(c *snapshot.Cluster) { c.AllVHosts = append(c.AllVHosts, "shop") }, "[]"},
+		"unreadable":     {func(c *snapshot.Cluster) { c.Unreadable = "no answer" }, "[]"},
+		"restarted":      {func(c *snapshot.Cluster) { c.Nodes[0].Uptime = new(int64(1000)) }, "[]"},
+		"unknown uptime": {func(c *snapshot.Cluster) { c.Nodes[0].Uptime = nil }, "[]"},
+		"reset":          {func(c *snapshot.Cluster) { c.VHosts["kept"].Exchanges = nil }, "[]"},
+	} {
+		in := twoTargets()
+		for _, cluster := range in.Clusters {
+			cluster.AllVHosts = []string{"kept"}
+		}
+		c.change(in.Clusters[1])
+
+		if got := fmt.Sprint(Follow(in, nil).Deleted); got != c.want {
+			t.Errorf("%s: %s left the split, want %s", name, got, c.want)
+		}
+	}
+}
