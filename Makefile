@@ -390,6 +390,11 @@ backup-long: ## Back up three nodes of 3.10 and 4.3 under traffic, delete and re
 	@mkdir -p $(OUT)
 	@SNAPSHOTS=1 PURPOSE=backup go test -v -tags e2e$(SUITE) -timeout 90m -count 1 ./test/e2e -long -rounds 3 $(ARGS) 2>&1 | tee $(OUT)/backup-long.log
 
+.PHONY: operations-long
+operations-long: ## Apply the day-2 operations to one split in a random order, beside a control broker (ARGS='-seed 7' or ARGS='-operations tls,upgrade')
+	@mkdir -p $(OUT)
+	@SNAPSHOTS=1 PURPOSE=operations go test -v -tags e2e$(SUITE) -timeout 90m -count 1 ./test/e2e -long $(ARGS) 2>&1 | tee $(OUT)/operations-long.log
+
 .PHONY: neighbours-long
 neighbours-long: ## Run Warren beside cert-manager, Flux's apply library and Prometheus (ARGS="-run TestNeighbourFlux")
 	@mkdir -p $(OUT)

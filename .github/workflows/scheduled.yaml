@@ -40,6 +40,7 @@ jobs:
           - load-long
           - migration-long
           - neighbours-long
+          - operations-long
           - policy-long
           - scaling-long
           - scale-out-long

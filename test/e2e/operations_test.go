@@ -1,0 +1,172 @@
+//go:build e2e && (!suite || suite_operations_long)
+
+package e2e_test
+
+import (
+	"cmp"
+	"flag"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+)
+
+var (
+	operationSeed  = flag.Uint64("seed", 0, "decides the order of the day-2 operations; 0 picks a seed")
+	operationNames = flag.String("operations", "", "runs only these day-2 operations and their prerequisites, in this order (comma-separated)")
+)
+
+// operation is something that the manual tells an administrator to do to a running system.
+type operation struct {
+	name string
+	run  func(*dayTwo, *testing.T)
+
+	// needs are the operations whose results it builds on.
+	needs []string
+	// before is an operation that makes it impossible.
+	before string
+}
+
+var operations = []operation{
+	{name: "edit-queuepolicy", run: (*dayTwo).editQueuePolicy},
+	{name: "select-clusters", run: (*dayTwo).selectClusters, needs: []string{"edit-queuepolicy"}},
+	{name: "stage-queuepolicy", run: (*dayTwo).stageQueuePolicy},
+	{name: "delete-queuepolicy", run: (*dayTwo).deleteQueuePolicy, needs: []string{"stage-queuepolicy"}},
+	{name: "edit-source-policy", run: (*dayTwo).editSourcePolicy, before: "retire-source"},
+	{name: "default-dead-letters", run: (*dayTwo).defaultDeadLetters},
+
+	{name: "edit-source-users", run: (*dayTwo).editSourceUsers, before: "retire-source"},
+	{name: "drift-on-target", run: (*dayTwo).driftOnTarget},
+	{name: "rotate-workloaduser", run: (*dayTwo).rotateWorkloadUser, before: "delete-workloaduser"},
+	{name: "delete-workloaduser", run: (*dayTwo).deleteWorkloadUser},
+	{name: "add-vhost", run: (*dayTwo).addVHost, needs: []string{"retire-source"}},
+	{name: "delete-vhost", run: (*dayTwo).deleteVHost, needs: []string{"add-vhost"}},
+	{name: "untyped-queue", run: (*dayTwo).declareUntypedQueue},
+	{name: "delete-queue", run: (*dayTwo).deleteQueue},
+
+	{name: "apply-config", run: (*dayTwo).applyConfig},
+	{name: "plugin-and-limits", run: (*dayTwo).addPluginAndLimits},
+	{name: "rotate-admin", run: (*dayTwo).rotateAdmin},
+	{name: "tls", run: (*dayTwo).requireAndRemoveTLS},
+	{name: "scale-out", run: (*dayTwo).scaleOut},
+	{name: "scale-in", run: (*dayTwo).scaleIn, needs: []string{"scale-out"}},
+	{name: "upgrade", run: (*dayTwo).upgrade},
+	{name: "stop-and-start", run: (*dayTwo).stopAndStart},
+	{name: "benchmark", run: (*dayTwo).benchmark},
+
+	{name: "replace-volume", run: (*dayTwo).replaceVolume},
+	{name: "lose-all-data", run: (*dayTwo).loseAllData},
+	{name: "backup-and-restore", run: (*dayTwo).backUpAndRestore},
+
+	{name: "edit-template", run: (*dayTwo).editTemplate},
+	{name: "roll-back", run: (*dayTwo).rollBackAndReturn, before: "retire-source"},
+	{name: "add-class", run: (*dayTwo).addClass},
+	{name: "rebalance", run: (*dayTwo).rebalance, needs: []string{"add-class"}, before: "merge-classes"},
+	{name: "replace-cluster", run: (*dayTwo).replaceCluster, needs: []string{"add-class"}, before: "merge-classes"},
+	{name: "merge-classes", run: (*dayTwo).mergeClasses, needs: []string{"add-class", "edit-template"}},
+	{name: "retire-source", run: (*dayTwo).retireSource},
+	{name: "delete-leftovers", run: (*dayTwo).deleteLeftovers, needs: []string{"retire-source"}},
+}
+
+// TestOperationsOnASplit applies the day-2 operations to one split under traffic. After each, the split has to be Ready, behave as a
+// broker that was never split, and have delivered every confirmed message.
+func TestOperationsOnASplit(t *testing.T) {
+	if !*long || !k.Snapshots {
+		t.Skip("takes many minutes: make operations-long")
+	}
+
+	order := withPrerequisites(t, requestedOperations(t))
+	passed := map[string]bool{}
+	defer logOperations(t, order, passed)
+
+	d := startDayTwo(t)
+	d.verify(t)
+
+	for _, op := range order {
+		lacksPrerequisite := slices.ContainsFunc(op.needs, func(name string) bool { return !passed[name] })
+		if lacksPrerequisite {
+			continue
+		}
+
+		passed[op.name] = t.Run(op.name, func(t *testing.T) {
+			defer d.dumpOnFailure(t)
+
+			op.run(d, t)
+			d.verify(t)
+		})
+		t.Logf("%s %s: passed=%t", time.Now().Format(time.TimeOnly), op.name, passed[op.name])
+
+		if !passed[op.name] {
+			eventually(t, spreadsWithin, "the split is healthy enough to go on", d.splitCondition(v1alpha1.ConditionRelaysHealthy, "True"))
+		}
+	}
+}
+
+// requestedOperations returns the names of the flag, or all names in the order of the seed.
+func requestedOperations(t *testing.T) []string {
+	if *operationNames != "" {
+		return strings.Split(*operationNames, ",")
+	}
+
+	seed := cmp.Or(*operationSeed, rand.Uint64())
+	t.Logf("to repeat this order: make operations-long ARGS='-seed %d'", seed)
+
+	var shuffled []string
+	for _, i := range rand.New(rand.NewPCG(seed, 0)).Perm(len(operations)) {
+		shuffled = append(shuffled, operations[i].name)
+	}
+	return shuffled
+}
+
+// withPrerequisites puts each operation after those that it needs, and after the requested ones that it would make impossible.
+func withPrerequisites(t *testing.T, requested []string) (order []operation) {
+	byName := map[string]operation{}
+	for _, op := range operations {
+		byName[op.name] = op
+	}
+
+	added := map[string]bool{}
+	var add func(name string)
+	add = func(name string) {
+		op, known := byName[name]
+		if !known {
+			t.Fatalf("there is no operation %q; choose from %v", name, slices.Sorted(maps.Keys(byName)))
+		}
+		if added[name] {
+			return
+		}
+		added[name] = true
+
+		for _, needed := range op.needs {
+			add(needed)
+		}
+		for _, other := range requested {
+			if byName[other].before == name {
+				add(other)
+			}
+		}
+		order = append(order, op)
+	}
+
+	for _, name := range requested {
+		add(name)
+	}
+	return order
+}
+
+func logOperations(t *testing.T, order []operation, passed map[string]bool) {
+	for _, op := range order {
+		switch ok, ran := passed[op.name]; {
+		case !ran:
+			t.Log("not run", op.name)
+		case ok:
+			t.Log("passed ", op.name)
+		default:
+			t.Log("FAILED ", op.name)
+		}
+	}
+}

@@ -1,0 +1,92 @@
+//go:build e2e && (!suite || suite_operations_long)
+
+package e2e_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"testing"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/test/cluster"
+)
+
+func (d *dayTwo) addVHost(t *testing.T) {
+	tenant := brokerLogin{user: "tenant", password: firstPassword, vhost: "tenant"}
+	d.applyWithTwin(t, "WorkloadUser/tenant", onAllClusters, workloadUserOf(tenant))
+	eventually(t, spreadsWithin, "the vhost's user is Ready", notReady("WorkloadUser"))
+
+	d.addQueue(t, &watchedQueue{name: "orders.tenant", class: "orders", owner: tenant})
+	d.addQueue(t, &watchedQueue{name: "mail.tenant", class: "mail", owner: tenant})
+	d.awaitSpread(t)
+}
+
+// deleteVHost deletes the vhost on every cluster.
+func (d *dayTwo) deleteVHost(t *testing.T) {
+	d.unwatch("orders.tenant")
+	d.unwatch("mail.tenant")
+	pruneInForeground(t, "WorkloadUser/tenant", "WorkloadUser/tenant-control")
+
+	var all v1alpha1.WorkloadClusterList
+	succeed(t, k.Client.List(t.Context(), &all, client.InNamespace(dayTwoNamespace)))
+	for _, c := range all.Items {
+		succeed(t, k.Rabbit(c.Namespace, c.Name).Call(t.Context(), http.MethodDelete, "vhosts/tenant", nil, nil))
+	}
+
+	// A queue that gets its relays shows that the split has read the brokers since, and still works.
+	d.addQueue(t, &watchedQueue{name: "mail.later", class: "mail"})
+	d.awaitSpread(t)
+	d.awaitAbsence(t, "vhosts/tenant")
+}
+
+// declareUntypedQueue expects a replicated queue, because the class has the type Quorum.
+func (d *dayTwo) declareUntypedQueue(t *testing.T) {
+	d.addQueue(t, &watchedQueue{name: "orders.untyped", class: "orders"})
+	d.awaitSpread(t)
+
+	eventually(t, spreadsWithin, "the queue is replicated", func(ctx context.Context) (string, error) {
+		var q cluster.Queue
+		err := d.orders.Call(ctx, http.MethodGet, "queues/%2F/orders.untyped", nil, &q)
+		if q.Type != "quorum" || len(q.Members) < 3 {
+			return fmt.Sprintf("it is a %s queue with the members %v", q.Type, q.Members), err
+		}
+		return "", err
+	})
+}
+
+// deleteQueue is an application's own removal, which has to spread.
+func (d *dayTwo) deleteQueue(t *testing.T) {
+	q := d.unwatch("mail.obsolete")
+	for _, service := range []string{"shop-mail", "control"} {
+		succeed(t, q.login().use(t.Context(), service, func(channel *amqp.Channel) error {
+			_, err := channel.QueueDelete(q.name, false, false, false)
+			return err
+		}))
+	}
+
+	d.awaitAbsence(t, "queues/%2F/"+q.name)
+}
+
+// awaitAbsence waits until no cluster has an object of the management API.
+func (d *dayTwo) awaitAbsence(t *testing.T, path string) {
+	t.Helper()
+	names, err := d.clusters(t.Context())
+	succeed(t, err)
+
+	for _, name := range names {
+		eventually(t, spreadsWithin, path+" is gone from "+name, func(ctx context.Context) (string, error) {
+			err := k.Rabbit(dayTwoNamespace, name).Call(ctx, http.MethodGet, path, nil, nil)
+
+			var status *cluster.StatusError
+			if errors.As(err, &status) && status.Code == http.StatusNotFound {
+				return "", nil
+			}
+			return "it exists", err
+		})
+	}
+}

@@ -1,0 +1,62 @@
+//go:build e2e && (!suite || suite_operations_long)
+
+package e2e_test
+
+import (
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+)
+
+// replaceVolume takes the node that has the only copy of a relay with counted traffic.
+func (d *dayTwo) replaceVolume(t *testing.T) {
+	pod := d.classicRelayPods(t)["mail.work"]
+
+	d.whileDrained(t, func() { loseDisk(t, dayTwoNamespace, pod) })
+	awaitNodes(t, d.orders)
+}
+
+func (d *dayTwo) loseAllData(t *testing.T) {
+	d.whileDrained(t, func() { loseDisk(t, dayTwoNamespace, "mail-0") })
+	awaitNodes(t, d.mail)
+}
+
+// backUpAndRestore follows the manual's steps for a target from a template. A queue that is newer than the backup has to survive.
+func (d *dayTwo) backUpAndRestore(t *testing.T) {
+	d.apply(t, "WorkloadBackup/nightly", `clusterRef: {name: mail}`)
+	awaitProgress(t, "the backup is Ready", notReady("WorkloadBackup"))
+
+	d.addQueue(t, &watchedQueue{name: "orders.newer", class: "orders"})
+	d.awaitSpread(t)
+
+	d.layout.Paused = true
+	d.applyLayout(t)
+
+	exported, err := d.mail.Object(t.Context())
+	succeed(t, err)
+	d.whileDrained(t, func() {
+		pruneInForeground(t, "WorkloadCluster/mail")
+		awaitNoPods(t, d.mail)
+	})
+
+	restored := &v1alpha1.WorkloadCluster{Spec: exported.Spec}
+	restored.ObjectMeta = metav1.ObjectMeta{
+		Namespace:   exported.Namespace,
+		Name:        exported.Name,
+		Labels:      exported.Labels,
+		Annotations: exported.Annotations,
+	}
+	restored.Spec.Storage.RestoreFrom = &v1alpha1.RestoreSource{Name: "nightly"}
+	createAll(t, restored)
+
+	d.layout.Paused = false
+	d.applyLayout(t)
+	waitSays(t, d.mail, v1alpha1.ConditionRestored, "True "+v1alpha1.ReasonLinksHeld)
+	eventually(t, spreadsWithin, "the split reports the held links", d.splitCondition(v1alpha1.ConditionReady, "False"))
+
+	kubectlIn(t, dayTwoNamespace, "annotate", "wlc/mail", "--overwrite", "rabbitmq.warren.dev/resume-links="+string(restored.UID))
+	awaitNodes(t, d.mail)
+	patch(t, dayTwoNamespace, d.mail.Name, `{"storage": {"restoreFrom": null}}`)
+}
