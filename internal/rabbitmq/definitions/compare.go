@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 )
 
 // Difference between what is wanted and what a broker has. What a broker has besides is none.
@@ -237,7 +238,9 @@ func argumentsDiffer(want, have map[string]any) string {
 	var in []string
 	for _, arguments := range []map[string]any{want, have} {
 		for key := range arguments {
-			if key != argumentType && !slices.Contains(in, key) && !broker.EqualValues(want[key], have[key]) {
+			// The mark of a QueuePolicy has no effect in the broker, and the copies that a split makes lack it.
+			compared := key != argumentType && key != ownership.MadeFor
+			if compared && !slices.Contains(in, key) && !broker.EqualValues(want[key], have[key]) {
 				in = append(in, key)
 			}
 		}
