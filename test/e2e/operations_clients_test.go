@@ -130,7 +130,7 @@ type watchedQueue struct {
 
 func (q *watchedQueue) login() brokerLogin { return cmp.Or(q.owner, loginOf("app")) }
 
-// declare declares the queue without a type, with its exchange and bindings.
+// declare declares the queue with its exchange and bindings.
 func (q *watchedQueue) declare(t *testing.T, services ...string) {
 	t.Helper()
 	exchange := cmp.Or(q.exchange, "events")

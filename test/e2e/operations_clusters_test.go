@@ -37,9 +37,12 @@ func (d *dayTwo) applyConfig(t *testing.T) {
 
 // addPluginAndLimits applies a list of plugins that lacks those of the split.
 func (d *dayTwo) addPluginAndLimits(t *testing.T) {
+	before := brokerPods(t, d.orders)
+
 	d.apply(t, "WorkloadCluster/orders", `plugins: [rabbitmq_consistent_hash_exchange]`, `limits: {vhosts: [{name: /, maxQueues: 500}]}`)
 	awaitNodes(t, d.orders)
 	waitSays(t, d.orders, v1alpha1.ConditionLimitsInForce, "True")
+	wantSamePods(t, before, d.orders)
 }
 
 func (d *dayTwo) rotateAdmin(t *testing.T) {
@@ -52,6 +55,14 @@ func (d *dayTwo) rotateAdmin(t *testing.T) {
 			return "the Secret has the old one", err
 		}
 		return "", d.orders.Call(ctx, http.MethodGet, "whoami", nil, nil)
+	})
+}
+
+func (d *dayTwo) loseAdminSecret(t *testing.T) {
+	pruneInForeground(t, "Secret/mail-admin")
+
+	eventually(t, rollsWithin, "the broker accepts the login of a new Secret", func(ctx context.Context) (string, error) {
+		return "", d.mail.Call(ctx, http.MethodGet, "whoami", nil, nil)
 	})
 }
 

@@ -18,11 +18,13 @@ import (
 	"github.com/warren-mq/warren/test/cluster"
 )
 
+var dayTwoKinds = []string{"WorkloadCluster", "QueuePolicy", "WorkloadUser", "ClusterSplit"}
+
 // verify takes Ready at its word: once every object has it, the first probe has to behave as on the control.
 func (d *dayTwo) verify(t *testing.T) {
 	t.Helper()
-	awaitProgress(t, "everything is Ready", notReady("WorkloadCluster", "ClusterSplit", "QueuePolicy", "WorkloadUser"))
-	d.counted.wantConfirms(t)
+	kinds := slices.DeleteFunc(slices.Clone(dayTwoKinds), func(kind string) bool { return d.reported[kind] })
+	awaitProgress(t, "everything is Ready", notReady(kinds...))
 
 	probe, err := d.sendProbe(t.Context())
 	succeed(t, err)

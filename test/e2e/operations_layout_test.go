@@ -62,7 +62,7 @@ func (d *dayTwo) editTemplate(t *testing.T) {
 	patch(t, dayTwoNamespace, d.mail.Name, `{"limits": {"vhosts": [{"name": "/", "maxQueues": 700}]}}`)
 
 	d.class("mail").Target = smallTemplate("4.1", 1)
-	d.approveLayout(t)
+	d.applyLayout(t)
 	awaitSeries(t, d.mail, "4.1")
 	awaitNodes(t, d.mail)
 

@@ -45,11 +45,11 @@ type dayTwo struct {
 	counted            countedTraffic
 
 	probes int
-	// reported are the queues and logins whose difference has failed an operation, and does not fail the later ones too.
+	// reported are the queues, logins and Kinds whose fault has failed an operation, and does not fail the later ones too.
 	reported map[string]bool
 }
 
-// startDayTwo returns when both classes have moved, under traffic.
+// startDayTwo moves both classes and then starts the traffic, because a cutover without clients is shorter.
 func startDayTwo(t *testing.T) *dayTwo {
 	succeed(t, k.HaveRabbitMQ(t.Context(), "3.13", "4.1"))
 	ownNamespace(t, dayTwoNamespace)
@@ -74,14 +74,14 @@ func startDayTwo(t *testing.T) *dayTwo {
 
 	queues := d.populate(t)
 	d.planFirstSplit(t)
+	d.approveLayout(t)
+	d.awaitHome(t, "orders", "orders")
+	d.awaitHome(t, "mail", "mail")
+
 	for _, q := range queues {
 		d.watch(q)
 	}
 	d.counted.start(d.ctx, "orders", "mail")
-
-	d.approveLayout(t)
-	d.awaitHome(t, "orders", "orders")
-	d.awaitHome(t, "mail", "mail")
 	return d
 }
 

@@ -48,6 +48,26 @@ func (d *dayTwo) splitCondition(name, begins string) question {
 	}
 }
 
+// wantWarning waits until the warnings of the split name an object, or no longer do. It lets the operation go on.
+func (d *dayTwo) wantWarning(t *testing.T, object string, want bool) {
+	t.Helper()
+	err := cluster.Wait(t.Context(), spreadsWithin, func(ctx context.Context) (string, error) {
+		split, err := d.split(ctx)
+		if split.Status.Relays == nil {
+			return "the status has no relays", err
+		}
+
+		warnings := fmt.Sprint(split.Status.Relays.Warnings)
+		if strings.Contains(warnings, object) != want {
+			return warnings, nil
+		}
+		return "", nil
+	})
+	if err != nil {
+		t.Errorf("a warning about %s, wanted %t: %v", object, want, err)
+	}
+}
+
 // notReady names the first object of these kinds that is not Ready for its latest spec.
 func notReady(kinds ...string) question {
 	return func(ctx context.Context) (string, error) {
@@ -98,7 +118,7 @@ func awaitNodes(t *testing.T, r *cluster.Rabbit) {
 }
 
 // stuckAfter is how long the status of a long step may stay the same.
-const stuckAfter = 150 * time.Second
+const stuckAfter = 120 * time.Second
 
 // awaitProgress waits for a long step. It logs each new answer, and fails early if the answer stops changing.
 func awaitProgress(t *testing.T, what string, ask question) {

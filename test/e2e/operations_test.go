@@ -11,8 +11,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/warren-mq/warren/api/v1alpha1"
 )
 
 var (
@@ -46,11 +44,13 @@ var operations = []operation{
 	{name: "add-vhost", run: (*dayTwo).addVHost, needs: []string{"retire-source"}},
 	{name: "delete-vhost", run: (*dayTwo).deleteVHost, needs: []string{"add-vhost"}},
 	{name: "untyped-queue", run: (*dayTwo).declareUntypedQueue},
+	{name: "convert-queue", run: (*dayTwo).convertQueue},
 	{name: "delete-queue", run: (*dayTwo).deleteQueue},
 
 	{name: "apply-config", run: (*dayTwo).applyConfig},
 	{name: "plugin-and-limits", run: (*dayTwo).addPluginAndLimits},
 	{name: "rotate-admin", run: (*dayTwo).rotateAdmin},
+	{name: "lose-admin-secret", run: (*dayTwo).loseAdminSecret},
 	{name: "tls", run: (*dayTwo).requireAndRemoveTLS},
 	{name: "scale-out", run: (*dayTwo).scaleOut},
 	{name: "scale-in", run: (*dayTwo).scaleIn, needs: []string{"scale-out"}},
@@ -101,7 +101,22 @@ func TestOperationsOnASplit(t *testing.T) {
 		t.Logf("%s %s: passed=%t", time.Now().Format(time.TimeOnly), op.name, passed[op.name])
 
 		if !passed[op.name] {
-			eventually(t, spreadsWithin, "the split is healthy enough to go on", d.splitCondition(v1alpha1.ConditionRelaysHealthy, "True"))
+			d.goOnIfHealthy(t)
+		}
+	}
+}
+
+// goOnIfHealthy ends the test after a failure that would fail every later operation too.
+func (d *dayTwo) goOnIfHealthy(t *testing.T) {
+	eventually(t, spreadsWithin, "the split is healthy enough to go on", notReady("ClusterSplit"))
+
+	for _, kind := range dayTwoKinds {
+		cause, err := notReady(kind)(t.Context())
+		succeed(t, err)
+
+		if cause != "" {
+			t.Logf("later operations do not wait for this Kind: %s", cause)
+			d.reported[kind] = true
 		}
 	}
 }

@@ -21,7 +21,9 @@ func (d *dayTwo) addVHost(t *testing.T) {
 	d.applyWithTwin(t, "WorkloadUser/tenant", onAllClusters, workloadUserOf(tenant))
 	eventually(t, spreadsWithin, "the vhost's user is Ready", notReady("WorkloadUser"))
 
-	d.addQueue(t, &watchedQueue{name: "orders.tenant", class: "orders", owner: tenant})
+	// A classic queue on orders could block a later scale-in, as it would without a split.
+	quorum := amqp.Table{amqp.QueueTypeArg: amqp.QueueTypeQuorum}
+	d.addQueue(t, &watchedQueue{name: "orders.tenant", class: "orders", owner: tenant, arguments: quorum})
 	d.addQueue(t, &watchedQueue{name: "mail.tenant", class: "mail", owner: tenant})
 	d.awaitSpread(t)
 }
@@ -44,14 +46,37 @@ func (d *dayTwo) deleteVHost(t *testing.T) {
 	d.awaitAbsence(t, "vhosts/tenant")
 }
 
-// declareUntypedQueue expects a replicated queue, because the class has the type Quorum.
+// declareUntypedQueue declares a queue of the Quorum class on another cluster, so Warren chooses its type at the home.
 func (d *dayTwo) declareUntypedQueue(t *testing.T) {
-	d.addQueue(t, &watchedQueue{name: "orders.untyped", class: "orders"})
-	d.awaitSpread(t)
+	q := &watchedQueue{name: "orders.untyped", class: "orders"}
+	q.declare(t, "shop-mail", "control")
+	d.awaitReplicated(t, q.name)
 
+	d.watch(q)
+	d.awaitSpread(t)
+}
+
+// convertQueue declares such a queue at its home, where RabbitMQ makes it classic. The status has to name it until it is converted.
+func (d *dayTwo) convertQueue(t *testing.T) {
+	q := &watchedQueue{name: "orders.converted", class: "orders"}
+	d.addQueue(t, q)
+	d.awaitSpread(t)
+	d.wantWarning(t, q.name, true)
+
+	d.apply(t, "QueueMigration/to-quorum",
+		`{source: {clusterRef: {name: orders}}, strategy: Shovel, queues: [{name: orders.converted, type: Quorum}], approved: true}`)
+	awaitProgress(t, "the queue is converted", notReady("QueueMigration"))
+	d.awaitReplicated(t, q.name)
+
+	pruneInForeground(t, "QueueMigration/to-quorum")
+	d.wantWarning(t, q.name, false)
+}
+
+func (d *dayTwo) awaitReplicated(t *testing.T, queue string) {
+	t.Helper()
 	eventually(t, spreadsWithin, "the queue is replicated", func(ctx context.Context) (string, error) {
 		var q cluster.Queue
-		err := d.orders.Call(ctx, http.MethodGet, "queues/%2F/orders.untyped", nil, &q)
+		err := d.orders.Call(ctx, http.MethodGet, "queues/%2F/"+queue, nil, &q)
 		if q.Type != "quorum" || len(q.Members) < 3 {
 			return fmt.Sprintf("it is a %s queue with the members %v", q.Type, q.Members), err
 		}

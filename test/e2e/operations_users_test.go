@@ -3,14 +3,9 @@
 package e2e_test
 
 import (
-	"bytes"
-	"context"
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"testing"
-
-	"github.com/warren-mq/warren/test/cluster"
 )
 
 func userWithPassword(password string) string {
@@ -44,29 +39,12 @@ func (d *dayTwo) driftOnTarget(t *testing.T) {
 		permissions := map[string]string{"configure": configure, "write": ".*", "read": ".*"}
 		succeed(t, d.mail.Call(t.Context(), http.MethodPut, "permissions/%2F/drifter", permissions, nil))
 	}
-	wantNamed := func(want bool) {
-		err := cluster.Wait(t.Context(), spreadsWithin, func(ctx context.Context) (string, error) {
-			split, err := d.split(ctx)
-			if err != nil {
-				return "", err
-			}
-
-			status, err := json.Marshal(split.Status)
-			if named := bytes.Contains(status, []byte("drifter")); named != want {
-				return fmt.Sprintf("the status names the user: %t, want %t", named, want), err
-			}
-			return "", err
-		})
-		if err != nil {
-			t.Error(err)
-		}
-	}
 
 	permit("")
-	wantNamed(true)
+	d.wantWarning(t, "drifter", true)
 
 	permit(".*")
-	wantNamed(false)
+	d.wantWarning(t, "drifter", false)
 }
 
 func (d *dayTwo) rotateWorkloadUser(t *testing.T) {

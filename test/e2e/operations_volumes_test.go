@@ -5,6 +5,7 @@ package e2e_test
 import (
 	"testing"
 
+	amqp "github.com/rabbitmq/amqp091-go"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
@@ -28,7 +29,7 @@ func (d *dayTwo) backUpAndRestore(t *testing.T) {
 	d.apply(t, "WorkloadBackup/nightly", `clusterRef: {name: mail}`)
 	awaitProgress(t, "the backup is Ready", notReady("WorkloadBackup"))
 
-	d.addQueue(t, &watchedQueue{name: "orders.newer", class: "orders"})
+	d.addQueue(t, &watchedQueue{name: "orders.newer", class: "orders", arguments: amqp.Table{amqp.QueueTypeArg: amqp.QueueTypeQuorum}})
 	d.awaitSpread(t)
 
 	d.layout.Paused = true
