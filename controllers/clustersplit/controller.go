@@ -39,6 +39,8 @@ type Reconciler struct {
 	known reconciler.Memo[types.UID, known]
 	// relays is what the relays of each split have seen.
 	relays reconciler.Memo[types.UID, remembered]
+	// following is what each split has seen of users and policies.
+	following reconciler.Memo[types.UID, *following]
 
 	followers followers
 	meters    meters
@@ -124,6 +126,7 @@ func (r *Reconciler) finalize(ctx context.Context, s *v1alpha1.ClusterSplit) (ct
 		}
 	}
 	r.known.Delete(s.UID)
+	r.following.Delete(s.UID)
 	r.forgetRelays(s)
 	return reconciler.AfterWrite(r.Writer.RemoveFinalizer(ctx, s, v1alpha1.FinalizerClusterSplit))
 }

@@ -74,6 +74,9 @@ func (r *Reconciler) prepareTarget(ctx context.Context, s *v1alpha1.ClusterSplit
 	if i.Want, err = Wanted(ctx, r.Reader, s, c, i.API, sent, plan.Compared); err != nil {
 		return "", err
 	}
+	if i.Want, err = r.withoutFollowed(ctx, s, sent, i.Want); err != nil {
+		return "", err
+	}
 	return r.fill(ctx, s, plan, sent, &i)
 }
 

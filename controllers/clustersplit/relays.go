@@ -150,7 +150,7 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 
 	// Consumers may write to an inlet before its link delivers through it.
 	retried := r.permitRetries(ctx, s, all, retiring)
-	in.Hold = cmp.Or(in.Hold, retried.hold())
+	in.Hold = cmp.Or(in.Hold, retried.hold(), r.holdForFollowing(s))
 
 	// The Services follow the recorded status, and the decision needs to know where they lead afterwards.
 	services, servicesErr := r.switchServices(ctx, relay.Current(s, approved.Plan), approved.Plan, all[0].Where.Hosts)
@@ -163,6 +163,7 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 	// The record announces the writes, so it is stored first. No step is skipped after a failure: the relays need their
 	// maintenance, whatever else fails.
 	recordErr := r.rememberRelays(ctx, s, previous, &out.Decision)
+	followErr := r.followOriginals(ctx, s, approved.Plan, all, began, out)
 	brokersErr := r.applyRelays(ctx, s, all, out.Decision)
 	usersErr := r.narrowUsers(ctx, s, all)
 	rehearsalErr := r.rehearse(ctx, s, all, out)
@@ -170,7 +171,7 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 	out.Unswept = out.Unswept || retried.failure != nil // a deletion also waits for the removal of inlet grants
 
 	// The status names one failure, by preference that of a broker.
-	if failure := cmp.Or(brokersErr, servicesErr, recordErr, usersErr, retried.failure, rehearsalErr, vhostsErr); failure != nil {
+	if failure := cmp.Or(brokersErr, servicesErr, recordErr, followErr, usersErr, retried.failure, rehearsalErr, vhostsErr); failure != nil {
 		out.Failure = failure.Error()
 	}
 	checkLimits(ctx, all, retiring, out)

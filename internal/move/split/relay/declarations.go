@@ -5,6 +5,7 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
@@ -65,7 +66,9 @@ func nothingMissing(r Record, vhost string) bool {
 // needsMemory reports whether an action removes something, or begins a lease that has to be remembered.
 func needsMemory(a broker.Action) bool {
 	switch a.Verb {
-	case broker.DeclareExchange, broker.Bind, broker.BindExclusive:
+	case broker.DeclareExchange: // a complete reading has to see that a marker was lost
+		return strings.HasSuffix(a.Exchange.Name, "-relay-"+split.DurableMarker)
+	case broker.Bind, broker.BindExclusive:
 		return false
 	case broker.PutPolicy, broker.PutOperatorPolicy, broker.DeletePolicy, broker.DeleteOperatorPolicy:
 		return false // a new relay replaces the policies of its group

@@ -1,0 +1,122 @@
+package clustersplit
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/follow"
+	"github.com/warren-mq/warren/internal/move/split/relay"
+	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+)
+
+// following is what a split keeps of its users and policies from one reconcile to the next.
+type following struct {
+	record follow.Record
+	// encoded is that record, and stored what its Secret holds.
+	encoded, stored []byte
+	// seldom is by the key of a cluster.
+	seldom map[string]seldomRead
+	// hold is what cutovers wait for.
+	hold string
+}
+
+// followOriginals makes the users, permissions, limits and policies of the targets follow the source, and restores lost ones. It runs
+// before the writes of the relays, which replace the markers that show a loss.
+func (r *Reconciler) followOriginals(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, all members, began time.Time,
+	out *Relayed,
+) error {
+	if !s.DeletionTimestamp.IsZero() {
+		return r.releaseFollowing(ctx, s)
+	}
+	state, err := r.recallFollowing(ctx, s)
+	if err != nil {
+		return err
+	}
+	clusters, err := r.followedClusters(ctx, s, plan, all, out.Decision)
+	if err != nil {
+		return err
+	}
+
+	// Shared readings can only show that nothing has changed. Anything else is decided from new ones.
+	var decision follow.Decision
+	var unread unreadAccounts
+	var encoded []byte
+	for _, maxAge := range []time.Duration{r.PollInterval, 0} {
+		unread = r.readAccounts(ctx, s, all, clusters, state, maxAge)
+		decision = follow.Next(follow.Input{Clusters: clusters, VHosts: plan.VHosts(), Accepted: s.Spec.AcceptedDifferences,
+			Record: state.record, Began: began, Now: r.Now()})
+		encoded = decision.Record.Encode()
+		if decision.Pending == "" && bytes.Equal(encoded, state.encoded) {
+			break
+		}
+	}
+
+	state.record = decision.Record
+	state.encoded = encoded
+	state.hold = decision.Pending
+	if len(decision.Problems) > 0 {
+		state.hold = "a fix: " + decision.Problems[0]
+	}
+
+	out.Pending = cmp.Or(out.Pending, decision.Pending)
+	out.Problems = append(out.Problems, decision.Problems...)
+	out.Warnings = slices.Concat(differenceWarnings(decision.Differences), unread.warnings, out.Warnings)
+
+	// A revocation does not wait for Kubernetes. With an outdated record, a restarted operator adopts or names what was written.
+	if err := r.storeFollowing(ctx, s, state); err != nil {
+		out.Urgent = append(out.Urgent, "users and policies cannot be restored after a restart of the operator: "+err.Error())
+	}
+	writeErr := r.writeFollowed(ctx, s, all, clusters, decision)
+	return cmp.Or(writeErr, unread.failure)
+}
+
+// differenceWarnings leaves most of the status to other warnings.
+func differenceWarnings(differences []string) (warnings []string) {
+	const perWarning, most = 3, 4
+
+	for len(differences) > 0 {
+		count := min(perWarning, len(differences))
+		if len(warnings) == most-1 {
+			count = len(differences)
+		}
+		warnings = append(warnings, listed(differences[:count], perWarning)+
+			": make the clusters equal, or add the entry in brackets to spec.acceptedDifferences")
+		differences = differences[count:]
+	}
+	return warnings
+}
+
+// holdForFollowing returns what cutovers wait for; "" if the targets had their users and policies at the last reconcile.
+func (r *Reconciler) holdForFollowing(s *v1alpha1.ClusterSplit) string {
+	if state := r.following.Get(s.UID); state != nil {
+		return state.hold
+	}
+	return ""
+}
+
+// withoutFollowed removes from an import the source's new policies, which have to be checked against the queues of a running target.
+func (r *Reconciler) withoutFollowed(ctx context.Context, s *v1alpha1.ClusterSplit, sent *split.Sent, want definitions.Document,
+) (definitions.Document, error) {
+	if len(s.Status.Classes) == 0 || !slices.Equal(sent.From, []string{relay.Source}) {
+		return want, nil
+	}
+	state, err := r.recallFollowing(ctx, s)
+	if err != nil {
+		return want, err
+	}
+
+	kinds := map[definitions.Kind]follow.Kind{definitions.KindPolicy: follow.Policy, definitions.KindOperatorPolicy: follow.OperatorPolicy}
+	want, _ = want.Without(func(o definitions.Object) string {
+		key := follow.Key{Kind: kinds[o.Kind], VHost: o.VHost, Name: o.Name}
+		if key.IsPolicy() && state.record.Decides(sent.Key, key) {
+			return "follows the source"
+		}
+		return ""
+	})
+	return want, nil
+}

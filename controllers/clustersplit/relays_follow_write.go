@@ -1,0 +1,147 @@
+package clustersplit
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/base/writelog"
+	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/follow"
+	"github.com/warren-mq/warren/internal/move/split/relay"
+	"github.com/warren-mq/warren/internal/move/split/retries"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+)
+
+// writeFollowed executes a decision on users and policies, and returns the first failure.
+func (r *Reconciler) writeFollowed(ctx context.Context, s *v1alpha1.ClusterSplit, all members, clusters []*follow.Cluster,
+	decision follow.Decision,
+) error {
+	w := r.newWrites()
+	w.until = r.Now().Add(writeFor / 2) // the relays have yet to write
+
+	for _, c := range clusters {
+		m := all.at(c.Key)
+		for _, vhost := range decision.VHosts[c.Key] {
+			w.do(func() error { return m.restoreVHost(writelog.WithReason(ctx, follow.WhyRestored), s, vhost) }, c.Key)
+		}
+
+		var skipped follow.Skipped
+		for _, write := range decision.Writes[c.Key] {
+			if skipped.Has(write) {
+				continue
+			}
+
+			send := func() error {
+				return sendFollowed(writelog.WithReason(ctx, write.Why), m.Client, write, c.Logins[write.User])
+			}
+			succeeded := w.do(send, c.Key)
+			skipped.After(write, succeeded)
+			m.WroteUser(relay.Owner(s))
+			m.WroteUser(write.User)
+		}
+	}
+	return w.failure
+}
+
+func (m *member) restoreVHost(ctx context.Context, s *v1alpha1.ClusterSplit, name string) error {
+	if err := m.PutVHost(ctx, name); err != nil {
+		return err
+	}
+
+	queueType := split.DefaultQueueType(m.At.Cluster)
+	if queueType == "" || !split.Converts(s.Spec) {
+		return nil
+	}
+	return m.SetDefaultQueueType(ctx, name, queueType)
+}
+
+// sendFollowed executes one write. login is what the cluster has of its user.
+func sendFollowed(ctx context.Context, api broker.Client, write follow.Write, login broker.Login) error {
+	if write.Kind == follow.User {
+		return withoutQuote(write.Key, sendUser(ctx, api, write, login))
+	}
+	if write.Value == follow.Absent {
+		return broker.UnlessGone(deleteFollowed(ctx, api, write))
+	}
+
+	content := write.Value.Content()
+	switch write.Kind {
+	case follow.Policy:
+		return api.PutPolicy(ctx, write.Value.Policy(write.Key))
+	case follow.OperatorPolicy:
+		return api.PutOperatorPolicy(ctx, write.Value.Policy(write.Key))
+	case follow.Permission:
+		return api.PutPermission(ctx, write.User, broker.Permission{VHost: write.VHost, Configure: content.Configure, Read: content.Read,
+			Write: content.Write + keptGrants(login, write.VHost, content.Write)})
+	case follow.TopicPermission:
+		return putTopicPermission(ctx, api, write)
+	default:
+		return api.PutLimit(ctx, limitOf(write))
+	}
+}
+
+func deleteFollowed(ctx context.Context, api broker.Client, write follow.Write) error {
+	switch write.Kind {
+	case follow.Policy:
+		return api.DeletePolicy(ctx, write.VHost, write.Name)
+	case follow.OperatorPolicy:
+		return api.DeleteOperatorPolicy(ctx, write.VHost, write.Name)
+	case follow.Permission:
+		return api.DeletePermission(ctx, write.User, write.VHost)
+	case follow.TopicPermission:
+		return api.DeleteTopicPermission(ctx, write.User, write.VHost, write.Name)
+	default:
+		return api.DeleteLimit(ctx, limitOf(write))
+	}
+}
+
+func limitOf(write follow.Write) broker.Limit {
+	return broker.Limit{OfUser: write.Kind == follow.UserLimit, Of: write.User + write.VHost, Name: write.Name, Value: write.Value.Content().Limit}
+}
+
+func sendUser(ctx context.Context, api broker.Client, write follow.Write, login broker.Login) error {
+	if err := broker.Unprotect(ctx, api, write.User, &login); err != nil {
+		return err
+	}
+	if write.Value == follow.Absent {
+		return broker.UnlessGone(api.DeleteUser(ctx, write.User))
+	}
+
+	content := write.Value.Content()
+	return api.PutUserHash(ctx, broker.User{Name: write.User, Hash: content.Hash, Tags: content.Tags})
+}
+
+// withoutQuote drops the broker's own words, which may contain the password hash.
+func withoutQuote(key follow.Key, err error) error {
+	if err == nil {
+		return nil
+	}
+	return &broker.Error{Kind: broker.KindOf(err), Op: fmt.Sprint("write ", key), Reason: "see the broker's log for the cause"}
+}
+
+// keptGrants returns the inlet grants that a new write permission certainly justifies. The next reconcile adds any other that is due.
+func keptGrants(login broker.Login, vhost, write string) string {
+	if write == "" { // it matches nothing, but as an alternative it would match everything
+		return ""
+	}
+
+	for _, p := range login.Permissions {
+		if p.VHost == vhost && (definitions.WithoutInletGrants(p.Write) == write || retries.ReachesEveryQueue(write)) {
+			return strings.Join(definitions.InletGrants(p.Write), "")
+		}
+	}
+	return ""
+}
+
+// putTopicPermission explains a rejection by RabbitMQ 4.3. Warren cannot declare the exchange, whose arguments it does not know.
+func putTopicPermission(ctx context.Context, api broker.Client, write follow.Write) error {
+	content := write.Value.Content()
+	err := api.PutTopicPermission(ctx, write.User, broker.TopicPermission{VHost: write.VHost, Exchange: write.Name, Write: content.Write, Read: content.Read})
+	if broker.IsNotFound(err) {
+		return fmt.Errorf("%w: a target accepts a topic permission only if its exchange exists, so declare the exchange", err)
+	}
+	return err
+}

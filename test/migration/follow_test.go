@@ -1,0 +1,165 @@
+//go:build broker && (!suite || suite_migration_long)
+
+package migration
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+)
+
+// followScene has queue q at home on target a, and its dead-letter queue on target b.
+type followScene struct {
+	*mesh
+	from *tenant
+}
+
+func TestUsersAndPoliciesFollowTheSourceAndSurviveALoss(t *testing.T) {
+	t.Parallel()
+	clusters := layout{source: "3.13.7", target: "4.1.3", targets: map[string]string{"b": "4.3.6"},
+		plugins: slices.Concat(split.ShovelPlugins, split.FederationPlugins)}
+	clusters.sourcePlugins = clusters.plugins
+	m := clusters.start(t, "follow", v1alpha1.SplitClass{Name: "a", Queues: []string{"^q"}, RelayEverywhere: true},
+		v1alpha1.SplitClass{Name: "b", Queues: []string{"^dead"}, RelayEverywhere: true})
+	s := followScene{mesh: m, from: newTenant(t, m.brokers[source], "follow")}
+
+	must(t, s.from.api.PermitAll(t.Context(), m.brokers[source].Username, s.from.vhost))
+	s.from.exchange("ev", "topic", nil)
+	s.from.exchange("dlx", "topic", nil)
+	s.from.queue("q", nil, "ev", "#")
+	s.from.queue("dead", nil, "dlx", "#")
+	s.from.policy("work", "q", table{"max-length": 1000})
+	for _, user := range []string{"rotated", "deleted", "changed"} {
+		s.setUser(source, user, "first")
+	}
+	m.apply()
+	m.approve()
+	m.awaitTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionReady)
+
+	s.changeTheSource()
+	s.holdAHarmfulPolicy()
+	s.loseATarget()
+}
+
+func (s followScene) setUser(cluster, name, password string) {
+	api := admin(s.t, s.brokers[cluster])
+	must(s.t, api.PutUser(s.t.Context(), broker.User{Name: name, Password: password}))
+	must(s.t, api.PermitAll(s.t.Context(), name, s.from.vhost))
+}
+
+func (s followScene) admits(cluster, user, password string) bool {
+	connection, err := amqp.Dial(fmt.Sprintf("amqp://%s:%s@%s/%s", user, password, s.brokers[cluster].Target().Hosts, s.from.vhost))
+	if err == nil {
+		_ = connection.Close()
+	}
+	return err == nil
+}
+
+func (s followScene) login(cluster, user string) broker.Login {
+	logins, err := admin(s.t, s.brokers[cluster]).Logins(s.t.Context())
+	must(s.t, err)
+	return logins[user]
+}
+
+// expect checks the logins and the limit that changeTheSource leads to.
+func (s followScene) expect(cluster string, added broker.Login) {
+	s.t.Helper()
+	if !s.admits(cluster, "rotated", "second") || s.admits(cluster, "rotated", "first") || s.admits(cluster, "deleted", "first") {
+		s.t.Fatalf("%s does not admit the logins that the source admits", cluster)
+	}
+	if got := s.login(cluster, "added"); !reflect.DeepEqual(got, added) {
+		s.t.Fatalf("%s has %+v instead of %+v", cluster, got, added)
+	}
+
+	limits, err := admin(s.t, s.brokers[cluster]).VHostLimits(s.t.Context())
+	if err != nil || len(limits) != 1 || limits[0].Value <= 200 {
+		s.t.Fatalf("%s has the limits %v: %v", cluster, limits, err)
+	}
+}
+
+func (s followScene) deadLettersArrive() {
+	home := s.on("a", s.from)
+	s.on("b", s.from).send(letters(10, "ev", "key", ""))
+	until(s.t, "the messages are at home", func() bool { return home.ready("q") >= 10 })
+	home.take("q", every)
+	s.on("b", s.from).gets("dead", 10, "key")
+}
+
+// changeTheSource does so while the operator is down, which then has only its stored record.
+func (s followScene) changeTheSource() {
+	t, ctx, api := s.t, s.t.Context(), s.from.api
+	s.operator.Kill()
+	s.setUser("a", "changed", "own")
+	for _, user := range []string{"rotated", "changed", "added"} {
+		s.setUser(source, user, "second")
+	}
+	must(t, api.DeleteUser(ctx, "deleted"))
+	must(t, api.PutTopicPermission(ctx, "added", broker.TopicPermission{VHost: s.from.vhost, Exchange: "undeclared", Write: "^a", Read: "^b"}))
+	must(t, api.PutLimit(ctx, broker.Limit{OfUser: true, Of: "added", Name: broker.MaxChannels, Value: 7}))
+	must(t, api.PutLimit(ctx, broker.Limit{Of: s.from.vhost, Name: broker.MaxConnections, Value: 200}))
+	s.from.policy("work", "q", table{"dead-letter-exchange": "dlx", "ha-mode": "all", "queue-mode": "lazy"})
+	s.program.start()
+
+	s.warns(`user "changed" differs from the source on a`)
+	s.degraded("undeclared", "declare the exchange")
+	if s.admits("b", "added", "second") {
+		t.Fatal("a user is admitted without its topic permission")
+	}
+	s.from.exchange("undeclared", "topic", nil)
+	s.awaitTrue(v1alpha1.ConditionReady)
+	added := s.login(source, "added")
+	s.expect("a", added)
+	s.expect("b", added)
+	if !s.admits("a", "changed", "own") || !s.admits("b", "changed", "second") {
+		t.Fatal("only the unchanged copy of a user may follow")
+	}
+	if strings.Contains(fmt.Sprint(s.object.Status, s.object.Status.Relays), s.login("a", "changed").Hash) {
+		t.Fatal("the status has a password hash")
+	}
+	s.deadLettersArrive()
+}
+
+// holdAHarmfulPolicy sets a limit under which a classic queue keeps its backlog, and a quorum queue drops it.
+func (s followScene) holdAHarmfulPolicy() {
+	home := s.on("a", s.from)
+	home.send(letters(10, "ev", "key", ""))
+	s.from.policy("work", "q", table{"max-length": 2, "overflow": "reject-publish-dlx"})
+	s.degraded(`"q"`, "would drop messages at max-length 2")
+	home.gets("q", 10, "key")
+
+	s.from.policy("work", "q", table{"dead-letter-exchange": "dlx"})
+	s.awaitTrue(v1alpha1.ConditionReady)
+}
+
+func (s followScene) loseATarget() {
+	added := s.login(source, "added")
+	s.edit(func(object *v1alpha1.ClusterSplit) { object.Spec.SourceRetention = &metav1.Duration{} })
+	s.awaitTrue(v1alpha1.ConditionOldQueuesRemoved)
+	s.warns(`user "changed" differs between a and b`)
+	must(s.t, s.brokers[source].Kill())
+
+	s.operator.Kill()
+	for _, verb := range []string{"stop_app", "reset", "start_app"} {
+		_, err := s.brokers["a"].Run("rabbitmqctl", verb)
+		must(s.t, err)
+	}
+	s.introduce(s.brokers["a"])
+	s.program.start()
+
+	s.awaitCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonRelaysDegraded)
+	s.awaitTrue(v1alpha1.ConditionReady)
+	s.expect("a", added)
+	if !s.admits("a", "changed", "own") {
+		s.t.Fatal("the target has not got its own password back")
+	}
+	s.deadLettersArrive()
+}
