@@ -120,6 +120,9 @@ func (r *Reconciler) report(ctx context.Context, st *state) (ctrl.Result, error)
 // finalize has both engines leave the brokers. Queues, messages, clusters and the routes of applications stay.
 func (r *Reconciler) finalize(ctx context.Context, s *v1alpha1.ClusterSplit) (ctrl.Result, error) {
 	ctx = writelog.WithReason(ctx, "the ClusterSplit is being deleted")
+	if err := r.abandonHolds(ctx, s); err != nil {
+		return ctrl.Result{}, err
+	}
 	for _, name := range []execution.Engine{execution.Migrations, execution.Relays} {
 		if done, result, err := r.engine(name).Finalize(ctx, s); !done {
 			return result, err
@@ -139,6 +142,8 @@ func (r *Reconciler) SetupWithManager(manager ctrl.Manager) error {
 		Owns(&v1alpha1.QueueMigration{}, builder.WithPredicates(stepsMoved)).
 		Watches(&corev1.ConfigMap{}, handler.EnqueueRequestsFromMapFunc(r.splitOf), builder.WithPredicates(predicate.ResourceVersionChangedPredicate{})).
 		Watches(&v1alpha1.WorkloadCluster{}, handler.EnqueueRequestsFromMapFunc(r.splitsOf), builder.WithPredicates(predicate.Or(reconciler.ReadinessMoved, reconciler.GrantsMoved))).
+		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(r.splitsOfNode), builder.WithPredicates(deletionBegins)).
+		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(r.splitsOfNode), builder.WithPredicates(deletionBegins)).
 		WatchesRawSource(&r.followers).
 		WatchesRawSource(&r.meters).
 		WithOptions(r.ControllerOptions()).

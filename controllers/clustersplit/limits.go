@@ -63,6 +63,7 @@ func checkLimits(ctx context.Context, all members, retiring map[string]bool, out
 			out.Warnings = append(out.Warnings, fmt.Sprintf("the limits of %s are unknown: %v", m.seen.Name, err))
 			continue
 		}
+		limits.VHosts = withoutHolds(limits.VHosts, out.Holds.Close[m.seen.Key])
 		var queues []broker.Queue
 		for _, v := range m.seen.VHosts {
 			queues = append(queues, v.Queues...)

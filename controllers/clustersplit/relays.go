@@ -71,6 +71,8 @@ func (r relayEngine) Execute(ctx context.Context, st *state) (*execution.Progres
 	case len(st.Object.Status.Classes) > 0:
 		st.Relayed = &Relayed{Decision: relay.Decision{Problems: []string{
 			"the approved plan is missing, so the relays are not maintained: approve the current plan, or restore its ConfigMap"}}}
+		holdErr := r.abandonHolds(ctx, st.Object)
+		err = cmp.Or(err, holdErr)
 	default:
 		return progress, err
 	}

@@ -107,7 +107,10 @@ func (r *Reconciler) read(ctx context.Context, s *v1alpha1.ClusterSplit, plan *s
 	m.seen.Shovelling = m.seen.Key != relay.Source || split.HasAll(has.Plugins, split.ShovelPlugins)
 	m.seen.Federation, m.seen.VHosts = split.HasAll(has.Plugins, split.FederationPlugins), map[string]*relay.VHost{}
 	m.seen.Plugins, m.unknownPlugins, m.can = has.Plugins, has.Plugins == nil, facts.Capabilities
-	return r.readContent(ctx, s, plan, m)
+	if err := r.readContent(ctx, s, plan, m); err != nil {
+		return err
+	}
+	return r.readVolumes(ctx, m)
 }
 
 func (r *Reconciler) readContent(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, m *member) (err error) {
@@ -207,7 +210,10 @@ func (r *Reconciler) renew(ctx context.Context, s *v1alpha1.ClusterSplit, plan *
 
 	m.seen.Nodes, err = m.Nodes(ctx)
 	m.seen.NodesReadAt = r.Now()
-	return err
+	if err != nil {
+		return err
+	}
+	return r.readVolumes(ctx, m)
 }
 
 func (m *member) readVHost(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, name string,

@@ -71,6 +71,7 @@ func (w *writes) send(ctx context.Context, m *member, actions []broker.Action) {
 
 // applyRelays returns the first failure.
 func (r *Reconciler) applyRelays(ctx context.Context, s *v1alpha1.ClusterSplit, all members, d relay.Decision) error {
+	holdErr := applyHolds(ctx, s, all, d)
 	w := r.newWrites()
 
 	w.sendTopology(ctx, all, d)
@@ -78,7 +79,7 @@ func (r *Reconciler) applyRelays(ctx context.Context, s *v1alpha1.ClusterSplit, 
 	w.createLinks(ctx, all, d.Link, stillLinked)
 	closeErr := r.closeConnections(ctx, s, all, d.Close, w.failed)
 
-	return cmp.Or(w.failure, closeErr)
+	return cmp.Or(holdErr, w.failure, closeErr)
 }
 
 func (r *Reconciler) newWrites() *writes {
@@ -217,6 +218,9 @@ func (r *Reconciler) removeAccess(ctx context.Context, s *v1alpha1.ClusterSplit,
 	end := reconciler.End{Broker: b}
 	if err := errors.Join(reconciler.RevokeLinks(ctx, end, ours), reconciler.SweepOne(ctx, end, relay.Scratch(s), plan.VHosts()...)); err != nil {
 		return fmt.Errorf("the cleanup is not complete: %w", err)
+	}
+	if err := openAll(ctx, b.Client, relay.Owner(s)); err != nil {
+		return err
 	}
 	return revokeRetries(ctx, b.Client, relay.Owner(s))
 }

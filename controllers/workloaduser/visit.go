@@ -131,7 +131,7 @@ func (v *visit) sync(ctx context.Context, api observe.Broker) (*status.Problem, 
 			return &status.Problem{Reason: v1alpha1.ReasonPending, Message: "the ownership is recorded before the first write"}, nil
 		}
 	}
-	return v.apply(ctx, api, plan)
+	return v.applyAfterRelays(ctx, api, plan)
 }
 
 // apply executes a plan once its revocations are recorded, and closes connections even if a later write of the plan fails.

@@ -45,6 +45,8 @@ type mesh struct {
 	lines   map[string]*brokers.Line
 	// others are the nodes of the source beside the one in brokers.
 	others []*brokers.Broker
+	// targetNodes are all nodes of a target that has several.
+	targetNodes []*brokers.Broker
 	*program
 }
 
@@ -70,6 +72,8 @@ type layout struct {
 	uncreated bool
 	// moreNodes join the source. The operator and the links reach only its first node.
 	moreNodes int
+	// moreTargetNodes join the target of the only class.
+	moreTargetNodes int
 	// arguments are additional options of the broker of each cluster.
 	arguments map[string][]string
 	// front returns a broker as the operator is to see it; nil for as it is.
@@ -107,12 +111,14 @@ func (l layout) start(t *testing.T, namespace string, classes ...v1alpha1.SplitC
 			runs = "3.10.8"
 		}
 		c := targetOf(namespace, class.Name, runs, l.plugins)
+		*c.Spec.Replicas += int32(l.moreTargetNodes)
 		m.start(class.Name, runs, network, l.plugins, l.arguments[class.Name]...)
 		kube := client.Client(lab.Kube)
 		if l.uncreated { // the cluster only gets its defaults
 			kube = client.NewDryRunClient(kube)
 		}
 		must(t, errors.Join(kube.Create(t.Context(), c), network.Front(c, l.front(class.Name, *m.brokers[class.Name]))))
+		m.growTarget(c, runs, network)
 	}
 	m.introduce(append(slices.Collect(maps.Values(m.brokers)), m.others...)...)
 	hosts, err := lab.Hosts(network.Address, network.Hosts())

@@ -77,10 +77,11 @@ func (n *Network) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	n.mu.Lock()
 	server, real, nodes := n.servers[host], n.real[host], n.nodes[host]
 	n.mu.Unlock()
+	_, listsNodes := real.(realNodes)
 	switch {
 	case server == nil:
 		http.NotFound(w, r)
-	case real != nil && r.URL.Path != "/api/nodes":
+	case listsNodes, real != nil && r.URL.Path != "/api/nodes":
 		real.ServeHTTP(w, r)
 	case real != nil:
 		server.SetNodes(withReadings(nodes[0], real, r))

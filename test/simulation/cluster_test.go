@@ -21,12 +21,16 @@ type cluster struct {
 	shovels map[string]relay.Link
 	booted  [2]time.Time
 	down    [2]bool
+	// resets counts how often each node has lost its volume.
+	resets [2]int
 
 	unreadable, connected bool
 	// contents of the queues that have been used, by name, and the time of the cluster.
 	contents map[string]*content
 	now      time.Time
 }
+
+var nodeNames = []string{"rabbit@0", "rabbit@1"}
 
 func nodeOf(queue string) int { return len(queue) % 2 }
 
@@ -74,8 +78,9 @@ func (c *cluster) read(now time.Time) *relay.Cluster {
 		out.Unreadable = "no answer"
 		return out
 	}
-	for node, name := range []string{"rabbit@0", "rabbit@1"} {
-		out.Nodes = append(out.Nodes, broker.Node{Name: name, Running: !c.down[node], Uptime: new(now.Sub(c.booted[node]).Milliseconds())})
+	for node, name := range nodeNames {
+		out.Nodes = append(out.Nodes, broker.Node{Name: name, Running: !c.down[node], Uptime: new(now.Sub(c.booted[node]).Milliseconds()),
+			QueuesCreated: c.queuesCreated(node)})
 	}
 	if c.connected || c.queue("subscriber."+out.Name) != nil {
 		out.Connections = []broker.Connection{{Name: "publisher", User: "app"}}
@@ -112,6 +117,7 @@ func (c *cluster) describe(q *broker.Queue, rankings [2]*topology.Ranking) {
 		return &cmp.Or(found, &broker.Policy{}).Name
 	}
 	q.Policy, q.OperatorPolicy = applied(0), applied(1)
+	q.Node = nodeNames[nodeOf(q.Name)]
 	if q.State = "down"; !c.down[nodeOf(q.Name)] {
 		none := new(int64)
 		q.State, q.Messages, q.Ready, q.Unacknowledged, q.Consumers = "running", none, none, none, none

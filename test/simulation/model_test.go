@@ -89,6 +89,8 @@ func (m *model) Do(e Event) error {
 		c.stop(e.Variant)
 	case Restart:
 		m.restart(c, e.Variant == 1)
+	case LoseVolume:
+		m.loseVolume(c, e.Variant)
 	case Unreadable, Remove:
 		c.unreadable = true
 	case Connect, Disconnect:

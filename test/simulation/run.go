@@ -30,6 +30,9 @@ type Run struct {
 	Untouched Broker
 	// changed and used hold the clusters that have changed, or bound to, each object since the split last settled.
 	changed, used map[string][]string
+	// removed and interrupted are the clusters on which an application has removed something, or a node has stopped, since then.
+	// A removal beside an interruption cannot be told from a loss, so the split settles between the two.
+	removed, interrupted []string
 	// Retired: sourceRetention has passed. Connected: a publisher is connected to the source. Removed: the source is gone.
 	Retired, Connected, Removed bool
 }
@@ -96,6 +99,8 @@ func (r *Run) Play(w World, s Sequence) error {
 func (r *Run) settle(w World) error {
 	err := w.Settle()
 	r.changed, r.used = map[string][]string{}, map[string][]string{}
+	r.removed = nil
+	r.interrupted = nil
 	return err
 }
 
@@ -119,8 +124,8 @@ func (r *Run) step(w World, e Event) error {
 	case (r.Removed && (e.Verb == RollBack || (e.Cluster == Source && !slices.Contains([]Verb{Poll, Read, Kill, Rearrange}, e.Verb)))),
 		e.Verb == Remove && (!r.Retired || r.Connected):
 		return nil
-	case e.Verb == NodeDown, e.Verb == Restart:
-		return r.restart(w, e)
+	case e.Verb == NodeDown, e.Verb == Restart, e.Verb == LoseVolume:
+		return r.interrupt(w, e)
 	case e.Verb == Retire, e.Verb == Remove, r.Retired && slices.Contains([]Verb{Connect, Disconnect, RollBack}, e.Verb):
 		return r.changeMembers(w, e)
 	case e.Name != "":
@@ -219,10 +224,8 @@ func (r *Run) application(w World, e Event) error {
 		return nil
 	}
 	effects := r.Untouched.effects(e)
-	if r.races(w, e, effects) {
-		if err := r.settle(w); err != nil {
-			return err
-		}
+	if err := r.awaitTurn(w, e, effects); err != nil {
+		return err
 	}
 	r.Untouched.Do(e)
 	if err := w.Do(e); err != nil {

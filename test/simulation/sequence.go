@@ -48,6 +48,8 @@ const (
 	// Retire moves all classes and ends sourceRetention. Remove takes the retired source away for good.
 	Retire Verb = "retires"
 	Remove Verb = "is removed"
+	// LoseVolume has a node rejoin without its classic queues. Only the model has it.
+	LoseVolume Verb = "loses a volume"
 	// Rearrange edits the classes. Only the model has it.
 	Rearrange Verb = "gets another layout"
 )

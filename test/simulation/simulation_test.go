@@ -24,7 +24,7 @@ func TestASplitFollowsItsApplications(t *testing.T) {
 		t.Run(fmt.Sprint(part), func(t *testing.T) {
 			t.Parallel()
 			for seed := *first + part; seed < *first+*seeds; seed += parts {
-				s := Generate(seed)
+				s := withLostVolumes(seed, Generate(seed))
 				if play(seed, s) == nil {
 					continue
 				}

@@ -48,8 +48,16 @@ func Home(s *v1alpha1.ClusterSplit, queue string) string {
 	return Source
 }
 
-// Confirmed reports whether the operator has read the outcome of every write and every removal.
+// Confirmed reports whether the operator has read the outcome of every write, removal and restart.
 func (r *Run) Confirmed(record relay.Record) bool {
+	for cluster, nodes := range record.Nodes {
+		for _, node := range nodes {
+			if node.Interrupted && (cluster != relay.Source || !r.Removed) {
+				return false
+			}
+		}
+	}
+
 	for _, entries := range record.VHosts {
 		for _, e := range entries {
 			for cluster, c := range e.Copies {

@@ -14,6 +14,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/split/relay/effects"
 	"github.com/warren-mq/warren/internal/move/split/relay/expiry"
 	"github.com/warren-mq/warren/internal/move/split/relay/findings"
+	"github.com/warren-mq/warren/internal/move/split/relay/holds"
 	"github.com/warren-mq/warren/internal/move/split/relay/links"
 	"github.com/warren-mq/warren/internal/move/split/relay/record"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
@@ -66,6 +67,8 @@ type Memory struct {
 type Decision struct {
 	// Record has to be stored before anything is written.
 	Record Record
+	// Holds are the vhosts that refuse clients until their lost queues are back.
+	Holds holds.Result
 	// Actions by cluster key.
 	Actions map[string][]broker.Action
 	// Unlink must succeed before Link: two links in opposite directions would pass messages back and forth.
@@ -119,7 +122,7 @@ type Decision struct {
 
 // Writes reports whether the decision changes a broker.
 func (d Decision) Writes() bool {
-	return len(d.Actions)+len(d.Unlink)+len(d.Link)+len(d.Close) > 0
+	return len(d.Actions)+len(d.Unlink)+len(d.Link)+len(d.Close) > 0 || d.Holds.Active()
 }
 
 // Confirms reports whether a removal waits for another reading.
@@ -172,9 +175,11 @@ func (p parts) decision(snap *snapshot.Snapshot, previous Memory, out *effects.L
 
 	return Decision{
 		Record: Record{Version: record.Version, Booted: snap.Booted, VHosts: p.copies.Entries, Census: p.cutover.Census,
-			Budgets: p.budgets.Defaults, Rejections: p.budgets.Rejections, Consumed: p.delays.Consumed},
+			Budgets: p.budgets.Defaults, Rejections: p.budgets.Rejections, Consumed: p.delays.Consumed,
+			Nodes: snap.Nodes, Holds: p.holds.Holds},
 		Memory: memory,
 
+		Holds:         p.holds,
 		Actions:       out.Actions,
 		Subscriptions: out.Unawaited,
 		Unlink:        p.links.Remove,

@@ -21,6 +21,10 @@ func CopyDeclarations(in Input, vhosts []string) (d Decision, done bool) {
 	d.Record.VHosts = maps.Clone(in.Record.VHosts)
 
 	full := Next(in)
+	if full.Holds.Lost { // only a complete decision holds clients back, and reports the loss
+		return d, false
+	}
+
 	done = true
 	for _, vhost := range vhosts {
 		actions := inVHost(full.Actions, vhost)

@@ -16,6 +16,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/split/relay/effects"
 	"github.com/warren-mq/warren/internal/move/split/relay/expiry"
 	"github.com/warren-mq/warren/internal/move/split/relay/findings"
+	"github.com/warren-mq/warren/internal/move/split/relay/holds"
 	"github.com/warren-mq/warren/internal/move/split/relay/links"
 	"github.com/warren-mq/warren/internal/move/split/relay/policies"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
@@ -28,6 +29,7 @@ type parts struct {
 	delays      *delays.Result
 	leases      *expiry.Result
 	copies      *copies.Result
+	holds       holds.Result
 	traffic     *traffic.Result
 	budgets     *budget.Result
 	subscribers *subscribers.Result
@@ -58,6 +60,7 @@ func Next(in Input) Decision {
 
 	// Find out what applications want and do.
 	p.copies = copies.Read(snap, memory.copies, p.leases, out)
+	p.holds = holds.Decide(snap, p.copies, out)
 	p.traffic = traffic.Watch(snap, memory.traffic, p.copies.Outdated)
 	reportUnreadable(snap, out)
 	for _, v := range snap.VHosts {

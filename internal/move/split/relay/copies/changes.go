@@ -21,6 +21,10 @@ type object struct {
 	shapeOn   func(*snapshot.Site) record.Shape
 	// hiddenOn reports whether a cluster may have the object without listing it.
 	hiddenOn func(*snapshot.Site) bool
+	// queue is the name of the queue that it is, or that it is bound to; "" for none.
+	queue string
+	// unlisted: no cluster shows what kind of object it is.
+	unlisted bool
 }
 
 func nodeDown(s *snapshot.Site) bool { return s.Losses.NodeDown }
@@ -60,9 +64,11 @@ func (g *graph) addEntry(o object) (entry *record.Entry, declaredOn []*snapshot.
 				declaredOn = append(declaredOn, s)
 			}
 		case recorded:
-			if next, kept := o.unlistedCopy(s, previous); kept {
+			if next, kept := o.unlistedCopy(s, previous, g.mayBeLost(o, s)); kept {
 				entry.Copies[s.Key] = next
 				entry.Transient = entry.Transient || previous.Transient
+			} else {
+				g.noteLoss(o, s, previous)
 			}
 		}
 	}
@@ -70,7 +76,7 @@ func (g *graph) addEntry(o object) (entry *record.Entry, declaredOn []*snapshot.
 }
 
 // unlistedCopy returns what to record of a copy that a cluster no longer lists. kept is false if no application has removed it.
-func (o object) unlistedCopy(s *snapshot.Site, previous *record.Entry) (next record.Copy, kept bool) {
+func (o object) unlistedCopy(s *snapshot.Site, previous *record.Entry, mayBeLost bool) (next record.Copy, kept bool) {
 	before := previous.Copies[s.Key]
 
 	switch {
@@ -78,7 +84,7 @@ func (o object) unlistedCopy(s *snapshot.Site, previous *record.Entry) (next rec
 		// A retired source may never show whether it has restarted.
 		unconfirmable := before.Missing && s.Retired && previous.Transient
 		return before, !unconfirmable
-	case s.Losses.Restarted && previous.Transient:
+	case mayBeLost, s.Losses.Restarted && previous.Transient:
 		// That holds even if it was missing before: a node deletes its transient queues while it still responds.
 		return record.Copy{}, false
 	case before.Missing:
@@ -86,7 +92,7 @@ func (o object) unlistedCopy(s *snapshot.Site, previous *record.Entry) (next rec
 	case before.Written || !previous.Fits(before.Shape) || s.Losses.Emptied:
 		return record.Copy{}, false
 	}
-	return record.Copy{Shape: before.Shape, Missing: !o.hiddenOn(s)}, true
+	return record.Copy{Shape: before.Shape, Host: before.Host, Missing: !o.hiddenOn(s)}, true
 }
 
 // queueShape returns the shape of a queue's copy; "" if a site has none, or is not to have one.
@@ -106,7 +112,9 @@ func (g *graph) readQueue(q *snapshot.Queue) {
 		transient: g.vhost.AnySite(func(s *snapshot.Site) bool { return q.On(s) != nil && !q.On(s).Durable }),
 		shapeOn:   func(s *snapshot.Site) record.Shape { return queueShape(q, s) },
 		hiddenOn:  nodeDown,
+		queue:     q.Name,
 	})
+	recordHosts(q, entry)
 	g.queues[q] = entry
 
 	// Without a Record every copy looks new, also Warren's own.
@@ -212,7 +220,12 @@ func (g *graph) attach(b *binding) {
 
 func (g *graph) readBinding(b *binding) {
 	transient := slices.ContainsFunc(b.ends, func(end *record.Entry) bool { return end.Transient })
-	entry, declaredOn := g.addEntry(object{id: b.id, transient: transient, shapeOn: b.shapeOn, hiddenOn: b.hiddenOn})
+	o := object{id: b.id, transient: transient, shapeOn: b.shapeOn, hiddenOn: b.hiddenOn}
+	if !b.ToExchange {
+		o.queue = b.Destination
+	}
+
+	entry, declaredOn := g.addEntry(o)
 	b.Entry = entry
 	if len(declaredOn) == 0 {
 		return
@@ -254,7 +267,7 @@ func (g *graph) readUnlisted() {
 			continue
 		}
 
-		entry, _ := g.addEntry(object{id: id, shapeOn: nowhere, hiddenOn: nodeDown})
+		entry, _ := g.addEntry(object{id: id, shapeOn: nowhere, hiddenOn: nodeDown, unlisted: true})
 		if entry.Missing() && g.vhost.Complete() {
 			entry.Remove()
 		}

@@ -46,6 +46,8 @@ type graph struct {
 	attached map[*record.Entry][]*binding
 	// written are the copies that this decision creates (true) or deletes.
 	written map[copyKey]bool
+	// lost are the queues of which each site has lost the copy or a binding.
+	lost map[*snapshot.Site][]string
 }
 
 // binding is a binding that some cluster has, to an exchange or to a queue of the split.
@@ -85,6 +87,7 @@ func Unread(snap *snapshot.Snapshot, leases *expiry.Result) *Result {
 			exchanges: map[string]*exchange{},
 			attached:  map[*record.Entry][]*binding{},
 			written:   map[copyKey]bool{},
+			lost:      map[*snapshot.Site][]string{},
 		}
 	}
 	return r

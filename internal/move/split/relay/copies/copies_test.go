@@ -70,7 +70,7 @@ func TestANodeThatHasLeftItsClusterHasRemovedNothing(t *testing.T) {
 	w.Cluster(relay.Source).Nodes = []broker.Node{{Name: "rabbit@gone"}}
 	w.Drop(relay.Source, "a.q")
 	w.Pass(time.Hour)
-	w.Binds("a.q", 2)
+	w.Binds("a.q", 3)
 	w.Cluster(relay.Source).Nodes = nil
 	w.Settle()
 	w.Binds("a.q", 3)

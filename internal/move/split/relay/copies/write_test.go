@@ -95,7 +95,7 @@ func TestHowExchangesAndTheirBindingsAreFollowed(t *testing.T) {
 			w.DeclareExchange("a", broker.Exchange{Name: "x", Type: "topic", Durable: true})
 			w.On("a").Bindings = append(w.On("a").Bindings, between)
 			w.Settle()
-			w.Cluster("a").Nodes = []broker.Node{{Name: "stopped"}}
+			w.Cluster("a").Nodes = []broker.Node{{Name: "stopped"}, {Name: "running", Running: true}}
 			w.Unbind(w.On("a"), between)
 			w.Settle()
 		}},

@@ -16,6 +16,8 @@ type Entry struct {
 type Copy struct {
 	// Shape is empty if the cluster did not have it.
 	Shape Shape `json:"shape,omitempty"`
+	// Host is set for a queue on a cluster with several nodes.
+	Host Host `json:"host,omitempty"`
 	// Written: Warren has written to it since that reading, so a difference is Warren's own.
 	Written bool `json:"written,omitempty"`
 	// Missing: an application has removed it here, and the other clusters have not followed yet.

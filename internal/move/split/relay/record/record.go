@@ -30,6 +30,10 @@ type Record struct {
 	Version int `json:"version"`
 	// Booted is when each node of each cluster started.
 	Booted map[string]map[string]time.Time `json:"booted"`
+	// Nodes by cluster key and name.
+	Nodes map[string]map[string]Node `json:"nodes,omitempty"`
+	// Holds by cluster key and vhost.
+	Holds map[string]map[string]Hold `json:"holds,omitempty"`
 	// VHosts have an entry for each exchange, queue and binding, under a hash of its name.
 	VHosts map[string]map[string]*Entry `json:"vhosts"`
 	// Listings are kept once the source has retired.

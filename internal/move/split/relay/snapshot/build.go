@@ -35,6 +35,7 @@ func Read(in Input) Builder {
 	for _, name := range in.Plan.VHosts() {
 		b.VHosts = append(b.VHosts, b.readVHost(name, losses))
 	}
+	b.checkNodes()
 	return b
 }
 

@@ -51,6 +51,9 @@ type Cluster struct {
 	// Nodes were read at NodesReadAt, after the vhosts.
 	Nodes       []broker.Node
 	NodesReadAt time.Time
+	// Managed: it is a WorkloadCluster. Doomed are its nodes that will not return with their data, and Refilling those with a new volume.
+	Managed           bool
+	Doomed, Refilling []string
 	// Plugins that all its nodes have; nil if they are unknown.
 	Plugins []string
 	Clients broker.Clients

@@ -24,6 +24,7 @@ type Site struct {
 	// Uses are the connections of applications.
 	Uses []*split.Use
 
+	continuity continuity
 	// hosts: it is a target, or a previous one that a class has yet to leave.
 	hosts         bool
 	queues        map[string]*broker.Queue

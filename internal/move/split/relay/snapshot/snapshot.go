@@ -10,6 +10,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/relay/record"
 )
 
 // Snapshot is all that was read for one decision.
@@ -20,6 +21,8 @@ type Snapshot struct {
 	Classes []*Class
 	// Booted is when each node of each cluster started.
 	Booted map[string]map[string]time.Time
+	// Nodes are those of the next Record; nil if no cluster has several.
+	Nodes map[string]map[string]record.Node
 
 	retiring map[string]bool
 	classify func(split.Object) (*split.RelayClass, bool)
