@@ -23,6 +23,7 @@ func TestVersionsOfVHostsAfterTheSource(t *testing.T) {
 		start(t, "vhosts", v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, Service: true},
 			v1alpha1.SplitClass{Name: "b", Queues: []string{`^b\.`}, Service: true})
 	first := newTenant(t, m.brokers[source], "first")
+	must(t, first.api.PermitAll(t.Context(), first.at.Username, first.vhost))
 	first.queue("a.q", nil, "amq.fanout", "")
 	first.queue("b.q", nil, "amq.fanout", "")
 	m.object.Spec.SourceRetention = &metav1.Duration{}

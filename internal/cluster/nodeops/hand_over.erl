@@ -1,7 +1,6 @@
 Length = fun(Queue) -> (element(5, Queue)):depth(element(6, Queue)) end,
 Now = fun() -> erlang:monotonic_time(millisecond) end,
 
-%% Serves the consumers until the queue is empty. New messages wait in the mailbox, unconfirmed.
 Drain = fun Drain(Queue, Deadline) ->
   case Length(Queue) > 0 andalso Now() < Deadline of
     false -> Queue;
@@ -14,7 +13,6 @@ Drain = fun Drain(Queue, Deadline) ->
   end
 end,
 
-%% Starts the queue on a node as a recovery does. That replaces the process in its record, and leaves its bindings.
 Start = fun(Name, Node) ->
   {ok, Record} = rabbit_amqqueue:lookup(Name),
   Mode = [recovery || erlang:function_exported(rabbit_amqqueue_sup_sup, start_queue_process, 3)],
@@ -23,7 +21,6 @@ Start = fun(Name, Node) ->
 end,
 Process = fun(Name) -> {ok, Record} = rabbit_amqqueue:lookup(Name), amqqueue:get_pid(Record) end,
 
-%% Passes on what was routed to the old process, and ends it without the callback that would store its record again.
 Forward = fun Forward(New) ->
   receive
     {'$gen_cast', Cast} = Message when element(1, Cast) =:= deliver -> New ! Message, Forward(New)
@@ -39,7 +36,6 @@ Replace = fun(Name, Node, Caller) ->
   end
 end,
 
-%% Runs in the process of the queue. The matches fail before any change if RabbitMQ has another state than expected.
 HandOver = fun(Server, Name, Node, Caller) ->
   {gs2_state, rabbit_amqqueue_process} = {element(1, Server), element(5, Server)},
   rabbit_priority_queue = element(5, element(4, Server)),

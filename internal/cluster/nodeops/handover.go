@@ -2,4 +2,11 @@ package nodeops
 
 // HandOver is the expression that moves classic queues from the node that evaluates it to other nodes, each at a moment when its
 // consumers have emptied it. The queue and its bindings exist throughout, so no message becomes unroutable.
+//
+// Its function HandOver runs in the process of a queue, and fails before any change if that has another state than expected:
+//
+//  1. Drain serves the consumers until the queue is empty. New messages wait in the mailbox, unconfirmed.
+//  2. Start starts the queue on the other node as a recovery does, which replaces the process in its record.
+//  3. Forward passes on what was routed to the old process. It then exits without the callback that would store the old record again.
+//     With the reason shutdown, channels confirm what the new process has confirmed and reject the rest, and consumers follow the queue.
 func HandOver(queues []Replica) string { return moving("hand_over.erl", queues) }
