@@ -15,6 +15,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/execution"
 	"github.com/warren-mq/warren/internal/move/split/relay"
+	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 	"github.com/warren-mq/warren/internal/reconciler"
@@ -65,6 +66,7 @@ func (r *Reconciler) observeMembers(ctx context.Context, s *v1alpha1.ClusterSpli
 	reads.Wait()
 	for _, m := range all {
 		m.seen.SetsNoQueueType = split.SetsNoQueueType(m.At.Cluster)
+		m.seen.DefaultDeadLetters = policy.DefaultDeadLettersByVHost(m.At.Cluster)
 		m.trusts, m.seen.Untrusted = map[string]link.Trust{}, map[string]string{}
 		for _, peer := range all {
 			if peer == m || m.Client == nil || peer.Client == nil {

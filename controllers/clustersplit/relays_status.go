@@ -140,6 +140,7 @@ func (d *Relayed) progress(s *v1alpha1.ClusterSplit) execution.Progress {
 
 func summaryOf(d *Relayed, now time.Time) *v1alpha1.SplitRelayStatus {
 	out := &v1alpha1.SplitRelayStatus{ReadAt: metav1.NewTime(now.Truncate(time.Second)), SourceIdle: d.SourceIdle, Budgets: budgetsOf(d.Budgets)}
+	out.Moves = d.Moves
 	warnings := slices.Clone(d.Urgent)
 	if len(d.Remains) > 0 {
 		warnings = append(warnings, remaining(d.Remains, mostWarnings/2))

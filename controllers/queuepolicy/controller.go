@@ -52,6 +52,13 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	if err != nil {
 		return ctrl.Result{}, err
 	}
+	splits, err := r.follow(ctx, &object, clusters)
+	if err != nil {
+		return ctrl.Result{}, err
+	}
+	if len(splits.changed) > 0 {
+		return r.recordFollowing(ctx, splits)
+	}
 	if !object.DeletionTimestamp.IsZero() {
 		return r.finalize(ctx, &object, clusters)
 	}
@@ -66,12 +73,13 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	}
 	for _, target := range targets {
 		if _, leaving := left[target.Key]; !leaving {
-			outcome.Clusters = append(outcome.Clusters, r.visit(ctx, &object, target))
+			outcome.Clusters = append(outcome.Clusters, r.visit(ctx, splits.Input, target))
 		}
 	}
 	for _, target := range outcome.Clusters {
 		left[target.Cluster] = target
 	}
+	splits.complete(left)
 	outcome.Clusters = byKey(left)
 	return r.report(ctx, &object, outcome)
 }

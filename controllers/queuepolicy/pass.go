@@ -3,14 +3,17 @@ package queuepolicy
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/kube/status"
 	"github.com/warren-mq/warren/internal/kube/target"
+	"github.com/warren-mq/warren/internal/move/split/queuepolicies"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/policy/rollout"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
@@ -38,18 +41,21 @@ type visit struct {
 	capabilities broker.Capabilities
 	// reported is the vhost with its exemptions, which are folded in seen.
 	reported *topology.Vhost
+	// splits has the QueuePolicy as it is stored. On a target of a split, object is adapted to that cluster.
+	splits queuepolicies.Input
 }
 
 // visit does the pass over one cluster. What goes wrong there is said there: the others go on.
-func (r *Reconciler) visit(ctx context.Context, p *v1alpha1.QueuePolicy, target target.Target) PolicyOn {
+func (r *Reconciler) visit(ctx context.Context, splits queuepolicies.Input, target target.Target) PolicyOn {
+	p := splits.Policy
 	out := PolicyOn{Cluster: target.Key, Owned: policy.Owned(p, target.Key), Rollout: policy.RolloutOf(p, target.Key), LeftBehind: policy.LeftBehindAt(p, target.Key)}
 	if target.Reason != "" {
 		out.Unasked = &status.Problem{Reason: target.Reason, Message: target.Message}
 		return out
 	}
-	err := r.attempt(ctx, p, target, &out, false)
+	err := r.attempt(ctx, splits, target, &out, false)
 	if broker.KindOf(err) == broker.Unauthorized {
-		err = r.attempt(ctx, p, target, &out, true) // the Secret may have changed since it was read
+		err = r.attempt(ctx, splits, target, &out, true) // the Secret may have changed since it was read
 	}
 	if err != nil {
 		out.Unasked = problemOf(err, p)
@@ -57,12 +63,13 @@ func (r *Reconciler) visit(ctx context.Context, p *v1alpha1.QueuePolicy, target 
 	return out
 }
 
-func (r *Reconciler) attempt(ctx context.Context, p *v1alpha1.QueuePolicy, target target.Target, out *PolicyOn, fresh bool) error {
-	api, err := r.Reader.Open(ctx, p.Namespace, target, fresh)
+func (r *Reconciler) attempt(ctx context.Context, splits queuepolicies.Input, at target.Target, out *PolicyOn, fresh bool) error {
+	api, err := r.Reader.Open(ctx, splits.Policy.Namespace, at, fresh)
+	out.NoSecret = errors.Is(err, target.ErrNoSecret)
 	if err != nil {
 		return err
 	}
-	v := visit{r: r, object: p, target: target, api: api, out: out}
+	v := visit{r: r, object: splits.Policy, splits: splits, target: at, api: api, out: out}
 	return v.pass(ctx)
 }
 
@@ -120,11 +127,16 @@ func (v *visit) render(ctx context.Context) error {
 		return err
 	}
 	v.capabilities = capabilities
+	adapted, omitted := policy.Adapted(v.object, policy.FollowedTo(v.object, v.target.Key), capabilities)
+	v.object = adapted
 	if v.want, err = policy.Render(v.object, capabilities); err != nil {
 		v.out.Refused = problemOf(err, v.object)
 		return nil
 	}
 	v.out.Warnings = slices.Clone(v.want.Warnings)
+	if len(omitted) > 0 {
+		v.out.Warnings = append(v.out.Warnings, "the policy omits what this target's version or queue type does not support: "+strings.Join(omitted, ", "))
+	}
 	if v.target.Secret != "" && v.api.Plain() {
 		v.out.Warnings = append(v.out.Warnings, "managementUri of the connection Secret uses http, so the password is sent unencrypted: use https")
 	}
@@ -218,12 +230,12 @@ func (v *visit) stands() bool {
 	owned := policy.Owned(v.object, v.target.Key)
 	if v.out.Standing.Owner && !v.mine.Owns && len(v.want.Policy.Definition) > 0 {
 		have := topology.Find(v.seen.Policies, name)
-		if s := policy.Foreign("policy", v.rivals, &v.want.Policy, have, v.object.Spec.Adopt); s != nil && !v.want.Adopts(v.object, have) {
+		if s := v.foreign("policy", &v.want.Policy, have); s != nil && !v.want.Adopts(v.object, have) {
 			v.out.Standing = *s
 		}
 	}
 	if v.out.Standing.Owner && (!v.mine.Owns || owned == nil || !owned.Operator) {
-		if s := policy.Foreign("operator policy", v.rivals, v.want.Operator, topology.Find(v.seen.OperatorPolicies, name), v.object.Spec.Adopt); s != nil {
+		if s := v.foreign("operator policy", v.want.Operator, topology.Find(v.seen.OperatorPolicies, name)); s != nil {
 			v.out.Standing = *s
 		}
 	}
@@ -268,7 +280,7 @@ func (v *visit) former() *v1alpha1.ClusterPolicyStatus {
 
 // written is the digest of the spec if the broker once had all of it, and nothing else was asked for since.
 func (v *visit) written(owned *v1alpha1.OwnedPolicy) string {
-	digest := policy.Digest(v.object)
+	digest := policy.Digest(v.splits.Policy)
 	if v.mine.Owns && owned != nil && (owned.Written == digest || v.settled()) {
 		return digest
 	}
@@ -340,7 +352,7 @@ func (v *visit) decide(ctx context.Context) (decision rollout.Decision, before [
 	v.out.Warnings = append(v.out.Warnings, dangers.Warnings...)
 	v.out.Loss = dangers.Ongoing
 	refusals := dangers.Refusals
-	if v.seen.Exchanges != nil {
+	if v.seen.Exchanges != nil && !v.vacated() {
 		dead := policy.PlanDeadLetters(v.object, v.want, *v.seen)
 		v.out.Warnings = append(v.out.Warnings, dead.Warnings...)
 		refusals = append(dead.Refusals, refusals...)
@@ -377,7 +389,7 @@ func (v *visit) finish(decision rollout.Decision, wrote bool) {
 	v.out.Done = decision.Written || wrote && !staged && decision.Reason == ""
 	switch {
 	case v.out.Done:
-		v.owned.Written = policy.Digest(v.object)
+		v.owned.Written = policy.Digest(v.splits.Policy)
 	case policy.GoesBack(v.object, decision.State):
 		v.owned.Written = ""
 	}

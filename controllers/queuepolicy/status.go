@@ -37,6 +37,8 @@ type PolicyOn struct {
 	Leaving bool
 	// Unasked says why the broker was not asked, or did not answer; nil if it did.
 	Unasked *status.Problem
+	// NoSecret: the connection Secret does not exist.
+	NoSecret bool
 	// Refused says why the policy cannot be in this broker; nil if it can.
 	Refused *status.Problem
 	// Standing among all that want this policy; the zero value when it was not judged.
@@ -82,7 +84,9 @@ func ForPolicy(in Policy, now time.Time) v1alpha1.QueuePolicyStatus {
 		Rollout:            rolloutOfAll(in.Clusters, in.Object),
 	}
 	for _, c := range in.Clusters {
-		out.Clusters = append(out.Clusters, entry(c))
+		next := entry(c)
+		next.Followed = policy.FollowedTo(in.Object, c.Cluster)
+		out.Clusters = append(out.Clusters, next)
 	}
 	s := status.Setter{Conditions: &out.Conditions, Generation: in.Object.Generation, Now: now}
 	accepted, conflict := in.worst(accepted, metav1.ConditionFalse), in.worst(conflict, metav1.ConditionTrue)

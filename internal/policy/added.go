@@ -6,6 +6,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
@@ -50,7 +51,7 @@ func (r Rendered) ForVhost(p *v1alpha1.QueuePolicy, v *topology.Vhost) Rendered 
 	}
 
 	replacesDefault := func(operator broker.Policy) bool {
-		forOtherQueues := isKeeper(operator.Name) || broker.OfRelay(operator.Name)
+		forOtherQueues := isKeeper(operator.Name) || ownership.OfPolicy(operator.Name) == ownership.Split
 		return operator.Definition[keyDeliveryLimit] != nil && !forOtherQueues
 	}
 	if slices.ContainsFunc(v.OperatorPolicies, replacesDefault) {

@@ -22,6 +22,9 @@ func byPart(p *v1alpha1.QueuePolicy, want Rendered, v topology.Vhost) []string {
 	n, examples := 0, []string(nil)
 	for i := range v.Queues {
 		q := &v.Queues[i]
+		if ofSplit(q) {
+			continue
+		}
 		is, _ := matched.At(i)
 		if all, known := whole.At(i); is && known && !all && topology.TakesPart(content, v.Capabilities, q) {
 			n++

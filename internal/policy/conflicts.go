@@ -123,7 +123,7 @@ func (a *assessment) addConflicts(dangers *Dangers) {
 }
 
 func (a *assessment) addConflict(dangers *Dangers, c conflict, definition map[string]any) {
-	affected := func(o outlook) bool { return !o.queue.IsRelay() && c.affects(o.queue, definition) }
+	affected := func(o outlook) bool { return c.affects(o.queue, definition) }
 	hasKey := func(o outlook) bool { return same(o.queue.EffectiveDefinition, definition, c.key) }
 	describe := func(counts func(outlook) bool) string {
 		n, examples := a.count(func(o outlook) bool { return affected(o) && counts(o) })

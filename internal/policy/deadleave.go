@@ -84,6 +84,10 @@ func DepartDeadLetters(o v1alpha1.OwnedDeadLetter, v topology.Vhost, living, sha
 			d.queue = &v.Queues[i]
 		}
 	}
+	if d.sharedWithSplit() {
+		d.keep("the dead-letter queue %q is kept with its exchanges, because the clusters of a split share it: delete it when none needs it", o.Queue)
+		return d.out
+	}
 	d.senders = sendersOf(v, living)
 	unreported := slices.IndexFunc(v.Queues, func(q broker.Queue) bool { return q.EffectiveDefinition == nil && q.Name != o.Queue })
 	if living && unreported >= 0 && d.exchange != nil {

@@ -5,11 +5,12 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 )
 
 // MadeFor is the argument of exchanges and queues that Warren made; its value is the QueuePolicy that first wanted them. The
 // broker keeps arguments that it does not know, and does not compare them when somebody declares the same again.
-const MadeFor = "x-warren-made-for"
+const MadeFor = ownership.MadeFor
 
 // deadLetterKeys give the keys of spec.deadLetter.
 func deadLetterKeys(spec *v1alpha1.QueuePolicySpec, c broker.Capabilities) ([]setting, error) {

@@ -129,7 +129,7 @@ func othersThan(wanted broker.QueueType, queues []broker.Queue) []string {
 	n, examples, passing := 0, []string(nil), false
 	for i := range queues {
 		switch q := &queues[i]; {
-		case q.Type != broker.Classic || q.Exclusive:
+		case q.Type != broker.Classic || q.Exclusive || ofSplit(q):
 		case q.AutoDelete || !q.Durable:
 			passing = true
 		default:

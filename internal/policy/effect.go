@@ -131,7 +131,7 @@ type judge struct {
 // connection and are never replicated.
 func (j judge) meant(q *broker.Queue) bool {
 	switch {
-	case j.want.ApplyTo == broker.ApplyToExchanges, q.Exclusive && j.copies > 0, q.IsRelay():
+	case j.want.ApplyTo == broker.ApplyToExchanges, q.Exclusive && j.copies > 0, ofSplit(q):
 		return false
 	case q.Type == "": // the broker did not say
 		return true

@@ -164,7 +164,7 @@ func (e exempter) groups(policies, existing []broker.Policy) (groups map[string]
 	for i := range e.vhost.Queues {
 		queue := &e.vhost.Queues[i]
 		previous := current[queue.Name]
-		if queue.IsRelay() || (previous == nil && !mayNeedExemption(queue)) {
+		if ofSplit(queue) || (previous == nil && !mayNeedExemption(queue)) {
 			continue
 		}
 

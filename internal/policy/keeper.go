@@ -5,13 +5,14 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
 // A keeper is the policy that removes the default delivery limit from a dead-letter queue. With that limit, RabbitMQ 4 drops the messages
 // that somebody has inspected 20 times. A queue argument could not be added to an existing queue, and would fail the declarations of applications.
 
-const keeperPrefix = "warren-dead-letters-"
+const keeperPrefix = ownership.KeeperPrefix
 
 func isKeeper(policyName string) bool { return strings.HasPrefix(policyName, keeperPrefix) }
 
@@ -79,7 +80,7 @@ func (d deadPlanner) planKeeper() {
 
 // hasDefaultDeliveryLimit reports whether a queue's own arguments leave it to drop messages at the broker's default limit.
 func hasDefaultDeliveryLimit(queue *broker.Queue, c broker.Capabilities) bool {
-	if c.DefaultDeliveryLimit == nil || queue.Type != broker.Quorum || queue.IsRelay() {
+	if c.DefaultDeliveryLimit == nil || queue.Type != broker.Quorum || ofSplit(queue) {
 		return false
 	}
 	return ownArgument(queue, keyDeliveryLimit) == nil && ownArgument(queue, keyExchange) == nil

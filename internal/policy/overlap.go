@@ -168,7 +168,7 @@ func (s *overlapSearch) common(other broker.Policy) (queue string, isNew bool) {
 	everywhere := s.stood != nil && s.stood.Pattern == s.want.Pattern && s.stood.ApplyTo == s.want.ApplyTo
 	s.v.Matches(s.want.Pattern).Both(s.v.Matches(other.Pattern), func(i int) bool {
 		q := &s.v.Queues[i]
-		if !topology.TakesPart(s.want, c, q) || !topology.TakesPart(other, c, q) {
+		if ofSplit(q) || !topology.TakesPart(s.want, c, q) || !topology.TakesPart(other, c, q) {
 			return true
 		}
 		isNew = s.stood == nil

@@ -22,7 +22,7 @@ func ReachOf(want broker.Policy, v topology.Vhost, have []broker.Policy, inForce
 	}
 	for i := range v.Queues {
 		q := &v.Queues[i]
-		if !topology.TakesPart(want, v.Capabilities, q) {
+		if ofSplit(q) || !topology.TakesPart(want, v.Capabilities, q) {
 			continue
 		}
 		name := inForce(q)

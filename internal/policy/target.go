@@ -8,16 +8,16 @@ import (
 	"github.com/warren-mq/warren/internal/kube/target"
 )
 
-// Targets are the broker clusters that p is for, sorted by key, out of all WorkloadClusters. The Refusal says why there are
+// specifiedTargets are the broker clusters that the spec of p names or selects, sorted by key, out of all WorkloadClusters. The Refusal says why there are
 // none.
-func Targets(p *v1alpha1.QueuePolicy, clusters []*v1alpha1.WorkloadCluster) ([]target.Target, *status.Problem) {
+func specifiedTargets(p *v1alpha1.QueuePolicy, clusters []*v1alpha1.WorkloadCluster) ([]target.Target, *status.Problem) {
 	switch {
 	case p.Spec.ConnectionSecretRef != nil:
 		return []target.Target{{Key: target.SecretKey(p.Spec.ConnectionSecretRef.Name), Secret: p.Spec.ConnectionSecretRef.Name}}, nil
 	case p.Spec.ClusterRef != nil:
 		return []target.Target{named(p, clusters)}, nil
 	}
-	return target.Selected("QueuePolicy", clusters, func(c *v1alpha1.WorkloadCluster) bool { return IsFor(p, c) })
+	return target.Selected("QueuePolicy", clusters, func(c *v1alpha1.WorkloadCluster) bool { return Specifies(p, c) })
 }
 
 func named(p *v1alpha1.QueuePolicy, clusters []*v1alpha1.WorkloadCluster) target.Target {
@@ -32,8 +32,8 @@ func refOf(p *v1alpha1.QueuePolicy) (namespace, name string) {
 	return namespace, p.Spec.ClusterRef.Name
 }
 
-// IsFor tells whether p is for the WorkloadCluster c, which lives and lets it.
-func IsFor(p *v1alpha1.QueuePolicy, c *v1alpha1.WorkloadCluster) bool {
+// Specifies tells whether the spec of p names or selects the WorkloadCluster c, which lives and lets it.
+func Specifies(p *v1alpha1.QueuePolicy, c *v1alpha1.WorkloadCluster) bool {
 	if !c.DeletionTimestamp.IsZero() || !c.GrantsPolicies(p.Namespace) {
 		return false
 	}

@@ -43,6 +43,9 @@ func Uncovers(v *topology.Vhost, r Removal) []Uncovered {
 	var out []Uncovered
 	for i := range v.Queues {
 		q := &v.Queues[i]
+		if ofSplit(q) {
+			continue
+		}
 		if worst := worstOf(q, policies.candidates(v, i, q.Policy), operators.candidates(v, i, q.OperatorPolicy)); worst != nil {
 			out = append(out, *worst)
 		}

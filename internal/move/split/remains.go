@@ -7,6 +7,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 )
 
 // Remains names what would be lost with a source: its clients, streams and messages, and the vhosts with queues that have not moved.
@@ -35,7 +36,7 @@ func Remains(clients broker.Clients, queues []broker.Queue, moved func(*broker.Q
 			filled = append(filled, fmt.Sprintf("stream %s in vhost %s", q.Name, q.VHost))
 		case holds:
 			filled = append(filled, fmt.Sprintf("messages in queue %s of vhost %s", q.Name, q.VHost))
-		case !moved(q) && definitions.Nature(q) == "":
+		case !moved(q) && definitions.Nature(q) == "" && ownership.OfQueue(q) != ownership.QueuePolicy:
 			stay[q.VHost]++
 		case lengthUnknown(q):
 			filled = append(filled, fmt.Sprintf("queue %s of vhost %s, which does not report its length", q.Name, q.VHost))

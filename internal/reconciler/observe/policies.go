@@ -29,11 +29,11 @@ const (
 
 // policyValues make the values by which QueuePolicies are looked up.
 var policyValues = map[string]func(*v1alpha1.QueuePolicy) []string{
-	IndexPolicyCluster: func(p *v1alpha1.QueuePolicy) []string { return []string{aim(p)} },
-	IndexPolicyVHost:   func(p *v1alpha1.QueuePolicy) []string { return []string{joined(aim(p), p.Spec.VHost)} },
+	IndexPolicyCluster: func(p *v1alpha1.QueuePolicy) []string { return aims(p) },
+	IndexPolicyVHost:   func(p *v1alpha1.QueuePolicy) []string { return aims(p, p.Spec.VHost) },
 	IndexPolicyName:    func(p *v1alpha1.QueuePolicy) []string { return []string{joined(p.Spec.VHost, p.BrokerPolicyName())} },
 	IndexPolicyClaim: func(p *v1alpha1.QueuePolicy) []string {
-		out := []string{joined(aim(p), p.Spec.VHost, p.BrokerPolicyName())}
+		out := aims(p, p.Spec.VHost, p.BrokerPolicyName())
 		for _, c := range p.Status.Clusters {
 			if c.Owned != nil {
 				out = append(out, joined(c.Owned.ClusterUID, c.Owned.VHost, c.Owned.Name))
@@ -41,6 +41,21 @@ var policyValues = map[string]func(*v1alpha1.QueuePolicy) []string{
 		}
 		return out
 	},
+}
+
+// aims are the aim of a QueuePolicy and the clusters to which it has followed its queues, each joined with the words.
+func aims(p *v1alpha1.QueuePolicy, words ...string) []string {
+	out := []string{aim(p)}
+	for i := range p.Status.Clusters {
+		if c := &p.Status.Clusters[i]; c.Followed != nil {
+			out = append(out, c.Cluster)
+		}
+	}
+
+	for i, key := range out {
+		out[i] = joined(append([]string{key}, words...)...)
+	}
+	return out
 }
 
 // aim is what a QueuePolicy is for, as the indexes have it.

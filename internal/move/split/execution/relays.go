@@ -29,6 +29,9 @@ func WithRelays(s *v1alpha1.ClusterSplit, kept *split.Plan, in *split.Input) {
 	if in.Relayed || (approved && in.Options.Relays == split.RelaysIfNeeded && kept.Hash == s.Spec.ApprovedPlan) {
 		in.Options.Relays = split.RelaysAlways
 	}
+	if approved && len(s.Status.Classes) > 0 {
+		in.Source.Has = withoutLaterDeadLetterQueues(has, kept)
+	}
 	in.Owner = owner
 	noteBegun(s, kept, in, ours)
 }

@@ -108,6 +108,8 @@ type Decision struct {
 	LeftOn     map[string]int
 	// Clusters are the members other than the source.
 	Clusters []v1alpha1.SplitClusterStatus
+	// Moves are those of queues between these clusters.
+	Moves []v1alpha1.SplitMove
 	// Remains is what would be lost with the source, once all classes have moved. SourceHidden: it exists, and cannot be read.
 	Remains      []string
 	SourceHidden bool
@@ -208,6 +210,7 @@ func (p parts) decision(snap *snapshot.Snapshot, previous Memory, out *effects.L
 		Left:         left,
 		LeftOn:       p.links.Left,
 		Clusters:     clusterStatuses(snap, p.links.Left),
+		Moves:        snap.Plan.Relays.MovesBetweenTargets(),
 		Remains:      onSource,
 		SourceHidden: source.Unreadable != "" && !source.Gone,
 		SourceIdle:   p.traffic.Idle(Source) && Vacated(snap.Split, snap.Plan, Source) && len(onSource) == 0,

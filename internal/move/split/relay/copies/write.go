@@ -31,6 +31,7 @@ func (r *Result) Write(s *snapshot.Site, use *traffic.Result, out *effects.List)
 	// Deletions come first, so that an object that is replaced gets its bindings back at once.
 	for _, b := range g.bindings {
 		g.dropBinding(b, s, out)
+		g.dropSuperseded(b, s, out)
 	}
 	for _, x := range exchanges {
 		g.dropExchange(x, s, out)
@@ -175,6 +176,9 @@ func (r *Result) copyBinding(b *binding, s *snapshot.Site, out *effects.List) {
 	g := r.graphs[s.Parent]
 	absent := func(end *record.Entry) bool { return !g.willHave(s, end) }
 	if !g.lacks(s, b.Entry) || slices.ContainsFunc(b.ends, absent) {
+		return
+	}
+	if superseded, _ := g.supersededOn(s, b); superseded {
 		return
 	}
 

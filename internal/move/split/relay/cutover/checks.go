@@ -20,7 +20,7 @@ func (d *decider) heldBack(c *snapshot.Class) string {
 	if fault := cmp.Or(earlier.Broken, earlier.Blockers[c.Name], d.sharedConnection(c), globalPrefetch(c)); fault != "" {
 		return "a fix: " + fault
 	}
-	return cmp.Or(earlier.Pending, schedule.Outside(d.snap.Split.Spec.Migration.Window, d.snap.Now), d.unservedClient(c))
+	return cmp.Or(earlier.Pending, missingDeadLetterQueue(c), schedule.Outside(d.snap.Split.Spec.Migration.Window, d.snap.Now), d.unservedClient(c))
 }
 
 // sharedConnection names a connection that also consumes from another class, and would stop doing so after the cutover.

@@ -9,6 +9,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/offer"
 	"github.com/warren-mq/warren/internal/move/split/relay/record"
+	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
@@ -39,6 +40,8 @@ type Cluster struct {
 	Gone       bool
 	// SetsNoQueueType: its nodes are known to configure no default queue type.
 	SetsNoQueueType bool
+	// DefaultDeadLetters are the objects of its spec.defaults.deadLetter, by vhost.
+	DefaultDeadLetters map[string]*policy.DefaultDeadLetters
 	// Former: it was a target of an earlier plan.
 	Former bool
 	// Federation, Shovelling and Events: all its nodes have the plugins for that.
