@@ -32,9 +32,11 @@ func TestVersionsOfQueuePoliciesInASplit(t *testing.T) {
 	s.vhost = newTenant(t, s.brokers[source], "shop")
 	must(t, s.vhost.api.PermitAll(t.Context(), s.brokers[source].Username, "shop"))
 	s.vhost.exchange("events", "direct", nil)
-	for _, name := range []string{"a.work", "b.work", "a.late", "b.late", "moving"} {
+	for _, name := range []string{"a.work", "b.work", "a.late", "b.late"} {
 		s.vhost.queue(name, nil, "events", name)
 	}
+	must(t, s.vhost.api.PutQueue(t.Context(), broker.Queue{VHost: "shop", Name: "moving", Type: broker.Quorum, Durable: true}))
+	must(t, s.vhost.api.PutBinding(t.Context(), broker.Binding{VHost: "shop", Source: "events", Destination: "moving", RoutingKey: "moving"}))
 
 	// The plan omits queue-version for the quorum queues of class a.
 	work := s.create("work", v1alpha1.QueuePolicySpec{Pattern: `\.work$`, DeadLetter: &v1alpha1.DeadLetterSpec{Exchange: "failed", Queue: "a.failed"}})
