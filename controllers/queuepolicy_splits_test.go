@@ -19,6 +19,15 @@ func TestAQueuePolicyFollowsItsQueues(t *testing.T) {
 	approve(t, r.s)
 	r.is(v1alpha1.ConditionRelaysHealthy, metav1.ConditionTrue, v1alpha1.ReasonAsExpected)
 
+	// Until then, the split itself copies the policies that a target lacks.
+	r.until("the class runtime has moved", func() error {
+		must(t, get(t, r.s.Namespace, r.s.Name, r.s))
+		if class := r.s.Status.Classes[0]; class.Home != v1alpha1.HomeTarget {
+			return fmt.Errorf("it is %+v", class)
+		}
+		return nil
+	})
+
 	target := newCluster(r.s.Namespace, "runtime", "4.3")
 	p := newPolicy(target, "limit", func(p *v1alpha1.QueuePolicy) {
 		p.Spec.ClusterRef = nil
