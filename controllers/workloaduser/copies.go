@@ -26,16 +26,17 @@ func (p *pass) findCopies(ctx context.Context, clusters []*v1alpha1.WorkloadClus
 			return nil, nil
 		}
 	}
-	if u.Spec.ClusterRef == nil || !p.Reader.Kinds.Has("ClusterSplit") {
+	if u.Spec.ClusterRef == nil {
 		return nil, nil
 	}
-	var splits v1alpha1.ClusterSplitList
-	if err := p.Reader.Cached.List(ctx, &splits, client.UnsafeDisableDeepCopy); err != nil {
-		return nil, fmt.Errorf("list ClusterSplits: %w", err)
+	splits, err := p.splits(ctx)
+	if err != nil {
+		return nil, err
 	}
-	for _, target := range users.Candidates(u, splits.Items, clusters) {
+	for _, target := range users.Candidates(u, splits, clusters) {
+		inherits := func(vhosts []string) bool { return users.Inherits(u, target, vhosts, splits, clusters) }
 		switch c := target.Cluster; {
-		case !p.hasCopy(ctx, target, maxAge):
+		case !p.hasCopy(ctx, target, maxAge) && !p.needsCopy(ctx, target, inherits):
 		case c.GrantsUsers(u.Namespace):
 			found = append(found, v1alpha1.ClusterUserStatus{Cluster: target.Key, OwnedIn: string(c.UID), Copied: true,
 				Reason: v1alpha1.ReasonPending, Message: "a ClusterSplit has copied the user"})
@@ -71,6 +72,35 @@ func (p *pass) hasCopy(ctx context.Context, target target.Target, maxAge time.Du
 	}
 	logins, _, err := api.SharedLogins(ctx, p.object.Username(), maxAge)
 	return err == nil && slices.Contains(logins.Users[p.object.Username()].Tags, users.Marker(p.object))
+}
+
+// needsCopy reports whether a cluster inherits the user, and has none of that name.
+func (p *pass) needsCopy(ctx context.Context, target target.Target, inherits func(vhosts []string) bool) bool {
+	api, err := p.Reader.Open(ctx, p.object.Namespace, target, false)
+	if err != nil {
+		return false
+	}
+
+	// The shared reading rules most clusters out. A new one keeps the object from claiming a user that was created a moment ago.
+	for _, maxAge := range []time.Duration{p.PollInterval, 0} {
+		logins, _, err := api.SharedLogins(ctx, p.object.Username(), maxAge)
+		if _, exists := logins.Users[p.object.Username()]; err != nil || exists || !inherits(logins.VHosts) {
+			return false
+		}
+	}
+	return true
+}
+
+// splits returns the informer's own objects, which must not be changed.
+func (p *pass) splits(ctx context.Context) ([]v1alpha1.ClusterSplit, error) {
+	if !p.Reader.Kinds.Has("ClusterSplit") {
+		return nil, nil
+	}
+	var list v1alpha1.ClusterSplitList
+	if err := p.Reader.Cached.List(ctx, &list, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("list ClusterSplits: %w", err)
+	}
+	return list.Items, nil
 }
 
 // recordCopies writes the ownership of new copies before any write to their brokers.

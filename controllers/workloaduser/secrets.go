@@ -26,6 +26,10 @@ func (p *pass) publish(ctx context.Context, visits []*visit) (*status.Problem, e
 			endpoints = append(endpoints, users.Endpoint{Cluster: v.target.Cluster, Admin: v.admin})
 		}
 	}
+	endpoints, err := p.withTopologyEntry(ctx, endpoints)
+	if err != nil {
+		return nil, err
+	}
 	live, err := p.liveSecrets(ctx, users.SecretNames(u, endpoints))
 	if err != nil {
 		return nil, err
@@ -39,6 +43,18 @@ func (p *pass) publish(ctx context.Context, visits []*visit) (*status.Problem, e
 	}
 	p.secretsChanged = len(plan.Writes) > 0
 	return nil, p.writeSecrets(ctx, plan)
+}
+
+func (p *pass) withTopologyEntry(ctx context.Context, endpoints []users.Endpoint) ([]users.Endpoint, error) {
+	if !p.object.Spec.TopologyOperatorSecret {
+		return endpoints, nil
+	}
+	splits, err := p.splits(ctx)
+	if err != nil {
+		return nil, err
+	}
+	live, err := p.liveSecrets(ctx, nil)
+	return users.WithTopologyEntry(p.object, endpoints, splits, live[users.TopologyName(p.object)]), err
 }
 
 func (p *pass) choosePassword(ctx context.Context, binding *corev1.Secret) (problem *status.Problem, err error) {

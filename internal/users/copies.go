@@ -36,7 +36,7 @@ func copiesFrom(u *v1alpha1.WorkloadUser, s *v1alpha1.ClusterSplit, clusters []*
 	if u.Spec.ClusterRef == nil || (s.Spec.ApprovedPlan == "" && s.Status.Moved == "") {
 		return false
 	}
-	refs := []*v1alpha1.PolicyClusterReference{s.Spec.Source.ClusterRef}
+	refs := []*v1alpha1.PolicyClusterReference{split.SourceRef(s)}
 	for _, c := range s.Status.Clusters {
 		refs = append(refs, new(split.RefOfKey(c.Name)))
 	}
@@ -47,6 +47,30 @@ func copiesFrom(u *v1alpha1.WorkloadUser, s *v1alpha1.ClusterSplit, clusters []*
 		from := target.Named(s.Namespace, *ref, clusters)
 		granted := from.Cluster != nil || cmp.Or(ref.Namespace, s.Namespace) == s.Namespace // also if the cluster is gone
 		return granted && (from.Key == UserRefKey(u) || u.Status.On(from.Key).Copied)
+	})
+}
+
+// Inherits reports whether one of the Candidates, which has these vhosts and lacks the user, gets it. A split with relays stands for
+// its source, so a WorkloadUser that is created later, or again, reaches its targets too.
+func Inherits(u *v1alpha1.WorkloadUser, to target.Target, vhosts []string, splits []v1alpha1.ClusterSplit,
+	clusters []*v1alpha1.WorkloadCluster,
+) bool {
+	hasAccess := u.Spec.AllVHosts != nil ||
+		slices.ContainsFunc(u.Spec.VHosts, func(v v1alpha1.UserVHost) bool { return slices.Contains(vhosts, v.Name) })
+	if !hasAccess || !u.DeletionTimestamp.IsZero() || !to.Cluster.GrantsUsers(u.Namespace) {
+		return false
+	}
+
+	at := slices.IndexFunc(clusters, func(c *v1alpha1.WorkloadCluster) bool { return target.ClusterKey(c.Namespace, c.Name) == UserRefKey(u) })
+	return slices.ContainsFunc(splits, func(s v1alpha1.ClusterSplit) bool {
+		source := split.SourceRef(&s)
+		if source == nil || split.KeyOf(*source, s.Namespace) != UserRefKey(u) || !copiesFrom(u, &s, clusters) {
+			return false
+		}
+
+		// While a cluster has the name, it has to be the source, and to have accepted the user.
+		accepted := at < 0 || (split.HasSource(s.Spec) && u.Status.Owns(clusters[at]))
+		return accepted && slices.Contains(s.Status.Clusters, v1alpha1.SplitClusterStatus{Name: to.Key})
 	})
 }
 

@@ -99,6 +99,9 @@ func Generated(u *v1alpha1.WorkloadUser, binding *corev1.Secret, fresh string) s
 type Endpoint struct {
 	Cluster *v1alpha1.WorkloadCluster
 	Admin   *corev1.Secret
+
+	// topologyEntry is set by WithTopologyEntry.
+	topologyEntry bool
 }
 
 // SecretNames lists the Secrets that u publishes.
@@ -106,9 +109,7 @@ func SecretNames(u *v1alpha1.WorkloadUser, endpoints []Endpoint) []string {
 	names := []string{BindingName(u)}
 	for _, e := range endpoints {
 		names = append(names, stem(u, e.Cluster)+bindingSuffix)
-		if u.Spec.TopologyOperatorSecret {
-			names = append(names, stem(u, e.Cluster)+topologySuffix)
-		}
+		names = append(names, topologyNames(u, e, endpoints)...)
 	}
 	return slices.Compact(names)
 }
@@ -210,8 +211,8 @@ func secrets(u *v1alpha1.WorkloadUser, password string, endpoints []Endpoint) []
 		} else {
 			out = append(out, addressed)
 		}
-		if u.Spec.TopologyOperatorSecret {
-			connection := secret(u, stem(u, e.Cluster)+topologySuffix, login, e.management())
+		for _, name := range topologyNames(u, e, endpoints) {
+			connection := secret(u, name, login, e.management())
 			connection.Labels[LabelTopologyOperator] = "true"
 			out = append(out, connection)
 		}
