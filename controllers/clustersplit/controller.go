@@ -58,7 +58,9 @@ const planPolls = 4
 
 // steps run in this order until one fails. Routes come before the approval, since a plan that applications cannot follow must not begin.
 var steps = []func(*Reconciler, context.Context, *state) error{
+	(*Reconciler).checkSource,
 	(*Reconciler).observe,
+	(*Reconciler).updateRecords,
 	(*Reconciler).sampleSource,
 	(*Reconciler).plan,
 	(*Reconciler).routes,

@@ -124,7 +124,7 @@ func Wheres(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, pla
 	from, refs := target.From(s.Namespace, s.Spec.Source, clusters), split.Clusters(s)
 	needed := split.HasSource(s.Spec)
 	if plan != nil && plan.Relays != nil {
-		needed = needed && !relay.Vacated(s, plan, relay.Source)
+		needed = needed && !plan.Relays.SourceRetired && !relay.Vacated(s, plan, relay.Source)
 		for _, key := range plan.Members()[1:] {
 			refs = append(refs, execution.EndOf(s, key))
 		}

@@ -50,10 +50,7 @@ func (r *Reconciler) amend(ctx context.Context, st *state, plan *split.Plan) err
 	if plan == nil {
 		return nil
 	}
-	live, err := SplitPages(ctx, r.Reader, st.Object, split.Approved)
-	if err == nil {
-		_, err = r.write(ctx, st.Object, split.Approved, plan, live)
-	}
+	err := r.storeApproved(ctx, st.Object, plan)
 	if err == nil {
 		st.approved, st.relays.Plan = plan, plan
 	}
@@ -121,11 +118,7 @@ func (r *Reconciler) approve(ctx context.Context, st *state) error {
 	if err := r.Writer.AddFinalizer(ctx, s, v1alpha1.FinalizerClusterSplit); err != nil || !st.Execution.Approval.Adopt {
 		return err
 	}
-	live, err := SplitPages(ctx, r.Reader, s, split.Approved)
-	if err != nil {
-		return err
-	}
-	if _, err := r.write(ctx, s, split.Approved, plan, live); err != nil {
+	if err := r.storeApproved(ctx, s, plan); err != nil {
 		return err
 	}
 	st.approved = plan

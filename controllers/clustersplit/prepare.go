@@ -26,7 +26,7 @@ func (r *Reconciler) prepare(ctx context.Context, st *state) error {
 		return nil
 	}
 	if !st.Plan.Executable {
-		if st.Execution.Left > 0 {
+		if st.Execution.Left > 0 || !split.HasSource(st.Object.Spec) { // without a source, there may be no queue yet
 			st.Execution.Preparing = execution.PlanBlockers
 		}
 		return nil

@@ -1,16 +1,13 @@
 package clustersplit
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"maps"
 
 	corev1 "k8s.io/api/core/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/kube/object"
 	"github.com/warren-mq/warren/internal/kube/target"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/execution"
@@ -25,9 +22,19 @@ func (r relayEngine) Finalize(ctx context.Context, s *v1alpha1.ClusterSplit) (do
 	switch relayed := plan != nil && plan.Relays != nil; {
 	case err != nil || (!relayed && len(s.Status.Classes) == 0):
 		return err == nil, result, err
+	case execution.DroppedEarly(s, plan) != "":
+		return true, result, nil
 	case !relayed, s.Annotations[v1alpha1.AnnotationOrphan] == "true", !removing && r.Now().Sub(s.DeletionTimestamp.Time) >= target.OrphanAfter:
 		err = r.leaveRunning(ctx, s, incomplete)
 		return err == nil, result, err
+	}
+
+	// The last reconcile may have ended the retirement, which only the status shows so far.
+	if amended := execution.NoteRetirement(s, plan, r.Now()); amended != nil {
+		if err := r.storeApproved(ctx, s, amended); err != nil {
+			return false, result, err
+		}
+		plan = amended
 	}
 	return r.settleRelays(ctx, s, plan, removing)
 }
@@ -42,27 +49,17 @@ func (r *Reconciler) settleRelays(ctx context.Context, s *v1alpha1.ClusterSplit,
 		return false, ctrl.Result{RequeueAfter: min(relayed.soon(r.PollInterval), reconciler.UnreadyInterval)}, r.recordLeaving(ctx, s, plan, relayed)
 	case len(relayed.Problems) > 0 || (relayed.Classes != nil && !removing):
 		err = r.leaveRunning(ctx, s, "")
+	default:
+		err = r.discardRecords(ctx, s)
 	}
 	return err == nil, ctrl.Result{}, err
 }
 
 // leaveRunning warns that relays stay, and keeps their plan and record for a split that is applied again.
 func (r *Reconciler) leaveRunning(ctx context.Context, s *v1alpha1.ClusterSplit, caveat string) error {
-	pages, err := SplitPages(ctx, r.Reader, s, split.Approved)
-	record, failure := SplitPages(ctx, r.Reader, s, split.Copies)
-	if err = cmp.Or(err, failure); err != nil {
-		return err
-	}
-	maps.Copy(pages, record)
-	var edits []object.Edit
-	for _, page := range pages {
-		free := page.(*corev1.ConfigMap).DeepCopy()
-		free.OwnerReferences = nil
-		edits = append(edits, object.Edit{Before: page, After: free})
-	}
 	r.Events.Eventf(s, nil, corev1.EventTypeWarning, "RelaysLeft", "Delete", "%s", caveat+
 		"the relays keep running, but are no longer repaired and get no new bindings: apply the ClusterSplit again to manage them")
-	return r.Writer.Edits(ctx, edits)
+	return r.keepRecords(ctx, s)
 }
 
 func (r *Reconciler) recordLeaving(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, relayed *Relayed) error {

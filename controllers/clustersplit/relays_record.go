@@ -6,7 +6,6 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
@@ -42,7 +41,7 @@ func (r *Reconciler) recallRelays(ctx context.Context, s *v1alpha1.ClusterSplit)
 	}
 	if is.record, err = relay.DecodeRecord(page.BinaryData[split.KeyCopies]); err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "cannot read the record of copies; every cluster gets what any of them has", "configMap", page.Name)
-	} else if metav1.IsControlledBy(&page, s) {
+	} else {
 		is.stored = page.BinaryData[split.KeyCopies]
 	}
 	return is, nil

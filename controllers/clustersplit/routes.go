@@ -34,6 +34,8 @@ func (r *Reconciler) routes(ctx context.Context, st *state) error {
 	switch {
 	case !errors.As(err, &refusal):
 		return err
+	case refusal.Reason == v1alpha1.ReasonSecretMissing && !split.HasSource(s.Spec) && len(s.Status.Classes) == 0:
+		// A WorkloadUser publishes the login only once the split has created a cluster.
 	case st.Execution == nil:
 		st.Untold = refusal
 	default:

@@ -47,7 +47,7 @@ func (st *state) proceeds() bool {
 // atRest reports whether nothing waits for a new plan.
 func (st *state) atRest() bool {
 	e := st.Execution
-	return e == nil || (e.Left == 0 && e.Problem == nil && (st.relays == nil || st.relays.Hold == ""))
+	return e == nil || (e.Left == 0 && e.Preparing == "" && e.Problem == nil && (st.relays == nil || st.relays.Hold == ""))
 }
 
 func (r *Reconciler) recall(s *v1alpha1.ClusterSplit) *state {

@@ -63,6 +63,9 @@ func Pages(s *v1alpha1.ClusterSplit, which string, p *Plan) ([]object.Object, er
 	for i, part := range parts {
 		page := Page(s, which, i, KeyPlan, part)
 		page.Annotations = map[string]string{v1alpha1.AnnotationPlanRevision: p.Revision}
+		if which == Approved && p.Relays != nil {
+			release(page)
+		}
 		out = append(out, page)
 	}
 	return out, nil
@@ -71,16 +74,20 @@ func Pages(s *v1alpha1.ClusterSplit, which string, p *Plan) ([]object.Object, er
 // Page is a ConfigMap of a split that holds one file.
 func Page(s *v1alpha1.ClusterSplit, which string, i int, key string, data []byte) *corev1.ConfigMap {
 	name := object.LabelValue(s.Name)
-	return &corev1.ConfigMap{
+	page := &corev1.ConfigMap{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: s.Namespace, Name: PageName(s.Name, which, i),
 			Labels: map[string]string{"app.kubernetes.io/name": "warren-split", "app.kubernetes.io/instance": name,
 				object.LabelManagedBy: object.ManagedBy, v1alpha1.LabelSplit: name, v1alpha1.LabelPlan: which},
-			OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(s, v1alpha1.GroupVersion.WithKind("ClusterSplit"))},
+			OwnerReferences: []metav1.OwnerReference{ownedBy(s)},
 		},
 		BinaryData: map[string][]byte{key: data},
 	}
+	if which == Copies {
+		release(page)
+	}
+	return page
 }
 
 // Unpack a plan from its pages, in their order.

@@ -48,6 +48,8 @@ type Relays struct {
 	RelayRules
 	// Source is the identity of the source; "" in a plan from an export.
 	Source string `json:"sourceIdentity,omitempty"`
+	// SourceRetired: the source has nothing left. A split that is applied again has no status to show that. It does not enter the hash.
+	SourceRetired bool `json:"sourceRetired,omitempty"`
 	// Former are the keys of targets that earlier approved plans had. Their relays are removed once they are unused.
 	Former []string `json:"formerTargets,omitempty"`
 	// Moves are those of the classes that do not simply come from the source. Previous are the clusters that were homes and are no
@@ -209,6 +211,7 @@ func (p *Plan) AddPlugins(c *v1alpha1.WorkloadCluster) {
 
 // Succeed carries over what a plan with relays has to remember of the approved plan that it replaces.
 func (p *Plan) Succeed(previous *Plan) {
+	p.Relays.SourceRetired = previous.Relays.SourceRetired
 	p.Relays.Former = slices.Clone(previous.Relays.Former)
 	if p.Relays.Left == nil { // the plan of an edit has its own
 		p.Relays.Foreign = append(p.Relays.Foreign, previous.Relays.Foreign...)

@@ -19,7 +19,13 @@ func edited(s *v1alpha1.ClusterSplit, approved *split.Plan) bool {
 
 // NeedsPlan reports whether a split is planned. After its source has retired, that takes an edit or a class that has yet to move.
 func NeedsPlan(s *v1alpha1.ClusterSplit, approved *split.Plan, now time.Time) bool {
-	if approved == nil || approved.Relays == nil || !split.HasSource(s.Spec) || !relay.Retiring(s, approved, now)[relay.Source] {
+	if approved == nil || approved.Relays == nil || !split.HadSource(s.Spec, approved) || !relay.Retiring(s, approved, now)[relay.Source] {
+		return true
+	}
+	if len(s.Status.Classes) == 0 { // the split was applied again, and first finds the homes of its classes
+		return false
+	}
+	if s.Status.Plan == nil && approved.Relays.SourceRetired { // and then reports its plan
 		return true
 	}
 	return edited(s, approved) || (s.Status.Plan != nil && s.Status.Plan.Hash != approved.Hash) ||
@@ -43,7 +49,7 @@ func Unplannable(s *v1alpha1.ClusterSplit, approved *split.Plan) string {
 // if the source alone shows what is to be done.
 func LayoutOf(s *v1alpha1.ClusterSplit, approved *split.Plan, now time.Time) (l *split.Layout, homes []string) {
 	l = &split.Layout{Arrived: map[string]bool{}, Busy: map[string]bool{}, Left: map[string]time.Time{}, Number: 1,
-		Sourceless: !split.HasSource(s.Spec), Homes: map[string]split.Source{}, Unreadable: map[string]string{}}
+		Sourceless: !split.HadSource(s.Spec, approved), Homes: map[string]split.Source{}, Unreadable: map[string]string{}}
 	for _, is := range s.Status.Classes {
 		l.Number = max(l.Number, is.Move+1)
 	}

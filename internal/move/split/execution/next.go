@@ -57,7 +57,7 @@ func Judge(s *v1alpha1.ClusterSplit, kept, now *split.Plan, migrations []*v1alph
 		return Approval{}
 	case asked == now.Hash:
 		return Approval{Adopt: !isKept, Stands: true}
-	case isKept && now.Extends:
+	case isKept && now.Extends, rebuilds(s, kept, now):
 		return Approval{Adopt: true, Stands: true}
 	case !isKept:
 		return Approval{Stale: fmt.Sprintf("approvedPlan is %s, but the current plan is %s: review it and update approvedPlan", asked, now.Hash)}

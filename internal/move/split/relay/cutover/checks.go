@@ -178,7 +178,7 @@ func (d *decider) nothingToDrain(q *snapshot.Queue) bool {
 		return true
 	}
 	if !old.Readable() {
-		retiredSource := old.Key == snapshot.Source && d.snap.Split.Spec.SourceRetention != nil
+		retiredSource := old.Key == snapshot.Source && (d.snap.Split.Spec.SourceRetention != nil || d.snap.Plan.Relays.SourceRetired)
 		return retiredSource && !q.HasLink(old, q.Home)
 	}
 

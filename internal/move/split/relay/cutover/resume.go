@@ -56,6 +56,10 @@ func Resume(snap *snapshot.Snapshot, signs Signs, out *effects.List) Resumed {
 		switch {
 		case state != nil && !r.contradicted(c, *state):
 			// The status stands.
+		case state == nil && snap.Plan.Relays.SourceRetired && c.Move.Number == 0:
+			// The source retired only after this move had ended.
+			state = new(c.Status(v1alpha1.HomeTarget, v1alpha1.CutoverSettled, snap.Now))
+			resumed.Recorded = false
 		case r.unreadable != nil && !r.added(c):
 			out.Problem("cannot read %s: %s", r.unreadable.Name, r.unreadable.Unreadable)
 			return Resumed{}

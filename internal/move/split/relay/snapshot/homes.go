@@ -95,9 +95,17 @@ func Retiring(s *v1alpha1.ClusterSplit, plan *split.Plan, now time.Time) map[str
 	for _, key := range plan.Members() {
 		since, _ := Left(s, plan, key)
 		former := slices.Contains(plan.Relays.Former, key)
-		absent := key == Source && !split.HasSource(s.Spec)
+		absent := key == Source && (!split.HasSource(s.Spec) || staysRetired(s, plan))
 		retained := retention == nil || now.Sub(since) < retention.Duration || !Vacated(s, plan, key)
 		retiring[key] = former || absent || !retained
 	}
 	return retiring
+}
+
+// staysRetired reports whether the source has retired, and the spec does not call it back.
+func staysRetired(s *v1alpha1.ClusterSplit, plan *split.Plan) bool {
+	returns := func(c split.RelayClass) bool {
+		return RollsBack(s, c.Name) && slices.Contains(plan.Relays.MoveOf(c.Name).Origins, Source)
+	}
+	return plan.Relays.SourceRetired && s.Spec.SourceRetention != nil && !slices.ContainsFunc(plan.Relays.Classes, returns)
 }
