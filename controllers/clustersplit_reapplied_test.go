@@ -51,6 +51,27 @@ func (r *relayedSplit) setSource(source string) error {
 	return errors.Join(kube.Patch(r.t.Context(), r.s, patch), get(r.t, r.s.Namespace, r.s.Name, r.s))
 }
 
+// bindingFollowsLogin changes the password of a class, as a WorkloadUser does that is created again.
+func (r *relayedSplit) bindingFollowsLogin() {
+	r.t.Helper()
+	login := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: r.s.Namespace, Name: "login"}}
+	must(r.t, kube.Create(r.t.Context(), login))
+	edit(r.t, r.s, func() { r.s.Spec.Classes[0].LoginSecretRef = &v1alpha1.LocalSecretReference{Name: login.Name} })
+
+	for _, password := range []string{"first", "second"} {
+		login.StringData = map[string]string{"username": "app", "password": password}
+		must(r.t, kube.Update(r.t.Context(), login))
+		r.until("the binding has the "+password+" password", func() error {
+			var binding corev1.Secret
+			err := get(r.t, r.s.Namespace, r.s.Name+"-runtime-binding", &binding)
+			if err == nil && string(binding.Data["password"]) != password {
+				return errors.New("it has another one")
+			}
+			return err
+		})
+	}
+}
+
 func TestASplitDropsItsSourceOnlyOnceItHasRetired(t *testing.T) {
 	t.Parallel()
 	const source, tooEarly = `{"connectionSecretRef": {"name": "outside"}}`, "until the source has retired"
@@ -88,6 +109,7 @@ func TestASplitDropsItsSourceOnlyOnceItHasRetired(t *testing.T) {
 	check(t, "cannot change", r.setSource(source))
 	r.recreate(func(spec *v1alpha1.ClusterSplitSpec) { spec.SourceRetention = nil })
 	staysFinished()
+	r.bindingFollowsLogin()
 
 	edit(t, r.s, func() { r.s.Annotations = map[string]string{v1alpha1.AnnotationRemoveRelays: "true"} })
 	must(t, kube.Delete(t.Context(), r.s))

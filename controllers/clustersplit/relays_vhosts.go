@@ -56,11 +56,7 @@ func (r *Reconciler) amendVHosts(ctx context.Context, s *v1alpha1.ClusterSplit, 
 		}
 	}
 
-	live, err := SplitPages(ctx, r.Reader, s, split.Approved)
-	if err != nil {
-		return err
-	}
-	if _, err := r.write(ctx, s, split.Approved, plan, live); err != nil {
+	if err := r.storeApproved(ctx, s, plan); err != nil {
 		return err
 	}
 	approved.Plan = plan

@@ -20,7 +20,7 @@ func (r *Reconciler) routes(ctx context.Context, st *state) error {
 	s, plan := st.Object, st.Plan
 	switch {
 	case plan == nil && st.Execution == nil && st.Problem == nil:
-		return nil
+		return r.renewLogins(ctx, st)
 	case plan == nil:
 		return r.retellRoutes(ctx, s, st.migrations)
 	case st.relays != nil && len(s.Status.Classes) > 0: // an edit that is not approved must not redirect applications
@@ -84,6 +84,25 @@ func (r *Reconciler) retellRoutes(ctx context.Context, s *v1alpha1.ClusterSplit,
 		return err
 	}
 	return nil
+}
+
+// renewLogins keeps the service bindings current once the source has retired, when no plan does that.
+func (r *Reconciler) renewLogins(ctx context.Context, st *state) error {
+	s := st.Object
+	if st.approved == nil {
+		return nil
+	}
+	live, err := find[corev1.ConfigMap](ctx, r.Reader, s, execution.RoutesName(s))
+	if err != nil || live == nil {
+		return err
+	}
+
+	err = r.bind(writelog.WithReason(ctx, "the login of a class changed"), s, live.Data, true)
+	if refusal := (*status.Problem)(nil); errors.As(err, &refusal) {
+		st.Execution = &Execution{Problem: refusal}
+		return nil
+	}
+	return err
 }
 
 // bind applications that log in by service bindings to the clusters that the variables name. anew reads their logins again.

@@ -210,7 +210,7 @@ func (a *gitApplication) check(step string) {
 		a.t.Fatalf("%s: plan %s was approved, and the status has %+v", step, a.split.Spec.ApprovedPlan, plan)
 	}
 
-	orders := a.loggedIn("orders", "app-binding")
+	orders := a.loggedIn("orders", "shop-orders-binding")
 	billing := a.loggedIn("billing", "app-binding")
 	for queue, home := range map[string]*cluster.Rabbit{"orders.first": orders, "billing." + step: billing} {
 		a.declare("orders billing", queue)

@@ -32,7 +32,7 @@ func Layouts(s *v1alpha1.ClusterSplit, plan *split.Plan, source routes.Where, ta
 		}
 		return out[vhost]
 	}
-	for i := 0; !split.HasSource(s.Spec) && i < len(plan.WithoutQueues); i++ {
+	for i := 0; !split.HadSource(s.Spec, plan) && i < len(plan.WithoutQueues); i++ {
 		in(plan.WithoutQueues[i])
 	}
 	for i := range plan.Queues {
