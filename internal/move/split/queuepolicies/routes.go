@@ -13,7 +13,8 @@ import (
 // Route is a way on which queues of a QueuePolicy may have reached a cluster that it does not manage.
 type Route struct {
 	From, To target.Target
-	// Certain is true if the policy follows even without a copy on the target: it names the source of a split with relays.
+	// Certain is true if the policy follows even without a copy on the target: it names the source of a split with relays, or
+	// selects it while a class has yet to move there.
 	Certain bool
 
 	// root is the key of the cluster of the spec, where the queues began.
@@ -66,7 +67,8 @@ func (in Input) route(s *v1alpha1.ClusterSplit, move v1alpha1.SplitMove) (route 
 	route.To = target.Named(s.Namespace, split.RefOfKey(move.To), in.Clusters)
 
 	namesSource := in.Policy.Spec.ClusterSelector == nil && move.From == in.sourceOf(s)
-	route.Certain = namesSource && hasRelays(s)
+	leavesSource := move.From == in.sourceOf(s) && awaitsClass(s, move.To)
+	route.Certain = (namesSource && hasRelays(s)) || leavesSource
 	for _, class := range s.Spec.Classes {
 		if !in.covers(class) || split.KeyOf(split.RefOf(class), s.Namespace) != move.To {
 			continue

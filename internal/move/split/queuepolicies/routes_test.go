@@ -76,6 +76,9 @@ func TestWhereAPolicyFollows(t *testing.T) {
 		"other queues change class":   {after(namesA, moveFromAToB), false, ""},
 		"the targets omit everything": {after(onlyMirrors), false, ""},
 		"its vhost is not split":      {after(func(in *input) { in.Policy.Spec.VHost = "other" }), true, ""},
+		"it selects the source, which a class has yet to leave": {after(selects("old"), func(in *input) {
+			in.Splits[0].Status.Classes[1] = v1alpha1.SplitClassStatus{Name: "b", Home: v1alpha1.HomeSource}
+		}), false, "n/b"},
 		"the relays have not begun": {after(withoutRelays, func(in *input) {
 			in.Splits[0].Status.Plan.Findings = []v1alpha1.SplitFinding{{Reason: string(split.UsesRelays)}}
 		}), true, ""},
@@ -131,6 +134,37 @@ func TestWhichTargetsAPolicyKeeps(t *testing.T) {
 		}
 		if strings.Join(got, " ") != c.want {
 			t.Errorf("%s: it is for %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestOnlyAnUnchangedCopyIsAdopted(t *testing.T) {
+	capabilities, err := broker.CapabilitiesOf(broker.Version{Major: 4, Minor: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	with := func(definition map[string]any) *topology.Vhost {
+		return &topology.Vhost{Capabilities: capabilities, Policies: []broker.Policy{{Name: "p", Pattern: "work", Definition: definition}}}
+	}
+	original := with(map[string]any{"ha-mode": "all", "queue-version": int64(2), "max-length": int64(5)})
+
+	in := newInput()
+	in.Policy.Status.Clusters = []v1alpha1.ClusterPolicyStatus{{Cluster: "n/old", Owned: &v1alpha1.OwnedPolicy{Name: "p"}}}
+	for length, want := range map[int64]bool{5: true, 6: false} {
+		if got := in.Adopt(in.Routes()[0], original, with(map[string]any{"max-length": length})); (got != nil) != want {
+			t.Errorf("a copy with the limit %d is adopted as %+v", length, got)
+		}
+	}
+}
+
+func TestASourceIsReplacedOnlyOnceItRetires(t *testing.T) {
+	for reason, want := range map[string]bool{v1alpha1.ReasonRetained: false, v1alpha1.ReasonRemoving: true} {
+		in := newInput()
+		in.Policy.Status.Clusters = []v1alpha1.ClusterPolicyStatus{{Cluster: "n/a", Followed: &v1alpha1.FollowedPolicy{From: "n/old"}}}
+		in.Splits[0].Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionOldQueuesRemoved, Reason: reason}}
+
+		if retired, replaced := in.Retired("n/old"), in.Replaced("n/old"); retired != want || replaced != want {
+			t.Errorf("%s: retired %t, replaced %t", reason, retired, replaced)
 		}
 	}
 }

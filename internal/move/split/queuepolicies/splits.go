@@ -48,6 +48,14 @@ func targetsOf(s *v1alpha1.ClusterSplit) (keys []string) {
 	return keys
 }
 
+// awaitsClass reports whether a class of a split with relays is still on the source, and has this target.
+func awaitsClass(s *v1alpha1.ClusterSplit, key string) bool {
+	return slices.ContainsFunc(s.Spec.Classes, func(class v1alpha1.SplitClass) bool {
+		onSource := func(c v1alpha1.SplitClassStatus) bool { return c.Name == class.Name && c.Home == v1alpha1.HomeSource }
+		return split.KeyOf(split.RefOf(class), s.Namespace) == key && slices.ContainsFunc(s.Status.Classes, onSource)
+	})
+}
+
 // sourceOf returns the key that the source of a split has, or had, for the QueuePolicy; "" if the split may not use it.
 func (in Input) sourceOf(s *v1alpha1.ClusterSplit) string {
 	if ref := split.SourceRef(s); ref != nil {
