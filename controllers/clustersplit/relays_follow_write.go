@@ -7,7 +7,6 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/base/writelog"
-	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/follow"
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/move/split/retries"
@@ -25,7 +24,7 @@ func (r *Reconciler) writeFollowed(ctx context.Context, s *v1alpha1.ClusterSplit
 	for _, c := range clusters {
 		m := all.at(c.Key)
 		for _, vhost := range decision.VHosts[c.Key] {
-			w.do(func() error { return m.restoreVHost(writelog.WithReason(ctx, follow.WhyRestored), s, vhost) }, c.Key)
+			w.do(func() error { return m.addVHosts(ctx, s, []string{vhost}) }, c.Key)
 		}
 
 		var skipped follow.Skipped
@@ -44,18 +43,6 @@ func (r *Reconciler) writeFollowed(ctx context.Context, s *v1alpha1.ClusterSplit
 		}
 	}
 	return w.failure
-}
-
-func (m *member) restoreVHost(ctx context.Context, s *v1alpha1.ClusterSplit, name string) error {
-	if err := m.PutVHost(ctx, name); err != nil {
-		return err
-	}
-
-	queueType := split.DefaultQueueType(m.At.Cluster)
-	if queueType == "" || !split.Converts(s.Spec) {
-		return nil
-	}
-	return m.SetDefaultQueueType(ctx, name, queueType)
 }
 
 // sendFollowed executes one write. login is what the cluster has of its user.

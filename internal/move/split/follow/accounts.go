@@ -4,8 +4,7 @@ import "fmt"
 
 const (
 	whyFollowed = "its original on the source has changed"
-	// WhyRestored is the reason of the writes to a cluster that has lost data.
-	WhyRestored = "the cluster has lost it with its data"
+	whyRestored = "the cluster has lost it with its data"
 )
 
 // restoreVHosts creates the vhosts of a target that has lost all its data. Any other missing vhost was deleted by a user.
@@ -103,7 +102,7 @@ func (d *decider) restoreAccount(e *entry, target *reading) {
 	if e.Kind == User && target.Foreign {
 		value = withStandIns(value, target)
 	}
-	d.out.Writes[target.Key] = append(d.out.Writes[target.Key], Write{Key: e.Key, Value: value, Why: WhyRestored})
+	d.out.Writes[target.Key] = append(d.out.Writes[target.Key], Write{Key: e.Key, Value: value, Why: whyRestored})
 }
 
 // tooEarly reports whether an object has to wait for the routing of its vhost. A permission would admit publishers whose messages are

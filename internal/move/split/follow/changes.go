@@ -26,7 +26,7 @@ func (d *decider) noteOriginal(e *entry) {
 	}
 
 	noHistory := source.first || source.replaced
-	lost := e.Original == Absent && source.mayHaveLost(e.Key)
+	lost := e.Original == Absent && (source.mayHaveLost(e.Key) || source.allEmptied) // an import can bring the old identity back
 	switch {
 	case noHistory || lost || source.ignores(e.Key):
 		for target, state := range e.Copies {

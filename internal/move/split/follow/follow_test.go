@@ -121,6 +121,8 @@ func TestATargetGetsBackWhatItHasLost(t *testing.T) {
 		}},
 		"not a deleted vhost": {onTarget: objects{appAccess: gone, rule: gone}, want: objects{appAccess: gone, rule: gone},
 			then: func(w *world) { w.a.noVHost = true }},
+		"not a user that was deleted with its vhost": {onTarget: objects{app: gone}, want: objects{app: gone}, difference: "is missing on a",
+			then: func(w *world) { w.a.noVHost = true }},
 		"only copies in another namespace": {then: wipe, want: objects{late: gone}, before: func(w *world) {
 			w.a.Foreign = true
 			w.a.set(objects{late: user("own"), lateAccess: access(".*")})

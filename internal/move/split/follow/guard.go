@@ -80,7 +80,8 @@ func (g *guard) harmAtHome(q *broker.Queue, key Key, next policySet) string {
 
 	if !reference.known || !after.known {
 		equallyUnknown := reference.known == after.known && original.Type == q.Type
-		if equallyUnknown || !(g.oneBroker.mayDrop() || next.mayDrop()) {
+		matters := g.oneBroker.mayDrop() || next.mayDrop()
+		if equallyUnknown || !matters {
 			return ""
 		}
 		return "matches policies of equal priority, or a pattern that only the broker can evaluate"

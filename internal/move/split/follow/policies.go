@@ -43,7 +43,7 @@ func (d *decider) restorePolicies(lost []*entry, target *reading) {
 
 	for _, e := range lost {
 		d.awaitRestoring(e, target)
-		d.out.Writes[target.Key] = append(d.out.Writes[target.Key], Write{Key: e.Key, Value: e.Copies[target.Key].Had, Why: WhyRestored})
+		d.out.Writes[target.Key] = append(d.out.Writes[target.Key], Write{Key: e.Key, Value: e.Copies[target.Key].Had, Why: whyRestored})
 	}
 }
 

@@ -112,7 +112,7 @@ func (r *reading) ignores(key Key) bool {
 
 // mayHaveLost reports whether a loss of data explains that an object is absent.
 func (r *reading) mayHaveLost(key Key) bool {
-	return r.replaced || r.allEmptied || r.emptied[key.VHost]
+	return r.replaced || r.emptied[key.VHost]
 }
 
 // canHave reports whether the cluster has the vhost of an object.

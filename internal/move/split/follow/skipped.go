@@ -21,7 +21,7 @@ func (s *Skipped) After(w Write, succeeded bool) {
 
 // Has reports whether a write relies on one that has failed, or is about a user that is gone.
 func (s *Skipped) Has(w Write) bool {
-	needsPolicies := w.IsPolicy() || (w.Kind == Permission && w.Why == WhyRestored)
+	needsPolicies := w.IsPolicy() || (w.Kind == Permission && w.Why == whyRestored)
 	if needsPolicies && slices.Contains(s.failedVHosts, w.VHost) {
 		return true
 	}

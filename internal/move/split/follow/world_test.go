@@ -128,7 +128,8 @@ func (w *world) poll() {
 
 	w.last = follow.Next(w.in)
 	var err error
-	if w.in.Record, err = follow.Decode(w.last.Record.Encode()); err != nil {
+	w.in.Record, err = follow.Decode(w.last.Record.Encode())
+	if err != nil {
 		w.t.Fatal(err)
 	}
 

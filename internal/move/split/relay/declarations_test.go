@@ -32,6 +32,11 @@ func TestAnEventOnlyAddsToTheVHostsThatWereRead(t *testing.T) {
 			w.Step()
 			w.Bind(relay.Source, "events", "a.q", "k")
 		}, []string{"/"}, "", false},
+		"a lost marker": {func(w *relaytest.World) {
+			marker, _ := w.Names().Markers(relay.Source)
+			source := w.On(relay.Source)
+			source.Exchanges = slices.DeleteFunc(source.Exchanges, func(e broker.Exchange) bool { return e.Name == marker.Name })
+		}, []string{"/"}, "", false},
 		"an exchange of another type": {func(w *relaytest.World) {
 			w.On(relay.Source).Exchanges[0].Type = "direct"
 		}, []string{"/"}, "", false},
