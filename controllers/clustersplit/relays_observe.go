@@ -12,6 +12,7 @@ import (
 	"github.com/warren-mq/warren/internal/base/schedule"
 	"github.com/warren-mq/warren/internal/kube/target"
 	"github.com/warren-mq/warren/internal/move/link"
+	"github.com/warren-mq/warren/internal/move/migration"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/execution"
 	"github.com/warren-mq/warren/internal/move/split/relay"
@@ -67,6 +68,7 @@ func (r *Reconciler) observeMembers(ctx context.Context, s *v1alpha1.ClusterSpli
 	for _, m := range all {
 		m.seen.SetsNoQueueType = split.SetsNoQueueType(m.At.Cluster)
 		m.seen.DefaultDeadLetters = policy.DefaultDeadLettersByVHost(m.At.Cluster)
+		m.seen.Relaxed = split.Relaxed(m.At.Cluster)
 		m.trusts, m.seen.Untrusted = map[string]link.Trust{}, map[string]string{}
 		for _, peer := range all {
 			if peer == m || m.Client == nil || peer.Client == nil {
@@ -224,6 +226,9 @@ func (m *member) readVHost(ctx context.Context, s *v1alpha1.ClusterSplit, plan *
 	out = &relay.VHost{Shovels: map[string]relay.Shovel{}}
 	if out.Vhost, err = m.Vhost(ctx, name, wholeVHost, began); err != nil {
 		return nil, err
+	}
+	if migration.Replacing(out.Vhost) { // what it lacks must be neither restored, nor removed elsewhere
+		return nil, errors.New("a QueueMigration is replacing queues in vhost " + name + "; if this lasts, check its status")
 	}
 	if out.Consumers, err = m.ConsumersSince(ctx, name, began); err != nil {
 		return nil, err

@@ -157,6 +157,9 @@ func observeMigration(ctx context.Context, r observe.Reader, m *v1alpha1.QueueMi
 			return in, err
 		}
 	}
+	if in.QuorumHomes, err = quorumHomes(ctx, r, m, source.At.Key); err != nil {
+		return in, err
+	}
 	declared, err := target.Shovels(ctx)
 	if err != nil {
 		return in, err

@@ -110,7 +110,7 @@ func (p *pass) unfitHere(i int) string {
 	if q == nil {
 		return "the queue does not exist"
 	}
-	if why := cmp.Or(p.in.Taken[name], natures[definitions.Nature(q)], p.relayed(name)); why != "" {
+	if why := cmp.Or(p.in.Taken[name], natures[definitions.Nature(q)], p.relayedHere(name)); why != "" {
 		return why
 	}
 	if q.Type == broker.Stream {
@@ -136,7 +136,7 @@ func (p *pass) unfitHere(i int) string {
 // hazard reports what replacing a queue now would break; "" for nothing. It is checked until the queue is replaced.
 func (p *pass) hazard(i int) string {
 	_, blocker := p.behaviour(i)
-	return cmp.Or(blocker, p.incompatible(i))
+	return cmp.Or(blocker, p.incompatible(i), p.relayedHere(p.name(i)))
 }
 
 // outdated reports whether a transit queue was declared without the dead-letter settings that its queue has now.

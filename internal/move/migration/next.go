@@ -55,6 +55,8 @@ type Input struct {
 	FreeDisk *int64
 	// Along are queues that other migrations bring to the same target, and that cannot come back.
 	Along map[string]bool
+	// QuorumHomes are the queues that a ClusterSplit wants as quorum queues on the source.
+	QuorumHomes map[string]bool
 	// Others are the shovels of the whole source that do not belong to this migration. Strangers: there may be users that the source does not know itself. Both
 	// are for queues that stay there.
 	Others    []broker.Shovel

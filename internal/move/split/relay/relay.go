@@ -67,6 +67,7 @@ func Next(in Input) Decision {
 		reportUnrelayed(v, out)
 		p.traffic.ReportStrays(v, out)
 	}
+	p.copies.ReportClassic(out)
 	p.budgets = budget.Divide(snap, memory.budget, p.copies, memory.links.Health, out)
 	p.subscribers = subscribers.Find(snap, memory.subscribers, p.copies, out)
 

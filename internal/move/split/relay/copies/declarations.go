@@ -73,6 +73,8 @@ func (r *Result) convert(q *snapshot.Queue, want broker.Queue, s *snapshot.Site)
 	comesFromHere := s.Key == snapshot.Source || (q.Moves() && s.Key == q.From)
 
 	switch {
+	case LaterClassic(q) && !r.staysClassic(q):
+		return convertLater(q, want, s)
 	case comesFromHere:
 		if plannedClassic(q) && canBeClassic(want) {
 			want.Type = broker.Classic
@@ -96,7 +98,7 @@ func canBeClassic(q broker.Queue) bool {
 	return true
 }
 
-// becomesQuorum reports whether the plan converts a queue. A later queue is converted only while its home is the source.
+// becomesQuorum reports whether the plan converts a queue. One that it lacks is converted while its home is the source.
 func becomesQuorum(q *snapshot.Queue) bool {
 	if q.Planned != nil {
 		return q.Planned.TargetType == broker.Quorum

@@ -1,6 +1,7 @@
 package policies
 
 import (
+	"github.com/warren-mq/warren/internal/move/split/relay/copies"
 	"github.com/warren-mq/warren/internal/move/split/relay/effects"
 	"github.com/warren-mq/warren/internal/move/split/relay/record"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
@@ -21,8 +22,7 @@ func (w Writer) liftDeliveryLimit(s *snapshot.Site, out *effects.List) {
 
 	lifted := groups{}
 	for _, q := range s.Parent.Queues {
-		movesHere := q.Moves() && q.Class.Target == s.Key && q.Home != s
-		if !movesHere || !w.gainsDeliveryLimit(q, s) {
+		if w.Copies.Deleted(q) || !arrivesUnlimited(q, s) || !w.getsDefaultLimit(q, s) {
 			continue
 		}
 
@@ -47,15 +47,21 @@ func (w Writer) liftDeliveryLimit(s *snapshot.Site, out *effects.List) {
 	}
 }
 
-// gainsDeliveryLimit reports whether the default of a target would apply to a queue that has none at home.
-func (w Writer) gainsDeliveryLimit(q *snapshot.Queue, target *snapshot.Site) bool {
-	if q.AtHome() == nil || w.Copies.Deleted(q) {
-		return false
+// arrivesUnlimited reports whether a site is about to become the home of a queue that has had no default delivery limit.
+func arrivesUnlimited(q *snapshot.Queue, s *snapshot.Site) bool {
+	if q.AtHome() == nil {
+		return q.Home == s && copies.LaterClassic(q)
 	}
 
-	next := w.Copies.CopyOn(q, target)
+	movesHere := q.Moves() && q.Class.Target == s.Key && q.Home != s
 	hasDefaultAlready := q.AtHome().Type == broker.Quorum && q.Home.Capabilities.DefaultDeliveryLimit != nil
-	if next.Type != broker.Quorum || hasDefaultAlready {
+	return movesHere && !hasDefaultAlready
+}
+
+// getsDefaultLimit reports whether the default delivery limit of a target would apply to a queue.
+func (w Writer) getsDefaultLimit(q *snapshot.Queue, target *snapshot.Site) bool {
+	next := w.Copies.CopyOn(q, target)
+	if next.Type != broker.Quorum {
 		return false
 	}
 	return next.Arguments["x-"+deliveryLimit] == nil &&

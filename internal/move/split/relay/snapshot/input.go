@@ -42,6 +42,8 @@ type Cluster struct {
 	SetsNoQueueType bool
 	// DefaultDeadLetters are the objects of its spec.defaults.deadLetter, by vhost.
 	DefaultDeadLetters map[string]*policy.DefaultDeadLetters
+	// Relaxed: it is known to accept the declaration of a quorum queue without a type.
+	Relaxed bool
 	// Former: it was a target of an earlier plan.
 	Former bool
 	// Federation, Shovelling and Events: all its nodes have the plugins for that.
