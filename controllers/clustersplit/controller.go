@@ -66,6 +66,7 @@ var steps = []func(*Reconciler, context.Context, *state) error{
 	(*Reconciler).routes,
 	(*Reconciler).approve,
 	(*Reconciler).prepare,
+	(*Reconciler).syncTargets,
 }
 
 // Reconcile does one pass over one ClusterSplit: it plans when that is due, and executes what is approved.

@@ -16,6 +16,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/execution"
 	"github.com/warren-mq/warren/internal/move/split/relay"
+	"github.com/warren-mq/warren/internal/move/split/targets"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/reconciler"
 )
@@ -168,6 +169,12 @@ func (r *Reconciler) make(ctx context.Context, s *v1alpha1.ClusterSplit, class v
 	plan.AcceptMessages(c)
 	plan.AcceptClients(c)
 	plan.CopySettings(c)
+	if err := targets.RecordNeeds(c, class, plan); err != nil {
+		return "", err
+	}
+	if err := targets.RecordTemplate(c, class); err != nil {
+		return "", err
+	}
 	if err := r.Writer.Create(ctx, c); err != nil {
 		return "", err
 	}

@@ -46,6 +46,9 @@ func (st *state) proceeds() bool {
 
 // atRest reports whether nothing waits for a new plan.
 func (st *state) atRest() bool {
+	if st.Targets != nil && len(st.Targets.Failures) > 0 {
+		return false
+	}
 	e := st.Execution
 	return e == nil || (e.Left == 0 && e.Preparing == "" && e.Problem == nil && (st.relays == nil || st.relays.Hold == ""))
 }

@@ -32,6 +32,8 @@ type Split struct {
 	Execution *Execution
 	// Relayed is nil unless the split maintains relays.
 	Relayed *Relayed
+	// Targets is nil until a plan is approved.
+	Targets *Targets
 }
 
 // Execution is how far an approved plan is.
@@ -82,6 +84,7 @@ func ForSplit(in Split, now time.Time) v1alpha1.ClusterSplitStatus {
 		set = set.Treating(v1alpha1.ReasonInTheWay, blockedOutlook(out.Plan, nil))
 	}
 	forProgress(in, &out, set)
+	types = append(types, forTargets(in.Targets, set)...)
 	set.Summarize(status.Yes(v1alpha1.ReasonReady, ready), types...)
 	return out
 }

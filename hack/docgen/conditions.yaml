@@ -122,6 +122,9 @@ conditions:
   TargetReady:
     - "the cluster is ready and has no alarm"
     - "Benchmark"
+  TargetsInSync:
+    - "[edits of templates](../migration/changing-a-target.md) have reached their targets; only `TemplateRejected` and `SettingOverridden` affect `Ready`"
+    - "ClusterSplit"
   Tuned:
     - "the running nodes report the values of `status.tuning`"
     - "WorkloadCluster"
@@ -491,6 +494,9 @@ reasons:
   SeparationAllowed:
     - "An RPC caller gets no replies, and `allowSeparating` accepts that."
     - "None."
+  SettingOverridden:
+    - "A config line of a target contradicts [a setting that its split needs](../migration/changing-a-target.md#settings-that-the-split-needs)."
+    - "Remove the line."
   SnapshotAPIMissing:
     - "Kubernetes has no VolumeSnapshot API."
     - "Install the snapshot CustomResourceDefinitions and the snapshot controller. The operator needs no restart."
@@ -524,6 +530,15 @@ reasons:
   TagNotAllowed:
     - "A tag is [not allowed from another namespace](../operations/security.md#access-from-other-namespaces)."
     - "Remove the tag, or create the WorkloadUser in the cluster's namespace."
+  TargetStalled:
+    - "The WorkloadCluster of a template cannot apply its spec."
+    - "Follow the message, or revert the edit."
+  TemplateConflict:
+    - "An edited field of a template is also set by a direct edit or a manifest of its target."
+    - "Set the same value in both places, or revert the edit of the template."
+  TemplateRejected:
+    - "An edit of a template would make its target invalid."
+    - "Correct the template."
   TooManyQueues:
     - "The routes exceed one ConfigMap, which holds about 15,000 queues."
     - "Split fewer vhosts or classes at a time, with `unassignedQueues: Leave`."

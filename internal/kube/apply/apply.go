@@ -135,7 +135,13 @@ func (w Writer) patchMetadata(ctx context.Context, object client.Object, change 
 		return nil
 	}
 	patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
-	return w.logged(ctx, "update finalizers", object, w.Client.Patch(ctx, object, patch, client.FieldOwner(FieldManager)))
+
+	// The response must not replace the caller's object, to whose spec the cache may have added.
+	written := object.DeepCopyObject().(client.Object)
+	err := w.Client.Patch(ctx, written, patch, client.FieldOwner(FieldManager))
+	object.SetResourceVersion(written.GetResourceVersion())
+	object.SetFinalizers(written.GetFinalizers())
+	return w.logged(ctx, "update finalizers", object, err)
 }
 
 // ClusterStatus writes the status if it differs, and says whether it did.
