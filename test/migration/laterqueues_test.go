@@ -79,7 +79,10 @@ func TestVersionsOfLaterQueues(t *testing.T) {
 			}
 			home.gets(queue, len(m.brokers), queue)
 		}
-		home.checkQuorumDefault(name)
+	}
+
+	for name := range versions {
+		m.on(name, from).checkQuorumDefault(name)
 	}
 }
 
