@@ -29,8 +29,7 @@ func CacheOptions(namespaces []string) cache.Options {
 			byKind[kind] = cache.ByObject{}
 		}
 	}
-	byKind[&v1alpha1.WorkloadCluster{}] = cache.ByObject{Transform: withNeeds}
-	options := cache.Options{DefaultTransform: withSharedText, ByObject: byKind}
+	options := cache.Options{DefaultTransform: withNeeds, ByObject: byKind}
 	if len(namespaces) > 0 {
 		options.DefaultNamespaces = map[string]cache.Config{}
 		for _, namespace := range namespaces {
@@ -40,12 +39,13 @@ func CacheOptions(namespaces []string) cache.Options {
 	return options
 }
 
-// withNeeds adds to the spec of a cluster what its split needs, so that no controller ever sees the cluster without it.
+// withNeeds adds to the spec of a cluster what its split needs, so that no controller ever sees the cluster without it. It is the default
+// transform, because an entry for the Kind would keep the operator from starting before its CustomResourceDefinition exists.
 func withNeeds(object any) (any, error) {
 	if c, ok := object.(*v1alpha1.WorkloadCluster); ok {
 		desired.AddNeeds(c)
 	}
-	return cache.TransformStripManagedFields()(object)
+	return withSharedText(object)
 }
 
 // withoutFigures keeps the results of benchmarks and the plans of splits out of memory; they are read from the API server when they are needed.
