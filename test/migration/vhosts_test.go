@@ -32,8 +32,9 @@ func TestVersionsOfVHostsAfterTheSource(t *testing.T) {
 	m.awaitTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionReady, v1alpha1.ConditionOldQueuesRemoved)
 
 	onA, onB := m.addVHost("later")
-	onA.send(letters(20, "amq.fanout", "key", ""))
-	onB.send(letters(20, "amq.fanout", "key", ""))
+	messages := letters(40, "amq.fanout", "key", "")
+	onA.send(messages[:20])
+	onB.send(messages[20:])
 	onA.gets("a.q", 40, "key")
 	onB.gets("b.q", 40, "key")
 
