@@ -18,6 +18,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 )
 
 // relayedSplit is a split of two queues behind one exchange, under an operator of its own. The target rest is in another namespace.
@@ -109,13 +110,13 @@ func (r *relayedSplit) parts() (out []string) {
 		must(r.t, err)
 		for user, login := range logins {
 			for _, may := range login.Permissions {
-				if broker.OfRelay(user) {
+				if ownership.OfName(user) == ownership.Split {
 					out = append(out, "user "+may.Read+"@"+name)
 				}
 			}
 		}
 		for _, b := range r.servers[name].Bindings("/") {
-			if broker.OfRelay(b.Source) && strings.HasSuffix(b.Source, link.InletSuffix) {
+			if ownership.OfName(b.Source) == ownership.Split && strings.HasSuffix(b.Source, link.InletSuffix) {
 				out = append(out, "inlet "+b.Destination+"@"+name)
 			}
 		}
@@ -199,7 +200,7 @@ func TestASplitWithRelays(t *testing.T) {
 	users, err := r.apis["outside"].Users(t.Context())
 	must(t, err)
 	for _, user := range users {
-		if broker.OfRelay(user.Name) && len(user.Tags) == 0 {
+		if ownership.OfName(user.Name) == ownership.Split && len(user.Tags) == 0 {
 			must(t, r.apis["outside"].PutPermission(t.Context(), user.Name, broker.Permission{VHost: "/", Configure: "^$", Write: "^$", Read: ".*"}))
 		}
 	}
@@ -235,7 +236,7 @@ func TestASplitWithRelays(t *testing.T) {
 	for cluster, want := range map[string][]string{"outside": nil, "runtime": {"runtime.a"}, "rest": {"mail"}} {
 		queues, err := r.apis[cluster].Queues(t.Context(), "/")
 		must(t, err)
-		if !slices.EqualFunc(queues, want, func(q broker.Queue, name string) bool { return q.Name == name && !q.IsRelay() }) {
+		if !slices.EqualFunc(queues, want, func(q broker.Queue, name string) bool { return q.Name == name && !ownership.IsRelay(&q) }) {
 			t.Errorf("%s has %+v", cluster, queues)
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/warren-mq/warren/internal/base/writelog"
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 )
 
 const (
@@ -131,7 +132,7 @@ func (f *followers) run(name string, request reconcile.Request) {
 // vhostsOf returns those of the split in which an application has declared something.
 func (f *follower) vhostsOf(declared []broker.Declaration) (vhosts []string) {
 	for _, d := range declared {
-		if slices.Contains(f.vhosts, d.VHost) && !broker.OfRelay(d.Name) {
+		if slices.Contains(f.vhosts, d.VHost) && ownership.OfName(d.Name) != ownership.Split {
 			vhosts = append(vhosts, d.VHost)
 		}
 	}

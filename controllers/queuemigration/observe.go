@@ -21,7 +21,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/execution"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
-	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/reconciler/observe"
@@ -165,7 +165,7 @@ func observeMigration(ctx context.Context, r observe.Reader, m *v1alpha1.QueueMi
 		return in, err
 	}
 	in.Shovels = migration.Declared(declared, in.Target)
-	in.Others = slices.DeleteFunc(declared, func(s broker.Shovel) bool { return definitions.OfWarren(s.Name) })
+	in.Others = slices.DeleteFunc(declared, func(s broker.Shovel) bool { return ownership.OfName(s.Name).IsMove() })
 	if in.Strangers, err = strangers(ctx, source.Broker); err != nil {
 		return in, err
 	}

@@ -20,7 +20,7 @@ import (
 	"github.com/warren-mq/warren/internal/backup"
 	"github.com/warren-mq/warren/internal/cluster/desired"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
-	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 )
 
 // observe reads what the recorded phase of a single backup needs.
@@ -131,6 +131,6 @@ func (r *Reconciler) linked(ctx context.Context, c *v1alpha1.WorkloadCluster) *b
 		ctrl.LoggerFrom(ctx).Error(err, "cannot list the users and shovels of the cluster; retrying")
 		return nil
 	}
-	return new(slices.ContainsFunc(users, func(u broker.User) bool { return definitions.OfWarren(u.Name) }) ||
-		slices.ContainsFunc(shovels, func(s broker.Shovel) bool { return definitions.OfWarren(s.Name) }))
+	return new(slices.ContainsFunc(users, func(u broker.User) bool { return ownership.OfName(u.Name).IsMove() }) ||
+		slices.ContainsFunc(shovels, func(s broker.Shovel) bool { return ownership.OfName(s.Name).IsMove() }))
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/warren-mq/warren/internal/kube/status"
 	"github.com/warren-mq/warren/internal/kube/target"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 )
 
 // UserTargets is Targets for a WorkloadUser.
@@ -70,7 +71,7 @@ func UserIsFor(u *v1alpha1.WorkloadUser, c *v1alpha1.WorkloadCluster) bool {
 }
 
 // UserMarkerPrefix begins the tag that names the WorkloadUser of a user in the broker.
-const UserMarkerPrefix = "warren-user:"
+const UserMarkerPrefix = ownership.UserTagPrefix
 
 // WithoutUsers removes from an import the users that WorkloadUsers own on a cluster, with their permissions. It also removes the users
 // of WorkloadUsers that were deleted or have no grant, because nothing would revoke those logins again.

@@ -17,6 +17,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/link"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 	"github.com/warren-mq/warren/test/brokers"
 )
 
@@ -242,7 +243,7 @@ func (s *budgetScene) belowItsUse() {
 	policies, err := s.away.api.Policies(s.t.Context(), s.away.vhost)
 	must(s.t, err)
 	for _, p := range policies {
-		if p.Definition["max-length"] != nil && broker.OfRelay(p.Name) {
+		if p.Definition["max-length"] != nil && ownership.OfName(p.Name) == ownership.Split {
 			delete(p.Definition, "max-length")
 			delete(p.Definition, "overflow")
 			p.Definition["max-length-bytes"] = link.NoLimit

@@ -14,6 +14,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 )
 
 // editScene has one consumer for each queue, so that each can change its Service.
@@ -171,7 +172,7 @@ func (s *editScene) isHome(cluster, queue string) {
 		api := admin(s.t, s.brokers[cluster])
 		until(s.t, queue+" is at home on "+cluster, func() bool {
 			all, err := api.Queues(s.t.Context(), p.split.vhost)
-			return err == nil && slices.ContainsFunc(all, func(q broker.Queue) bool { return q.Name == queue && !q.IsRelay() })
+			return err == nil && slices.ContainsFunc(all, func(q broker.Queue) bool { return q.Name == queue && !ownership.IsRelay(&q) })
 		})
 	}
 }

@@ -22,7 +22,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
-	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 	"github.com/warren-mq/warren/test/brokers"
 	"github.com/warren-mq/warren/test/operator"
 )
@@ -208,7 +208,7 @@ func (v *tenant) helpers() (names []string) {
 	shovels, err := v.api.Shovels(v.t.Context())
 	must(v.t, err)
 	add := func(vhost, name string) {
-		if vhost == v.vhost && definitions.OfWarren(name) {
+		if vhost == v.vhost && ownership.OfName(name).IsMove() {
 			names = append(names, name)
 		}
 	}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 )
 
 // linked has a class a, whose queues share the exchange ev with a queue that stays on a source of 3.10.
@@ -38,7 +39,7 @@ func (m *mesh) users(cluster string) map[string]broker.Permission {
 	must(m.t, err)
 	out := map[string]broker.Permission{}
 	for name, login := range logins {
-		if broker.OfRelay(name) && login.Permissions[0].Read != "^$" {
+		if ownership.OfName(name) == ownership.Split && login.Permissions[0].Read != "^$" {
 			out[name] = login.Permissions[0]
 		}
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 )
 
 // Generated topologies are split into two classes under consumers that only reconnect to their Service. At every stage, messages are
@@ -128,14 +129,14 @@ func (s *relayScene) nothingLeft() {
 	for cluster, b := range s.brokers {
 		users, err := admin(s.t, b).Users(s.t.Context())
 		must(s.t, err)
-		if at := slices.IndexFunc(users, func(u broker.User) bool { return broker.OfRelay(u.Name) }); at >= 0 {
+		if at := slices.IndexFunc(users, func(u broker.User) bool { return ownership.OfName(u.Name) == ownership.Split }); at >= 0 {
 			s.t.Errorf("%s still has user %s", cluster, users[at].Name)
 		}
 		for _, p := range s.pairs {
 			v := s.on(cluster, p.split)
 			queues, err := v.api.Queues(s.t.Context(), v.vhost)
 			must(s.t, err)
-			if left := v.helpers(); len(left) > 0 || slices.ContainsFunc(queues, func(q broker.Queue) bool { return q.IsRelay() }) {
+			if left := v.helpers(); len(left) > 0 || slices.ContainsFunc(queues, func(q broker.Queue) bool { return ownership.IsRelay(&q) }) {
 				s.t.Errorf("%s still has relays in %s: %v", cluster, v.vhost, left)
 			}
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 )
 
 // Links are the shovels, as "queue:from>to".
@@ -104,7 +105,7 @@ func (w *World) NewLinks() int { return strings.Count(w.Links(), "a.new-") }
 // PoliciesOf returns the policies of Warren that match a queue on a cluster, the oldest first.
 func (w *World) PoliciesOf(key, queue string) []broker.Policy {
 	return slices.DeleteFunc(slices.Clone(w.On(key).Policies), func(p broker.Policy) bool {
-		return !broker.OfRelay(p.Name) || !regexp.MustCompile(p.Pattern).MatchString(queue)
+		return ownership.OfName(p.Name) != ownership.Split || !regexp.MustCompile(p.Pattern).MatchString(queue)
 	})
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
@@ -99,7 +100,7 @@ func (w *World) relink() {
 		if l.Queue == "" {
 			continue
 		}
-		if emptied := w.Queue(l.From, l.Shovel().Queue); (!emptied.IsRelay() && l.From != l.To) || w.Queue(l.To, l.Shovel().Into) == nil {
+		if emptied := w.Queue(l.From, l.Shovel().Queue); (!ownership.IsRelay(emptied) && l.From != l.To) || w.Queue(l.To, l.Shovel().Into) == nil {
 			w.t.Fatalf("link %+v has no home, or a relay without its policy", l)
 		}
 		inlet, binding := l.Inlet()

@@ -4,10 +4,11 @@ import (
 	"slices"
 
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 )
 
 // TenantTag is on the vhosts and users of benchmarks, and begins their names.
-const TenantTag = "warren-bench"
+const TenantTag = ownership.BenchmarkTag
 
 // TenantName is the name of the vhost and of the user of a run.
 func TenantName(runID string) string { return TenantTag + "-" + runID }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 )
 
 const (
@@ -85,7 +86,7 @@ func withoutLinks(reading broker.TrafficReading) broker.TrafficReading {
 
 	counters := make(map[broker.Counter]float64, len(reading.Counters))
 	for counter, value := range reading.Counters {
-		intoInlet := counter.Kind == broker.ExchangeIn && broker.OfRelay(counter.Exchange)
+		intoInlet := counter.Kind == broker.ExchangeIn && ownership.OfName(counter.Exchange) == ownership.Split
 		if !intoInlet && !internal[counter.Connection] {
 			counters[counter] = value
 		}

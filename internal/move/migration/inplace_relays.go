@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
@@ -17,7 +18,7 @@ func (p *pass) relayedHere(name string) string {
 	switch {
 	case q == nil || p.relayed(name) == "":
 		return ""
-	case q.IsRelay():
+	case ownership.IsRelay(q):
 		return "it is a relay of a ClusterSplit: convert the queue on the target of its class"
 	case !p.in.QuorumHomes[name]:
 		return "it has relays of a ClusterSplit: it can be converted once its class has queueType Quorum and has settled on this cluster, " +

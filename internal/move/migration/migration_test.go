@@ -11,7 +11,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
-	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 	"github.com/warren-mq/warren/test/golden"
 )
 
@@ -47,7 +47,7 @@ func (w *world) check() {
 func TestNamesAreKnownAsOurs(t *testing.T) {
 	m := &v1alpha1.QueueMigration{ObjectMeta: metav1.ObjectMeta{UID: "6d1e"}, Spec: v1alpha1.QueueMigrationSpec{Queues: []v1alpha1.MigratedQueue{{Name: "jobs"}}}}
 	for _, name := range []string{gateName, transitOf("6d1e", "jobs"), (Helpers{}).markerOf(m, group{queues: []int{0}})} {
-		if !definitions.OfWarren(name) {
+		if !ownership.OfName(name).IsMove() {
 			t.Errorf("%s is taken for somebody else's", name)
 		}
 	}

@@ -1,7 +1,7 @@
 package migration
 
 import (
-	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
@@ -11,10 +11,10 @@ func (p *pass) relayed(name string) string {
 		p.linked = map[string]bool{}
 		for _, v := range []*topology.Vhost{p.in.Source, p.in.Target} {
 			for i := range v.Queues {
-				p.linked[v.Queues[i].Name] = p.linked[v.Queues[i].Name] || v.Queues[i].IsRelay()
+				p.linked[v.Queues[i].Name] = p.linked[v.Queues[i].Name] || ownership.IsRelay(&v.Queues[i])
 			}
 			for _, b := range v.Bindings {
-				p.linked[b.Destination] = p.linked[b.Destination] || broker.OfRelay(b.Source)
+				p.linked[b.Destination] = p.linked[b.Destination] || ownership.OfName(b.Source) == ownership.Split
 			}
 		}
 	}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/move/link"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
-	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 )
 
 // Silence is how long an old queue has held nothing while nothing came to it. It is kept by the running program and not recorded: what
@@ -90,7 +90,7 @@ func Hoarded(heard map[string]Silence) (queues []string) {
 func Holders(consumers []broker.Consumer) string {
 	var out []string
 	for _, c := range consumers {
-		if !definitions.OfWarren(c.User) { // its own shovel
+		if !ownership.OfName(c.User).IsMove() { // its own shovel
 			out = append(out, fmt.Sprintf("%s of user %s, connection %s", c.Tag, c.User, c.Connection))
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/link/rehearsal"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 )
 
 // Findings on the limits of vhosts and nodes.
@@ -61,7 +62,7 @@ func (p *planner) limits() {
 		t := p.in.Targets[sent.Key]
 		has := cmp.Or(t.Has, &definitions.Document{})
 		if begun = p.underWay(i); p.plan.Relays != nil {
-			begun = p.in.Relayed && slices.ContainsFunc(has.Exchanges, func(e broker.Exchange) bool { return broker.OfRelay(e.Name) })
+			begun = p.in.Relayed && slices.ContainsFunc(has.Exchanges, func(e broker.Exchange) bool { return ownership.OfName(e.Name) == ownership.Split })
 		}
 		all := p.demands(i, has.Queues)
 		p.fits(sent.Name, t.Limits.gauges(has.Queues, true), all, *cmp.Or(t.Nodes, new(1)), begun)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 )
 
 // An edit is planned as one split for each cluster that queues leave, in which that cluster is the source and all other queues have
@@ -287,7 +288,7 @@ func (e *editor) strangers() (out []Object) {
 		}
 		for i := range has.Queues {
 			q := &has.Queues[i]
-			if at := (Object{q.VHost, q.Name}); definitions.Nature(q) == "" && !q.IsRelay() && e.copies[at] == nil {
+			if at := (Object{q.VHost, q.Name}); definitions.Nature(q) == "" && !ownership.IsRelay(q) && e.copies[at] == nil {
 				out = append(out, at)
 			}
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
@@ -94,7 +95,7 @@ func (p *planner) judgeResidents(i int, t Target) {
 	for at := range t.Has.Queues {
 		q := &t.Has.Queues[at]
 		v := p.byName[q.VHost]
-		if v == nil || v.all&(1<<i) == 0 || q.IsRelay() || Internal(q.Name) || definitions.Nature(q) != "" {
+		if v == nil || v.all&(1<<i) == 0 || ownership.IsRelay(q) || Internal(q.Name) || definitions.Nature(q) != "" {
 			continue
 		}
 		for kind, ranking := range v.rankings[i] {
@@ -202,7 +203,7 @@ func (p *planner) otherSplits() {
 		for _, e := range has.Exchanges {
 			v := p.byName[e.VHost]
 			owner := e.Name[:min(len(e.Name), len(p.in.Owner))]
-			if broker.OfRelay(e.Name) && strings.HasSuffix(e.Name, "-"+DurableMarker) && owner != p.in.Owner &&
+			if ownership.OfName(e.Name) == ownership.Split && strings.HasSuffix(e.Name, "-"+DurableMarker) && owner != p.in.Owner &&
 				(p.in.Layout != nil || (v != nil && v.all != 0)) {
 				p.find(AlreadySplit, fmt.Sprintf("%s on %s (%s)", e.VHost, cluster, cmp.Or(p.in.Splits[owner], "not in this namespace")))
 			}

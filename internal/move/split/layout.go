@@ -135,7 +135,7 @@ func (e *editor) findCopies() {
 	add := func(key string, queues []broker.Queue) {
 		for i := range queues {
 			q := &queues[i]
-			if at := (Object{q.VHost, q.Name}); definitions.Nature(q) == "" && !Internal(q.Name) && !definitions.OfWarren(q.Name) &&
+			if at := (Object{q.VHost, q.Name}); definitions.Nature(q) == "" && !Internal(q.Name) &&
 				(key == SourceKey || slices.Contains(e.vhosts, q.VHost)) {
 				if e.copies[at] == nil {
 					e.copies[at] = map[string]*broker.Queue{}
@@ -164,11 +164,11 @@ func (e *editor) findHome(q *resident) bool {
 		return false
 	default:
 		keys := append([]string{q.class.Target}, slices.Sorted(maps.Keys(copies))...)
-		q.home = keys[max(0, slices.IndexFunc(keys, func(key string) bool { return copies[key] != nil && !copies[key].IsRelay() }))]
+		q.home = keys[max(0, slices.IndexFunc(keys, func(key string) bool { return copies[key] != nil && !ownership.IsRelay(copies[key]) }))]
 	}
 	q.has = copies[q.home]
 	for _, key := range slices.Sorted(maps.Keys(copies)) { // its home was not read, or has yet to get it
-		if key == SourceKey || q.planned != nil || copies[key].IsRelay() {
+		if key == SourceKey || q.planned != nil || ownership.IsRelay(copies[key]) {
 			q.has = cmp.Or(q.has, copies[key])
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/warren-mq/warren/internal/cluster/desired"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 )
 
 // mostLeftOut is how many omitted objects a plan lists. Its finding counts all of them.
@@ -69,7 +70,7 @@ func leftOutOfCluster(s Source, moves map[string]bool, omit func(fmt.Stringer, s
 	}
 	for _, u := range s.Has.Users {
 		switch at := (definitions.Object{Kind: definitions.KindUser, Name: u.Name}); {
-		case definitions.OfWarren(u.Name), u.Name == desired.AdminUser:
+		case ownership.OfName(u.Name).IsMove(), u.Name == desired.AdminUser:
 		case !copied[u.Name]:
 			omit(at, "guest, or without permissions in a vhost that moves")
 		case slices.Contains(u.Tags, broker.Administrator):
@@ -77,7 +78,7 @@ func leftOutOfCluster(s Source, moves map[string]bool, omit func(fmt.Stringer, s
 		}
 	}
 	for _, one := range s.Has.Parameters {
-		if moves[one.VHost] && one.Component != vhostLimits && !definitions.OfWarren(one.Name) {
+		if moves[one.VHost] && one.Component != vhostLimits && !ownership.OfName(one.Name).IsMove() {
 			omit(definitions.Object{Kind: definitions.KindParameter, VHost: one.VHost, Name: one.Component + "/" + one.Name}, "not copied")
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
 	"github.com/warren-mq/warren/internal/rabbitmq/limits"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 )
 
 // Limits are the limits of a cluster, and what counts towards them.
@@ -85,10 +86,10 @@ type gauge struct {
 	limit, used, ours int
 }
 
-func ofLink(c broker.Connection) bool { return c.Internal() || definitions.OfWarren(c.User) }
+func ofLink(c broker.Connection) bool { return c.Internal() || ownership.OfName(c.User).IsMove() }
 
 func ofSplit(q *broker.Queue) bool {
-	return definitions.OfWarren(q.Name) || definitions.Nature(q) == definitions.OfFederation
+	return ownership.OfName(q.Name).IsMove() || definitions.Nature(q) == definitions.OfFederation
 }
 
 // gauges are all limits of a cluster that has these queues.
@@ -96,7 +97,7 @@ func (l *Limits) gauges(queues []broker.Queue, target bool) (out []gauge) {
 	countQueues := func(g gauge) gauge {
 		for i := range queues {
 			if q := &queues[i]; q.VHost == g.vhost || g.unit == clusterQueues {
-				g.add(1, ofSplit(q) || (target && q.IsRelay())) // on the source, a relay takes the place of its queue
+				g.add(1, ofSplit(q) || (target && ownership.IsRelay(q))) // on the source, a relay takes the place of its queue
 			}
 		}
 		return g

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
-	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
@@ -205,13 +205,13 @@ func (p *planner) vhost(name string) *vhost {
 		held: map[*Queue][]Reason{}, heldBehind: map[heldKey]bool{}}
 	v.has = topology.Vhost{Name: name, Capabilities: p.in.Source.Capabilities}
 	// What migrations have there for a while is nobody's plan.
-	plans := func(object string) bool { return !definitions.OfWarren(object) }
+	plans := func(object string) bool { return !ownership.OfName(object).IsMove() }
 	v.has.Queues = of(d.queues, func(q *broker.Queue) bool { return plans(q.Name) },
 		func(a, b *broker.Queue) int { return strings.Compare(a.Name, b.Name) })
 	v.has.Exchanges = of(d.exchanges, func(e *broker.Exchange) bool { return plans(e.Name) },
 		func(a, b *broker.Exchange) int { return strings.Compare(a.Name, b.Name) })
 	v.has.Bindings = of(d.bindings, func(b *broker.Binding) bool { return plans(b.Source) && plans(b.Destination) }, compareBindings)
-	every, byName := func(p *broker.Policy) bool { return !broker.OfRelay(p.Name) }, func(a, b *broker.Policy) int { return strings.Compare(a.Name, b.Name) }
+	every, byName := func(p *broker.Policy) bool { return ownership.OfName(p.Name) != ownership.Split }, func(a, b *broker.Policy) int { return strings.Compare(a.Name, b.Name) }
 	v.has.Policies, v.has.OperatorPolicies = of(d.policies, every, byName), of(d.operatorPolicies, every, byName)
 	v.ownExchanges()
 	v.withoutRelays()
@@ -286,7 +286,7 @@ func compareBindings(a, b *broker.Binding) int {
 // would tell.
 func (v *vhost) shovelled(all []broker.Shovel) map[string]string {
 	out := map[string]string{}
-	for _, s := range slices.DeleteFunc(slices.Clone(all), func(s broker.Shovel) bool { return broker.OfRelay(s.Name) }) {
+	for _, s := range slices.DeleteFunc(slices.Clone(all), func(s broker.Shovel) bool { return ownership.OfName(s.Name) == ownership.Split }) {
 		for _, end := range []broker.ShovelEnd{s.Source, s.Destination} {
 			if end.Exchange == "" {
 				out[end.Queue] = s.Name

@@ -9,6 +9,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
@@ -380,10 +381,10 @@ func (p *planner) existing(i int, queues []broker.Queue) {
 		v, q := p.queue(there.VHost, there.Name)
 		used := *cmp.Or(there.Messages, new(int64))+*cmp.Or(there.Consumers, new(int64)) > 0
 		switch {
-		case q == nil && definitions.Nature(there) == "" && !there.IsRelay() && !p.in.Relayed:
+		case q == nil && definitions.Nature(there) == "" && !ownership.IsRelay(there) && !p.in.Relayed:
 			p.plan.Relays.Foreign = append(p.plan.Relays.Foreign, Object{there.VHost, there.Name})
 		case p.keepsDelayed(i, there):
-		case q != nil && q.relayOn(i) && used && !there.IsRelay():
+		case q != nil && q.relayOn(i) && used && !ownership.IsRelay(there):
 			v.block(q, RelayNameTaken, "on "+p.plan.Targets[i].Name)
 		}
 	}
@@ -393,7 +394,7 @@ func (p *planner) existing(i int, queues []broker.Queue) {
 func (p *planner) allFixed(i int, findings []definitions.Finding, queues []broker.Queue) {
 	relays := map[Object]bool{}
 	for at := range queues {
-		if q := &queues[at]; p.in.Relayed && q.IsRelay() {
+		if q := &queues[at]; p.in.Relayed && ownership.IsRelay(q) {
 			relays[Object{q.VHost, q.Name}] = true
 		}
 	}
@@ -436,7 +437,7 @@ func (p *planner) concludeRelays() {
 
 // withoutRelays hides the policies that protect relays, so that a plan is the same before and after they exist.
 func (v *vhost) withoutRelays() {
-	ours := func(name *string) bool { return name != nil && broker.OfRelay(*name) }
+	ours := func(name *string) bool { return name != nil && ownership.OfName(*name) == ownership.Split }
 	for i := range v.has.Queues {
 		if q := &v.has.Queues[i]; ours(q.Policy) || ours(q.OperatorPolicy) {
 			q.Policy, q.OperatorPolicy, q.EffectiveDefinition = nil, nil, nil

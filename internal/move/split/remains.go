@@ -31,7 +31,7 @@ func Remains(clients broker.Clients, queues []broker.Queue, moved func(*broker.Q
 	for i := range queues {
 		q := &queues[i]
 		switch holds := q.Messages != nil && *q.Messages > 0; {
-		case Internal(q.Name) || q.IsRelay():
+		case Internal(q.Name) || ownership.IsRelay(q):
 		case q.Type == broker.Stream:
 			filled = append(filled, fmt.Sprintf("stream %s in vhost %s", q.Name, q.VHost))
 		case holds:

@@ -8,6 +8,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
@@ -253,7 +254,7 @@ func (p *planner) rank(i int, mapped definitions.Document, target Target) {
 	both := func(ours, theirs []broker.Policy) map[string][]broker.Policy {
 		out, there := map[string][]broker.Policy{}, map[Object]bool{}
 		for _, one := range slices.Concat(theirs, ours) {
-			if at := (Object{one.VHost, one.Name}); !there[at] && !broker.OfRelay(one.Name) {
+			if at := (Object{one.VHost, one.Name}); !there[at] && ownership.OfName(one.Name) != ownership.Split {
 				out[one.VHost], there[at] = append(out[one.VHost], one), true
 			}
 		}

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
-	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
@@ -22,7 +22,7 @@ func HasAll(plugins, wanted []string) bool {
 
 // Internal reports whether Warren or federation created an exchange or a queue for its own use.
 func Internal(name string) bool {
-	return definitions.OfWarren(name) || strings.HasPrefix(name, "federation: ")
+	return ownership.OfName(name).IsMove() || strings.HasPrefix(name, "federation: ")
 }
 
 // Unfederable returns why federation cannot bring a subscriber the messages of its binding; "" if it can. own is the user's policy for

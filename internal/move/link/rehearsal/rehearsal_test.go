@@ -7,7 +7,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/move/link"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
-	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
@@ -40,7 +40,7 @@ func TestEveryScratchObjectIsFoundAgainAndPassesNoMessageOn(t *testing.T) {
 		if found := len(prefix.Leftovers(&v)); found != all || len(PrefixOf("QueueMigration", "n", "s").Leftovers(&v)) > 0 {
 			t.Errorf("%d of %d objects are found", found, all)
 		}
-		if name := trial.Link.Name; !broker.OfRelay(name) || !definitions.OfWarren(name) || !prefix.Owns("federation: "+name+" -> x") {
+		if name := trial.Link.Name; ownership.OfName(name) != ownership.Split || !prefix.Owns("federation: "+name+" -> x") {
 			t.Errorf("%s would count as an application's", name)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 )
 
 // left reports whether a class of a split with relays has begun to leave the source.
@@ -20,7 +21,7 @@ func left(s *v1alpha1.ClusterSplit, class string) bool {
 // WithRelays adds to the input of a plan what a split has done with relays. kept is the approved plan; nil for none.
 func WithRelays(s *v1alpha1.ClusterSplit, kept *split.Plan, in *split.Input) {
 	has, owner := in.Source.Has, relay.Owner(s)
-	ours := func(name string) bool { return broker.OfRelay(name) && name[:len(owner)] == owner }
+	ours := func(name string) bool { return ownership.OfName(name) == ownership.Split && name[:len(owner)] == owner }
 	in.Relayed = len(s.Status.Classes) > 0 || hasRelays(&has, ours)
 	for _, t := range in.Targets {
 		in.Relayed = in.Relayed || hasRelays(t.Has, ours)
@@ -44,7 +45,7 @@ func noteBegun(s *v1alpha1.ClusterSplit, kept *split.Plan, in *split.Input, ours
 	}
 	for i := range has.Queues {
 		q := &has.Queues[i]
-		if class, _ := classify(Queue{VHost: q.VHost, Name: q.Name}); (class != nil && left(s, class.Name)) || (q.IsRelay() && ours(*q.Policy)) {
+		if class, _ := classify(Queue{VHost: q.VHost, Name: q.Name}); (class != nil && left(s, class.Name)) || (ownership.IsRelay(q) && ours(*q.Policy)) {
 			in.Begun[Queue{VHost: q.VHost, Name: q.Name}] = true
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 	"github.com/warren-mq/warren/test/relaytest"
 )
@@ -37,7 +38,7 @@ func TestAClassMovesAndReturns(t *testing.T) {
 	if settings["message-ttl"] != nil || settings["ha-mode"] != "all" || settings["dead-letter-exchange"] != "dlx" {
 		t.Errorf("the relay on the source has %v", settings)
 	}
-	if home := w.Queue("a", "a.q"); home.IsRelay() || topology.Find(w.On("a").OperatorPolicies, *home.OperatorPolicy).Definition["delivery-limit"] != int64(-1) {
+	if home := w.Queue("a", "a.q"); ownership.IsRelay(home) || topology.Find(w.On("a").OperatorPolicies, *home.OperatorPolicy).Definition["delivery-limit"] != int64(-1) {
 		t.Errorf("the home has policies %s and %s", *home.Policy, *home.OperatorPolicy)
 	}
 	delete(w.On("a").Consumers, "a.q")

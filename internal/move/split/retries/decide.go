@@ -8,6 +8,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/move/link"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 )
 
 // Change replaces the permission of a user.
@@ -27,7 +28,7 @@ type Decision struct {
 func ByVHost(logins map[string]broker.Login) map[string]map[string]broker.Login {
 	grouped := map[string]map[string]broker.Login{}
 	for user, login := range logins {
-		if broker.OfRelay(user) {
+		if ownership.OfName(user) == ownership.Split {
 			continue
 		}
 		for _, permission := range login.Permissions {

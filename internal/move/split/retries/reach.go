@@ -6,6 +6,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
@@ -34,7 +35,7 @@ func (v *VHost) reachedBy(writable topology.Matcher, topics []broker.TopicPermis
 	reached := reach{}
 	for i := range v.has.Queues {
 		q := &v.has.Queues[i]
-		relayable := definitions.Nature(q) == "" && !definitions.OfWarren(q.Name)
+		relayable := definitions.Nature(q) == "" && !ownership.OfName(q.Name).IsMove()
 		ofMQTT := strings.HasPrefix(q.Name, "mqtt-subscription-") // its client cannot name an exchange
 		if need := max(everyQueue, bound[q.Name]); relayable && !ofMQTT && need != Nothing {
 			reached[q.Name] = need
@@ -51,7 +52,7 @@ func (v *VHost) reachedByBindings(writable topology.Matcher, topics []broker.Top
 	reached := reach{}
 	for i := range v.has.Exchanges {
 		e := &v.has.Exchanges[i]
-		if writes, _ := writable.Match(e.Name); !writes || e.Internal || definitions.OfWarren(e.Name) {
+		if writes, _ := writable.Match(e.Name); !writes || e.Internal || ownership.OfName(e.Name).IsMove() {
 			continue
 		}
 

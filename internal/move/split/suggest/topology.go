@@ -9,6 +9,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
@@ -126,7 +127,7 @@ func (t *graph) addQueues(v *topology.Vhost) map[string]*queue {
 	byName, policies := map[string]*queue{}, topology.Rank(v.Policies, v.Capabilities)
 	for i := range v.Queues {
 		q := &queue{Queue: &v.Queues[i]}
-		if definitions.Nature(q.Queue) != "" || definitions.OfWarren(q.Name) {
+		if definitions.Nature(q.Queue) != "" || ownership.OfName(q.Name).IsMove() {
 			continue
 		}
 		definition := q.EffectiveDefinition

@@ -15,6 +15,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 	"github.com/warren-mq/warren/test/relaytest"
 )
 
@@ -209,7 +210,7 @@ func TestAClassicRelayRejectsBeforeItGetsALimit(t *testing.T) {
 	w := relaytest.New(t, false)
 	w.Queue("a", "b.q").Type = broker.Classic
 	for i, p := range w.On("a").Policies { // as a release without budgets left them
-		if broker.OfRelay(p.Name) {
+		if ownership.OfName(p.Name) == ownership.Split {
 			w.On("a").Policies[i].Name = w.Names().Policy("earlier", p.Name)
 			w.On("a").Policies[i].Definition = link.Unlimited(broker.Classic, broker.Capabilities{})
 			w.On("a").Policies[i].ApplyTo = broker.ApplyToQueues

@@ -10,6 +10,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 	"github.com/warren-mq/warren/test/relaytest"
 )
 
@@ -78,7 +79,7 @@ func TestAMirroredQueueMovesToATargetWhoseShovelsCannotBeCancelled(t *testing.T)
 	w.Settle()
 	w.Expect("Target/Settled Source/Settled", "a.q:b>a a.q:old>old b.q:a>old b.q:b>old out:old>a")
 	at := slices.IndexFunc(w.On(relay.Source).Queues, func(q broker.Queue) bool { return strings.HasSuffix(q.Name, snapshot.OutboxSuffix) })
-	if box := w.On(relay.Source).Queues[at]; box.Type != broker.Quorum || !box.IsRelay() || len(w.Last.Warnings) > 0 {
+	if box := w.On(relay.Source).Queues[at]; box.Type != broker.Quorum || !ownership.IsRelay(&box) || len(w.Last.Warnings) > 0 {
 		t.Errorf("the outbox is %+v; warnings: %q", box, w.Last.Warnings)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/relay/record"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
@@ -115,7 +116,7 @@ func (s *Site) index() {
 
 	s.rankings = map[PolicyKind]*topology.Ranking{}
 	for _, kind := range []PolicyKind{Ordinary, Operator} {
-		ofUsers := slices.DeleteFunc(slices.Clone(s.PoliciesOf(kind)), func(p broker.Policy) bool { return broker.OfRelay(p.Name) })
+		ofUsers := slices.DeleteFunc(slices.Clone(s.PoliciesOf(kind)), func(p broker.Policy) bool { return ownership.OfName(p.Name) == ownership.Split })
 		s.rankings[kind] = topology.Rank(ofUsers, s.Capabilities)
 	}
 
