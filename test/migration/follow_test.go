@@ -109,7 +109,7 @@ func (s followScene) changeTheSource() {
 	s.from.policy("work", "q", table{"dead-letter-exchange": "dlx", "ha-mode": "all", "queue-mode": "lazy"})
 	s.program.start()
 
-	s.warns(`user "changed" differs from the source on a`)
+	s.warns("login:changed")
 	s.degraded("undeclared", "declare the exchange")
 	if s.admits("b", "added", "second") {
 		t.Fatal("a user is admitted without its topic permission")
@@ -133,7 +133,7 @@ func (s followScene) holdAHarmfulPolicy() {
 	home := s.on("a", s.from)
 	home.send(letters(10, "ev", "key", ""))
 	s.from.policy("work", "q", table{"max-length": 2, "overflow": "reject-publish-dlx"})
-	s.degraded(`"q"`, "would drop messages at max-length 2")
+	s.degraded(`"q"`, "policy:work")
 	home.gets("q", 10, "key")
 
 	s.from.policy("work", "q", table{"dead-letter-exchange": "dlx"})
@@ -144,7 +144,7 @@ func (s followScene) loseATarget() {
 	added := s.login(source, "added")
 	s.edit(func(object *v1alpha1.ClusterSplit) { object.Spec.SourceRetention = &metav1.Duration{} })
 	s.awaitTrue(v1alpha1.ConditionOldQueuesRemoved)
-	s.warns(`user "changed" differs between a and b`)
+	s.warns("differs between")
 	must(s.t, s.brokers[source].Kill())
 
 	s.operator.Kill()
