@@ -227,9 +227,7 @@ func (m *member) readVHost(ctx context.Context, s *v1alpha1.ClusterSplit, plan *
 	if out.Vhost, err = m.Vhost(ctx, name, wholeVHost, began); err != nil {
 		return nil, err
 	}
-	if migration.Replacing(out.Vhost) { // what it lacks must be neither restored, nor removed elsewhere
-		return nil, errors.New("a QueueMigration is replacing queues in vhost " + name + "; if this lasts, check its status")
-	}
+	out.Replacing = migration.Replacing(out.Vhost)
 	if out.Consumers, err = m.ConsumersSince(ctx, name, began); err != nil {
 		return nil, err
 	}

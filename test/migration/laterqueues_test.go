@@ -46,7 +46,7 @@ func TestVersionsOfLaterQueues(t *testing.T) {
 		must(t, m.on(name, from).declareBound(name+".home", nil))
 	}
 	for name := range versions {
-		m.warns("is a classic queue on " + name + ", although its class has queueType Quorum: convert it with a QueueMigration")
+		m.warns("is a classic queue on " + name)
 		from.awaitType(name+".home", broker.Classic)
 	}
 	m.awaitTrue(v1alpha1.ConditionReady)

@@ -63,8 +63,8 @@ func remains(snap *snapshot.Snapshot, c *Cluster) []string {
 	var queues []broker.Queue
 	var unread []string
 	for _, v := range snap.VHosts {
-		if s := v.Site(c.Key); s.Readable() {
-			queues = append(queues, s.Queues...)
+		if reading := c.VHosts[v.Name]; reading != nil {
+			queues = append(queues, reading.Queues...)
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.Others)) {

@@ -36,7 +36,9 @@ func reportMissingVHosts(snap *snapshot.Snapshot, out *effects.List) {
 	for _, v := range snap.VHosts {
 		for _, s := range v.Members() {
 			clusterResponds := s.Cluster.Unreadable == ""
-			if clusterResponds && !s.Readable() {
+			if s.ReplacingIn(v.Name) {
+				out.Fail("cannot read vhost %q of %s: %s", v.Name, s.Name, snapshot.WhyReplacing)
+			} else if clusterResponds && !s.Readable() {
 				out.Fail("%s has no vhost %q: create it", s.Name, v.Name)
 			}
 		}

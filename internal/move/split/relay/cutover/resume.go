@@ -1,6 +1,7 @@
 package cutover
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
@@ -61,7 +62,7 @@ func Resume(snap *snapshot.Snapshot, signs Signs, out *effects.List) Resumed {
 			state = new(c.Status(v1alpha1.HomeTarget, v1alpha1.CutoverSettled, snap.Now))
 			resumed.Recorded = false
 		case r.unreadable != nil && !r.added(c):
-			out.Problem("cannot read %s: %s", r.unreadable.Name, r.unreadable.Unreadable)
+			out.Problem("cannot read %s: %s", r.unreadable.Name, cmp.Or(r.unreadable.Unreadable, snapshot.WhyReplacing))
 			return Resumed{}
 		case r.needsPreparation(c):
 			out.Wait("the targets to be prepared")
@@ -86,7 +87,7 @@ func Resume(snap *snapshot.Snapshot, signs Signs, out *effects.List) Resumed {
 
 func unreadableTarget(snap *snapshot.Snapshot) *snapshot.Cluster {
 	for _, c := range snap.Clusters {
-		if c.Unreadable != "" && snap.Plan.Relays.IsTarget(c.Key) {
+		if (c.Unreadable != "" || c.ReplacingAny()) && snap.Plan.Relays.IsTarget(c.Key) {
 			return c
 		}
 	}

@@ -37,6 +37,7 @@ func Read(in Input) Builder {
 		b.VHosts = append(b.VHosts, b.readVHost(name, losses))
 	}
 	b.checkNodes()
+	b.keepInterruptions()
 	return b
 }
 
@@ -59,7 +60,7 @@ func (b Builder) readVHost(name string, losses map[string]Losses) *VHost {
 		_, left := Left(b.Split, b.Plan, c.Key)
 		v.Sites = append(v.Sites, &Site{
 			Cluster: c,
-			Reading: c.VHosts[name],
+			Reading: c.usableReading(name),
 			Parent:  v,
 			Retired: b.Retires(c) && !connected(c, name),
 			Losses:  losses[c.Key],

@@ -83,6 +83,8 @@ type Reading struct {
 	Upstreams map[string]bool
 	// GlobalQoS as broker.Fetcher lists it.
 	GlobalQoS map[string]broker.Consumer
+	// Replacing: a QueueMigration was replacing queues during the reading.
+	Replacing bool
 }
 
 // OrZero returns a statistic, or 0 if the broker has not reported it. A positive result is a fact, but 0 is not: use IsZero for that.
