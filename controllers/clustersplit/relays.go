@@ -202,7 +202,7 @@ func (r *Reconciler) relayInput(ctx context.Context, s *v1alpha1.ClusterSplit, a
 	for _, m := range all {
 		in.Clusters = append(in.Clusters, m.seen)
 	}
-	in.Shared, err = r.sharedClusters(ctx, s, approved.Plan)
+	in.Shared, err = r.sharedClusters(ctx, s, all)
 	return in, err
 }
 

@@ -21,18 +21,16 @@ import (
 	"github.com/warren-mq/warren/internal/reconciler"
 )
 
-// sharedClusters returns the keys of the members of a plan that another split uses too.
-func (r *Reconciler) sharedClusters(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan) (map[string]bool, error) {
+// sharedClusters returns the keys of the members that others use too: another split, or another namespace.
+func (r *Reconciler) sharedClusters(ctx context.Context, s *v1alpha1.ClusterSplit, all members) (map[string]bool, error) {
 	var list v1alpha1.ClusterSplitList
 	if err := r.Reader.Cached.List(ctx, &list, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("list ClusterSplits: %w", err)
 	}
 
 	shared := map[string]bool{}
-	for _, key := range plan.Members() {
-		shared[key] = slices.ContainsFunc(list.Items, func(other v1alpha1.ClusterSplit) bool {
-			return other.UID != s.UID && split.Names(&other, key)
-		})
+	for _, m := range all {
+		shared[m.seen.Key] = vhosts.Shared(s, m.At.Cluster, list.Items)
 	}
 	return shared, nil
 }

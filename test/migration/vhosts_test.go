@@ -38,7 +38,8 @@ func TestVersionsOfVHostsAfterTheSource(t *testing.T) {
 	onA.gets("a.q", 40, "key")
 	onB.gets("b.q", 40, "key")
 
-	m.onTargets("rabbitmqctl", "eval", `{ok, Pid} = rabbit_vhost_sup_sup:get_vhost_sup(<<"first">>), `+
+	m.onTargets("rabbitmqctl", "eval", `application:set_env(rabbit, vhost_process_reconciliation_enabled, false), `+
+		`{ok, Pid} = rabbit_vhost_sup_sup:get_vhost_sup(<<"first">>), `+
 		`{parent, Wrapper} = process_info(Pid, parent), ok = supervisor:terminate_child(rabbit_vhost_sup_sup, Wrapper).`)
 	m.awaitCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonRelaysDegraded)
 	m.onTargets("rabbitmqctl", "restart_vhost", "-p", "first")

@@ -31,7 +31,7 @@ type Input struct {
 	Plan *split.Plan
 	// Clusters are the members of the plan.
 	Clusters []*Cluster
-	// Shared are the keys of those that another split uses too.
+	// Shared are the keys of those that another split or namespace uses too.
 	Shared map[string]bool
 	// Prepared: the targets have what the plan needs, so that the first relays can be created.
 	Prepared bool

@@ -27,7 +27,7 @@ type Result struct {
 	Problems, Warnings []string
 }
 
-// Follow compares the vhosts of each cluster with its previous reading. shared are the keys of the clusters that another split uses too.
+// Follow compares the vhosts of each cluster with its previous reading. shared are the keys of the Shared clusters.
 func Follow(in snapshot.Input, shared map[string]bool) (r Result) {
 	retiring := snapshot.Retiring(in.Split, in.Plan, in.Now)
 	running := len(in.Split.Status.Classes) > 0 && in.Split.DeletionTimestamp.IsZero()
@@ -45,7 +45,7 @@ func Follow(in snapshot.Input, shared map[string]bool) (r Result) {
 		return r
 	}
 
-	for _, name := range r.names() {
+	for _, name := range r.names(planned) {
 		if slices.Contains(planned, name) {
 			r.decideDeletion(name)
 		} else if ownership.OfVHost(name) == ownership.Application {
@@ -55,13 +55,14 @@ func Follow(in snapshot.Input, shared map[string]bool) (r Result) {
 	return r
 }
 
-// names are the vhosts of all listings, sorted.
-func (r *Result) names() []string {
-	all := map[string]record.Presence{}
+// names are the vhosts of the plan and of all listings, sorted.
+func (r *Result) names(planned []string) []string {
+	all := slices.Clone(planned)
 	for _, listing := range r.Listings {
-		maps.Copy(all, listing)
+		all = slices.AppendSeq(all, maps.Keys(listing))
 	}
-	return slices.Sorted(maps.Keys(all))
+	slices.Sort(all)
+	return slices.Compact(all)
 }
 
 // where returns the names of the members on which a vhost has a state.
@@ -94,6 +95,9 @@ func (r *Result) decideDeletion(vhost string) {
 	case len(deleted) > 0 && len(present) > 0:
 		r.Problems = append(r.Problems, fmt.Sprintf("vhost %q was deleted on %s, but not on %s: delete it there too, or create it again",
 			vhost, strings.Join(deleted, ", "), strings.Join(present, ", ")))
+	case len(present) == 0:
+		r.Problems = append(r.Problems, fmt.Sprintf("no cluster has vhost %q, and it may have been lost: restore it. To remove it from "+
+			"the split, create it on all clusters, wait for Ready, and delete it again", vhost))
 	}
 }
 

@@ -86,3 +86,30 @@ func TestAVHostLeavesOnlyIfEveryClusterShowsItsDeletion(t *testing.T) {
 		}
 	}
 }
+
+func TestWhichClustersAreShared(t *testing.T) {
+	own := v1alpha1.ClusterSplit{}
+	own.Namespace = "shop"
+	own.Spec.Source.ClusterRef = &v1alpha1.PolicyClusterReference{Name: "a"}
+
+	for name, c := range map[string]struct {
+		namespace, admits, split string
+		shared                   bool
+	}{
+		"its own":              {namespace: "shop", admits: "shop"},
+		"in another namespace": {namespace: "platform", admits: "shop", shared: true},
+		"admits others":        {namespace: "shop", admits: "*", shared: true},
+		"in another split":     {namespace: "shop", admits: "shop", split: "other", shared: true},
+	} {
+		cluster := &v1alpha1.WorkloadCluster{}
+		cluster.Namespace = c.namespace
+		cluster.Name = "a"
+		cluster.Spec.Access.UserNamespaces = v1alpha1.NamespaceList{c.admits}
+		listed := own
+		listed.Name = c.split
+
+		if got := Shared(&own, cluster, []v1alpha1.ClusterSplit{listed}); got != c.shared {
+			t.Errorf("%s: shared is %t", name, got)
+		}
+	}
+}
