@@ -42,7 +42,8 @@ func TestTheManifestsRebuildASplit(t *testing.T) {
 
 	source := app.split.Spec.Source
 	app.split.Spec.Source = v1alpha1.SplitSource{}
-	if out, err := k.Kubectl(t.Context(), "apply", "-f", app.render()); !strings.Contains(fmt.Sprint(out, err), "until the source has retired") {
+	out, err := k.Kubectl(t.Context(), "apply", "-f", app.render())
+	if !strings.Contains(fmt.Sprint(out, err), v1alpha1.ConditionOldQueuesRemoved) {
 		t.Fatalf("the source was dropped before it had retired: %s, %v", out, err)
 	}
 	app.split.Spec.Source = source

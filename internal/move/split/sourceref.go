@@ -9,7 +9,8 @@ import (
 
 // HadSource reports whether a split began with a source, which its spec may have dropped since. approved is nil for none.
 func HadSource(spec v1alpha1.ClusterSplitSpec, approved *Plan) bool {
-	return HasSource(spec) || (approved != nil && approved.Relays != nil && approved.Relays.Source != "")
+	planned := approved != nil && approved.Relays != nil && approved.Relays.Source != ""
+	return planned || HasSource(spec)
 }
 
 // SourceRef names the WorkloadCluster that is the source of a split, or was until the spec dropped it. It is nil for an external source.
