@@ -163,7 +163,10 @@ func TestAFinishedSplitCreatesItsTargetsBeforeTheirLoginExists(t *testing.T) {
 		Name: "orders", Queues: []string{".*"}, LoginSecretRef: &v1alpha1.LocalSecretReference{Name: "app-binding"},
 		Target: v1alpha1.SplitTarget{Template: &v1alpha1.ClusterTemplate{Spec: runtime.RawExtension{Raw: []byte(`{"version": "4.3"}`)}}},
 	}}
+	earlierLogins := &corev1.Secret{ObjectMeta: split.Page(s, "followed", 0, "", nil).ObjectMeta}
+	must(t, kube.Create(t.Context(), earlierLogins))
 	must(t, kube.Create(t.Context(), s))
 
 	eventually(t, "the target is created", func() error { return get(t, s.Namespace, "orders", &v1alpha1.WorkloadCluster{}) })
+	must(t, gone(t, earlierLogins))
 }

@@ -118,6 +118,9 @@ func (r *Reconciler) approve(ctx context.Context, st *state) error {
 	if err := r.Writer.AddFinalizer(ctx, s, v1alpha1.FinalizerClusterSplit); err != nil || !st.Execution.Approval.Adopt {
 		return err
 	}
+	if err := r.forgetPredecessor(ctx, st); err != nil {
+		return err
+	}
 	if err := r.storeApproved(ctx, s, plan); err != nil {
 		return err
 	}

@@ -54,6 +54,21 @@ func (r *Reconciler) updateRecords(ctx context.Context, st *state) error {
 	return r.amend(ctx, st, execution.Recognize(s, st.relays.Plan, st.input, source))
 }
 
+// forgetPredecessor deletes the users and policies that an earlier split of this name has recorded, if this one starts over. Its
+// targets would otherwise count as clusters that have lost their data, and get those logins.
+func (r *Reconciler) forgetPredecessor(ctx context.Context, st *state) error {
+	if st.approved != nil || st.input.Relayed {
+		return nil
+	}
+	live, err := r.findFollowed(ctx, st.Object)
+	if err != nil || !holdsFollowed(live) {
+		return err
+	}
+
+	r.following.Delete(st.Object.UID)
+	return r.Writer.Delete(writelog.WithReason(ctx, "it is the record of an earlier split"), live)
+}
+
 func (r *Reconciler) storeApproved(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan) error {
 	live, err := SplitPages(ctx, r.Reader, s, split.Approved)
 	if err == nil {

@@ -84,7 +84,7 @@ func Page(s *v1alpha1.ClusterSplit, which string, i int, key string, data []byte
 		},
 		BinaryData: map[string][]byte{key: data},
 	}
-	if which == Copies {
+	if isPlan := which == Current || which == Approved; !isPlan {
 		release(page)
 	}
 	return page
