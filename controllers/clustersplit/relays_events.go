@@ -46,6 +46,8 @@ type follower struct {
 	api    broker.Client
 	vhosts []string
 	until  time.Time
+	// clustered: the cluster has several nodes.
+	clustered bool
 	// pause is how long the last reconcile read the clusters. Events start reconciles at least twice that apart, so that
 	// complete readings take at most half of the time.
 	pause time.Duration
@@ -87,7 +89,7 @@ func (r *Reconciler) follow(s *v1alpha1.ClusterSplit, all members, vhosts []stri
 		if f.all[name] == nil {
 			go f.run(name, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(s)})
 		}
-		f.all[name] = &follower{api: m.Client, vhosts: vhosts, until: until, pause: pause, copyIn: copyIn}
+		f.all[name] = &follower{api: m.Client, vhosts: vhosts, until: until, pause: pause, copyIn: copyIn, clustered: len(m.seen.Nodes) > 1}
 	}
 }
 
@@ -108,7 +110,7 @@ func (f *followers) run(name string, request reconcile.Request) {
 	failed := false
 
 	for is := f.current(name); is != nil; is = f.current(name) {
-		declared, err := events.fetch(ctx, is.api)
+		declared, err := events.fetch(ctx, is.api, is.clustered)
 		if err != nil && !failed && ctx.Err() == nil {
 			log.Error(err, "cannot follow the events of a cluster; changes are found by polling")
 		}
@@ -159,14 +161,14 @@ type subscription struct {
 }
 
 // fetch returns the new events, and keeps the queue in existence.
-func (s *subscription) fetch(ctx context.Context, api broker.Client) ([]broker.Declaration, error) {
+func (s *subscription) fetch(ctx context.Context, api broker.Client, clustered bool) ([]broker.Declaration, error) {
 	declared, err := api.Declarations(ctx, s.queue)
 
 	switch {
 	case broker.UnlessGone(err) != nil:
 		return nil, err
 	case err != nil || s.renewed.IsZero(): // the queue of an earlier release has fewer bindings
-		err = broker.SendAll(ctx, api, broker.SubscribeToDeclarations(s.queue))
+		err = subscribe(ctx, api, s.queue, clustered)
 	case time.Since(s.renewed) >= renewInterval:
 		_, err = api.HoldsNothing(ctx, broker.EventVHost, s.queue)
 	default:

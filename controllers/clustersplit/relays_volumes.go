@@ -86,6 +86,20 @@ func checkJoined(c *v1alpha1.WorkloadCluster, nodes []broker.Node, refilling []s
 	return nil
 }
 
+// subscribe declares the queue of events, but not on a node that has yet to join the others, for the reason given at checkJoined.
+func subscribe(ctx context.Context, api broker.Client, queue string, clustered bool) error {
+	if clustered {
+		nodes, err := api.Nodes(ctx)
+		if err != nil {
+			return err
+		}
+		if len(nodes) == 1 {
+			return fmt.Errorf("node %s lists none of the other nodes", nodes[0].Name)
+		}
+	}
+	return broker.SendAll(ctx, api, broker.SubscribeToDeclarations(queue))
+}
+
 // deletionBegins lets through an object that is being deleted or is gone.
 var deletionBegins = predicate.Funcs{
 	CreateFunc: func(event.CreateEvent) bool { return false },

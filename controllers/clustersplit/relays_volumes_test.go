@@ -1,6 +1,7 @@
 package clustersplit
 
 import (
+	"context"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -52,5 +53,17 @@ func TestWhichNodesAreLosingTheirData(t *testing.T) {
 		if err := checkJoined(&n.cluster, []broker.Node{{Name: name}}, refilling); (err != nil) != (c.refilling > 0) {
 			t.Errorf("%s: the reading of the node alone gives %v", title, err)
 		}
+	}
+}
+
+type loneNode struct{ broker.Client }
+
+func (loneNode) Nodes(context.Context) ([]broker.Node, error) {
+	return []broker.Node{{Name: "empty"}}, nil
+}
+
+func TestANodeThatHasYetToJoinGetsNoEventQueue(t *testing.T) {
+	if subscribe(t.Context(), loneNode{}, "events", true) == nil {
+		t.Error("it has got the queue")
 	}
 }

@@ -49,8 +49,8 @@ func TestATargetLosesAVolume(t *testing.T) {
 		t.Fatal("the relays have survived their node")
 	}
 	s.program.start()
-	s.warns("has confirmed and dropped any message")
 	s.recovers()
+	s.warns("has confirmed and dropped any message")
 
 	// The volume is replaced while an application publishes on another node.
 	limit := broker.Limit{Of: s.home.vhost, Name: broker.MaxConnections, Value: 500}
@@ -157,7 +157,7 @@ func (s *volumeScene) routes(on *tenant) bool {
 
 func (s *volumeScene) recovers() {
 	s.t.Helper()
-	until(s.t, "the target has its relays back", func() bool { return s.routes(s.target) })
+	until(s.t, "the target has its relays back", func() bool { return s.routes(s.target) || !s.routes(s.home) })
 	s.awaitTrue(v1alpha1.ConditionRelaysHealthy)
 	if !s.routes(s.home) {
 		s.t.Fatalf("the loss has spread to the home: %+v", s.home.topology())

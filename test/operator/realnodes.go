@@ -2,6 +2,7 @@ package operator
 
 import (
 	"encoding/json"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -40,7 +41,8 @@ func (h realNodes) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		body = h.withSettings(r, body)
 	}
 
-	w.Header().Set("Content-Type", answer.Header().Get("Content-Type"))
+	maps.Copy(w.Header(), answer.Header())
+	w.Header().Del("Content-Length")
 	w.WriteHeader(answer.Code)
 	_, _ = w.Write(body)
 }

@@ -29,8 +29,8 @@ type Result struct {
 	Lost bool
 }
 
-// Active reports whether there is a vhost to close or to open, or a loss to report.
-func (r *Result) Active() bool { return r.Lost || len(r.Close)+len(r.Open) > 0 }
+// Active reports whether there is a vhost to close, or a loss to report.
+func (r *Result) Active() bool { return r.Lost || len(r.Close) > 0 }
 
 // site is what decides the hold of one vhost on one cluster.
 type site struct {
@@ -57,9 +57,7 @@ func Decide(snap *snapshot.Snapshot, copied *copies.Result, out *effects.List) R
 func (r *Result) decide(s site, out *effects.List) {
 	previous := s.snap.Record.Holds[s.Key][s.Parent.Name]
 	if !s.Readable() {
-		if !s.Gone {
-			r.record(s, previous)
-		}
+		r.keepUnread(s, previous)
 		return
 	}
 
@@ -88,6 +86,18 @@ func (r *Result) decide(s site, out *effects.List) {
 	if s.gate != nil {
 		r.Open[s.Key] = append(r.Open[s.Key], s.Parent.Name)
 		out.Wait("vhost %q of %s to take clients again", s.Parent.Name, s.Name)
+	}
+}
+
+// keepUnread keeps the hold of a site that cannot be read. It still times out if the cluster responds at all, as its plugins show.
+func (r *Result) keepUnread(s site, hold record.Hold) {
+	if s.Gone || hold.Stage == 0 {
+		return
+	}
+
+	r.record(s, hold)
+	if s.Plugins != nil && s.snap.Age(hold.Since) >= longestStage {
+		r.Open[s.Key] = append(r.Open[s.Key], s.Parent.Name)
 	}
 }
 

@@ -37,6 +37,11 @@ func wipe(w *relaytest.World) {
 	w.On("a").Bindings = nil
 }
 
+func failReading(w *relaytest.World) {
+	w.Cluster("a").Unreadable = "a vhost has stopped"
+	w.Cluster("a").Plugins = []string{"rabbitmq_management"}
+}
+
 func recreate(w *relaytest.World) {
 	w.MoveAll()
 	w.Cluster("a").Unreadable = "deleted"
@@ -77,6 +82,7 @@ func TestWhenAVHostRefusesClients(t *testing.T) {
 		"only quorum queues":           {steps{quorum, announce}, "--", ""},
 		"a node that stays away":       {steps{stop, replace, linger, (*relaytest.World).Restart}, "-x--", "stop the publishers"},
 		"a pod that is deleted late":   {steps{announce, linger, stop}, "x-x", "clear_vhost_limits"},
+		"a reading that keeps failing": {steps{announce, failReading, linger}, "xx-", ""},
 		"a deleted split":              {steps{announce, deleted}, "x-", ""},
 		"a lost record":                {steps{announce, unrecorded, replace}, "xx-", ""},
 		"all data":                     {steps{wipe, wait}, "x-", ""},

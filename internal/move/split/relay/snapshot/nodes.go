@@ -47,6 +47,7 @@ func compareNodes(c *Cluster, previous record.Record, booted map[string]time.Tim
 
 	out := continuity{next: map[string]record.Node{}, interrupted: map[record.Host]bool{}, allStopped: len(c.Nodes) > 0}
 	unreachable := nodesWithDownQueues(c)
+	bare := hostsWithoutSurvivors(c, previous)
 	for _, node := range c.Nodes {
 		stopped := hasStopped(node, previous.Booted[c.Key][node.Name], booted[node.Name])
 		out.allStopped = out.allStopped && stopped
@@ -54,7 +55,7 @@ func compareNodes(c *Cluster, previous record.Record, booted map[string]time.Tim
 			break
 		}
 
-		next := compareCounter(node, recorded[node.Name])
+		next := compareCounter(node, recorded[node.Name], bare[record.HostOf(node.Name)])
 		lostVolume := unreachable[node.Name] || slices.Contains(c.Refilling, node.Name)
 		next.Interrupted = next.Interrupted || stopped || lostVolume
 		out.next[node.Name] = next
@@ -89,17 +90,50 @@ func hasStopped(node broker.Node, recorded, estimated time.Time) bool {
 }
 
 // compareCounter finds a reset within the Erlang VM. The counter is rounded down to a power of two, so that the Record seldom changes.
-func compareCounter(node broker.Node, previous record.Node) record.Node {
+// It counts only the declarations of the node's own clients, and may be 0. So a node that is bare of its queues has been reset, unless
+// the counter shows otherwise.
+func compareCounter(node broker.Node, previous record.Node, bare bool) record.Node {
 	if node.QueuesCreated == nil {
-		return record.Node{Created: previous.Created, Interrupted: previous.Created > 0}
+		return record.Node{Created: previous.Created, Interrupted: bare || previous.Created > 0}
 	}
 
 	created := *node.QueuesCreated
-	next := record.Node{Interrupted: created < previous.Created}
+	var next record.Node
 	if created > 0 {
 		next.Created = 1 << (bits.Len64(uint64(created)) - 1)
 	}
+
+	continues := created > 0 && next.Created == previous.Created
+	next.Interrupted = created < previous.Created || (bare && !continues)
 	return next
+}
+
+// hostsWithoutSurvivors are the nodes that had classic queues at the previous reading, and have none of those now.
+func hostsWithoutSurvivors(c *Cluster, previous record.Record) map[record.Host]bool {
+	if len(c.Nodes) < 2 {
+		return nil
+	}
+
+	bare := map[record.Host]bool{}
+	for _, entries := range previous.VHosts {
+		for _, entry := range entries {
+			if entry != nil {
+				bare[entry.Copies[c.Key].Host] = true
+			}
+		}
+	}
+
+	for name, v := range c.VHosts {
+		for i := range v.Queues {
+			q := &v.Queues[i]
+			host := record.HostOf(q.Node)
+			entry := previous.VHosts[name][record.QueueID(q.Name)]
+			if entry != nil && entry.Copies[c.Key].Host == host {
+				delete(bare, host)
+			}
+		}
+	}
+	return bare
 }
 
 // nodesWithDownQueues includes a node that has formed a separate cluster, which RabbitMQ 4.3 reports as running.
