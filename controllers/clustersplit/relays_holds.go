@@ -21,12 +21,20 @@ import (
 // A hold sets the connection limit of a vhost to 0, which leaves the management API and established links working. As in a
 // QueueMigration, an exchange called the gate names who has closed the vhost, and keeps the previous limit.
 
-// applyHolds closes and opens vhosts, and returns the first failure.
-func applyHolds(ctx context.Context, s *v1alpha1.ClusterSplit, all members, d relay.Decision) (failure error) {
+// beginHolds comes before all other writes, because messages are dropped until then. It returns the first failure.
+func beginHolds(ctx context.Context, s *v1alpha1.ClusterSplit, all members, d relay.Decision) (failure error) {
 	for _, m := range all {
-		closeErr := closeVHosts(ctx, m, relay.Owner(s), d.Holds.Close[m.seen.Key])
-		openErr := openVHosts(ctx, m.Client, relay.Owner(s), d.Holds.Open[m.seen.Key])
-		failure = cmp.Or(failure, closeErr, openErr)
+		err := closeVHosts(ctx, m, relay.Owner(s), d.Holds.Close[m.seen.Key])
+		failure = cmp.Or(failure, err)
+	}
+	return failure
+}
+
+// endHolds returns the first failure.
+func endHolds(ctx context.Context, s *v1alpha1.ClusterSplit, all members, d relay.Decision) (failure error) {
+	for _, m := range all {
+		err := openVHosts(ctx, m.Client, relay.Owner(s), d.Holds.Open[m.seen.Key])
+		failure = cmp.Or(failure, err)
 	}
 	return failure
 }

@@ -71,7 +71,6 @@ func (w *writes) send(ctx context.Context, m *member, actions []broker.Action) {
 
 // applyRelays returns the first failure.
 func (r *Reconciler) applyRelays(ctx context.Context, s *v1alpha1.ClusterSplit, all members, d relay.Decision) error {
-	holdErr := applyHolds(ctx, s, all, d)
 	w := r.newWrites()
 
 	w.sendTopology(ctx, all, d)
@@ -79,7 +78,7 @@ func (r *Reconciler) applyRelays(ctx context.Context, s *v1alpha1.ClusterSplit, 
 	w.createLinks(ctx, all, d.Link, stillLinked)
 	closeErr := r.closeConnections(ctx, s, all, d.Close, w.failed)
 
-	return cmp.Or(holdErr, w.failure, closeErr)
+	return cmp.Or(w.failure, closeErr)
 }
 
 func (r *Reconciler) newWrites() *writes {

@@ -31,6 +31,15 @@ func TestEachClusterHasOneCatchAllBinding(t *testing.T) {
 			w.Settle()
 		}
 
+		// A binding that is left out on purpose must not keep clients out after a loss.
+		w.Cluster("a").Managed = true
+		w.On("a").Bindings = nil
+		w.DropExchange("a", relay.Marker(w.Split, "a"))
+		w.Settle()
+		if w.Record.Holds != nil {
+			t.Errorf("the hold has not ended: %+v", w.Record.Holds)
+		}
+
 		for key, want := range map[string]string{relay.Source: "a.dead-letters", "a": "a.dead-letters", "b": "b.dead-letters"} {
 			var got []string
 			for _, b := range w.On(key).Bindings {

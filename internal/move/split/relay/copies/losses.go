@@ -60,7 +60,10 @@ func (r *Result) Routes(s *snapshot.Site) bool {
 	lacksQueue := slices.ContainsFunc(s.Parent.Queues, func(q *snapshot.Queue) bool { return q.On(s) == nil && needed(q) })
 
 	return !lacksQueue && !slices.ContainsFunc(r.graphs[s.Parent].bindings, func(b *binding) bool {
-		absent := b.Wanted() && !s.HasBinding(b.id)
-		return absent && (b.ToExchange || needed(s.Parent.Queue(b.Destination)))
+		if !b.Wanted() || s.HasBinding(b.id) {
+			return false
+		}
+		superseded, _ := r.graphs[s.Parent].supersededOn(s, b)
+		return !superseded && (b.ToExchange || needed(s.Parent.Queue(b.Destination)))
 	})
 }

@@ -57,7 +57,7 @@ func Decide(snap *snapshot.Snapshot, copied *copies.Result, out *effects.List) R
 func (r *Result) decide(s site, out *effects.List) {
 	previous := s.snap.Record.Holds[s.Key][s.Parent.Name]
 	if !s.Readable() {
-		r.keepUnread(s, previous)
+		r.keepUnread(s, previous, out)
 		return
 	}
 
@@ -90,13 +90,15 @@ func (r *Result) decide(s site, out *effects.List) {
 }
 
 // keepUnread keeps the hold of a site that cannot be read. It still times out if the cluster responds at all, as its plugins show.
-func (r *Result) keepUnread(s site, hold record.Hold) {
+func (r *Result) keepUnread(s site, hold record.Hold, out *effects.List) {
 	if s.Gone || hold.Stage == 0 {
 		return
 	}
 
 	r.record(s, hold)
-	if s.Plugins != nil && s.snap.Age(hold.Since) >= longestStage {
+	if s.snap.Age(hold.Since) < longestStage {
+		s.reportHold(hold, out)
+	} else if s.Plugins != nil {
 		r.Open[s.Key] = append(r.Open[s.Key], s.Parent.Name)
 	}
 }
@@ -114,7 +116,7 @@ func (r *Result) record(s site, hold record.Hold) {
 	r.Holds[s.Key][s.Parent.Name] = hold
 }
 
-// nextHold returns the zero value if the site needs none. A hold never returns to an earlier stage, so it cannot renew itself for ever.
+// nextHold returns the zero value if the site needs none. Only a later stage or another loss renews a hold.
 func (s site) nextHold(previous record.Hold) record.Hold {
 	// After a deletion, nothing would open the vhost again.
 	if !s.Managed || s.snap.Deleting() || s.Retired {
@@ -122,10 +124,13 @@ func (s site) nextHold(previous record.Hold) record.Hold {
 	}
 
 	stage := s.stage(previous.Stage != 0 || s.gate != nil)
+	restoreOverdue := previous.Stage == record.Restoring && s.snap.Age(previous.Since) >= longestStage
+	anotherLoss := restoreOverdue && stage != record.Restoring
+
 	switch {
 	case stage == 0:
 		return record.Hold{}
-	case stage > previous.Stage:
+	case stage > previous.Stage || anotherLoss:
 		return record.Hold{Stage: stage, Since: s.snap.Now.Truncate(time.Second).UTC()}
 	}
 	return previous

@@ -58,6 +58,13 @@ func TestWhenAVHostRefusesClients(t *testing.T) {
 	linger := func(w *relaytest.World) { w.Pass(5 * time.Minute) }
 	backlog := func(w *relaytest.World) { w.Fill("a", "b.q", 1, 1) }
 	unbound := func(w *relaytest.World) { w.Unbind(w.On("a"), relaytest.Bound("b.q", "k")) }
+	stuck := func(w *relaytest.World) {
+		w.Queue("a", "b.q").Type = broker.Classic
+		w.Queue("a", "b.q").Node = "n1"
+		w.Keep(unbound)
+		w.Keep(unbound)
+		unbound(w)
+	}
 	deleted := func(w *relaytest.World) { w.Split.DeletionTimestamp = &metav1.Time{Time: w.Now} }
 	paused := func(w *relaytest.World) { w.Split.Spec.Paused = true }
 	external := func(w *relaytest.World) { w.Cluster("a").Managed = false }
@@ -83,6 +90,7 @@ func TestWhenAVHostRefusesClients(t *testing.T) {
 		"a node that stays away":       {steps{stop, replace, linger, (*relaytest.World).Restart}, "-x--", "stop the publishers"},
 		"a pod that is deleted late":   {steps{announce, linger, stop}, "x-x", "clear_vhost_limits"},
 		"a reading that keeps failing": {steps{announce, failReading, linger}, "xx-", ""},
+		"a loss after a stuck restore": {steps{stop, replace, rejoin, stuck, announce}, "-xx-x", ""},
 		"a deleted split":              {steps{announce, deleted}, "x-", ""},
 		"a lost record":                {steps{announce, unrecorded, replace}, "xx-", ""},
 		"all data":                     {steps{wipe, wait}, "x-", ""},

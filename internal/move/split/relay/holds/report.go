@@ -13,8 +13,8 @@ import (
 )
 
 func (s site) reportHold(hold record.Hold, out *effects.List) {
-	out.Fail("%s refuses clients in vhost %q, because %s. If the operator is down, lift that with: "+
-		"rabbitmqctl clear_vhost_limits -p %[2]q", s.Name, s.Parent.Name, s.cause(hold))
+	out.Fail("%s refuses clients in vhost %q, because %s. If the operator is down, lift that with "+
+		"rabbitmqctl clear_vhost_limits -p %[2]q, and set the vhost's max-queues again if it had one", s.Name, s.Parent.Name, s.cause(hold))
 }
 
 func (s site) cause(hold record.Hold) string {
