@@ -63,6 +63,11 @@ func (r *Reconciler) followOriginals(ctx context.Context, s *v1alpha1.ClusterSpl
 		state.hold = "a fix: " + decision.Problems[0]
 	}
 
+	// A lost vhost can look like one that a user has deleted, which would leave the plan.
+	for _, lost := range decision.VHosts {
+		out.VHosts.Deleted = slices.DeleteFunc(out.VHosts.Deleted, func(name string) bool { return slices.Contains(lost, name) })
+	}
+
 	out.Pending = cmp.Or(out.Pending, decision.Pending)
 	out.Problems = append(out.Problems, decision.Problems...)
 	out.Warnings = slices.Concat(differenceWarnings(decision.Differences), unread.warnings, out.Warnings)
@@ -100,9 +105,10 @@ func (r *Reconciler) holdForFollowing(s *v1alpha1.ClusterSplit) string {
 }
 
 // withoutFollowed removes from an import the source's new policies, which have to be checked against the queues of a running target.
+// It also removes what the target has had: after a loss, that comes back with the target's own values, and permissions come last.
 func (r *Reconciler) withoutFollowed(ctx context.Context, s *v1alpha1.ClusterSplit, sent *split.Sent, want definitions.Document,
 ) (definitions.Document, error) {
-	if len(s.Status.Classes) == 0 || !slices.Equal(sent.From, []string{relay.Source}) {
+	if len(s.Status.Classes) == 0 {
 		return want, nil
 	}
 	state, err := r.recallFollowing(ctx, s)
@@ -110,13 +116,30 @@ func (r *Reconciler) withoutFollowed(ctx context.Context, s *v1alpha1.ClusterSpl
 		return want, err
 	}
 
-	kinds := map[definitions.Kind]follow.Kind{definitions.KindPolicy: follow.Policy, definitions.KindOperatorPolicy: follow.OperatorPolicy}
+	fromSource := slices.Equal(sent.From, []string{relay.Source})
 	want, _ = want.Without(func(o definitions.Object) string {
-		key := follow.Key{Kind: kinds[o.Kind], VHost: o.VHost, Name: o.Name}
-		if key.IsPolicy() && state.record.Decides(sent.Key, key) {
+		key := followedKeyOf(o)
+		isNewPolicy := fromSource && key.IsPolicy() && state.record.Decides(sent.Key, key)
+		if isNewPolicy || state.record.Keeps(sent.Key, key) {
 			return "follows the source"
 		}
 		return ""
 	})
 	return want, nil
+}
+
+// followedKeyOf returns the zero value for a kind that is not followed. Topic permissions go with the permission in their vhost.
+func followedKeyOf(o definitions.Object) follow.Key {
+	switch o.Kind {
+	case definitions.KindPolicy:
+		return follow.Key{Kind: follow.Policy, VHost: o.VHost, Name: o.Name}
+	case definitions.KindOperatorPolicy:
+		return follow.Key{Kind: follow.OperatorPolicy, VHost: o.VHost, Name: o.Name}
+	case definitions.KindUser:
+		return follow.Key{Kind: follow.User, User: o.User}
+	case definitions.KindPermission, definitions.KindTopicPermission:
+		return follow.Key{Kind: follow.Permission, VHost: o.VHost, User: o.User}
+	default:
+		return follow.Key{}
+	}
 }

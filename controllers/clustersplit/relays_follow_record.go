@@ -86,9 +86,9 @@ func (r *Reconciler) storeFollowing(ctx context.Context, s *v1alpha1.ClusterSpli
 	return err
 }
 
-// releaseFollowing deletes the record of a deleted split that leaves no relays behind.
+// releaseFollowing deletes the record of a deleted split whose relays are removed.
 func (r *Reconciler) releaseFollowing(ctx context.Context, s *v1alpha1.ClusterSplit) error {
-	if len(s.Status.Classes) > 0 && s.Annotations[v1alpha1.AnnotationRemoveRelays] != "true" {
+	if s.Annotations[v1alpha1.AnnotationRemoveRelays] != "true" {
 		return nil
 	}
 

@@ -38,10 +38,10 @@ func (d *decider) writeAccounts(entries []*entry, target *reading) {
 	}
 }
 
-// mayFollow protects the users that a target has for its own purposes.
+// mayFollow protects what a target has for its own purposes.
 func (d *decider) mayFollow(e *entry, target *reading) bool {
 	if e.User == "" {
-		return true
+		return !target.imposes(e.Key)
 	}
 	user := d.out.Record.entry(userKey(e.User))
 	state := user.Copies[target.Key]
@@ -54,7 +54,7 @@ func (d *decider) mayFollow(e *entry, target *reading) bool {
 	}
 
 	// Another user of the same name gets nothing, and one whose password was changed on the target stays whole.
-	if user.Original == Absent || e.Copies[target.Key].Had == Absent {
+	if target.Foreign || user.Original == Absent || e.Copies[target.Key].Had == Absent {
 		return d.isCopy(e.User, target)
 	}
 	return true

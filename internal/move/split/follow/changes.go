@@ -31,6 +31,9 @@ func (d *decider) noteOriginal(e *entry) {
 	case noHistory || lost || source.ignores(e.Key):
 		for target, state := range e.Copies {
 			state.Due = false
+			if (lost || source.replaced) && state.Had != Absent { // the original may come back from an outdated export
+				state.Detached = true
+			}
 			e.Copies[target] = state
 		}
 	case e.Original != previous:
@@ -51,6 +54,7 @@ func (d *decider) makeDue(e *entry, created bool) {
 		state.Due = true
 		if created && state.Copied == nil {
 			state.Copied = []Value{Absent}
+			state.Detached = state.Had != Absent
 		}
 		e.Copies[c.Key] = state
 	}
@@ -109,7 +113,7 @@ func (d *decider) matches(e *entry, state copyState, target *reading) bool {
 
 	// A plan's mapping of these kinds depends on the queues and connections of its day.
 	if e.Kind == VHostLimit {
-		firstSeen := state.Copied == nil || state.Copied[0] == Absent
+		firstSeen := !state.Detached && (len(state.Copied) == 0 || state.Copied[0] == Absent)
 		return (firstSeen || state.unchanged()) && has.Content().Limit >= e.Original.Content().Limit
 	}
 	return e.IsPolicy() && samePolicy(e.Key, e.Original, has, target)

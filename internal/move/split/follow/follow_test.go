@@ -67,6 +67,17 @@ func TestOtherDifferencesAreNamed(t *testing.T) {
 			want: objects{appAccess: gone}, difference: "is on a but not"},
 		"without a source": {before: limited, onTarget: own, want: own, then: func(w *world) { w.source.retired = true },
 			difference: "differs between a and b"},
+		"a limit that is older than its original": {before: targetHas(objects{vhostLimit: limit(999)}), onSource: objects{vhostLimit: limit(1)},
+			difference: "limits:v", then: func(w *world) {
+				w.settle()
+				w.source.set(objects{vhostLimit: gone})
+			}},
+		"the bounds and users of another namespace": {onSource: objects{vhostLimit: gone, ceiling: gone, appAccess: gone}, difference: "ceiling",
+			before: func(w *world) {
+				w.everywhere(objects{vhostLimit: limit(9), ceiling: policy(0, `"max-length":9`)})
+				w.a.set(own)
+				w.a.Foreign = true
+			}},
 		"a WorkloadUser's": {onSource: objects{app: user("2", "warren-user:n/app")}},
 		"a QueuePolicy's": {onSource: objects{rule: gone},
 			then: func(w *world) { w.a.Managed = follow.Key.IsPolicy }},
@@ -91,6 +102,11 @@ func TestALossOnTheSourceDeletesNothing(t *testing.T) {
 			w.poll()
 			w.source.unmarked = false
 			w.source.hidesUsers = false
+		}},
+		"an outdated export": {difference: "differs from the source", then: func(w *world) {
+			w.source.wipe()
+			w.poll()
+			w.source.set(objects{app: user("old"), appAccess: access("old"), rule: policy(1, `"max-length":1`)})
 		}},
 		"a retired source that returns": {onSource: all, difference: surplus, then: func(w *world) {
 			w.source.retired = true
@@ -164,8 +180,8 @@ func TestAnExemptionIsWrittenBeforeItsLimit(t *testing.T) {
 	w := newWorld(t)
 	w.poll()
 	w.source.set(objects{rule: policy(1, `"max-length":1`), second: policy(2, `"max-length":100`)})
-	if !w.in.Record.Decides("a", second) {
-		t.Error("an import may copy the new policy")
+	if !w.in.Record.Decides("a", second) || !w.in.Record.Keeps("a", rule) {
+		t.Error("an import may copy a policy")
 	}
 	w.poll()
 	w.poll()

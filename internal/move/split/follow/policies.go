@@ -16,7 +16,7 @@ func (d *decider) writePolicies(entries []*entry, target *reading) {
 		case !e.IsPolicy() || !target.canHave(e.Key):
 		case state.Lost:
 			lost[e.VHost] = append(lost[e.VHost], e)
-		case state.follows() && d.hasOriginal(e.Key):
+		case state.follows() && d.hasOriginal(e.Key) && d.mayFollow(e, target):
 			due[e.VHost] = append(due[e.VHost], e)
 			target.busy[e.Key] = true
 		}

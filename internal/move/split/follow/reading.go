@@ -115,6 +115,12 @@ func (r *reading) mayHaveLost(key Key) bool {
 	return r.replaced || r.emptied[key.VHost]
 }
 
+// imposes reports whether an object may be a bound that the owner of a foreign cluster has set, which the source must not lift.
+func (r *reading) imposes(key Key) bool {
+	isBound := key.Kind == OperatorPolicy || key.Kind == VHostLimit
+	return r.Foreign && isBound && r.has[key] != Absent
+}
+
 // canHave reports whether the cluster has the vhost of an object.
 func (r *reading) canHave(key Key) bool { return key.VHost == "" || r.VHosts[key.VHost] != nil }
 

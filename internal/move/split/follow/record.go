@@ -56,13 +56,15 @@ type copyState struct {
 	Copied []Value `json:"copied,omitempty"`
 	// Due: the original has changed since the copy matched it.
 	Due bool `json:"due,omitempty"`
+	// Detached: it is older than its original, or the source has lost that. It follows only after it has matched again.
+	Detached bool `json:"detached,omitempty"`
 	// Room is what the limit of a vhost has beyond its original.
 	Room int `json:"room,omitempty"`
 }
 
 func (c copyState) unchanged() bool { return slices.Contains(c.Copied, c.Had) }
 
-func (c copyState) follows() bool { return c.Due && c.unchanged() }
+func (c copyState) follows() bool { return c.Due && c.unchanged() && !c.Detached }
 
 func (e *entry) hasCopy() bool {
 	for _, state := range e.Copies {
@@ -71,6 +73,12 @@ func (e *entry) hasCopy() bool {
 		}
 	}
 	return false
+}
+
+// Keeps reports whether a target has an object, or will get it back after a loss.
+func (r Record) Keeps(target string, key Key) bool {
+	e := r.entries[key]
+	return e != nil && e.Copies[target].Had != Absent
 }
 
 // Decides reports whether Next decides if a target gets an object of the source, so that nothing else may copy it.
