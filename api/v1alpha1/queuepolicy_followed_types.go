@@ -3,7 +3,7 @@ package v1alpha1
 const (
 	// ReasonCopyDiffers means that a target of a split has another version of the policy, which Warren does not overwrite unasked.
 	ReasonCopyDiffers = "CopyDiffers"
-	// AnnotationReplaceCopies, set to "true" on a QueuePolicy, lets it overwrite such a version.
+	// AnnotationReplaceCopies lets a QueuePolicy overwrite such a version, if it is set to "true".
 	AnnotationReplaceCopies = "rabbitmq.warren.dev/replace-copies"
 )
 

@@ -109,6 +109,13 @@ func (r *Reconciler) tryRoute(ctx context.Context, f *following, route queuepoli
 		return
 	}
 
+	if !deleting && f.NeedsConsent(to) {
+		f.blocked = append(f.blocked, PolicyOn{Cluster: route.To.Key, Unasked: &status.Problem{Reason: v1alpha1.ReasonCopyDiffers,
+			Message: fmt.Sprintf("this target of a split has matching queues without the policy, which may drop their messages. "+
+				"To apply it there too, set the annotation %s=true", v1alpha1.AnnotationReplaceCopies)}})
+		return
+	}
+
 	owned := cmp.Or(policy.Owned(p, route.To.Key), r.adoptCopy(ctx, f, route, to))
 	if owned != nil || !deleting {
 		f.changed = append(f.changed, v1alpha1.ClusterPolicyStatus{Cluster: route.To.Key, Followed: followed, Owned: owned,

@@ -8,18 +8,14 @@ import (
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
 // Follow returns the record with which the policy follows a route; nil if the vhost of its target gives no reason to.
 func (in Input) Follow(route Route, to *topology.Vhost) *v1alpha1.FollowedPolicy {
 	p := in.Policy
-	ours := func(stored broker.Policy) bool {
-		original, _ := policy.OriginalOf(stored.Name)
-		return policy.OfPolicy(p.BrokerPolicyName(), original)
-	}
-	hasCopy := slices.ContainsFunc(to.Policies, ours) || slices.ContainsFunc(to.OperatorPolicies, ours)
-	if !route.Certain && !hasCopy && !in.hasMovedQueue(route, to) {
+	if !route.Certain && !in.hasCopy(to) && !in.hasMovedQueue(route, to) {
 		return nil
 	}
 
@@ -33,6 +29,34 @@ func (in Input) Follow(route Route, to *topology.Vhost) *v1alpha1.FollowedPolicy
 		return nil
 	}
 	return followed
+}
+
+func (in Input) hasCopy(to *topology.Vhost) bool {
+	ours := func(stored broker.Policy) bool {
+		original, _ := policy.OriginalOf(stored.Name)
+		return policy.OfPolicy(in.Policy.BrokerPolicyName(), original)
+	}
+	return slices.ContainsFunc(to.Policies, ours) || slices.ContainsFunc(to.OperatorPolicies, ours)
+}
+
+// NeedsConsent reports whether following could drop messages without any action of the user. The acceptDataLoss of an unchanged
+// spec was not given for queues that have lived on a target without the policy, and may have a backlog by now.
+func (in Input) NeedsConsent(to *topology.Vhost) bool {
+	p := in.Policy
+	edited := p.Generation != p.Status.ObservedGeneration
+	consented := p.Annotations[v1alpha1.AnnotationReplaceCopies] == "true"
+	if !p.Spec.AcceptDataLoss || edited || consented || in.hasCopy(to) {
+		return false
+	}
+
+	ofPolicy := to.Matches(p.Spec.Pattern)
+	for i := range to.Queues {
+		matches, known := ofPolicy.At(i)
+		if (matches || !known) && !ownership.OfQueue(&to.Queues[i]).IsMove() {
+			return true
+		}
+	}
+	return false
 }
 
 // hasMovedQueue reports whether both the policy and a class of the target may match one of its queues.
