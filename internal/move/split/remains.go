@@ -13,19 +13,8 @@ import (
 // Remains names what would be lost with a source: its clients, streams and messages, and the vhosts with queues that have not moved.
 // The entries have no counts of messages, so that they change only when something comes or goes.
 func Remains(clients broker.Clients, queues []broker.Queue, moved func(*broker.Queue) bool) []string {
-	var out []string
-	if clients.ByVHost == nil {
-		out = append(out, "its connections are unknown: "+clients.Unknown)
-	}
-	for _, vhost := range slices.Sorted(maps.Keys(clients.ByVHost)) {
-		counts := map[string]int{}
-		for _, c := range clients.ByVHost[vhost] {
-			counts[fmt.Sprintf("of user %s to vhost %s (%s)", c.User, vhost, c.Wire.Family())]++
-		}
-		for _, whose := range slices.Sorted(maps.Keys(counts)) {
-			out = append(out, Counted(counts[whose], "connections")+" "+whose)
-		}
-	}
+	out := remainingClients(clients)
+
 	var filled []string
 	stay := map[string]int{}
 	for i := range queues {
@@ -47,6 +36,23 @@ func Remains(clients broker.Clients, queues []broker.Queue, moved func(*broker.Q
 	}
 	slices.Sort(filled)
 	return append(out, filled...)
+}
+
+func remainingClients(clients broker.Clients) []string {
+	var out []string
+	if clients.ByVHost == nil {
+		out = append(out, "its connections are unknown: "+clients.Unknown)
+	}
+	for _, vhost := range slices.Sorted(maps.Keys(clients.ByVHost)) {
+		counts := map[string]int{}
+		for _, c := range clients.ByVHost[vhost] {
+			counts[fmt.Sprintf("of user %s to vhost %s (%s)", c.User, vhost, c.Wire.Family())]++
+		}
+		for _, whose := range slices.Sorted(maps.Keys(counts)) {
+			out = append(out, Counted(counts[whose], "connections")+" "+whose)
+		}
+	}
+	return out
 }
 
 // lengthUnknown reports whether a queue may hold messages although it shows none. One without a leader can report 0.
