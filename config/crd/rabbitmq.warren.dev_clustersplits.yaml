@@ -287,8 +287,10 @@ spec:
                         template:
                           description: Template describes a WorkloadCluster that Warren
                             creates when the plan is approved, in this namespace and
-                            named after the class. The cluster is not updated afterwards,
-                            and is kept when the ClusterSplit is deleted.
+                            named after the class. Later edits reach the cluster without
+                            a new approval, and may restart its pods. A field that
+                            was changed on the cluster itself keeps its value. The
+                            cluster is kept when the ClusterSplit is deleted.
                           properties:
                             spec:
                               description: Spec is a WorkloadCluster spec, with the
