@@ -45,16 +45,14 @@ func TestVersionsOfVHostsAfterTheSource(t *testing.T) {
 	m.onTargets("rabbitmqctl", "restart_vhost", "-p", "first")
 
 	must(t, onA.api.DeleteVHost(t.Context(), "first"))
-	m.degraded(`"first"`, "was deleted on a, but not on b")
+	m.degraded(`"first"`, "delete it there too")
 	must(t, onB.api.DeleteVHost(t.Context(), "first"))
 	m.awaitTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionReady)
 	onA.hasNothingOf("first")
 	onB.hasNothingOf("first")
 
 	m.beginUpgrade("a", "4.0")
-	if relay := onA.listed("b.q"); !broker.EqualValues(relay.EffectiveDefinition["delivery-limit"], broker.InterimDeliveryLimit) {
-		t.Errorf("the upgrade has begun while the relay has %v", relay.EffectiveDefinition)
-	}
+	onA.hasInterimLimit("b.q")
 	onA.send(letters(20, "amq.fanout", "key", ""))
 	onB.gets("b.q", 20, "key")
 }
@@ -97,6 +95,18 @@ func (m *mesh) beginUpgrade(cluster, series string) {
 			return strings.HasPrefix(set.Name, cluster) && set.Annotations[v1alpha1.AnnotationLine] == series
 		})
 	})
+}
+
+// hasInterimLimit checks the policy of a relay, because RabbitMQ 3.13 reports the effective definition only with its next statistics.
+func (v *tenant) hasInterimLimit(relay string) {
+	policies, err := v.api.Policies(v.t.Context(), v.vhost)
+	must(v.t, err)
+
+	name := *v.listed(relay).Policy
+	applied := slices.DeleteFunc(policies, func(p broker.Policy) bool { return p.Name != name })
+	if len(applied) == 0 || !broker.EqualValues(applied[0].Definition["delivery-limit"], broker.InterimDeliveryLimit) {
+		v.t.Errorf("the upgrade has begun while the relay has the policy %+v", applied)
+	}
 }
 
 // hasNothingOf checks that a deleted vhost has not come back on the tenant's cluster, and that the users of its links are gone.

@@ -23,10 +23,11 @@ func (f ScaleIn) handOver(d ScaleDecision) (next ScaleDecision, done bool) {
 
 	for i := range f.Queues {
 		q := &f.Queues[i]
-		isLeft := ofSplit(q) && q.Type == broker.Classic && q.Node == d.Node && !q.Exclusive
+		movable := ofSplit(q) && q.Type == broker.Classic && !q.Exclusive
 
 		switch {
-		case !isLeft || len(q.SynchronisedMirrors) > 0: // a mirror takes over
+		case !movable || q.Node != d.Node:
+		case len(q.SynchronisedMirrors) > 0: // a mirror takes over
 		case len(q.Mirrors) > 0:
 			unsynchronised = append(unsynchronised, Name(q))
 		default:
