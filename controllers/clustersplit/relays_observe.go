@@ -125,8 +125,7 @@ func (r *Reconciler) readContent(ctx context.Context, s *v1alpha1.ClusterSplit, 
 		}
 		m.seen.Shovelling = m.seen.Shovelling || len(shovels) > 0
 	}
-	vhosts, err := m.VHosts(ctx)
-	m.seen.AllVHosts = vhosts
+	vhosts, err := m.listVHosts(ctx, relay.Retiring(s, plan, r.Now()))
 	if err == nil {
 		planned := slices.DeleteFunc(plan.VHosts(), func(name string) bool { return !slices.Contains(vhosts, name) })
 		err = r.readVHosts(ctx, s, plan, m, planned, len(vhosts), shovels)

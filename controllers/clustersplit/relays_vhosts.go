@@ -21,6 +21,19 @@ import (
 	"github.com/warren-mq/warren/internal/reconciler"
 )
 
+// listVHosts reads which vhosts a member has. The ID of its database is read afterwards, so that it explains a listing that lacks some.
+func (m *member) listVHosts(ctx context.Context, retiring map[string]bool) ([]string, error) {
+	names, err := m.VHosts(ctx)
+	m.seen.AllVHosts = names
+	if err != nil || !retiring[relay.Source] || retiring[m.seen.Key] {
+		return names, err
+	}
+
+	parameters, err := m.GlobalParameters(ctx)
+	m.seen.DatabaseID, _ = parameters["internal_cluster_id"].(string)
+	return names, err
+}
+
 // sharedClusters returns the keys of the members that others use too: another split, or another namespace.
 func (r *Reconciler) sharedClusters(ctx context.Context, s *v1alpha1.ClusterSplit, all members) (map[string]bool, error) {
 	var list v1alpha1.ClusterSplitList

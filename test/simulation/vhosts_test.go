@@ -187,6 +187,7 @@ func (w *tenancy) reconcile() {
 
 func (w *tenancy) readCluster(key string) *relay.Cluster {
 	out := w.clusters[key].read(w.in.Now)
+	out.DatabaseID = key
 	clear(out.VHosts)
 
 	for p := range w.exists {

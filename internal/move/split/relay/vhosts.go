@@ -21,6 +21,7 @@ func NextWithVHosts(in Input) Decision {
 
 	d.VHosts = change
 	d.Record.Listings = change.Listings
+	d.Record.DatabaseIDs = change.DatabaseIDs
 	d.Problems = slices.Concat(change.Problems, d.Problems)
 	d.Warnings = slices.Concat(d.Warnings, change.Warnings)
 	return d

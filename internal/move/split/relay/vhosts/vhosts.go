@@ -18,8 +18,9 @@ import (
 
 // Result is how the vhosts of a split change.
 type Result struct {
-	// Listings are those of the next Record.
-	Listings record.Listings
+	// Listings and DatabaseIDs are those of the next Record.
+	Listings    record.Listings
+	DatabaseIDs map[string]string
 	// Added join the plan once all Members have them, and Deleted leave it.
 	Added, Deleted []string
 	// Members are the clusters that take part in routing.
@@ -37,9 +38,14 @@ func Follow(in snapshot.Input, shared map[string]bool) (r Result) {
 
 	planned := in.Plan.VHosts()
 	r.Listings = record.Listings{}
+	r.DatabaseIDs = map[string]string{}
 	r.Members = slices.DeleteFunc(slices.Clone(in.Clusters), func(c *snapshot.Cluster) bool { return retiring[c.Key] })
 	for _, c := range r.Members {
 		r.Listings[c.Key] = nextListing(in, c, planned)
+		r.DatabaseIDs[c.Key] = in.Record.DatabaseIDs[c.Key]
+		if c.Unreadable == "" {
+			r.DatabaseIDs[c.Key] = c.DatabaseID
+		}
 	}
 	if slices.ContainsFunc(r.Members, func(c *snapshot.Cluster) bool { return c.Unreadable != "" }) {
 		return r

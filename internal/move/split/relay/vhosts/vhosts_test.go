@@ -9,7 +9,6 @@ import (
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
-	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
 // twoTargets is a split without a source after its first reading. It has the vhosts kept and shop, and target a has another one.
@@ -21,14 +20,15 @@ func twoTargets() snapshot.Input {
 	in.Record.Booted = map[string]map[string]time.Time{}
 
 	for _, key := range []string{"a", "b"} {
-		marker, _ := snapshot.Names{Owner: snapshot.Owner(in.Split), VHost: "kept"}.Markers(key)
 		in.Record.Booted[key] = map[string]time.Time{"node": in.Now.Add(-time.Hour)}
 		in.Clusters = append(in.Clusters, &snapshot.Cluster{Key: key, Name: key, AllVHosts: []string{"kept", "shop"}, NodesReadAt: in.Now,
-			Nodes:  []broker.Node{{Name: "node", Running: true, Uptime: new(time.Hour.Milliseconds())}},
-			VHosts: map[string]*snapshot.Reading{"kept": {Vhost: &topology.Vhost{Exchanges: []broker.Exchange{marker}}}}})
+			Nodes:      []broker.Node{{Name: "node", Running: true, Uptime: new(time.Hour.Milliseconds())}},
+			DatabaseID: "1"})
 	}
 	in.Clusters[0].AllVHosts = append(in.Clusters[0].AllVHosts, "other")
-	in.Record.Listings = Follow(in, nil).Listings
+	first := Follow(in, nil)
+	in.Record.Listings = first.Listings
+	in.Record.DatabaseIDs = first.DatabaseIDs
 	return in
 }
 
@@ -73,7 +73,7 @@ func TestAVHostLeavesOnlyIfEveryClusterShowsItsDeletion(t *testing.T) {
 		"unreadable":     {func(c *snapshot.Cluster) { c.Unreadable = "no answer" }, "[]"},
 		"restarted":      {func(c *snapshot.Cluster) { c.Nodes[0].Uptime = new(int64(1000)) }, "[]"},
 		"unknown uptime": {func(c *snapshot.Cluster) { c.Nodes[0].Uptime = nil }, "[]"},
-		"reset":          {func(c *snapshot.Cluster) { c.VHosts["kept"].Exchanges = nil }, "[]"},
+		"reset":          {func(c *snapshot.Cluster) { c.DatabaseID = "2" }, "[]"},
 	} {
 		in := twoTargets()
 		for _, cluster := range in.Clusters {
