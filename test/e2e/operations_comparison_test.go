@@ -88,7 +88,8 @@ type sentProbe struct {
 func (d *dayTwo) sendProbe(ctx context.Context) (probe sentProbe, err error) {
 	d.probes++
 	probe.prefix = fmt.Sprintf("#%d ", d.probes)
-	if probe.clusters, err = d.clusters(ctx); err != nil {
+	probe.clusters, err = d.clusters(ctx)
+	if err != nil {
 		return probe, err
 	}
 
