@@ -159,6 +159,21 @@ func (d *dayTwo) addQueue(t *testing.T, q *watchedQueue) {
 	d.watch(q)
 }
 
+// addCountedQueue adds a queue that has to get all counted traffic from its return on.
+func (d *dayTwo) addCountedQueue(t *testing.T, name, class string) *watchedQueue {
+	t.Helper()
+	q := &watchedQueue{name: name, class: class, counted: true}
+	d.addQueue(t, q)
+	d.awaitSpread(t)
+	d.counted.wantConfirms(t)
+
+	// The messages from before its bindings had spread are due only in the other queues.
+	q.counted = false
+	d.wantNothingLost(t)
+	q.counted = true
+	return q
+}
+
 func (d *dayTwo) watch(q *watchedQueue) {
 	ctx, cancel := context.WithCancel(d.ctx)
 	q.stopConsumers = cancel

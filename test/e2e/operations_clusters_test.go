@@ -93,8 +93,7 @@ func (d *dayTwo) scaleIn(t *testing.T) {
 		if i == 12 {
 			t.Fatal("RabbitMQ has put no new relay on the fourth node")
 		}
-		d.addQueue(t, &watchedQueue{name: fmt.Sprint("mail.extra-", i), class: "mail"})
-		d.awaitSpread(t)
+		d.addCountedQueue(t, fmt.Sprint("mail.extra-", i), "mail")
 	}
 
 	d.apply(t, "WorkloadCluster/orders", `{replicas: 3, scaleIn: {volumes: Delete}}`)

@@ -105,7 +105,7 @@ func awaitNodes(t *testing.T, r *cluster.Rabbit) {
 			return cause, err
 		}
 		if object.Status.Scaling != nil {
-			return fmt.Sprintf("scaling: %+v", *object.Status.Scaling), nil
+			return "scaling: " + object.Status.Scaling.Message, nil
 		}
 
 		pods, err := r.Pods(ctx)

@@ -58,9 +58,7 @@ func (d *dayTwo) declareUntypedQueue(t *testing.T) {
 
 // convertQueue declares such a queue at its home, where RabbitMQ makes it classic. The status has to name it until it is converted.
 func (d *dayTwo) convertQueue(t *testing.T) {
-	q := &watchedQueue{name: "orders.converted", class: "orders"}
-	d.addQueue(t, q)
-	d.awaitSpread(t)
+	q := d.addCountedQueue(t, "orders.converted", "orders")
 	d.wantWarning(t, q.name, true)
 
 	d.apply(t, "QueueMigration/to-quorum",
