@@ -15,7 +15,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/move/split"
-	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 )
 
 const (
@@ -113,7 +113,7 @@ func (s *delayScene) keepsDelays(from, to string, move func()) {
 	}
 
 	for _, queue := range delayQueues {
-		previous.awaitQueue(queue, "becomes a relay", (*broker.Queue).IsRelay)
+		previous.awaitQueue(queue, "becomes a relay", ownership.IsRelay)
 	}
 	s.awaitTrue(v1alpha1.ConditionRelaysHealthy)
 }

@@ -12,9 +12,6 @@ var relayName = regexp.MustCompile(`^warren-[0-9a-f]{12}-[0-9a-f]{16}-relay`)
 // OfRelay reports whether a ClusterSplit created the object with this name for its relays.
 func OfRelay(name string) bool { return relayName.MatchString(name) }
 
-// IsRelay reports whether the queue forwards its messages to another cluster, judging by the policy that protects it.
-func (q *Queue) IsRelay() bool { return q.Policy != nil && OfRelay(*q.Policy) }
-
 // Internal reports whether a connection belongs to a link of a relay, or to a plugin within the broker, which has no login.
 func (c Connection) Internal() bool { return OfRelay(c.User) || c.Direct() }
 

@@ -3,7 +3,6 @@ package definitions
 import (
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -42,12 +41,6 @@ func Nature(q *broker.Queue) Hindrance {
 	}
 	return ""
 }
-
-// ofWarren are names of exchanges and queues that migrations have on their clusters while queues move, and of what publishers bind there.
-var ofWarren = regexp.MustCompile(`^(federation: .*:)?warren-([0-9a-f]{12}-[0-9a-f]{16}|closed$)`)
-
-// OfWarren tells by the name of an exchange or a queue whether Warren made it for a while.
-func OfWarren(name string) bool { return ofWarren.MatchString(name) }
 
 // StoredBy are arguments and policy keys that say of classic queues how they are stored and where, which quorum queues decide for themselves.
 var StoredBy = []string{"queue-mode", "queue-version", "queue-master-locator"}
