@@ -27,7 +27,7 @@ func (d *decider) nameDifferences(entries []*entry) {
 	for _, e := range entries {
 		id := waiver(e.Key)
 		managed := d.source != nil && d.source.ignores(e.Key)
-		if named[id] || managed || carried(e.Key) {
+		if named[id] || managed || carried(e.Key) || keepsUnlimited(e.Key) {
 			continue
 		}
 

@@ -146,6 +146,21 @@ func TestATargetGetsBackWhatItHasLost(t *testing.T) {
 	})
 }
 
+func TestWhatOtherKindsWriteStaysOnItsCluster(t *testing.T) {
+	unlimited := follow.Key{Kind: follow.OperatorPolicy, VHost: "v", Name: broker.UnlimitedPolicy}
+	upgraded := objects{unlimited: policy(-9, `"delivery-limit":-1`)}
+	fence := follow.Key{Kind: follow.UserLimit, User: "app", Name: broker.MaxConnections}
+
+	run(t, map[string]scenario{
+		"a fence on the source":    {onSource: objects{fence: limit(0)}},
+		"an upgrade of the source": {onSource: upgraded},
+		"an upgraded target that loses its data": {before: targetHas(upgraded), then: func(w *world) {
+			w.a.wipe()
+			w.a.noVHost = true
+		}},
+	})
+}
+
 func TestAFollowedPolicyDropsNoMoreThanOnOneBroker(t *testing.T) {
 	change := func(definition string) objects { return objects{rule: policy(1, definition)} }
 	relay := func(w *world) { w.a.queue.Policy = new("warren-0123456789ab-0123456789abcdef-relay") }

@@ -131,3 +131,7 @@ func samePolicy(key Key, original, has Value, target *reading) bool {
 func carried(key Key) bool {
 	return key.IsPolicy() && strings.HasPrefix(key.Name, ownership.CarriedPrefix)
 }
+
+// keepsUnlimited reports whether a policy is the one that an upgrade to RabbitMQ 4 writes once. A target gets its own back after a loss,
+// but never that of the source, because RabbitMQ 3 drops messages under its limit of -1.
+func keepsUnlimited(key Key) bool { return key.IsPolicy() && key.Name == broker.UnlimitedPolicy }

@@ -14,7 +14,7 @@ import (
 type reading struct {
 	*Cluster
 	has map[Key]Value
-	// closed are the connection limits of 0. Such a vhost is closed for a while, and its usual limit is unknown.
+	// closed are the connection limits of 0. Such a vhost or user is closed for a while, and its usual limit is unknown.
 	closed map[Key]bool
 	// busy are the objects that this decision reports as pending, or as a problem.
 	busy map[Key]bool
@@ -101,6 +101,9 @@ func (r *reading) ignores(key Key) bool {
 	if r.Managed != nil && r.Managed(key) {
 		return true
 	}
+	if keepsUnlimited(key) {
+		return r.Key == split.SourceKey
+	}
 	if key.IsPolicy() {
 		return ownership.OfPolicy(key.Name) != ownership.Application && !carried(key)
 	}
@@ -151,7 +154,15 @@ func (r *reading) addLimits() {
 func (r *reading) addLogin(user string, login broker.Login) {
 	r.has[userKey(user)] = Content{Hash: login.Hash, Tags: login.Tags}.Value()
 	for name, limit := range login.Limits {
-		r.has[Key{Kind: UserLimit, User: user, Name: name}] = Content{Limit: limit}.Value()
+		key := Key{Kind: UserLimit, User: user, Name: name}
+
+		// A QueueMigration fences its users on the source, so that they connect elsewhere.
+		fenced := r.Key == split.SourceKey && name == broker.MaxConnections && limit == 0
+		if fenced {
+			r.closed[key] = true
+			continue
+		}
+		r.has[key] = Content{Limit: limit}.Value()
 	}
 
 	for _, p := range login.Permissions {
