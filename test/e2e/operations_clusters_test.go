@@ -172,6 +172,10 @@ func (d *dayTwo) wantNotReady(t *testing.T) {
 	}
 }
 
+// lightScenario caps its disk use, because the default would not fit the volumes.
+const lightScenario = `{"name": "Light", "publishers": {"count": 2, "confirmWindow": 50}, "consumers": {"count": 2},
+  "queues": {"count": 2, "type": "Quorum"}, "warmUp": "1s", "duration": "10s", "coolDown": "0s", "caps": {"rate": 100, "disk": "64MiB"}}`
+
 // benchmark also checks that the split leaves no copy of the run's vhost behind.
 func (d *dayTwo) benchmark(t *testing.T) {
 	vhosts := func() (all []struct{ Name string }) {
@@ -180,8 +184,8 @@ func (d *dayTwo) benchmark(t *testing.T) {
 	}
 	before := vhosts()
 
-	target := &line{namespace: dayTwoNamespace, cluster: d.orders.Name, queueType: "quorum"}
-	run := newBenchmark(target, "baseline", target.scenario("Light", "10s"))
+	target := &line{namespace: dayTwoNamespace, cluster: d.orders.Name}
+	run := newBenchmark(target, "baseline", lightScenario)
 	createAll(t, run)
 
 	awaitProgress(t, "the Benchmark has a result", func(ctx context.Context) (string, error) {
@@ -191,6 +195,11 @@ func (d *dayTwo) benchmark(t *testing.T) {
 		}
 		return readiness(run, run.Status.Conditions), err
 	})
+
+	// On a busy machine, a run can be inconclusive.
+	if last := run.Status.LastRun; last.Verdict != v1alpha1.VerdictBaseline && last.Verdict != v1alpha1.VerdictInconclusive {
+		t.Errorf("the run is %s: %s", last.Verdict, last.Message)
+	}
 	pruneInForeground(t, "Benchmark/baseline")
 
 	if after := vhosts(); !slices.Equal(before, after) {
