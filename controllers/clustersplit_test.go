@@ -120,7 +120,7 @@ func TestTheSourceOfASplitWithRelaysCannotChange(t *testing.T) {
 	must(t, kube.Status().Patch(t.Context(), s, patch(
 		`{"status": {"classes": [{"name": "rest", "home": "Source", "phase": "Settled", "since": "2026-01-01T00:00:00Z"}]}}`)))
 	check(t, "spec.source cannot change", kube.Patch(t.Context(), s, other, client.DryRunAll))
-	check(t, "spec.source cannot change", kube.Patch(t.Context(), s, patch(`{"spec": {"source": null}}`), client.DryRunAll))
+	check(t, "spec.source cannot be removed", kube.Patch(t.Context(), s, patch(`{"spec": {"source": null}}`), client.DryRunAll))
 }
 
 // withShovel gives the nodes of a cluster the plugin by which messages come.
