@@ -29,15 +29,20 @@ func (d *decider) noteOriginal(e *entry) {
 	lost := e.Original == Absent && (source.mayHaveLost(e.Key) || source.allEmptied) // an import can bring the old identity back
 	switch {
 	case noHistory || lost || source.ignores(e.Key):
-		for target, state := range e.Copies {
-			state.Due = false
-			if (lost || source.replaced) && state.Had != Absent { // the original may come back from an outdated export
-				state.Detached = true
-			}
-			e.Copies[target] = state
-		}
+		e.keepCopies(lost || source.replaced)
 	case e.Original != previous:
 		d.makeDue(e, previous == Absent)
+	}
+}
+
+// keepCopies cancels their pending changes. After a loss it also detaches them, because the original may come back from an outdated export.
+func (e *entry) keepCopies(afterLoss bool) {
+	for target, state := range e.Copies {
+		state.Due = false
+		if afterLoss && state.Had != Absent {
+			state.Detached = true
+		}
+		e.Copies[target] = state
 	}
 }
 
