@@ -15,7 +15,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/test/authority"
 	"github.com/warren-mq/warren/test/cluster"
 )
 
@@ -66,20 +65,21 @@ func (d *dayTwo) loseAdminSecret(t *testing.T) {
 	})
 }
 
-// requireAndRemoveTLS closes the ports that the links of a target use, and opens them again.
-func (d *dayTwo) requireAndRemoveTLS(t *testing.T) {
-	certificate := keepCertificate(t, authority.New(t, "shop"), dayTwoNamespace, d.mail.Name, "mail-tls")
-	patch(t, dayTwoNamespace, d.mail.Name, `{"tls": {"secretRef": {"name": "mail-tls"}, "required": true}}`)
-	defer func() {
-		patch(t, dayTwoNamespace, d.mail.Name, `{"tls": null}`)
-		awaitNodes(t, d.mail)
-	}()
+// loseCookieSecret restores the Erlang cookie with the command that the status gives.
+func (d *dayTwo) loseCookieSecret(t *testing.T) {
+	before := brokerPods(t, d.orders)
 
-	awaitNodes(t, d.mail)
-	eventually(t, spreadsWithin, "the target serves TLS", func(ctx context.Context) (string, error) {
-		return serves(ctx, d.mail, certificate)
-	})
-	d.verify(t)
+	kubectlIn(t, dayTwoNamespace, "delete", "secret/orders-erlang-cookie")
+	waitSays(t, d.orders, v1alpha1.ConditionReady, "False "+v1alpha1.ReasonSecretMissing, "`kubectl")
+
+	advice := kubectlIn(t, dayTwoNamespace, "get", "wlc/orders", "-o", `jsonpath={.status.conditions[?(@.type=="Reconciled")].message}`)
+	command := strings.Split(advice, "`")[1]
+	if out, err := readersTerminal(t, dayTwoNamespace)(command).CombinedOutput(); err != nil {
+		t.Fatalf("%s: %v: %s", command, err, out)
+	}
+
+	awaitNodes(t, d.orders)
+	wantSamePods(t, before, d.orders)
 }
 
 func (d *dayTwo) scaleOut(t *testing.T) {
@@ -135,6 +135,7 @@ func awaitSeries(t *testing.T, r *cluster.Rabbit, series string) {
 	})
 }
 
+// stopAndStart also changes the schedulers, which would otherwise take a rolling update of its own.
 func (d *dayTwo) stopAndStart(t *testing.T) {
 	nodes := len(uids(t, d.orders))
 
@@ -142,8 +143,12 @@ func (d *dayTwo) stopAndStart(t *testing.T) {
 	awaitNoPods(t, d.orders)
 	d.wantNotReady(t)
 
-	d.apply(t, "WorkloadCluster/orders", fmt.Sprint("replicas: ", nodes))
+	d.apply(t, "WorkloadCluster/orders", fmt.Sprint("replicas: ", nodes), `erlang: {schedulers: {mode: Fixed, count: 2}}`)
 	awaitNodes(t, d.orders)
+
+	if got := evalOnFirstNode(t, d.orders, "erlang:system_info(schedulers_online)."); got != "2" {
+		t.Errorf("%s schedulers are online, want 2", got)
+	}
 }
 
 func awaitNoPods(t *testing.T, r *cluster.Rabbit) {

@@ -28,14 +28,15 @@ func (d *dayTwo) verify(t *testing.T) {
 
 	probe, err := d.sendProbe(t.Context())
 	succeed(t, err)
+
+	// The probe travels while the logins are tried.
+	found := d.compareLogins(t.Context(), probe.clusters)
 	d.awaitProbe(t.Context(), probe, spreadsWithin/2)
 
 	// Later messages cross the same links, which gives a duplicate of the probe the time to arrive.
-	d.counted.wantConfirms(t)
-	d.wantNothingLost(t)
+	d.wantTraffic(t)
 
-	found := d.compareDeliveries(t.Context(), probe)
-	maps.Copy(found, d.compareLogins(t.Context(), probe.clusters))
+	maps.Copy(found, d.compareDeliveries(t.Context(), probe))
 	for subject, difference := range found {
 		t.Errorf("under Ready, %s: %s", subject, difference)
 		d.reported[subject] = true
@@ -51,10 +52,7 @@ func (d *dayTwo) awaitSpread(t *testing.T) {
 			return "", err
 		}
 		d.awaitProbe(ctx, probe, 4*time.Second)
-
-		found := d.compareDeliveries(ctx, probe)
-		maps.Copy(found, d.compareLogins(ctx, probe.clusters))
-		return found.subjects(), nil
+		return d.compareDeliveries(ctx, probe).subjects(), nil
 	})
 	if err != nil {
 		t.Log("the change has not spread:", err)

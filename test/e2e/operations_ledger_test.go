@@ -14,6 +14,8 @@ import (
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/warren-mq/warren/test/cluster"
 )
 
 const (
@@ -166,15 +168,26 @@ func (c *countedTraffic) takeConfirmed() (bodies []string) {
 // wantConfirms waits until each publisher has had another message confirmed.
 func (c *countedTraffic) wantConfirms(t *testing.T) {
 	t.Helper()
+	before := map[string]int{}
 	for _, class := range c.classes {
-		before := c.unchecked(class)
-		eventually(t, spreadsWithin, "the publisher of "+class, func(context.Context) (string, error) {
-			if c.unchecked(class) == before {
-				return "it gets no confirm", nil
-			}
-			return "", nil
-		})
+		before[class] = c.unchecked(class)
 	}
+
+	succeed(t, cluster.WaitEvery(t.Context(), 100*time.Millisecond, spreadsWithin, func(context.Context) (string, error) {
+		for class, count := range before {
+			if c.unchecked(class) == count {
+				return "the publisher of " + class + " gets no confirm", nil
+			}
+		}
+		return "", nil
+	}))
+}
+
+// wantTraffic waits until a new message of each publisher, and every earlier one, has reached every counted queue.
+func (d *dayTwo) wantTraffic(t *testing.T) {
+	t.Helper()
+	d.counted.wantConfirms(t)
+	d.wantNothingLost(t)
 }
 
 // wantNothingLost waits for the messages that were confirmed since its last call. Duplicates are allowed.
@@ -186,7 +199,10 @@ func (d *dayTwo) wantNothingLost(t *testing.T) {
 		var losses []string
 		for name, q := range d.queues {
 			arrived := d.onSplit.sorted(name, countedKey)
-			lost := slices.DeleteFunc(slices.Clone(confirmed), func(body string) bool { return slices.Contains(arrived, body) })
+			lost := slices.DeleteFunc(slices.Clone(confirmed), func(body string) bool {
+				_, found := slices.BinarySearch(arrived, body)
+				return found
+			})
 			if q.counted && len(lost) > 0 {
 				losses = append(losses, fmt.Sprintf("%s lacks %d of %d, from %q to %q", name, len(lost), len(confirmed), lost[0], lost[len(lost)-1]))
 			}

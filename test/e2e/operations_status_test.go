@@ -48,6 +48,18 @@ func (d *dayTwo) splitCondition(name, begins string) question {
 	}
 }
 
+// awaitObserved waits until the operator has reconciled the latest spec of the split.
+func (d *dayTwo) awaitObserved(t *testing.T) {
+	t.Helper()
+	eventually(t, spreadsWithin, "the split is reconciled", func(ctx context.Context) (string, error) {
+		split, err := d.split(ctx)
+		if split.Status.ObservedGeneration != split.Generation {
+			return "its status is of an earlier spec", err
+		}
+		return "", err
+	})
+}
+
 // wantWarning waits until the warnings of the split name an object, or no longer do. It lets the operation go on.
 func (d *dayTwo) wantWarning(t *testing.T, object string, want bool) {
 	t.Helper()

@@ -45,12 +45,14 @@ var operations = []operation{
 	{name: "delete-vhost", run: (*dayTwo).deleteVHost, needs: []string{"add-vhost"}},
 	{name: "untyped-queue", run: (*dayTwo).declareUntypedQueue},
 	{name: "convert-queue", run: (*dayTwo).convertQueue},
+	{name: "import-definitions", run: (*dayTwo).importDefinitions},
 	{name: "delete-queue", run: (*dayTwo).deleteQueue},
 
 	{name: "apply-config", run: (*dayTwo).applyConfig},
 	{name: "plugin-and-limits", run: (*dayTwo).addPluginAndLimits},
 	{name: "rotate-admin", run: (*dayTwo).rotateAdmin},
 	{name: "lose-admin-secret", run: (*dayTwo).loseAdminSecret},
+	{name: "lose-cookie", run: (*dayTwo).loseCookieSecret},
 	{name: "tls", run: (*dayTwo).requireAndRemoveTLS},
 	{name: "scale-out", run: (*dayTwo).scaleOut},
 	{name: "scale-in", run: (*dayTwo).scaleIn, needs: []string{"scale-out"}},
@@ -58,6 +60,13 @@ var operations = []operation{
 	{name: "stop-and-start", run: (*dayTwo).stopAndStart},
 	{name: "benchmark", run: (*dayTwo).benchmark},
 
+	{name: "drain", run: (*dayTwo).drain},
+	{name: "network-policy", run: (*dayTwo).restrictNetwork},
+	{name: "restart-operator", run: (*dayTwo).restartOperator},
+	{name: "pause", run: (*dayTwo).pauseAndResume},
+	{name: "recreate-split", run: (*dayTwo).recreateSplit},
+
+	{name: "expand-volumes", run: (*dayTwo).expandVolumes},
 	{name: "replace-volume", run: (*dayTwo).replaceVolume},
 	{name: "lose-all-data", run: (*dayTwo).loseAllData},
 	{name: "backup-and-restore", run: (*dayTwo).backUpAndRestore},

@@ -4,12 +4,15 @@ package e2e_test
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
@@ -80,6 +83,44 @@ func (d *dayTwo) awaitReplicated(t *testing.T, queue string) {
 		}
 		return "", err
 	})
+}
+
+// importDefinitions imports a target's own export, which has its relays and links, with one more queue.
+func (d *dayTwo) importDefinitions(t *testing.T) {
+	var export map[string]json.RawMessage
+	succeed(t, d.mail.Call(t.Context(), http.MethodGet, "definitions", nil, &export))
+
+	add := func(list, item string) {
+		var items []json.RawMessage
+		succeed(t, json.Unmarshal(export[list], &items))
+
+		extended, err := json.Marshal(append(items, json.RawMessage(item)))
+		succeed(t, err)
+		export[list] = extended
+	}
+
+	q := &watchedQueue{name: "mail.imported", class: "mail"}
+	add("queues", fmt.Sprintf(`{"vhost": "/", "name": %q, "durable": true, "auto_delete": false, "arguments": {}}`, q.name))
+	for _, key := range []string{q.name, "all.*"} {
+		add("bindings", fmt.Sprintf(`{"vhost": "/", "source": "events", "destination": %q, "destination_type": "queue",
+  "routing_key": %q, "arguments": {}}`, q.name, key))
+	}
+
+	definitions, err := json.Marshal(export)
+	succeed(t, err)
+	createAll(t, &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Namespace: dayTwoNamespace, Name: "export"},
+		Data:       map[string][]byte{"definitions.json": definitions},
+	})
+
+	// An import that stayed in the spec would undo the deletions of later operations.
+	patch(t, dayTwoNamespace, d.mail.Name, `{"definitionsFrom": {"secretRef": {"name": "export"}}}`)
+	defer patch(t, dayTwoNamespace, d.mail.Name, `{"definitionsFrom": null}`)
+	waitSays(t, d.mail, v1alpha1.ConditionDefinitionsInForce, "True")
+
+	q.declare(t, "control")
+	d.watch(q)
+	d.awaitSpread(t)
 }
 
 // deleteQueue is an application's own removal, which has to spread.

@@ -3,6 +3,7 @@
 package e2e_test
 
 import (
+	"context"
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -10,6 +11,30 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 )
+
+// expandVolumes has Warren recreate the StatefulSet of a target around its pods.
+func (d *dayTwo) expandVolumes(t *testing.T) {
+	before := brokerPods(t, d.orders)
+	target := &line{namespace: dayTwoNamespace, cluster: d.orders.Name}
+
+	kubectlIn(t, dayTwoNamespace, "patch", "storageclass/block", "-p", `{"allowVolumeExpansion": true}`)
+	d.apply(t, "WorkloadCluster/orders", `storage: {size: 2Gi, className: block, deletionPolicy: Delete}`)
+
+	eventually(t, rollsWithin, "the StatefulSet is recreated", func(ctx context.Context) (string, error) {
+		set, err := statefulSet(ctx, target)
+		if err != nil {
+			return "", err
+		}
+		if size := set.Spec.VolumeClaimTemplates[0].Spec.Resources.Requests.Storage().String(); size != "2Gi" {
+			return "it requests " + size, playResizer(ctx, target)
+		}
+		return "", playResizer(ctx, target)
+	})
+
+	waitSays(t, d.orders, v1alpha1.ConditionVolumesReady, "True")
+	awaitNodes(t, d.orders)
+	wantSamePods(t, before, d.orders)
+}
 
 // replaceVolume takes the node that has the only copy of a relay with counted traffic.
 func (d *dayTwo) replaceVolume(t *testing.T) {
@@ -34,6 +59,7 @@ func (d *dayTwo) backUpAndRestore(t *testing.T) {
 
 	d.layout.Paused = true
 	d.applyLayout(t)
+	d.awaitObserved(t)
 
 	exported, err := d.mail.Object(t.Context())
 	succeed(t, err)

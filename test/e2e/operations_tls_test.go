@@ -1,0 +1,48 @@
+//go:build e2e && (!suite || suite_operations_long)
+
+package e2e_test
+
+import (
+	"context"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/warren-mq/warren/test/authority"
+)
+
+// requireAndRemoveTLS closes the ports that the links of a target use, renews its certificate, and opens the ports again.
+func (d *dayTwo) requireAndRemoveTLS(t *testing.T) {
+	ca := authority.New(t, "shop")
+	certificate := keepCertificate(t, ca, dayTwoNamespace, d.mail.Name, "mail-tls")
+	patch(t, dayTwoNamespace, d.mail.Name, `{"tls": {"secretRef": {"name": "mail-tls"}, "required": true}}`)
+	defer func() {
+		patch(t, dayTwoNamespace, d.mail.Name, `{"tls": null}`)
+		awaitNodes(t, d.mail)
+	}()
+
+	awaitNodes(t, d.mail)
+	eventually(t, spreadsWithin, "the target serves TLS", func(ctx context.Context) (string, error) {
+		return serves(ctx, d.mail, certificate)
+	})
+	d.verify(t)
+
+	d.renewCertificate(t, ca)
+	d.verify(t)
+}
+
+func (d *dayTwo) renewCertificate(t *testing.T, ca *authority.Authority) {
+	before := brokerPods(t, d.mail)
+	renewed := keepCertificate(t, ca, dayTwoNamespace, d.mail.Name, "mail-tls")
+
+	eventually(t, rollsWithin, "the target serves the renewed certificate", func(ctx context.Context) (string, error) {
+		// The kubelet and Erlang would take minutes to refresh the files. TestTLSAloneAndRenewed waits for that.
+		kubectlIn(t, dayTwoNamespace, "annotate", "pod/mail-0", "--overwrite", fmt.Sprint("example.com/refresh=", time.Now().Unix()))
+		evalOnFirstNode(t, d.mail, "ssl:clear_pem_cache().")
+
+		return serves(ctx, d.mail, renewed)
+	})
+
+	wantSamePods(t, before, d.mail)
+	d.reconnectTo(t, d.mail)
+}
