@@ -21,6 +21,7 @@ import (
 )
 
 func TestEveryMessageIsAccountedFor(t *testing.T) {
+	t.Parallel()
 	links := ",rabbitmq_shovel,rabbitmq_shovel_management,rabbitmq_federation,rabbitmq_federation_management"
 	onEachVersion(t, "balance", []string{"--plugins", plugins + links}, func(l *loop) {
 		l.symptoms = l.operatorFinds("refused-messages", "dropped-messages", "queue-near-limit", "link-down")
@@ -305,6 +306,7 @@ var rareStatistics = fault{rule: "stale-statistics", provoke: func(a *applicatio
 
 // A stuck consumer is found or not checked, however late the statistics are.
 func TestLateStatisticsNeverPass(t *testing.T) {
+	t.Parallel()
 	onEachVersion(t, "late", []string{"--cpus", "0.5"}, func(l *loop) {
 		stuck := func(scene string, disturb func()) {
 			ctx, stop := context.WithCancel(l.Context())

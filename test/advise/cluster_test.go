@@ -25,6 +25,7 @@ import (
 type cluster []*brokers.Broker
 
 func TestRemediesForACluster(t *testing.T) {
+	t.Parallel()
 	onEachVersion(t, "cluster", nil, func(l *loop) {
 		if l.mirrors() {
 			l.withOperator(nil)
@@ -36,6 +37,7 @@ func TestRemediesForACluster(t *testing.T) {
 }
 
 func TestRemediesForMembers(t *testing.T) {
+	t.Parallel()
 	onEachVersion(t, "members", nil, func(l *loop) {
 		l.growTo(3)
 		for _, round := range memberRounds {
@@ -46,7 +48,7 @@ func TestRemediesForMembers(t *testing.T) {
 
 func (l *loop) growTo(nodes int) {
 	for len(l.nodes) < nodes {
-		l.nodes = append(l.nodes, l.start(fmt.Sprint("member", len(l.nodes)), "--join", l.broker.Name))
+		l.nodes = append(l.nodes, l.start(fmt.Sprint(l.namespace, len(l.nodes)), "--join", l.broker.Name))
 	}
 	l.setWatermark(2 << 30)
 }
@@ -169,6 +171,7 @@ var clusterRounds = [][]fault{
 
 // The printed ClusterSplit moves the bursty class. A WorkloadCluster in front of a local broker takes the place of its template.
 func TestRemedyForMixedClasses(t *testing.T) {
+	t.Parallel()
 	onEachVersion(t, "classes", nil, func(l *loop) {
 		l.nodes = append(l.nodes, l.start("target", "--plugins", plugins+",rabbitmq_shovel,rabbitmq_shovel_management"))
 		l.withOperator(func() string {

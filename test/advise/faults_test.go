@@ -20,6 +20,7 @@ import (
 )
 
 func TestRemediesForApplications(t *testing.T) {
+	t.Parallel()
 	arguments := []string{"--plugins", plugins + ",rabbitmq_shovel,rabbitmq_shovel_management"}
 	onEachVersion(t, "applications", arguments, func(l *loop) {
 		l.withOperator(nil)
@@ -36,6 +37,7 @@ func TestRemediesForChurn(t *testing.T) {
 }
 
 func TestCausesRankAboveAlarms(t *testing.T) {
+	t.Parallel()
 	onEachVersion(t, "alarms", nil, func(l *loop) {
 		l.symptoms = l.alarms()
 		l.round(alarmFaults...)

@@ -59,7 +59,8 @@ type loop struct {
 	erlArgs   string
 }
 
-// onEachVersion runs rounds on a new broker of each version.
+// onEachVersion runs rounds on a new broker of each version. Each test needs its own name, which is in those of its brokers.
+// A test that judges CPU time, or that uses all of it, does not call t.Parallel.
 func onEachVersion(t *testing.T, name string, arguments []string, rounds func(*loop)) {
 	for _, version := range strings.Split(*releases, ",") {
 		t.Run(version, func(t *testing.T) {

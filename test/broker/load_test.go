@@ -24,6 +24,7 @@ import (
 func TestLoadIsMeasured(t *testing.T) {
 	for _, version := range []string{"3.10.8", "4.3.6"} {
 		t.Run(version, func(t *testing.T) {
+			t.Parallel()
 			const messages, consumed, size = 3000, 1000, 1024
 			nodes, connector := twoNodes(t, version), management.NewConnector(management.Options{})
 			take := func(at time.Time) tuning.Sample {

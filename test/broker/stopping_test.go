@@ -20,6 +20,7 @@ import (
 func TestNodesSeeWhetherAllOfThemStop(t *testing.T) {
 	for _, line := range []string{"3.10.8", "4.3.6"} {
 		t.Run(line, func(t *testing.T) {
+			t.Parallel()
 			version, err := broker.ParseVersion(line)
 			must(t, err)
 			can, err := broker.CapabilitiesOf(version)

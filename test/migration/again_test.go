@@ -14,6 +14,7 @@ import (
 
 // TestAQueueMovesAgainWithoutRelays: an edit of a finished split without relays is blocked, and the blocker's advice moves the queue.
 func TestAQueueMovesAgainWithoutRelays(t *testing.T) {
+	parallelInTurn(t)
 	const queue = "jobs.render"
 	m := layout{source: "3.13.7", target: "4.1.3", plugins: split.ShovelPlugins}.start(t, "again",
 		v1alpha1.SplitClass{Name: "worker", Queues: []string{`^jobs\.`}}, v1alpha1.SplitClass{Name: "next", Queues: []string{`^mail$`}})

@@ -16,7 +16,7 @@ import (
 
 // An application binds a queue again and again, and removes each binding as soon as the other cluster has it.
 func TestRelaysFollowEvents(t *testing.T) {
-	t.Parallel()
+	parallelInTurn(t)
 	m, from := oneClass(t, "events", broker.EventPlugin)
 	from.queue("q", nil, "ev", "stays")
 	m.apply()

@@ -246,7 +246,7 @@ func TestATargetMeetsWhatApplicationsExpect(t *testing.T) {
 	t.Parallel()
 	for from, to := range map[string]string{"3.13.7": "4.1.3", "4.1.3": "4.3.6"} {
 		t.Run(from+"-"+to, func(t *testing.T) {
-			t.Parallel()
+			parallelInTurn(t)
 			s := newExpectingScene(t, from, to)
 			s.resolveBlockers()
 			s.approveWhileQueuesAppear()

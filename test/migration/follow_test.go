@@ -24,7 +24,7 @@ type followScene struct {
 }
 
 func TestUsersAndPoliciesFollowTheSourceAndSurviveALoss(t *testing.T) {
-	t.Parallel()
+	parallelInTurn(t)
 	clusters := layout{source: "3.13.7", target: "4.1.3", targets: map[string]string{"b": "4.3.6"},
 		plugins: slices.Concat(split.ShovelPlugins, split.FederationPlugins)}
 	clusters.sourcePlugins = clusters.plugins

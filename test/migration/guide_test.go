@@ -57,6 +57,7 @@ func (g *guide) run(contains string, replace ...string) string {
 
 // TestTheSplitGuide runs every command and manifest of the guide to a split without relays, with only its addresses, logins and hash replaced.
 func TestTheSplitGuide(t *testing.T) {
+	t.Parallel()
 	const namespace, address = "guide", "https://rabbit.example.org:15671"
 	page, err := os.ReadFile("../../docs/migration/split-without-relays.md")
 	must(t, err)

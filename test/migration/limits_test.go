@@ -32,7 +32,7 @@ func (m *mesh) named(code split.Code) (value int) {
 }
 
 func TestLinksLeaveTheConnectionsOfApplications(t *testing.T) {
-	t.Parallel()
+	parallelInTurn(t)
 	m := newMesh(t, "limits", "3.10.8", nil, v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, RelayEverywhere: true})
 	from := newTenant(t, m.brokers[source], "limits")
 	must(t, from.api.PermitAll(t.Context(), m.brokers[source].Username, from.vhost))
@@ -82,7 +82,7 @@ func holdsALargeMessage(t *testing.T, class string) (m *mesh, from *tenant) {
 }
 
 func TestALargeMessageMovesAfterTheNamedFix(t *testing.T) {
-	t.Parallel()
+	parallelInTurn(t)
 	m, from := holdsALargeMessage(t, "a")
 	size := strconv.Itoa(m.named(split.MessagesTooLarge))
 
@@ -100,7 +100,7 @@ func TestALargeMessageMovesAfterTheNamedFix(t *testing.T) {
 }
 
 func TestRelaysRunOnATargetOf310(t *testing.T) {
-	t.Parallel()
+	parallelInTurn(t)
 	m, from := holdsALargeMessage(t, legacyTarget)
 	m.approve()
 	m.awaitTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionReady)

@@ -47,7 +47,7 @@ func (m *mesh) users(cluster string) map[string]broker.Permission {
 }
 
 func TestALinkThatCannotDeliverIsReported(t *testing.T) {
-	t.Parallel()
+	parallelInTurn(t)
 	m, from, to := linked(t, "undeliverable", map[string]table{"a.large": nil, "a.flaps": nil})
 	m.approve()
 	m.awaitTrue(v1alpha1.ConditionReady)
@@ -162,7 +162,7 @@ func (a *actives) consume(ctx context.Context, m *mesh, v *tenant) {
 
 // The class moves and returns under publishers on both clusters. In each cutover a further consumer arrives early on the next home.
 func TestASingleActiveConsumerMovesWithRelays(t *testing.T) {
-	t.Parallel()
+	parallelInTurn(t)
 	m, from, to := linked(t, "single-active", map[string]table{"a.single": {"x-single-active-consumer": true}})
 	ctx, stop := context.WithCancel(t.Context())
 	var apps sync.WaitGroup

@@ -20,6 +20,7 @@ import (
 // nothing of them: it is started anew with other addresses, and publishes to the old cluster for a while after that. Warren is killed again
 // and again. Each message that was confirmed is consumed.
 func TestQueuesMoveUnderTheirApplications(t *testing.T) {
+	t.Parallel()
 	for _, strategy := range []v1alpha1.MigrationStrategy{v1alpha1.StrategyDrain, v1alpha1.StrategyShovel} {
 		t.Run(string(strategy), func(t *testing.T) {
 			t.Parallel()

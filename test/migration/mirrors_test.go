@@ -49,7 +49,10 @@ func (v *tenant) synchronised(queue string) {
 // A plain shovel loses messages to its late acknowledgements. The shovel of a mirrored queue does not, whether or not its broker lets it
 // be cancelled.
 func TestVersionsOfAShovelWhenAMirrorTakesOver(t *testing.T) {
-	needsVersions(t) // it can measure rates, so it runs before the parallel tests
+	needsVersions(t)
+	if !*measure { // rates are measured before the parallel tests start
+		t.Parallel()
+	}
 	const early, backlog = 100, 120
 	first := startNode(t, "3.13.7", "takeover-0", split.ShovelPlugins)
 	leader := startNode(t, "3.13.7", "takeover-1", nil, "--join", first.Name)

@@ -33,7 +33,7 @@ func oneClass(t *testing.T, name string, plugins ...string) (*mesh, *tenant) {
 // A mirrored and an unmirrored queue are at home on the second node of the source. That node is lost while messages are published on a
 // target. The unmirrored queue gets messages only once the node is down, because RabbitMQ can drop those that arrive as it stops.
 func TestRelaysKeepMessagesWhileTheNodeOfTheirHomeIsDown(t *testing.T) {
-	t.Parallel()
+	parallelInTurn(t)
 	m, from := oneClass(t, "home-down")
 	second, err := brokers.Start("3.10.8", fmt.Sprint("home-down-second-", os.Getpid()), "--join", m.brokers[source].Name)
 	t.Cleanup(func() { must(t, second.Stop()) })
@@ -101,7 +101,7 @@ func (v *tenant) keepSending(key string, confirmed *int) (stop func()) {
 
 // A publisher sends nothing while sourceRetention ends. After it has left and the source is gone, a class gets another queue.
 func TestRelaysStayForASilentPublisher(t *testing.T) {
-	t.Parallel()
+	parallelInTurn(t)
 	m := newMesh(t, "silent", "3.10.8", nil,
 		v1alpha1.SplitClass{Name: "a", Queues: []string{"^q"}, RelayEverywhere: true, QueueType: v1alpha1.SplitToClassic},
 		v1alpha1.SplitClass{Name: "b", Queues: []string{"^r"}})
@@ -137,7 +137,7 @@ func TestRelaysStayForASilentPublisher(t *testing.T) {
 
 // The source loses a transient exchange in a restart, and its publisher declares only the exchange again.
 func TestRelaysRestoreTheBindingOfATransientExchange(t *testing.T) {
-	t.Parallel()
+	parallelInTurn(t)
 	m, from := oneClass(t, "transient")
 	from.queue("q", nil, "ev", "key")
 	front := broker.Exchange{VHost: from.vhost, Name: "front", Type: "fanout"}

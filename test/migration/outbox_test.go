@@ -17,7 +17,7 @@ import (
 // Two queues whose relays would expire or drop messages move and return. In each home, the network is cut for longer than x-expires, and
 // the links break more often than x-delivery-limit.
 func TestQueuesWithExpiryAndDeliveryLimitMove(t *testing.T) {
-	t.Parallel()
+	parallelInTurn(t)
 	m := newMesh(t, "outbox", "3.10.8", nil, v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, Service: true,
 		QueueType: v1alpha1.SplitToClassic, RollBack: true})
 	from := newTenant(t, m.brokers[source], "outbox")
@@ -77,7 +77,7 @@ func TestQueuesWithExpiryAndDeliveryLimitMove(t *testing.T) {
 
 // A shovel of RabbitMQ 3 declares a missing queue without its arguments, and Warren would take that for an application's declaration.
 func TestALinkDoesNotDeclareItsMissingRelay(t *testing.T) {
-	t.Parallel()
+	parallelInTurn(t)
 	m, from, _ := linked(t, "undeclared", map[string]table{"a.expires": {"x-expires": int64(600_000)}})
 	m.approve()
 	m.awaitTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionReady)
@@ -99,7 +99,7 @@ func TestALinkDoesNotDeclareItsMissingRelay(t *testing.T) {
 
 // A policy with reject-publish-dlx comes after the split. What does not fit waits in the relay, and nothing is dead-lettered again and again.
 func TestAFullQueueThatDeadLettersIsNotFlooded(t *testing.T) {
-	t.Parallel()
+	parallelInTurn(t)
 	m, from, to := linked(t, "full-dlx", map[string]table{"a.dead": nil})
 	m.approve()
 	m.awaitTrue(v1alpha1.ConditionRelaysHealthy)

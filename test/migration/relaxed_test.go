@@ -15,6 +15,7 @@ func TestRelaxedChecksNeedADefaultQueueTypeBefore4(t *testing.T) {
 	if !*long {
 		t.Skip("it needs images of 3.12 and 3.13: run with -long")
 	}
+	parallelInTurn(t)
 	for _, version := range []string{"3.12", "3.13"} {
 		t.Run(version, func(t *testing.T) {
 			v := newTenant(t, start(t, version, "relaxed-"+nameOf(t)), "relaxed")

@@ -145,6 +145,7 @@ func (s *relayScene) nothingLeft() {
 
 // A split that has moved its queues by QueueMigrations gets relays for the way back.
 func TestASplitWithoutRelaysRollsBack(t *testing.T) {
+	parallelInTurn(t)
 	m := newMesh(t, "way-back", "3.10.8", nil, v1alpha1.SplitClass{Name: "a", Queues: []string{".*"}})
 	from := newTenant(t, m.brokers[source], "way-back")
 	must(t, from.api.PermitAll(t.Context(), m.brokers[source].Username, from.vhost))

@@ -107,7 +107,7 @@ func (s *wholeScene) checkSuggestion() {
 // A stream's reader, a caller and a publisher keep to the source, as clients with a fixed address or a stale DNS cache do. The reader and
 // the caller stop the split and are named, until the class allows their separation. The publisher is closed once.
 func TestApplicationsThatStayBehindAreNamed(t *testing.T) {
-	t.Parallel()
+	parallelInTurn(t)
 	s := newWholeScene(t, "behind")
 	s.from.queue("a.log", table{"x-queue-type": "stream"}, "ev", "a.log")
 	s.start("server", "", serving)

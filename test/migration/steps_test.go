@@ -14,7 +14,7 @@ import (
 )
 
 func TestRelaysWaitForTheAlarmsOfTheSource(t *testing.T) {
-	t.Parallel()
+	parallelInTurn(t)
 	m, from, to := linked(t, "alarms", map[string]table{"a.one": nil})
 	limit := func(expression string) {
 		_, err := m.brokers[source].Run("rabbitmqctl", "eval", expression+".")

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
@@ -24,7 +25,7 @@ type crossing struct {
 
 // Temporary queues on a source of 3.10 and on two targets of 4.3, whose cluster names are equal.
 func TestSubscribersAndRepliesCrossClusters(t *testing.T) {
-	t.Parallel()
+	parallelInTurn(t)
 	m := newMesh(t, "crossing", "3.10.8", []string{broker.EventPlugin},
 		v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}}, v1alpha1.SplitClass{Name: "b", Queues: []string{`^b\.`}})
 	for _, name := range []string{"a", "b"} {
@@ -123,7 +124,13 @@ func (c *crossing) besideDurableQueues() {
 	unbind()
 	c.reaches(heard, "ev", "order.probe", 3*3)
 	c.reaches(heard, "ev", "kept", 3*3)
-	c.awaitTrue(v1alpha1.ConditionReady)
+
+	// A cutover may have recorded these messages as steady traffic, and then waits for more.
+	c.await("Ready", func(s *v1alpha1.ClusterSplitStatus) bool {
+		c.publish("steady", 1, "ev", "kept")
+		return meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionReady) || !sleep(c.t.Context(), time.Second)
+	})
+
 	durable := &tally{}
 	c.on["a"].consume("a.q", durable)
 	c.once(durable, "beside", 30)

@@ -269,6 +269,9 @@ func (s *trip) thereAndBack() {
 	must(s.t, channel.QueueBind(q.Name, "", "notices", false, nil))
 	s.there(func() {})
 	s.subscribers()
+
+	// The rollback would wait for a subscriber that is still in the operator's readings, which no status shows.
+	sleep(s.t.Context(), 2*s.settings.Poll)
 	s.back()
 }
 

@@ -36,7 +36,7 @@ type volumeScene struct {
 }
 
 func TestATargetLosesAVolume(t *testing.T) {
-	t.Parallel()
+	parallelInTurn(t)
 	s := newVolumeScene(t)
 
 	// The node is reset within its VM while the operator is down, so neither an outage nor an uptime shows the loss.

@@ -115,7 +115,7 @@ func (s *wholeScene) work(apps map[string]*plainApp, cluster, other string) {
 
 // All applications have the same user and address. They move from 3.10 to 4.3 and back.
 func TestApplicationsMoveWhole(t *testing.T) {
-	t.Parallel()
+	parallelInTurn(t)
 	s := newWholeScene(t, "whole")
 	apps := map[string]*plainApp{}
 	for name, run := range map[string]behaviour{

@@ -19,6 +19,7 @@ import (
 )
 
 func TestAWorkloadUserFollowsASplit(t *testing.T) {
+	t.Parallel()
 	const namespace = "users-split"
 	ctx := t.Context()
 	both, _ := userClustersIn(t, namespace)

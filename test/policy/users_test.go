@@ -31,6 +31,7 @@ const (
 
 // One WorkloadUser gives an application the same login on RabbitMQ 3.10 and 4.3. Clients check what it can do.
 func TestAWorkloadUserOnRealBrokers(t *testing.T) {
+	t.Parallel()
 	ctx := t.Context()
 	both, program := userClustersIn(t, userNamespace)
 	t.Run("revocation", func(t *testing.T) { testRevocation(t, both) })
