@@ -338,10 +338,11 @@ versions-long: ## Run test-series, and then splits, migrations and rehearsals be
 	go test -v -tags broker$(SUITE) -timeout 90m -parallel 3 -count 1 ./test/migration -long $(ARGS) 2>&1 | tee $(OUT)/versions-long.log
 	@go test -v -tags broker$(SUITE) -timeout 20m -count 1 ./test/logins $(ARGS) 2>&1 | tee -a $(OUT)/versions-long.log
 
+# The CPU requests of any six of these tests fit on a Kubernetes node with two cores.
 .PHONY: e2e
 e2e: ## Run the end-to-end tests on a real Kubernetes (NODES=3, CLUSTER=kind|current)
 	@mkdir -p $(OUT)
-	@go test -v -tags e2e$(SUITE) -timeout 90m -parallel 4 -count 1 $(ARGS) ./test/e2e/... 2>&1 | tee $(OUT)/test-e2e.log
+	@go test -v -tags e2e$(SUITE) -timeout 90m -parallel 6 -count 1 $(ARGS) ./test/e2e/... 2>&1 | tee $(OUT)/test-e2e.log
 
 .PHONY: e2e-ipv6
 e2e-ipv6: ## Run an IPv6-only RabbitMQ cluster on a local dual-stack Kubernetes
@@ -355,9 +356,9 @@ faults-nodes: ## Test real nodes that are partitioned, cannot start, or leave wi
 	@go test -v -tags broker$(SUITE) -timeout 90m -count 1 ./test/broker -long $(ARGS) 2>&1 | tee $(OUT)/faults-nodes.log
 
 .PHONY: faults-cluster
-faults-cluster: ## Test under traffic: scaling to five nodes and back, lost disks, a full stop, a Kubernetes node drained, partitioned or killed, inter-node TLS (3 local nodes; 44 to 97 minutes)
+faults-cluster: ## Test under traffic: scaling to five nodes and back, lost disks, a full stop, a Kubernetes node drained, partitioned or killed, inter-node TLS (3 local nodes)
 	@mkdir -p $(OUT)
-	@NODES=3 PURPOSE=faults go test -v -tags e2e$(SUITE) -timeout 150m -count 1 ./test/e2e -long $(ARGS) 2>&1 | tee $(OUT)/faults-cluster.log
+	@NODES=3 PURPOSE=faults go test -v -tags e2e$(SUITE) -timeout 150m -parallel 4 -count 1 ./test/e2e -long $(ARGS) 2>&1 | tee $(OUT)/faults-cluster.log
 
 .PHONY: scaling-long
 scaling-long: ## Scale a cluster under traffic from 3 to 12 nodes and back; needs an otherwise idle machine
@@ -371,7 +372,7 @@ scale-out-long: ## Scale 3.13, 4.0, 4.1 and 4.3 from one node to three with oper
 	@RELEASED=67c5cd02 PURPOSE=scaleout go test -v -tags e2e$(SUITE) -timeout 40m -parallel 4 -count 1 ./test/e2e -long $(ARGS) 2>&1 | tee $(OUT)/scale-out-long.log
 
 .PHONY: schedulers-long
-schedulers-long: ## Load a node whose schedulers are in mode Auto, until the search has ended (about 10 minutes, on a quiet machine)
+schedulers-long: ## Load a node whose schedulers are in mode Auto, until the search has ended (on a quiet machine)
 	@mkdir -p $(OUT)
 	@PURPOSE=schedulers go test -v -tags e2e$(SUITE) -timeout 30m -count 1 ./test/e2e -long $(ARGS) 2>&1 | tee $(OUT)/schedulers-long.log
 
@@ -381,14 +382,15 @@ split-long: ## Split clusters under stock frameworks of five protocols, through 
 	@PURPOSE=split go test -v -tags e2e$(SUITE) -timeout 90m -parallel 4 -count 1 ./test/e2e -long -rounds 0 $(ARGS) 2>&1 | tee $(OUT)/split-long.log
 
 .PHONY: upgrade-long
-upgrade-long: ## Upgrade a cluster under traffic from 3.12 to 4.3, one release series at a time, and check that the behaviour of 3.13 is kept; needs micromamba or conda (14 to 22 minutes)
+upgrade-long: ## Upgrade a cluster under traffic from 3.12 to 4.3, one release series at a time, and check that the behaviour of 3.13 is kept; needs micromamba or conda
 	@mkdir -p $(OUT)
-	@PURPOSE=upgrade go test -v -tags e2e$(SUITE) -timeout 90m -count 1 ./test/e2e -long $(ARGS) 2>&1 | tee $(OUT)/upgrade-long.log
+	@PURPOSE=upgrade go test -v -tags e2e$(SUITE) -timeout 90m -parallel 4 -count 1 ./test/e2e -long $(ARGS) 2>&1 | tee $(OUT)/upgrade-long.log
 
+# All seven clusters start at once, so that the two with several rounds do not wait for the others.
 .PHONY: backup-long
 backup-long: ## Back up three nodes of 3.10 and 4.3 under traffic, delete and restore them three times, and once without sync (ARGS="-rounds 1")
 	@mkdir -p $(OUT)
-	@SNAPSHOTS=1 PURPOSE=backup go test -v -tags e2e$(SUITE) -timeout 90m -count 1 ./test/e2e -long -rounds 3 $(ARGS) 2>&1 | tee $(OUT)/backup-long.log
+	@SNAPSHOTS=1 PURPOSE=backup go test -v -tags e2e$(SUITE) -timeout 90m -parallel 7 -count 1 ./test/e2e -long -rounds 3 $(ARGS) 2>&1 | tee $(OUT)/backup-long.log
 
 .PHONY: operations-long
 operations-long: ## Apply the day-2 operations to one split in a random order, beside a control broker (ARGS='-seed 7' or ARGS='-operations tls,upgrade')
@@ -422,6 +424,10 @@ bench-kind: ## Run all scenarios with the Benchmark Kind, and measure schedulers
 bench-schedulers: ## Measure scheduler mode Auto against every fixed count on a real RabbitMQ (ARGS="--help")
 	@$(LOCAL) images
 	@go run ./test/bench/schedulers --out $(OUT)/bench/bench-schedulers.json $(ARGS)
+
+.PHONY: bench-search
+bench-search: ## Run schedulers-long, and compare the count that its search finds with 1, 2, 4 and 36 schedulers (on a quiet machine)
+	@$(MAKE) schedulers-long ARGS='-measure $(ARGS)'
 
 .PHONY: bench-policy
 bench-policy: ## Measure the operator with 10,000 QueuePolicies on an API server, and with a real RabbitMQ (ARGS="--help")

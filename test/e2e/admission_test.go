@@ -12,10 +12,8 @@ func TestAnUpdateRollsOutBehindAWebhook(t *testing.T) {
 	if k.Kind != "local" {
 		t.Skip("the API server cannot reach the test's webhook")
 	}
-	t.Parallel()
 	r := k.Rabbit("e2e-admission", "orders")
-	ownNamespace(t, r.Namespace)
-	explainFailure(t, r.Namespace)
+	shareMachine(t, r.Namespace)
 	c := single(r.Namespace, r.Name, "4.3")
 	behindMirror(t, c, "pods", "statefulsets")
 	createAll(t, c)

@@ -15,10 +15,8 @@ import (
 const aWeek = `"terminationGracePeriodSeconds": 604800`
 
 func TestAdoptionOfTwoNodes(t *testing.T) {
-	t.Parallel()
 	const namespace = "e2e-adopt-two"
-	ownNamespace(t, namespace)
-	explainFailure(t, namespace)
+	shareMachine(t, namespace)
 	a := &takeover{t: t, Rabbit: k.Rabbit(namespace, "orders"), image: rabbitMQImage(t, "3.13"), replicas: 2}
 	a.must(k.HaveRabbitMQ(t.Context(), "3.13.7"))
 	// The operator's default startup probe calls a health check that 3.13 does not have.
@@ -30,7 +28,6 @@ func TestAdoptionOfTwoNodes(t *testing.T) {
 // TestAdoptionWithTLS has three nodes that serve TLS only, and each the only replica of a quorum queue. A user deletes one pod during
 // the adoption, as a drain would.
 func TestAdoptionWithTLS(t *testing.T) {
-	t.Parallel()
 	a := startWithTLS(t, "e2e-adopt-tls", 3, true)
 	for i := range a.replicas {
 		pod := fmt.Sprint("orders-server-", i)
@@ -54,7 +51,6 @@ func TestAdoptionWithTLS(t *testing.T) {
 }
 
 func TestAdoptionWithTLSAndPlaintext(t *testing.T) {
-	t.Parallel()
 	a := startWithTLS(t, "e2e-adopt-both", 1, false)
 	a.keepsEverything(func() { a.approveUntil("orders-server-0")() })
 	a.Secure = false
@@ -62,8 +58,7 @@ func TestAdoptionWithTLSAndPlaintext(t *testing.T) {
 }
 
 func startWithTLS(t *testing.T, namespace string, replicas int32, only bool) *takeover {
-	ownNamespace(t, namespace)
-	explainFailure(t, namespace)
+	shareMachine(t, namespace)
 	a := &takeover{t: t, Rabbit: k.Rabbit(namespace, "orders"), image: rabbitMQImage(t, "4.3"), replicas: replicas}
 	a.Secure, a.CASecret = true, "own-tls"
 	a.tls = &v1alpha1.TLSSpec{SecretRef: v1alpha1.LocalSecretReference{Name: a.CASecret}, Required: only}

@@ -77,7 +77,7 @@ var patchCases = []patchCase{
 }
 
 // TestPrintedPatches runs the command that kubectl warren advise prints, under traffic. The finding must go, no other may appear, and
-// every confirmed message must arrive.
+// every confirmed message must arrive. No other test runs beside these cases, because one of them needs a steady share of the CPU.
 func TestPrintedPatches(t *testing.T) {
 	for _, one := range patchCases {
 		t.Run(one.rule, func(t *testing.T) {
@@ -165,6 +165,8 @@ func TestThePrintedSplitCreatesItsTarget(t *testing.T) {
 	kubectlIn(t, namespace, "patch", "clustersplit", name, "--type", "json", "-p", `[{"op": "add",
 		"path": "/spec/classes/0/target/template/spec/resources", "value": {"requests": {"cpu": "50m", "memory": "256Mi"}}},
 		{"op": "add", "path": "/spec/sourceRetention", "value": "0s"}]`)
+	kubectlIn(t, namespace, "patch", "clustersplit", name, "--type", "merge", "-p",
+		fmt.Sprintf(`{"spec": {"migration": {"quiet": %q}}}`, shortestQuiet.Duration))
 	split := &v1alpha1.ClusterSplit{}
 	eventually(t, patience, "the plan is of the sized template", func(ctx context.Context) (string, error) {
 		err := k.Client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, split)

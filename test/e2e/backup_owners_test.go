@@ -33,6 +33,7 @@ func TestBackupsFollowTheObjectsOfToday(t *testing.T) {
 	if err := k.HaveRabbitMQ(t.Context(), "3.13", "4.1"); err != nil {
 		t.Fatal(err)
 	}
+	t.Parallel()
 	for _, version := range []string{"3.10", "3.13", "4.1", "4.3"} {
 		t.Run("RabbitMQ "+version, func(t *testing.T) {
 			namespace := "e2e-owners-" + strings.ReplaceAll(version, ".", "-")

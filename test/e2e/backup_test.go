@@ -33,6 +33,7 @@ func TestBackupsAreRestored(t *testing.T) {
 	if !*long || !k.Snapshots {
 		t.Skip("takes many minutes: make backup-long")
 	}
+	t.Parallel()
 	for _, version := range []string{"4.3", "3.10"} {
 		t.Run("RabbitMQ "+version, func(t *testing.T) {
 			namespace := "e2e-backup-" + version[:1]

@@ -19,8 +19,7 @@ import (
 // StatefulSet controller and the garbage collector do not delete that claim with the cluster. A user still can.
 func TestAClaimWithAnotherNodesDataIsKept(t *testing.T) {
 	const namespace = "e2e-foreign"
-	ownNamespace(t, namespace)
-	explainFailure(t, namespace)
+	shareMachine(t, namespace)
 	manifests, err := os.ReadFile("testdata/foreign-data.yaml")
 	if err != nil {
 		t.Fatal(err)

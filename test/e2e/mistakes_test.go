@@ -30,7 +30,6 @@ func TestEveryMistakeHasAWayBack(t *testing.T) {
 		}
 
 		t.Run(shape, func(t *testing.T) {
-			t.Parallel()
 			c := single("e2e-mistakes-"+strings.ReplaceAll(shape, ".", "-"), "orders", version)
 			c.Spec.Replicas = new(int32(nodes))
 			c.Spec.Plugins = append(c.Spec.Plugins, "rabbitmq_shovel")
@@ -48,7 +47,6 @@ func TestMoreMemoryArrivesWhileAVersionIsRefused(t *testing.T) {
 		}
 
 		t.Run(version, func(t *testing.T) {
-			t.Parallel()
 			downgradeWithMoreMemory(t, version)
 		})
 	}
@@ -57,8 +55,7 @@ func TestMoreMemoryArrivesWhileAVersionIsRefused(t *testing.T) {
 func downgradeWithMoreMemory(t *testing.T, version string) {
 	const backlog = 50
 	c := single("e2e-downgrade-"+strings.ReplaceAll(version, ".", "-"), "orders", version)
-	ownNamespace(t, c.Namespace)
-	explainFailure(t, c.Namespace)
+	shareMachine(t, c.Namespace)
 	createAll(t, c)
 	waitCluster(t, c.Namespace, c.Name)
 	r := k.Rabbit(c.Namespace, c.Name)
@@ -77,8 +74,7 @@ func downgradeWithMoreMemory(t *testing.T, version string) {
 
 func makeMistakes(t *testing.T, c *v1alpha1.WorkloadCluster) {
 	const backlog = 50
-	ownNamespace(t, c.Namespace)
-	explainFailure(t, c.Namespace)
+	shareMachine(t, c.Namespace)
 	r := k.Rabbit(c.Namespace, c.Name)
 
 	misspellStorageClass(t, r, c)

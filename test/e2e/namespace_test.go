@@ -20,8 +20,9 @@ import (
 // TestANamespaceIsDeletedWithItsMigration: the connection Secrets go with the namespace, and the deletion neither waits for them nor
 // leaves a user or a shovel on the brokers outside.
 func TestANamespaceIsDeletedWithItsMigration(t *testing.T) {
+	t.Parallel()
 	const namespace, backlog = "e2e-tenant", 50
-	source, target := sourceAndTarget(t, "e2e-outside", 1)
+	source, target := sourceAndTarget(t, "e2e-tenant-brokers", 1)
 	declareClassic(t, source, backlog, "jobs.tenant")
 	makeNamespace(t, namespace)
 	explainFailure(t, namespace)

@@ -15,7 +15,8 @@ import (
 // TestANodeThatCannotStartAgainStartsAnew: RabbitMQ stops, and fails to start again, as it may after a minority, or hangs in its start, as in a rolling update of 3.10.8.
 // Erlang goes on without it. The container has to end for the kubelet to start it again.
 func TestANodeThatCannotStartAgainStartsAnew(t *testing.T) {
-	eachLine(t, func(t *testing.T, l *line) {
+	t.Parallel()
+	eachLineApart(t, "restart", func(t *testing.T, l *line) {
 		name := l.cluster + "-1"
 		sabotages := []string{"register(rabbit_mgmt_external_stats, spawn(fun() -> timer:sleep(infinity) end))."}
 		if *long && l.version == "3.10" { // later ones get out of it by themselves
@@ -44,4 +45,22 @@ func TestANodeThatCannotStartAgainStartsAnew(t *testing.T) {
 			waitPolicy(t, l.namespace, l.policy)
 		}
 	})
+}
+
+// eachLineApart is eachLine on copies of the samples, which no other test uses.
+func eachLineApart(t *testing.T, suffix string, test func(t *testing.T, l *line)) {
+	for _, shared := range lines {
+		t.Run("RabbitMQ "+shared.version, func(t *testing.T) {
+			l := &line{
+				version: shared.version, namespace: shared.namespace + "-" + suffix, cluster: shared.cluster, policy: shared.policy,
+				sample: shared.sample, queueType: shared.queueType, prefix: shared.prefix,
+			}
+			shareMachine(t, l.namespace)
+
+			l.apply(t)
+			waitCluster(t, l.namespace, l.cluster)
+			waitPolicy(t, l.namespace, l.policy)
+			test(t, l)
+		})
+	}
 }

@@ -48,8 +48,7 @@ func TestTLSOnAClusterInUse(t *testing.T) {
 // while a client that checks certificates publishes.
 func TestTLSAloneAndRenewed(t *testing.T) {
 	const namespace = "e2e-tls"
-	makeNamespace(t, namespace)
-	explainFailure(t, namespace)
+	shareMachine(t, namespace)
 	for _, version := range []string{"3.10", "4.3"} {
 		t.Run("RabbitMQ "+version, func(t *testing.T) {
 			t.Parallel()

@@ -27,8 +27,7 @@ func TestNodesSpeakTLSToOneAnother(t *testing.T) {
 		t.Skip("takes many minutes: make faults-cluster")
 	}
 	const namespace = "e2e-internode"
-	ownNamespace(t, namespace)
-	explainFailure(t, namespace)
+	shareMachine(t, namespace)
 	for _, version := range []string{"3.10", "4.3"} {
 		t.Run("RabbitMQ "+version, func(t *testing.T) {
 			t.Parallel()

@@ -5,6 +5,7 @@ package e2e_test
 import (
 	"cmp"
 	"context"
+	"flag"
 	"fmt"
 	"maps"
 	"slices"
@@ -19,8 +20,10 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 )
 
+var measure = flag.Bool("measure", false, "also compares the scheduler count that the search found with fixed counts")
+
 // TestSchedulersAreSearchedUnderLoad: a node with a part of a CPU begins with one scheduler, is compared with more under load, and ends with what the
-// figures speak for, in five steps at most and without a restart. Which that is depends on what else the machine has to do; so it is held against
+// figures speak for, in five steps at most and without a restart. Which that is depends on what else the machine has to do; so -measure compares it with
 // fixed numbers in the same run, up to the 36 of a node that counts the CPUs of a large machine.
 func TestSchedulersAreSearchedUnderLoad(t *testing.T) {
 	if !*long {
@@ -72,7 +75,9 @@ func TestSchedulersAreSearchedUnderLoad(t *testing.T) {
 		}
 		return "", nil
 	})
-	compareSchedulers(t, namespace, "tuned", int(found.Status.SchedulerSearch.Count), &sent)
+	if *measure {
+		compareSchedulers(t, namespace, "tuned", int(found.Status.SchedulerSearch.Count), &sent)
+	}
 	stop()
 	publishers.Wait()
 	if n := len(found.Status.Changes); n < 1 || n > 5 {

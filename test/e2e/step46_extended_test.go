@@ -63,8 +63,7 @@ func assignUser(pod *corev1.PodSpec) {
 // TestAnExtendedNode runs one node with an arbitrary user, a community plugin, Erlang flags, a sidecar and a public certificate.
 func TestAnExtendedNode(t *testing.T) {
 	const namespace, name, pod = "e2e-extended", "extended", "extended-0"
-	ownNamespace(t, namespace)
-	explainFailure(t, namespace)
+	shareMachine(t, namespace)
 	internal, acme := keepCertificate(t, authority.New(t, "ca"), namespace, name, "internal"), issuePublic(t, namespace)
 	set, rabbit := startExtended(t, namespace, name), k.Rabbit(namespace, name)
 

@@ -83,6 +83,22 @@ func TestHostsComeAndGo(t *testing.T) {
 	for _, l := range lines {
 		flows[l].finish(t)
 	}
+
+	if !t.Failed() {
+		removeLines(t)
+	}
+}
+
+// removeLines deletes the shared clusters, whose idle nodes would take CPU time from the tests that follow.
+func removeLines(t *testing.T) {
+	t.Helper()
+	for _, l := range lines {
+		l.formed = false
+		kubectlIn(t, l.namespace, "delete", "wlc", l.cluster, "--timeout", goneLimit.String())
+	}
+	for _, l := range lines {
+		noPods(t, goneLimit, l.namespace)
+	}
 }
 
 // victim is a host that has a node of each cluster, and neither the first one, which the API server reaches the pods by, nor

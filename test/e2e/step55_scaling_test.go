@@ -23,12 +23,11 @@ func TestNodesComeAndLeaveUnderTraffic(t *testing.T) {
 	if !*long {
 		t.Skip("takes many minutes: make faults-cluster")
 	}
+	t.Parallel()
 	for _, version := range []string{"4.3", "3.10"} {
 		t.Run("RabbitMQ "+version, func(t *testing.T) {
-			t.Parallel()
 			namespace := "e2e-scaling-" + version[:1]
-			ownNamespace(t, namespace)
-			explainFailure(t, namespace)
+			shareMachine(t, namespace)
 			c := single(namespace, "scaling", version)
 			c.Spec.Replicas, c.Spec.ScaleIn.Volumes = new(int32(3)), v1alpha1.DeleteOnDelete
 			if err := k.Client.Create(t.Context(), c); err != nil {

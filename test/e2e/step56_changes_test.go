@@ -30,6 +30,7 @@ func TestUpgradesKeepWhatApplicationsRelyOn(t *testing.T) {
 	if err := k.HaveRabbitMQ(t.Context(), "3.13", "4.1", "4.2"); err != nil {
 		t.Fatal(err)
 	}
+	t.Parallel()
 	for _, one := range []struct {
 		name  string
 		nodes int32

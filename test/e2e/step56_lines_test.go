@@ -41,6 +41,7 @@ func TestUpgradesFromLineToLine(t *testing.T) {
 		t.Fatal(err)
 	}
 	u := &upgrades{T: t, rabbit: k.Rabbit("e2e-lines", "lines")}
+	shareMachine(t, u.rabbit.Namespace)
 	u.create(linesToGo[0])
 	backlogs := map[string]string{"kept.quorum": "quorum", "kept.classic": "classic"}
 	for queue, kind := range backlogs {
@@ -80,8 +81,6 @@ func TestUpgradesFromLineToLine(t *testing.T) {
 // create the cluster, with a policy for mirrors as people have it.
 func (u *upgrades) create(version string) {
 	u.Helper()
-	ownNamespace(u.T, u.rabbit.Namespace)
-	explainFailure(u.T, u.rabbit.Namespace)
 	c := single(u.rabbit.Namespace, u.rabbit.Name, version)
 	c.Spec.Replicas, c.Spec.Plugins = new(int32(3)), []string{"rabbitmq_shovel", "rabbitmq_shovel_management"}
 	if err := k.Client.Create(u.Context(), c); err != nil {

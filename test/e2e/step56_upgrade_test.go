@@ -16,10 +16,8 @@ import (
 // TestUpgradeThatCannotBeIsRefused: a running 3.10 does not become a 4.3, and a cluster that is made anew on volumes of 3.10 with
 // the version 4.3 does not start on them; each says why, and the messages are there when the version is what it was.
 func TestUpgradeThatCannotBeIsRefused(t *testing.T) {
-	t.Parallel()
 	const namespace, messages = "e2e-upgrade", 50
-	makeNamespace(t, namespace)
-	explainFailure(t, namespace)
+	shareMachine(t, namespace)
 	c := single(namespace, "upgrade", "3.10")
 	c.Spec.Storage.DeletionPolicy = v1alpha1.RetainOnDelete
 	if err := k.Client.Create(t.Context(), c); err != nil {

@@ -19,12 +19,11 @@ import (
 // the first boot; a changed one is brought to the broker; one that somebody changed in the broker, and one whose Secret is lost, are set
 // through the node. No pod restarts for any of it, and clients that publish and consume all the while lose nothing.
 func TestCredentialsFollowTheirSecret(t *testing.T) {
+	t.Parallel()
 	for _, version := range []string{"4.3", "3.10"} {
 		t.Run("RabbitMQ "+version, func(t *testing.T) {
-			t.Parallel()
 			namespace := "e2e-credentials-" + strings.ReplaceAll(version, ".", "-")
-			makeNamespace(t, namespace)
-			explainFailure(t, namespace)
+			shareMachine(t, namespace)
 			theirs := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "vault"}}
 			theirs.Data = map[string][]byte{"username": []byte("ops team"), "password": []byte(`a # "b" 'c' $(d) ö`)}
 			if err := k.Client.Create(t.Context(), theirs); err != nil {

@@ -28,13 +28,12 @@ func onThreeNodes(t *testing.T, name string, ephemeral bool, test func(*testing.
 	if ephemeral {
 		versions = versions[:1] // 3.10 is refused
 	}
+	t.Parallel()
 	for _, version := range versions {
 		t.Run("RabbitMQ "+version, func(t *testing.T) {
-			t.Parallel()
 			const messages = 50
 			namespace := "e2e-" + name + "-" + version[:1]
-			ownNamespace(t, namespace)
-			explainFailure(t, namespace)
+			shareMachine(t, namespace)
 			c := single(namespace, name, version)
 			c.Spec.Replicas, c.Spec.Storage.Ephemeral = new(int32(3)), ephemeral
 			if err := k.Client.Create(t.Context(), c); err != nil {

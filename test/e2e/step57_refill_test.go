@@ -32,12 +32,11 @@ func TestReplacedVolumesAreRefilled(t *testing.T) {
 	if err := k.HaveRabbitMQ(t.Context(), "3.13", "4.1"); err != nil {
 		t.Fatal(err)
 	}
+	t.Parallel()
 	for _, version := range []string{"3.13", "4.1", "4.3"} {
 		t.Run("RabbitMQ "+version, func(t *testing.T) {
-			t.Parallel()
 			rabbit := k.Rabbit("e2e-refill-"+strings.ReplaceAll(version, ".", "-"), "refill")
-			ownNamespace(t, rabbit.Namespace)
-			explainFailure(t, rabbit.Namespace)
+			shareMachine(t, rabbit.Namespace)
 			c := single(rabbit.Namespace, rabbit.Name, version)
 			c.Spec.Replicas = new(int32(3))
 			if version == "4.1" && k.Kind == "local" {

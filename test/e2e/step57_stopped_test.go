@@ -35,6 +35,7 @@ func TestStoppedClusterKeepsItsMessages(t *testing.T) {
 	if !*long {
 		t.Skip("takes many minutes: make faults-cluster")
 	}
+	t.Parallel()
 	for _, version := range []string{"4.3", "3.10"} {
 		t.Run("RabbitMQ "+version, func(t *testing.T) {
 			t.Parallel()

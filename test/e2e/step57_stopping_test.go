@@ -20,12 +20,11 @@ func TestAStopWaitsForTheQueuesThatNeedIt(t *testing.T) {
 	if !*long {
 		t.Skip("takes many minutes: make faults-cluster")
 	}
+	t.Parallel()
 	for _, version := range []string{"4.3", "3.10"} {
 		t.Run("RabbitMQ "+version, func(t *testing.T) {
-			t.Parallel()
 			namespace := "e2e-stopping-" + version[:1]
-			ownNamespace(t, namespace)
-			explainFailure(t, namespace)
+			shareMachine(t, namespace)
 			c := single(namespace, "stopping", version)
 			c.Spec.Replicas = new(int32(3))
 			if err := k.Client.Create(t.Context(), c); err != nil {

@@ -21,10 +21,8 @@ func TestTheCureOfALockoutRollsOut(t *testing.T) {
 	t.Parallel()
 	for _, version := range []string{"4.3", "3.10"} {
 		t.Run(version, func(t *testing.T) {
-			t.Parallel()
 			namespace := "e2e-lockout-" + version[:1]
-			ownNamespace(t, namespace)
-			explainFailure(t, namespace)
+			shareMachine(t, namespace)
 			c, r := single(namespace, "orders", version), k.Rabbit(namespace, "orders")
 			c.Spec.Replicas, c.Spec.Admin = new(int32(2)), &v1alpha1.AdminSpec{SecretRef: &v1alpha1.LocalSecretReference{Name: "login"}}
 			c.Spec.Config = []v1alpha1.ConfigLine{{Key: "loopback_users.ops", Value: "true"}}
@@ -60,9 +58,7 @@ func TestAVolumeThatIgnoresFSGroup(t *testing.T) {
 }
 
 func ignoresFSGroup(t *testing.T, namespace, version string) {
-	t.Parallel()
-	ownNamespace(t, namespace)
-	explainFailure(t, namespace)
+	shareMachine(t, namespace)
 	kubectlIn(t, namespace, "label", "namespace", namespace, "--overwrite", "pod-security.kubernetes.io/enforce=baseline")
 	c, r := single(namespace, "orders", version), k.Rabbit(namespace, "orders")
 	c.Spec.Storage.ClassName = "e2e-" + strings.ToLower(rand.Text())
@@ -112,10 +108,8 @@ func importAtBoot(c *v1alpha1.WorkloadCluster) *corev1.ConfigMap {
 // TestOutsideChangesAreNamed checks on one node that the status names maintenance mode, a Job that a ResourceQuota rejects, and a memory
 // limit that was lowered in place. Each subtest leaves the cluster ready.
 func TestOutsideChangesAreNamed(t *testing.T) {
-	t.Parallel()
 	const namespace = "e2e-outside"
-	ownNamespace(t, namespace)
-	explainFailure(t, namespace)
+	shareMachine(t, namespace)
 	c, r := single(namespace, "orders", "4.3"), k.Rabbit(namespace, "orders")
 	createAll(t, c)
 	waitCluster(t, namespace, c.Name)
@@ -143,10 +137,8 @@ func TestOutsideChangesAreNamed(t *testing.T) {
 
 // TestALimitThatAnEmptyNodeExceeds checks that the status explains the permanent alarm, and that its remedy ends it.
 func TestALimitThatAnEmptyNodeExceeds(t *testing.T) {
-	t.Parallel()
 	r := k.Rabbit("e2e-small", "orders")
-	ownNamespace(t, r.Namespace)
-	explainFailure(t, r.Namespace)
+	shareMachine(t, r.Namespace)
 	c := single(r.Namespace, r.Name, "4.3")
 	c.Spec.Resources.Limits.Memory = quantity("256Mi")
 	createAll(t, c)
