@@ -43,6 +43,7 @@ func CacheOptions(namespaces []string) cache.Options {
 // transform, because an entry for the Kind would keep the operator from starting before its CustomResourceDefinition exists.
 func withNeeds(object any) (any, error) {
 	if c, ok := object.(*v1alpha1.WorkloadCluster); ok {
+		desired.RestoreSplitRecord(c)
 		desired.AddNeeds(c)
 	}
 	return withSharedText(object)

@@ -5,6 +5,7 @@ package controllers_test
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -120,9 +121,11 @@ func TestATargetFollowsItsTemplate(t *testing.T) {
 	g.applyTemplate(line + ", defaults: {queueType: Quorum}")
 	g.reports(metav1.ConditionFalse, v1alpha1.ReasonPaused, "all")
 
-	// Without its annotations, the target is that of an earlier release.
+	// With empty annotations, the target is like that of an earlier release.
 	needs := g.target.Annotations[v1alpha1.AnnotationSplitNeeds]
-	edit(t, g.target, func() { g.target.Annotations = nil })
+	edit(t, g.target, func() {
+		g.target.Annotations = map[string]string{v1alpha1.AnnotationSplitNeeds: "", v1alpha1.AnnotationAppliedTemplate: ""}
+	})
 	edit(t, g.s, func() { g.s.Spec.Paused = false })
 	g.reports(metav1.ConditionTrue, v1alpha1.ReasonAsExpected, "spec.defaults")
 	if g.target.Generation != generation {
@@ -161,6 +164,31 @@ func TestAnApplyCannotRemoveWhatASplitNeeds(t *testing.T) {
 
 	g.applyTarget(`config: [{key: max_message_size, value: "1024"}]`)
 	g.reports(metav1.ConditionFalse, v1alpha1.ReasonSettingOverridden, "max_message_size = 1024")
+}
+
+func TestAReplacementCannotRemoveWhatASplitNeeds(t *testing.T) {
+	t.Parallel()
+	g := newTemplatedSplit(t)
+	needed := []string{broker.RelaxedRedeclarationKey + " = true", "max_message_size = 134217728", "rabbitmq_shovel"}
+	before := g.renders(needed...)
+	original := g.target.DeepCopy()
+
+	// An update without annotations and labels is what kubectl replace sends.
+	edit(t, g.target, func() {
+		g.target.Annotations = nil
+		g.target.Labels = nil
+		g.target.Spec.Config = nil
+		g.target.Spec.Plugins = nil
+	})
+	if after := g.renders(needed...); after.Generation != before.Generation {
+		t.Errorf("the StatefulSet went from generation %d to %d", before.Generation, after.Generation)
+	}
+	if !maps.Equal(g.target.Annotations, original.Annotations) || !maps.Equal(g.target.Labels, original.Labels) {
+		t.Errorf("the target has the annotations %v and the labels %v", g.target.Annotations, g.target.Labels)
+	}
+
+	g.applyTemplate(`config: [{key: heartbeat, value: "17"}]`)
+	g.renders(append(needed, "heartbeat = 17")...)
 }
 
 func TestRelaysWaitWhileQueuesAreReplaced(t *testing.T) {

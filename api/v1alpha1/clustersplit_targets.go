@@ -23,3 +23,18 @@ const (
 	// AnnotationAppliedTemplate of a WorkloadCluster records the template of its class as it was last applied, as JSON.
 	AnnotationAppliedTemplate = "rabbitmq.warren.dev/applied-template"
 )
+
+// SplitRecord is the metadata that a ClusterSplit has set on a target.
+type SplitRecord struct {
+	// Split is the label rabbitmq.warren.dev/split of a cluster that was created from a template.
+	// +optional
+	Split string `json:"split,omitempty"`
+
+	// Needs is the annotation rabbitmq.warren.dev/split-needs.
+	// +optional
+	Needs string `json:"needs,omitempty"`
+
+	// AppliedTemplate is the annotation rabbitmq.warren.dev/applied-template.
+	// +optional
+	AppliedTemplate string `json:"appliedTemplate,omitempty"`
+}

@@ -622,6 +622,11 @@ type WorkloadClusterStatus struct {
 	// +optional
 	Restore *RestoreStatus `json:"restore,omitempty"`
 
+	// SplitRecord is a copy of the annotations and the label that a ClusterSplit has set on this cluster. Warren restores them from it
+	// after kubectl replace. Absent unless the cluster has been the target of a split.
+	// +optional
+	SplitRecord SplitRecord `json:"splitRecord,omitzero"`
+
 	// ReadyNodes is the number of ready nodes out of the desired nodes, such as "3/3".
 	// +optional
 	ReadyNodes string `json:"readyNodes,omitempty"`

@@ -13,6 +13,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/base/writelog"
+	"github.com/warren-mq/warren/internal/cluster/desired"
 	"github.com/warren-mq/warren/internal/kube/object"
 	"github.com/warren-mq/warren/internal/kube/status"
 	"github.com/warren-mq/warren/internal/kube/target"
@@ -124,7 +125,13 @@ func (r *Reconciler) storedCluster(ctx context.Context, c *v1alpha1.WorkloadClus
 	if len(list.Items) == 0 || list.Items[0].UID != c.UID {
 		return nil, fmt.Errorf("WorkloadCluster %s was deleted", c.Name)
 	}
-	return &list.Items[0], nil
+
+	// Without its annotation, the cluster would take a pending edit of its template as applied.
+	stored := &list.Items[0]
+	if stored.Annotations[v1alpha1.AnnotationAppliedTemplate] != desired.SplitRecordOf(stored).AppliedTemplate {
+		return nil, fmt.Errorf("WorkloadCluster %s was replaced, and follows its template once Warren has restored its annotations", c.Name)
+	}
+	return stored, nil
 }
 
 // editTarget writes a cluster if it differs. Its spec changes only together with the record of its template.

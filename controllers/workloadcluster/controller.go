@@ -46,6 +46,7 @@ var steps = []struct {
 	reason string
 }{
 	{(*Reconciler).namespaceDeletion, "the namespace is being deleted"},
+	{(*Reconciler).splitRecord, "the annotations of its split were deleted"},
 	{(*Reconciler).restore, "storage.restoreFrom"},
 	{(*Reconciler).runningBackup, ""},
 	{(*Reconciler).adoption, "spec.adopt"},

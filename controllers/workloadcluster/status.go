@@ -61,6 +61,7 @@ func ForCluster(in state, now time.Time) v1alpha1.WorkloadClusterStatus {
 		Upgrade:            ahead(in),
 		UpgradedFrom:       in.Kept.From,
 		KeptConfig:         in.Kept.lines(),
+		SplitRecord:        desired.SplitRecordOf(in.Object),
 
 		DeprecatedFeaturesUsed: deprecated(in),
 	}

@@ -6270,6 +6270,23 @@ spec:
                 description: Selector is the label selector of the broker pods, for
                   the scale subresource.
                 type: string
+              splitRecord:
+                description: SplitRecord is a copy of the annotations and the label
+                  that a ClusterSplit has set on this cluster. Warren restores them
+                  from it after kubectl replace. Absent unless the cluster has been
+                  the target of a split.
+                properties:
+                  appliedTemplate:
+                    description: AppliedTemplate is the annotation rabbitmq.warren.dev/applied-template.
+                    type: string
+                  needs:
+                    description: Needs is the annotation rabbitmq.warren.dev/split-needs.
+                    type: string
+                  split:
+                    description: Split is the label rabbitmq.warren.dev/split of a
+                      cluster that was created from a template.
+                    type: string
+                type: object
               stopped:
                 description: Stopped is present while replicas is 0, and until the
                   nodes are running again.
