@@ -256,12 +256,13 @@ test-api: ## Run the tests against a real etcd and kube-apiserver
 	units=$$(grep -L '^//go:build' controllers/*_test.go | xargs sed -n 's/^func \(Test[A-Za-z0-9_]*\)(.*/\1/p' | paste -sd '|' -); \
 	go test -tags api -vet off -timeout 30m -parallel 16 -count 1 -skip "^($$units)$$" $(ARGS) ./controllers 2>&1 | tee $(OUT)/test-api.log
 
+# test/advise waits for the most samples, so it starts first.
 .PHONY: test-broker
 test-broker: ## Run the tests against real RabbitMQ 3.10 and 4.3
 	@mkdir -p $(OUT)
 	@$(LOCAL) images
 	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); \
-	(go test -tags broker$(SUITE) -timeout 70m -count 1 $(ARGS) ./test/broker/... $(if $(BY_NAME),./test/client) ./test/load/... ./test/policy/... ./test/migration/... ./test/advise/... ./test/flow || failed=1; \
+	(go test -tags broker$(SUITE) -timeout 70m -parallel 4 -count 1 $(ARGS) ./test/advise/... ./test/broker/... $(if $(BY_NAME),./test/client) ./test/policy/... ./test/flow ./test/load/... ./test/migration/... || failed=1; \
 	(cd client && go test -tags broker -timeout 30m -count 1 $(ARGS) ./clienttest/...) || failed=1; [ -z "$$failed" ]) 2>&1 | tee $(OUT)/test-broker.log
 
 .PHONY: config-keys
@@ -309,12 +310,13 @@ policy-long: ## Stage mirrors of 300 queues under load, grow quorum queues, acco
 	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); \
 	go test -v -tags broker$(SUITE) -timeout 60m -parallel 3 -count 1 ./test/policy -long -report $(CURDIR)/$(OUT)/policy-long.json $(ARGS) 2>&1 | tee $(OUT)/policy-long.log
 
+# -parallel admits all tests of the suite, so that the long ones start first; the short ones take turns (parallelInTurn).
 .PHONY: migration-long
 migration-long: ## Move queues between clusters of three nodes, with and without strict ordering, through every fault (ARGS="-run TestMovesOutliveFaults/disk")
 	@mkdir -p $(OUT)
 	@$(LOCAL) images
 	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); \
-	go test -v -tags broker$(SUITE) -timeout 90m -parallel 4 -count 1 ./test/migration -long -report $(CURDIR)/$(OUT)/migration-long.json $(ARGS) 2>&1 | tee $(OUT)/migration-long.log
+	go test -v -tags broker$(SUITE) -timeout 90m -parallel $(if $(BY_NAME),8,32) -count 1 ./test/migration -long -report $(CURDIR)/$(OUT)/migration-long.json $(ARGS) 2>&1 | tee $(OUT)/migration-long.log
 
 .PHONY: isolation-long
 isolation-long: ## Check one class while another bursts, has an alarm and is stopped, with relays and on one cluster (on a quiet machine)
@@ -328,14 +330,14 @@ test-series: ## Run the broker contract on the release series between 3.10 and 4
 	@mkdir -p $(OUT)
 	@$(LOCAL) images $(VERSIONS)
 	@WARREN_BETWEEN="$(filter-out 3.10.% 4.3.%,$(VERSIONS))" \
-	go test -v -tags broker$(SUITE) -timeout 40m -parallel 3 -count 1 $(ARGS) ./test/broker 2>&1 | tee $(OUT)/test-series.log
+	go test -v -tags broker$(SUITE) -timeout 40m -parallel 5 -count 1 $(ARGS) ./test/broker 2>&1 | tee $(OUT)/test-series.log
 
 .PHONY: versions-long
 versions-long: ## Run test-series, and then splits, migrations and rehearsals between the series; with ARGS, only the latter (ARGS="-run TestVersionsInPairs")
 	@mkdir -p $(OUT)
 	@$(if $(ARGS),$(LOCAL) images $(VERSIONS),$(MAKE) test-series)
 	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); \
-	go test -v -tags broker$(SUITE) -timeout 90m -parallel 3 -count 1 ./test/migration -long $(ARGS) 2>&1 | tee $(OUT)/versions-long.log
+	go test -v -tags broker$(SUITE) -timeout 90m -parallel 10 -count 1 ./test/migration -long $(ARGS) 2>&1 | tee $(OUT)/versions-long.log
 	@go test -v -tags broker$(SUITE) -timeout 20m -count 1 ./test/logins $(ARGS) 2>&1 | tee -a $(OUT)/versions-long.log
 
 # The CPU requests of any six of these tests fit on a Kubernetes node with two cores.
