@@ -45,8 +45,11 @@ func TestUsersAndPoliciesFollowTheSourceAndSurviveALoss(t *testing.T) {
 	m.approve()
 	m.awaitTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionReady)
 
+	deleted := s.login(source, "deleted")
 	s.changeTheSource()
 	s.holdAHarmfulPolicy()
+	s.lockAUserOut()
+	s.rollTheSourceBack(deleted)
 	s.loseATarget()
 }
 
@@ -138,6 +141,31 @@ func (s followScene) holdAHarmfulPolicy() {
 
 	s.from.policy("work", "q", table{"dead-letter-exchange": "dlx"})
 	s.awaitTrue(v1alpha1.ConditionReady)
+}
+
+func (s followScene) lockAUserOut() {
+	lock := broker.Limit{OfUser: true, Of: "rotated", Name: broker.MaxConnections}
+	must(s.t, s.from.api.PutLimit(s.t.Context(), lock))
+	s.warns("can still connect to")
+	must(s.t, s.from.api.DeleteLimit(s.t.Context(), lock))
+}
+
+// rollTheSourceBack shows the operator what a rollback does: a restarted source with its identity, and with a deleted user as it was.
+func (s followScene) rollTheSourceBack(deleted broker.Login) {
+	t := s.t
+	s.operator.Kill()
+	must(t, s.from.api.PutUserHash(t.Context(), broker.User{Name: "deleted", Hash: deleted.Hash, Tags: deleted.Tags}))
+	must(t, s.from.api.PermitAll(t.Context(), "deleted", s.from.vhost))
+	_, err := s.brokers[source].Run("rabbitmqctl", "stop_app") // a kill could lose those writes
+	must(t, err)
+	must(t, s.brokers[source].Restart())
+	s.program.start()
+
+	s.warns("was deleted before the source lost data")
+	s.awaitTrue(v1alpha1.ConditionReady)
+	if !s.admits(source, "deleted", "first") || s.admits("a", "deleted", "first") || s.admits("b", "deleted", "first") {
+		t.Fatal("only the source may admit the deleted user")
+	}
 }
 
 func (s followScene) loseATarget() {

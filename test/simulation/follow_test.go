@@ -29,6 +29,9 @@ type administered struct {
 	decision follow.Decision
 	// active: the split has settled once. retired: its source has retired, and the administrator leaves it alone since.
 	active, retired bool
+	// reverts: the administrator returns to earlier values. At a restart that counts as a rollback, so the source then reports no uptime.
+	reverts bool
+	changes int
 }
 
 func (a *administered) Do(e Event) error {
@@ -64,7 +67,11 @@ func (a *administered) lose(target string) {
 func (a *administered) administer() {
 	which := a.random.IntN(2)
 	name := fmt.Sprint("n", which)
+	a.changes++
 	variant := 1 + a.random.IntN(3)
+	if !a.reverts {
+		variant = a.changes
+	}
 	policy := follow.Content{Pattern: []string{"^a", "^b", "."}[a.random.IntN(3)], ApplyTo: broker.ApplyToQueues, Priority: which,
 		Definition: fmt.Appendf(nil, `{"max-length":%d000,"overflow":"reject-publish"}`, variant)}
 
@@ -105,6 +112,9 @@ func (a *administered) reconcile(mostWrites int) (err error) {
 		c := follow.ClusterOf(a.in.Split, seen, a.last.Actions[seen.Key], retiring[seen.Key])
 		if c == nil {
 			continue
+		}
+		if a.reverts {
+			c.Started = nil
 		}
 		in.Clusters = append(in.Clusters, c)
 		if v := c.VHosts[""]; v != nil {
@@ -166,7 +176,7 @@ func TestUsersAndPoliciesFollowTheSource(t *testing.T) {
 	for seed := *first; seed < *first+*seeds/10; seed++ {
 		var run Run
 		world := &administered{model: newModel(&run, SourceVersion(seed)), random: rand.New(rand.NewPCG(seed, 0)),
-			has: map[string]followtest.Objects{relay.Source: {}, "a": {}, "b": {}}, losses: map[string]int{}}
+			has: map[string]followtest.Objects{relay.Source: {}, "a": {}, "b": {}}, losses: map[string]int{}, reverts: seed%2 == 0}
 		if err := run.Play(world, Generate(seed)); err != nil && !errors.Is(err, errNothingToSplit) {
 			t.Fatalf("seed %d fails %v", seed, err)
 		}

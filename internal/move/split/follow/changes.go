@@ -31,7 +31,24 @@ func (d *decider) noteOriginal(e *entry) {
 	case noHistory || lost || source.ignores(e.Key):
 		e.keepCopies(lost || source.replaced)
 	case e.Original != previous:
-		d.makeDue(e, previous == Absent)
+		d.noteChange(e, previous)
+	}
+}
+
+// noteChange makes the copies of a changed original due, unless it may have come back from an outdated export.
+func (d *decider) noteChange(e *entry, previous Value) {
+	record := &d.out.Record
+	d.makeDue(e, previous == Absent)
+	if previous != Absent {
+		record.bury(e.Key, previous)
+		return
+	}
+
+	if e.Kind == User && !e.hasCopy() {
+		record.trustBelongings(e.User)
+	}
+	if record.returned(e) {
+		e.keepCopies(true)
 	}
 }
 

@@ -27,7 +27,8 @@ func (d *decider) nameDifferences(entries []*entry) {
 	for _, e := range entries {
 		id := waiver(e.Key)
 		managed := d.source != nil && d.source.ignores(e.Key)
-		if named[id] || managed || carried(e.Key) || keepsUnlimited(e.Key) {
+		ofOneCluster := carried(e.Key) || keepsUnlimited(e.Key)
+		if named[id] || managed || ofOneCluster {
 			continue
 		}
 
@@ -50,6 +51,10 @@ func (r *reading) settled(key Key) bool {
 }
 
 func (d *decider) fromSource(e *entry, targets []*reading) string {
+	if d.source.locksOut(e.Key) {
+		return stillAdmitted(e.Key, targets)
+	}
+
 	var missing, different []string
 	for _, target := range targets {
 		switch {
@@ -62,6 +67,9 @@ func (d *decider) fromSource(e *entry, targets []*reading) string {
 	}
 
 	var parts []string
+	if len(missing) > 0 && d.out.Record.staysDeleted(e.Key) {
+		parts = append(parts, "was deleted before the source lost data, is back on the source,")
+	}
 	if len(missing) > 0 {
 		parts = append(parts, "is missing on "+strings.Join(missing, ", "))
 	}
@@ -73,6 +81,24 @@ func (d *decider) fromSource(e *entry, targets []*reading) string {
 		parts = append(parts, "differs from the source on "+strings.Join(different, ", "))
 	}
 	return strings.Join(parts, " and ")
+}
+
+// stillAdmitted names the targets that admit a user whom the source locks out. That limit cannot follow: it may be the fence of a
+// QueueMigration, whose user has to connect elsewhere.
+func stillAdmitted(key Key, targets []*reading) string {
+	noConnections := Content{Limit: 0}.Value()
+
+	var open []string
+	for _, target := range targets {
+		if target.has[userKey(key.User)] != Absent && target.has[key] != noConnections {
+			open = append(open, target.Name)
+		}
+	}
+
+	if len(open) == 0 {
+		return ""
+	}
+	return "is 0 on the source, which Warren does not copy, so the user can still connect to " + strings.Join(open, ", ")
 }
 
 func betweenTargets(e *entry, targets []*reading) string {

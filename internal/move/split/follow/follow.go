@@ -37,6 +37,8 @@ type Cluster struct {
 	Limits []broker.Limit
 	// Identity changes when the cluster loses all its data. It has to be read last.
 	Identity string
+	// Started is when its running nodes started, as far as they report that.
+	Started []time.Time
 
 	// Managed reports whether something else maintains an object there, without marking it. It may be nil.
 	Managed func(Key) bool
@@ -110,6 +112,7 @@ func Next(in Input) Decision {
 		}
 	}
 
+	d.noteSourceLoss()
 	entries := d.out.Record.sorted()
 	for _, e := range entries {
 		d.noteOriginal(e)

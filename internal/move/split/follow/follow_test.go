@@ -149,14 +149,27 @@ func TestATargetGetsBackWhatItHasLost(t *testing.T) {
 func TestWhatOtherKindsWriteStaysOnItsCluster(t *testing.T) {
 	unlimited := follow.Key{Kind: follow.OperatorPolicy, VHost: "v", Name: broker.UnlimitedPolicy}
 	upgraded := objects{unlimited: policy(-9, `"delivery-limit":-1`)}
-	fence := follow.Key{Kind: follow.UserLimit, User: "app", Name: broker.MaxConnections}
 
 	run(t, map[string]scenario{
-		"a fence on the source":    {onSource: objects{fence: limit(0)}},
 		"an upgrade of the source": {onSource: upgraded},
 		"an upgraded target that loses its data": {before: targetHas(upgraded), then: func(w *world) {
 			w.a.wipe()
 			w.a.noVHost = true
+		}},
+	})
+}
+
+func TestAUserThatOnlyTheSourceLocksOutIsNamed(t *testing.T) {
+	connections := follow.Key{Kind: follow.UserLimit, User: "app", Name: broker.MaxConnections}
+	locked := objects{connections: limit(0)}
+	const named = "can still connect to a, b [login:app]"
+
+	run(t, map[string]scenario{
+		"a new limit":     {onSource: locked, difference: named},
+		"a lowered limit": {before: func(w *world) { w.everywhere(objects{connections: limit(5)}) }, onSource: locked, difference: named},
+		"on all clusters": {then: func(w *world) { w.everywhere(locked) }, want: locked},
+		"the fence of a class": {onSource: locked, then: func(w *world) {
+			w.source.Managed = func(key follow.Key) bool { return key == connections }
 		}},
 	})
 }

@@ -2,6 +2,7 @@ package follow
 
 import (
 	"maps"
+	"slices"
 
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/offer"
@@ -18,7 +19,7 @@ type reading struct {
 	closed map[Key]bool
 	// busy are the objects that this decision reports as pending, or as a problem.
 	busy map[Key]bool
-	// first: there is no earlier reading. replaced: the cluster has another identity.
+	// first: there is no earlier reading. replaced: the cluster has another identity, or was rolled back.
 	first, replaced bool
 	// emptied are the vhosts that are missing, or have lost their marker. allEmptied: that applies to every vhost.
 	emptied    map[string]bool
@@ -49,7 +50,14 @@ func (d *decider) read(c *Cluster) *reading {
 	for name, login := range c.Logins {
 		r.addLogin(name, login)
 	}
-	for key := range r.has {
+
+	keys := slices.Collect(maps.Keys(r.has))
+	for key := range r.closed {
+		if r.locksOut(key) {
+			keys = append(keys, key)
+		}
+	}
+	for _, key := range keys {
 		if d.concerns(r, key) && !r.ignores(key) {
 			d.out.Record.entry(key)
 		}
@@ -117,6 +125,9 @@ func (r *reading) ignores(key Key) bool {
 func (r *reading) mayHaveLost(key Key) bool {
 	return r.replaced || r.emptied[key.VHost]
 }
+
+// locksOut reports whether an object is a connection limit of 0 for a user of the source.
+func (r *reading) locksOut(key Key) bool { return key.Kind == UserLimit && r.closed[key] }
 
 // imposes reports whether an object may be a bound that the owner of a foreign cluster has set, which the source must not lift.
 func (r *reading) imposes(key Key) bool {

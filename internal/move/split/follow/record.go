@@ -25,6 +25,8 @@ var errDamaged = errors.New("it is damaged, or of a later release")
 type Record struct {
 	members map[string]member
 	entries map[Key]*entry
+	// tombstones begin with the oldest.
+	tombstones []tombstone
 }
 
 // member is what shows that a cluster has lost data.
@@ -35,6 +37,8 @@ type member struct {
 	Emptied map[string]bool `json:"emptied,omitempty"`
 	// Wiped: it has lost all its data, and does not have all vhosts again.
 	Wiped bool `json:"wiped,omitempty"`
+	// Started is the last start of one of its nodes. Only the source has it.
+	Started time.Time `json:"started,omitzero"`
 }
 
 // entry is the state of one object.
@@ -109,6 +113,9 @@ func (r Record) within(clusters []*Cluster, vhosts map[string]bool) Record {
 		next.members[c.Key] = r.members[c.Key]
 	}
 	_, hasSource := next.members[split.SourceKey]
+	if hasSource {
+		next.tombstones = slices.DeleteFunc(slices.Clone(r.tombstones), func(t tombstone) bool { return t.VHost != "" && !vhosts[t.VHost] })
+	}
 
 	for key, previous := range r.entries {
 		if key.VHost != "" && !vhosts[key.VHost] {
@@ -151,11 +158,13 @@ type stored struct {
 	Version int               `json:"version"`
 	Members map[string]member `json:"members"`
 	Entries []*entry          `json:"entries"`
+
+	Tombstones []tombstone `json:"tombstones,omitempty"`
 }
 
 // Encode returns the same bytes for the same record.
 func (r Record) Encode() []byte {
-	text, _ := json.Marshal(stored{Version: recordVersion, Members: r.members, Entries: r.sorted()}) // no field can fail
+	text, _ := json.Marshal(stored{Version: recordVersion, Members: r.members, Entries: r.sorted(), Tombstones: r.tombstones}) // no field can fail
 	return textfile.Gzip(text)
 }
 
@@ -170,7 +179,7 @@ func Decode(packed []byte) (Record, error) {
 		return Record{}, errDamaged
 	}
 
-	r := Record{members: s.Members, entries: map[Key]*entry{}}
+	r := Record{members: s.Members, entries: map[Key]*entry{}, tombstones: s.Tombstones}
 	for _, e := range s.Entries {
 		if e == nil || !e.valid() {
 			return Record{}, errDamaged

@@ -2,6 +2,7 @@ package follow
 
 import (
 	"slices"
+	"time"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
@@ -30,6 +31,7 @@ func ClusterOf(s *v1alpha1.ClusterSplit, seen *snapshot.Cluster, actions []broke
 		return c
 	}
 
+	c.Started = nodeStarts(seen)
 	c.VHosts = map[string]*VHost{}
 	stays := !retiring
 	for name, v := range seen.VHosts {
@@ -43,4 +45,13 @@ func ClusterOf(s *v1alpha1.ClusterSplit, seen *snapshot.Cluster, actions []broke
 		return nil
 	}
 	return c
+}
+
+func nodeStarts(seen *snapshot.Cluster) (starts []time.Time) {
+	for _, node := range seen.Nodes {
+		if node.Running && node.Uptime != nil {
+			starts = append(starts, seen.NodesReadAt.Add(-time.Duration(*node.Uptime)*time.Millisecond))
+		}
+	}
+	return starts
 }

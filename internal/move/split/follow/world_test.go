@@ -99,8 +99,9 @@ type world struct {
 
 func newWorld(t *testing.T) *world {
 	start := func(key, version string, queue broker.Queue) *cluster {
-		return &cluster{Cluster: follow.Cluster{Key: key, Name: key, Identity: "id", StandIns: []string{"management"}}, version: version,
-			queue: queue, has: objects{app: user("1"), appAccess: access(".*"), rule: policy(1, `"max-length":100`)}}
+		started := []time.Time{time.Unix(1e8, 0), time.Unix(1e8, 0)}
+		return &cluster{Cluster: follow.Cluster{Key: key, Name: key, Identity: "id", StandIns: []string{"management"}, Started: started},
+			version: version, queue: queue, has: objects{app: user("1"), appAccess: access(".*"), rule: policy(1, `"max-length":100`)}}
 	}
 	return &world{t: t, in: follow.Input{VHosts: []string{"v"}, Now: time.Unix(1e9, 0)},
 		source: start(split.SourceKey, "3.13.7", broker.Queue{Name: "q", Type: broker.Classic}),
