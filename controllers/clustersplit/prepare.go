@@ -108,7 +108,12 @@ func (r *Reconciler) fill(ctx context.Context, s *v1alpha1.ClusterSplit, plan *s
 			return waits, err
 		}
 	}
-	return "", configureVHosts(ctx, i, sent.Limits, split.Converts(s.Spec))
+
+	limits, err := r.unfollowedLimits(ctx, s, sent)
+	if err != nil {
+		return "", err
+	}
+	return "", configureVHosts(ctx, i, limits, split.Converts(s.Spec))
 }
 
 // configureVHosts sets what an import leaves out.

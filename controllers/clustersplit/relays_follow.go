@@ -11,6 +11,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/follow"
 	"github.com/warren-mq/warren/internal/move/split/relay"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
 )
 
@@ -106,6 +107,7 @@ func (r *Reconciler) holdForFollowing(s *v1alpha1.ClusterSplit) string {
 
 // withoutFollowed removes from an import the source's new policies, which have to be checked against the queues of a running target.
 // It also removes what the target has had: after a loss, that comes back with the target's own values, and permissions come last.
+// Nor does an import copy what was deleted on the source, and may be back with outdated data.
 func (r *Reconciler) withoutFollowed(ctx context.Context, s *v1alpha1.ClusterSplit, sent *split.Sent, want definitions.Document,
 ) (definitions.Document, error) {
 	if len(s.Status.Classes) == 0 {
@@ -120,12 +122,30 @@ func (r *Reconciler) withoutFollowed(ctx context.Context, s *v1alpha1.ClusterSpl
 	want, _ = want.Without(func(o definitions.Object) string {
 		key := followedKeyOf(o)
 		isNewPolicy := fromSource && key.IsPolicy() && state.record.Decides(sent.Key, key)
-		if isNewPolicy || state.record.Keeps(sent.Key, key) {
+		wasDeleted := slices.Contains(sent.From, relay.Source) && state.record.Deleted(key)
+		if isNewPolicy || wasDeleted || state.record.Keeps(sent.Key, key) {
 			return "follows the source"
 		}
 		return ""
 	})
 	return want, nil
+}
+
+// unfollowedLimits is withoutFollowed for the vhost limits that a plan sends to a target.
+func (r *Reconciler) unfollowedLimits(ctx context.Context, s *v1alpha1.ClusterSplit, sent *split.Sent) ([]broker.Limit, error) {
+	if len(s.Status.Classes) == 0 {
+		return sent.Limits, nil
+	}
+	state, err := r.recallFollowing(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+
+	return slices.DeleteFunc(slices.Clone(sent.Limits), func(limit broker.Limit) bool {
+		key := limitKey(limit)
+		wasDeleted := slices.Contains(sent.From, relay.Source) && state.record.Deleted(key)
+		return wasDeleted || state.record.Keeps(sent.Key, key)
+	}), nil
 }
 
 // followedKeyOf returns the zero value for a kind that is not followed. Topic permissions go with the permission in their vhost.
