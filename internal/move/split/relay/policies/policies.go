@@ -37,6 +37,7 @@ func (w Writer) Write(s *snapshot.Site, additional []broker.Policy, out *effects
 	}
 
 	w.liftDeliveryLimit(s, out)
+	deleteUnusedLifts(s, out)
 	w.reportCheckedLimits(s, out)
 	w.writeGuard(s, out)
 	w.reportUnmirrored(s, out)
