@@ -76,7 +76,7 @@ func ForSplit(in Split, now time.Time) v1alpha1.ClusterSplitStatus {
 			types = append(types, v1alpha1.ConditionCallersColocated)
 		}
 	case e != nil:
-		set, ready = set.Treating(v1alpha1.ReasonInTheWay, blockedOutlook(out.Plan, e)), allMoved
+		set, ready = set.Treating(v1alpha1.ReasonInTheWay, blockedOutlook(out.Plan, e)), allMoved+withoutRelays
 		if e.Left == 0 { // a blocker delays no queue that has its migration
 			types = []string{v1alpha1.ConditionPlanned, v1alpha1.ConditionMoved}
 		}
@@ -90,6 +90,10 @@ func ForSplit(in Split, now time.Time) v1alpha1.ClusterSplitStatus {
 }
 
 const allMoved = "all queues of the plan are on their targets"
+
+// withoutRelays names what only a split with relays maintains.
+const withoutRelays = ". This split has no relays, so users and policies were copied once: a user that you delete on the source " +
+	"still works on the targets, so make each change on every cluster. Deleting the ClusterSplit also deletes its approved plan"
 
 // forProgress sets how far the approved plan is, whichever engine executes it.
 func forProgress(in Split, out *v1alpha1.ClusterSplitStatus, set status.Setter) {

@@ -85,7 +85,7 @@ func TestHowFarASplitIs(t *testing.T) {
 		Reason   string
 		says     string
 	}{
-		{"all have moved", Execution{Progress: execution.Progress{Total: 3, Moved: 3}, Approval: stands}, true, v1alpha1.ReasonReady, "all queues of the plan are on their targets"},
+		{"all have moved", Execution{Progress: execution.Progress{Total: 3, Moved: 3}, Approval: stands}, true, v1alpha1.ReasonReady, "on their targets. This split has no relays, so users and policies were copied once"},
 		{"some are in no migration yet", Execution{Progress: execution.Progress{Total: 3, Moved: 3}, Approval: stands, Left: 2, Preparing: "WorkloadCluster a to be ready"}, false, v1alpha1.ReasonPreparing,
 			"waiting for WorkloadCluster a to be ready; 3 of 5 queues have moved"},
 		{"and something is in the way of them", Execution{Progress: execution.Progress{Total: 3, Moved: 3}, Approval: stands, Left: 2}, true, v1alpha1.ReasonInTheWay, "the plan is blocked: Unassigned"},
