@@ -47,7 +47,8 @@ func (p *planner) willRejectGlobalPrefetch(q *Queue) bool {
 	at := Object{q.VHost, q.Name}
 	approved := p.in.Begun[at] || p.in.Accepted[at]
 	converted := q.Type != broker.Quorum && q.TargetType == broker.Quorum
-	if approved || !converted || q.target < 0 || q.stays() {
+	moves := q.target >= 0 && !q.stays()
+	if approved || !converted || !moves {
 		return false
 	}
 
