@@ -2,6 +2,7 @@ package operator
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"log"
@@ -14,6 +15,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
@@ -38,7 +40,18 @@ type Network struct {
 }
 
 // NewNetwork takes a loopback address that nobody else uses the ports of.
-func NewNetwork(answer time.Duration) (*Network, error) {
+func NewNetwork(answer time.Duration) (n *Network, err error) {
+	// Tests that run at once can draw the same address.
+	for range 5 {
+		n, err = networkAtRandomAddress(answer)
+		if !errors.Is(err, syscall.EADDRINUSE) {
+			break
+		}
+	}
+	return n, err
+}
+
+func networkAtRandomAddress(answer time.Duration) (*Network, error) {
 	n := &Network{answer: answer, servers: map[string]*brokertest.Server{}, real: map[string]http.Handler{}, nodes: map[string][]broker.Node{}, Address: fmt.Sprintf("127.%d.%d.1", 64+rand.IntN(64), rand.IntN(256))}
 	for _, port := range []int{desired.PortManagement, desired.PortPrometheus} {
 		listener, err := net.Listen("tcp", fmt.Sprintf("%s:%d", n.Address, port))
