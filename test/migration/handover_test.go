@@ -53,6 +53,12 @@ func handOverUnderTraffic(t *testing.T, version string) {
 	if from == to {
 		t.Fatalf("the relay is already on %s", to)
 	}
+	survivesUnknownState(t, channel, &there, to, func(script string) string {
+		out, err := leaving.Run("rabbitmqctl", "-q", "eval", script)
+		must(t, err)
+		return string(out)
+	})
+
 	stop := publishEachWay(t, channel)
 	until(t, "messages arrive", func() bool { return v.ready("home") > 0 })
 
@@ -77,6 +83,20 @@ func handOverUnderTraffic(t *testing.T, version string) {
 		t.Errorf("the relay is on %s, and %d of %d messages have arrived", node, arrived, sent+1)
 	}
 	t.Logf("%d messages were published", sent)
+}
+
+// survivesUnknownState has the script look for the backing queue in another field, as if RabbitMQ had moved it. A crash of the queue would
+// lose its transient message.
+func survivesUnknownState(t *testing.T, channel *amqp.Channel, v *tenant, to string, eval func(string) string) {
+	v.queue("unknown", nil)
+	must(t, channel.Publish("", "unknown", false, false, amqp.Publishing{DeliveryMode: amqp.Transient}))
+	until(t, "the message has arrived", func() bool { return v.ready("unknown") == 1 })
+
+	script := nodeops.HandOver([]nodeops.Replica{{VHost: v.vhost, Queue: "unknown", Node: to}})
+	left := eval(strings.ReplaceAll(script, "element(6, Queue)", "element(7, Queue)"))
+	if kept := v.ready("unknown"); kept != 1 || !strings.Contains(left, "unexpected_state") {
+		t.Errorf("the queue has %d messages, and the script has left %s", kept, left)
+	}
 }
 
 func (v *tenant) listed(queue string) broker.Queue {

@@ -6,7 +6,8 @@ Drain = fun Drain(Queue, Deadline) ->
     false -> Queue;
     true ->
       receive
-        {'$gen_cast', Cast} when element(1, Cast) =:= ack; element(1, Cast) =:= notify_sent; element(1, Cast) =:= resume ->
+        {'$gen_cast', Cast} when element(1, Cast) =:= ack; element(1, Cast) =:= complete;
+            element(1, Cast) =:= notify_sent; element(1, Cast) =:= resume ->
           Drain(element(2, rabbit_amqqueue_process:handle_cast(Cast, Queue)), Deadline)
       after 100 -> Drain(Queue, Deadline)
       end
@@ -36,18 +37,23 @@ Replace = fun(Name, Node, Caller) ->
   end
 end,
 
-HandOver = fun(Server, Name, Node, Caller) ->
+Check = fun(Server) ->
   {gs2_state, rabbit_amqqueue_process} = {element(1, Server), element(5, Server)},
   rabbit_priority_queue = element(5, element(4, Server)),
-  case priority_queue:is_empty(element(8, Server)) of
-    false -> Caller ! {Name, busy}, Server;
-    true ->
+  true = is_integer(Length(element(4, Server))),
+  case priority_queue:len(element(8, Server)) of 0 -> idle; _ -> busy end
+end,
+HandOver = fun(Server, Name, Node, Caller) ->
+  case catch Check(Server) of
+    busy -> Caller ! {Name, busy}, Server;
+    idle ->
       Queue = Drain(element(4, Server), Now() + 2000),
       case Length(Queue) of
         0 -> catch Replace(Name, Node, Caller);
         Left -> Caller ! {Name, {messages, Left}}
       end,
-      setelement(4, Server, Queue)
+      setelement(4, Server, Queue);
+    _ -> Caller ! {Name, unexpected_state}, Server
   end
 end,
 

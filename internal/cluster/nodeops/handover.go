@@ -3,7 +3,8 @@ package nodeops
 // HandOver is the expression that moves classic queues from the node that evaluates it to other nodes, each at a moment when its
 // consumers have emptied it. The queue and its bindings exist throughout, so no message becomes unroutable.
 //
-// Its function HandOver runs in the process of a queue, and fails before any change if that has another state than expected:
+// Its function HandOver runs in the process of a queue, and changes nothing if that has another state than expected. It has to catch
+// that failure itself: before 3.12, gen_server2 would let the queue crash, and lose its transient messages.
 //
 //  1. Drain serves the consumers until the queue is empty. New messages wait in the mailbox, unconfirmed.
 //  2. Start starts the queue on the other node as a recovery does, which replaces the process in its record.
