@@ -59,8 +59,6 @@ type Memory struct {
 	links       links.Memory
 	cutover     cutover.Memory
 	findings    findings.Result
-	// notices are warnings about past events, and faults such problems.
-	notices, faults events
 }
 
 // Decision is what to do, in this order, and what to report.
@@ -150,7 +148,7 @@ func (d *Decision) Postpone(s *v1alpha1.ClusterSplit) {
 }
 
 // decision puts the results of the parts together.
-func (p parts) decision(snap *snapshot.Snapshot, previous Memory, out *effects.List) Decision {
+func (p parts) decision(snap *snapshot.Snapshot, out *effects.List) Decision {
 	memory := Memory{
 		delays:      p.delays.Memory,
 		expiry:      p.leases.Memory,
@@ -161,11 +159,11 @@ func (p parts) decision(snap *snapshot.Snapshot, previous Memory, out *effects.L
 		links:       p.links.Memory,
 		cutover:     p.cutover.Memory,
 		findings:    p.findings,
-		notices:     previous.notices.with(out.Notices, snap.Now),
-		faults:      previous.faults.with(out.Faults, snap.Now),
 	}
 
-	warnings := slices.Concat(out.Warnings, memory.notices.texts())
+	notices := snap.Record.Notices.With(out.Notices, snap.Now)
+	faults := snap.Record.Faults.With(out.Faults, snap.Now)
+	warnings := slices.Concat(out.Warnings, notices.Texts())
 	slices.Sort(warnings)
 
 	source := snap.Cluster(Source)
@@ -178,7 +176,7 @@ func (p parts) decision(snap *snapshot.Snapshot, previous Memory, out *effects.L
 	return Decision{
 		Record: Record{Version: record.Version, Booted: snap.Booted, VHosts: p.copies.Entries, Census: p.cutover.Census,
 			Budgets: p.budgets.Defaults, Rejections: p.budgets.Rejections, Consumed: p.delays.Consumed,
-			Nodes: snap.Nodes, Holds: p.holds.Holds},
+			Nodes: snap.Nodes, Holds: p.holds.Holds, Notices: notices, Faults: faults},
 		Memory: memory,
 
 		Holds:         p.holds,
@@ -195,7 +193,7 @@ func (p parts) decision(snap *snapshot.Snapshot, previous Memory, out *effects.L
 		Filling:    p.budgets.Filling,
 
 		Pending:          out.Pending,
-		Problems:         slices.Concat(out.Problems, memory.faults.texts()),
+		Problems:         slices.Concat(out.Problems, faults.Texts()),
 		Warnings:         slices.Compact(warnings),
 		Urgent:           slices.Concat(p.budgets.Urgent, p.delays.Warnings()),
 		RehearsalFailure: p.cutover.Rehearsal.Failure,

@@ -85,7 +85,7 @@ func Next(in Input) Decision {
 	}, out)
 	p.findings = findings.Find(snap, memory.findings, p.traffic)
 
-	return p.decision(snap, memory, out)
+	return p.decision(snap, out)
 }
 
 // write decides the writes of a vhost, in the order in which each cluster gets them.
@@ -126,7 +126,9 @@ func recordHomes(in Input, builder snapshot.Builder, resumed cutover.Resumed, ou
 			reportUnrelayed(v, out)
 		}
 		d.Expiry = leases.Shortest
-		d.Memory = Memory{expiry: leases.Memory, notices: events{}.with(out.Notices, in.Now), faults: events{}.with(out.Faults, in.Now)}
+		d.Memory = Memory{expiry: leases.Memory}
+		d.Record.Notices = in.Record.Notices.With(out.Notices, in.Now)
+		d.Record.Faults = in.Record.Faults.With(out.Faults, in.Now)
 
 		trial := cutover.PlanRehearsal(snap, copies.Unread(snap, leases), in.Rehearsal)
 		d.Rehearse = trial.Begin

@@ -1,36 +1,10 @@
 package relay
 
 import (
-	"maps"
-	"slices"
-	"time"
-
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/relay/effects"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 )
-
-// eventsLast is how long the status reports a past event.
-const eventsLast = time.Hour
-
-// events are descriptions of past events, with their time.
-type events map[string]time.Time
-
-// with returns the events that are still reported, and these new ones.
-func (e events) with(texts []string, now time.Time) events {
-	next := events{}
-	for text, at := range e {
-		if now.Sub(at) < eventsLast {
-			next[text] = at
-		}
-	}
-	for _, text := range texts {
-		next[text] = now
-	}
-	return next
-}
-
-func (e events) texts() []string { return slices.Sorted(maps.Keys(e)) }
 
 func reportMissingVHosts(snap *snapshot.Snapshot, out *effects.List) {
 	for _, v := range snap.VHosts {

@@ -85,6 +85,7 @@ func TestWhenAVHostRefusesClients(t *testing.T) {
 		"a backlog":                    {steps{announce, backlog, wait, wait}, "xxxx", "wait until its relays"},
 		"a restart":                    {steps{stop, wait}, "--", ""},
 		"an unannounced loss":          {steps{stop, rejoin}, "--", "has confirmed and dropped"},
+		"a loss before a restart":      {steps{stop, rejoin, wait, (*relaytest.World).Restart}, "----", "has confirmed and dropped"},
 		"a node that has rejoined":     {steps{replace}, "-", ""},
 		"only quorum queues":           {steps{quorum, announce}, "--", ""},
 		"a node that stays away":       {steps{stop, replace, linger, (*relaytest.World).Restart}, "-x--", "stop the publishers"},

@@ -47,6 +47,9 @@ type Record struct {
 	Rejections map[string]Rejections `json:"rejections,omitempty"`
 	// Consumed is whether a queue that dead-letters has ever had a consumer, under a hash of its vhost and name.
 	Consumed map[string]bool `json:"consumed,omitempty"`
+	// Notices are warnings about past events, such as a loss, and Faults such problems.
+	Notices Events `json:"notices,omitempty"`
+	Faults  Events `json:"faults,omitempty"`
 }
 
 // Census lists the clients that a class had before its cutover, and that have not been seen since.
