@@ -1,0 +1,105 @@
+package clustersplit
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/client-go/tools/events"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/kube/apply"
+	"github.com/warren-mq/warren/internal/move/migration"
+	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/relay"
+	"github.com/warren-mq/warren/internal/move/split/relay/record"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest"
+	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/reconciler/observe"
+)
+
+// restartedDuringHold returns an operator that knows only from the stored record that the default vhost of the server is held.
+func restartedDuringHold(t *testing.T, s *v1alpha1.ClusterSplit, server *brokertest.Server) *Reconciler {
+	held := relay.Record{Version: record.Version, Holds: map[string]map[string]record.Hold{"n/a": {"/": {Stage: record.Stopped}}}}
+	packed, err := held.Encode()
+	scheme := runtime.NewScheme()
+	if err := errors.Join(err, clientgoscheme.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)); err != nil {
+		t.Fatal(err)
+	}
+
+	login := server.Target("")
+	admin := &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "n", Name: desired.AdminSecretName("a")},
+		Data:       map[string][]byte{desired.KeyAdminUser: []byte(login.Username), desired.KeyAdminPassword: []byte(login.Password)},
+	}
+	cluster := &v1alpha1.WorkloadCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "n", Name: "a", UID: "a"}}
+	page := split.Page(s, split.Copies, 0, split.KeyCopies, packed)
+	api := fake.NewClientBuilder().WithScheme(scheme).WithObjects(s, cluster, admin, page).Build()
+
+	return &Reconciler{Options: reconciler.Options{
+		Reader: observe.Reader{Cached: api, Direct: api, Connector: server.Connector(), Snapshots: observe.NewSnapshots(time.Now, time.Minute)},
+		Writer: apply.Writer{Client: api}, Events: events.NewFakeRecorder(10), Now: time.Now,
+	}}
+}
+
+func TestADeletedSplitAbandonsItsHolds(t *testing.T) {
+	const unlimited = -1
+
+	for name, c := range map[string]struct {
+		previous             *int
+		foreign, unreachable bool
+		want                 int
+	}{
+		"no previous limit":            {want: unlimited},
+		"a previous limit":             {previous: new(500), want: 500},
+		"the gate of a QueueMigration": {foreign: true, want: 0},
+		"an unreachable cluster":       {unreachable: true, want: 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Namespace: "n", Name: "split"}}
+			owner := relay.Owner(s)
+			if c.foreign {
+				owner = "another"
+			}
+
+			server := brokertest.New(t, brokertest.V4)
+			server.AddExchange(migration.GateOf("/", owner, c.previous))
+			api, err := server.Connector().Connect(server.Target("test"))
+			if err == nil {
+				err = api.PutLimit(t.Context(), broker.Limit{Of: "/", Name: broker.MaxConnections})
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			r := restartedDuringHold(t, s, server)
+			server.Unavailable(c.unreachable)
+			if _, err := r.finalize(t.Context(), s); err != nil {
+				t.Fatalf("the deletion is blocked: %v", err)
+			}
+			server.Unavailable(false)
+
+			limits, err := api.VHostLimits(t.Context())
+			got := unlimited
+			if limit := connectionLimit(limits, "/"); limit != nil {
+				got = *limit
+			}
+			if err != nil || got != c.want {
+				t.Errorf("the limit is %d, want %d: %v", got, c.want, err)
+			}
+			if gate := migration.ClosedBy(server.Exchanges("/")); (gate != nil) != (c.want == 0) {
+				t.Errorf("the gate is %+v", gate)
+			}
+			if warnings := len(r.Events.(*events.FakeRecorder).Events); (warnings > 0) != c.unreachable {
+				t.Errorf("there are %d events", warnings)
+			}
+		})
+	}
+}
