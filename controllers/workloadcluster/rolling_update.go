@@ -32,7 +32,7 @@ func (r *Reconciler) rollingUpdate(ctx context.Context, s *state) error {
 	facts.Changed = len(s.changed) > 0
 	facts.Held, facts.HeldBy, facts.RolledBack = s.holds.Pods, s.holds.Cause, s.Configuration.TakenBack
 	if len(facts.Pods) < facts.Wanted && facts.Settled && !facts.Changed { // before that nobody tried to make them
-		refused, err := r.Reader.NotCreated(ctx, s.StatefulSet)
+		refused, err := observePodRefusal(ctx, r.Reader, s)
 		if err != nil {
 			return err
 		}
