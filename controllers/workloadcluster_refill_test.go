@@ -5,6 +5,7 @@ package controllers_test
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -61,6 +62,21 @@ func budgetAllows(t *testing.T, c *v1alpha1.WorkloadCluster, want int) {
 	})
 }
 
+func serviceSelects(t *testing.T, c *v1alpha1.WorkloadCluster, want ...string) {
+	t.Helper()
+	eventually(t, fmt.Sprint("the Service selects ", want), func() error {
+		var service corev1.Service
+		var pods corev1.PodList
+		must(t, get(t, c.Namespace, c.Name, &service))
+		must(t, kube.List(t.Context(), &pods, client.InNamespace(c.Namespace), client.MatchingLabels(service.Spec.Selector)))
+
+		if !slices.EqualFunc(pods.Items, want, func(pod corev1.Pod, name string) bool { return pod.Name == name }) {
+			return fmt.Errorf("%v selects %d pods", service.Spec.Selector, len(pods.Items))
+		}
+		return nil
+	})
+}
+
 // A replaced volume closes the budget, also while the spec is rejected, and holds a rolling update until the Job has succeeded.
 func TestAReplacedVolumeIsRefilledBeforeAnotherPodGoes(t *testing.T) {
 	t.Parallel()
@@ -78,8 +94,10 @@ func TestAReplacedVolumeIsRefilledBeforeAnotherPodGoes(t *testing.T) {
 	must(t, kube.Delete(t.Context(), claim))
 	edit(t, claim, func() { claim.Finalizers = nil })
 	budgetAllows(t, c, 0)
+	serviceSelects(t, c, "runtime-0", "runtime-2")
 	endJob(t, awaitJob(t, c, "refill"), batchv1.JobComplete)
 	budgetAllows(t, c, 1)
+	serviceSelects(t, c, "runtime-0", "runtime-1", "runtime-2")
 	edit(t, c, func() { c.Spec.Version = "4.3" })
 	eventually(t, "the cluster is ready", func() error { return ready(t, c) })
 
@@ -88,6 +106,7 @@ func TestAReplacedVolumeIsRefilledBeforeAnotherPodGoes(t *testing.T) {
 	job, before := awaitJob(t, c, "refill"), podUIDs(t, c)
 	exceedQuota(t, job)
 	clusterSays(t, c, v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonRefillingMembers, "exceeded quota: cpu")
+	serviceSelects(t, c, "runtime-0", "runtime-2")
 	allow(t, c, 1) // only the operator's own check is left
 	setCPU(t, c, "4")
 	seen(t, c, "two")
