@@ -41,7 +41,8 @@ func (s site) reportOverdue(out *effects.List) {
 }
 
 func (s site) reportLoss(out *effects.List) {
-	state := fmt.Sprintf("%s lacked the copies or bindings of %s after a node had stopped, such as %s, and Warren restores them",
+	state := fmt.Sprintf("%s lacked the copies or bindings of %s, such as %s, after a node had stopped or the vhost was recreated. "+
+		"Warren restores those that another cluster still has",
 		s.Name, split.Counted(len(s.lost), "queues"), s.Parent.Describe(s.lost[0]))
 
 	if s.gate != nil {
@@ -49,5 +50,5 @@ func (s site) reportLoss(out *effects.List) {
 		return
 	}
 	out.Notice("%s. RabbitMQ has confirmed and dropped any message that was published there for them meanwhile: publish those again. "+
-		"If an application removed them, repeat the removal", state)
+		"The messages that a lost queue stored are gone too. If an application removed the queues or bindings, repeat the removal", state)
 }
