@@ -29,6 +29,11 @@ type operation struct {
 	before string
 }
 
+// follows reports whether the operation has to run after another.
+func (op operation) follows(other operation) bool {
+	return slices.Contains(op.needs, other.name) || other.before == op.name
+}
+
 var operations = []operation{
 	{name: "edit-queuepolicy", run: (*dayTwo).editQueuePolicy},
 	{name: "select-clusters", run: (*dayTwo).selectClusters, needs: []string{"edit-queuepolicy"}},
@@ -53,7 +58,8 @@ var operations = []operation{
 	{name: "rotate-admin", run: (*dayTwo).rotateAdmin},
 	{name: "lose-admin-secret", run: (*dayTwo).loseAdminSecret},
 	{name: "lose-cookie", run: (*dayTwo).loseCookieSecret},
-	{name: "tls", run: (*dayTwo).requireAndRemoveTLS},
+	// A class Service cannot lead to both a plaintext source and a target that requires TLS.
+	{name: "tls", run: (*dayTwo).requireAndRemoveTLS, needs: []string{"retire-source"}},
 	{name: "scale-out", run: (*dayTwo).scaleOut},
 	{name: "scale-in", run: (*dayTwo).scaleIn, needs: []string{"scale-out"}},
 	{name: "upgrade", run: (*dayTwo).upgrade},
@@ -68,6 +74,7 @@ var operations = []operation{
 
 	{name: "expand-volumes", run: (*dayTwo).expandVolumes},
 	{name: "replace-volume", run: (*dayTwo).replaceVolume},
+	{name: "lose-volume", run: (*dayTwo).loseVolume},
 	{name: "lose-all-data", run: (*dayTwo).loseAllData},
 	{name: "backup-and-restore", run: (*dayTwo).backUpAndRestore},
 
@@ -140,10 +147,28 @@ func requestedOperations(t *testing.T) []string {
 	t.Logf("to repeat this order: make operations-long ARGS='-seed %d'", seed)
 
 	var shuffled []string
-	for _, i := range rand.New(rand.NewPCG(seed, 0)).Perm(len(operations)) {
-		shuffled = append(shuffled, operations[i].name)
+	for _, op := range shuffledOperations(seed) {
+		shuffled = append(shuffled, op.name)
 	}
+	t.Log("the order is", strings.Join(shuffled, ","))
 	return shuffled
+}
+
+// shuffledOperations swaps the operations that are in an impossible order. Others thus stay between an operation and its prerequisite:
+// they meet the state in between, and fill the minute for which Warren measures a class between two cutovers.
+func shuffledOperations(seed uint64) []operation {
+	order := slices.Clone(operations)
+	swap := func(i, j int) { order[i], order[j] = order[j], order[i] }
+	rand.New(rand.NewPCG(seed, 0)).Shuffle(len(order), swap)
+
+	for i := 0; i < len(order); {
+		if ahead := slices.IndexFunc(order[i:], order[i].follows); ahead > 0 {
+			swap(i, i+ahead)
+		} else {
+			i++
+		}
+	}
+	return order
 }
 
 // withPrerequisites puts each operation after those that it needs, and after the requested ones that it would make impossible.

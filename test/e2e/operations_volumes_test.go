@@ -36,8 +36,27 @@ func (d *dayTwo) expandVolumes(t *testing.T) {
 	wantSamePods(t, before, d.orders)
 }
 
-// replaceVolume takes the node that has the only copy of a relay with counted traffic.
+// replaceVolume follows the manual for the node that has the only copy of a relay with counted traffic. The publishers do not pause.
 func (d *dayTwo) replaceVolume(t *testing.T) {
+	pod := d.classicRelayPods(t)["mail.work"]
+
+	kubectlIn(t, dayTwoNamespace, "delete", "pvc/data-"+pod, "--wait=false")
+	defer func() {
+		loseDisk(t, dayTwoNamespace, pod)
+		awaitNodes(t, d.orders)
+	}()
+
+	awaitProgress(t, "the node's relays are empty", func(ctx context.Context) (string, error) {
+		split, err := d.split(ctx)
+		if is := condition(split, split.Status.Conditions, v1alpha1.ConditionRelaysHealthy); !mentions(is, "you can delete its pod") {
+			return is, err
+		}
+		return "", err
+	})
+}
+
+// loseVolume deletes the claim and the pod of that node together.
+func (d *dayTwo) loseVolume(t *testing.T) {
 	pod := d.classicRelayPods(t)["mail.work"]
 
 	d.whileDrained(t, func() { loseDisk(t, dayTwoNamespace, pod) })
