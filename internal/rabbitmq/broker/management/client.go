@@ -262,7 +262,14 @@ func unreachable(op string, err error, limit time.Duration) error {
 	case errors.Is(err, context.DeadlineExceeded):
 		reason = fmt.Sprintf("the request timed out (the limit for one request is %s)", limit)
 	}
-	return &broker.Error{Kind: broker.Unavailable, Op: op, Reason: reason, Err: err, TooSlow: timedOut(err)}
+	return &broker.Error{Kind: broker.Unavailable, Op: op, Reason: reason, Err: err, TooSlow: timedOut(err) && !neverConnected(err)}
+}
+
+// neverConnected reports whether a request failed before it could load the broker. A Service without ready pods can drop packets,
+// and its cluster has to be read again as soon as it is back.
+func neverConnected(err error) bool {
+	operation, isNetwork := errors.AsType[*net.OpError](err)
+	return isNetwork && operation.Op == "dial"
 }
 
 // withoutSource is the text of a network error without the port that this side happened to have: the text goes into a
