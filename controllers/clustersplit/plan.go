@@ -80,7 +80,7 @@ func (r *Reconciler) plan(ctx context.Context, st *state) (err error) {
 		in.Accepted = nil
 	}
 	execution.WithRelays(s, st.approved, in)
-	if err := r.checkServices(ctx, s, in); err != nil {
+	if err := r.checkServices(ctx, s, st.approved, in); err != nil {
 		return err
 	}
 	current, err := r.currentPlan(ctx, st)

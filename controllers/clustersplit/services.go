@@ -31,7 +31,7 @@ func (r *Reconciler) point(ctx context.Context, s *v1alpha1.ClusterSplit, class 
 }
 
 // checkServices notes in the input why the Service of a class cannot be used.
-func (r *Reconciler) checkServices(ctx context.Context, s *v1alpha1.ClusterSplit, in *split.Input) error {
+func (r *Reconciler) checkServices(ctx context.Context, s *v1alpha1.ClusterSplit, approved *split.Plan, in *split.Input) error {
 	for i, class := range s.Spec.Classes {
 		if !class.Service {
 			continue
@@ -49,9 +49,15 @@ func (r *Reconciler) checkServices(ctx context.Context, s *v1alpha1.ClusterSplit
 			return err
 		}
 		target, certificate, err := certificateOf(ctx, r.Reader, s, class)
-		if in.Classes[i].ServiceFault = execution.ServiceFault(s, class.Name, home, target, certificate); err != nil {
+		if err != nil {
 			return err
 		}
+
+		requiresTLS := target != nil && target.Spec.TLS != nil && target.Spec.TLS.Required
+		if requiresTLS && staysOnTarget(s, approved, in.Classes[i]) {
+			home.TLS = true // its applications use TLS now, whatever the source offers
+		}
+		in.Classes[i].ServiceFault = execution.ServiceFault(s, class.Name, home, target, certificate)
 	}
 	return nil
 }
@@ -67,6 +73,17 @@ func (r *Reconciler) firstHome(ctx context.Context, s *v1alpha1.ClusterSplit, l 
 		return others[class.Target], err
 	}
 	return others[l.HomeOf(cmp.Or(l.Approved.Relays.Class(class.Name), &l.Approved.Relays.Classes[0]))], err
+}
+
+// staysOnTarget reports whether a class has moved, and neither an edit nor a rollback moves it again.
+func staysOnTarget(s *v1alpha1.ClusterSplit, approved *split.Plan, class split.Class) bool {
+	if approved == nil || approved.Relays == nil {
+		return false
+	}
+
+	planned := approved.Relays.Class(class.Name)
+	keepsTarget := planned != nil && planned.Target == class.Target
+	return keepsTarget && relay.Arrived(s, approved, class.Name)
 }
 
 // hasRelays reports whether a class has relays, or may have them.
