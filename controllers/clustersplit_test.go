@@ -238,6 +238,22 @@ func TestASplitIsPlanned(t *testing.T) {
 	}
 }
 
+func TestASplitReportsAFailedReconcile(t *testing.T) {
+	t.Parallel()
+	namespace := newNamespace(t)
+	outside(t, namespace, "outside", brokertest.V3)
+	must(t, kube.Create(t.Context(), connectionSecret(namespace, "outside."+namespace+".svc:15671", "secret")))
+	foreign := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "one-to-two-plan"}}
+	must(t, kube.Create(t.Context(), foreign))
+
+	s := newSplit(namespace)
+	must(t, kube.Create(t.Context(), s))
+	splitIs(t, s, v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonApplyFailed, foreign.Name)
+
+	must(t, kube.Delete(t.Context(), foreign))
+	splitIs(t, s, v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonInTheWay, "")
+}
+
 // What the user may not see is not taken for absent.
 func TestASplitWithoutPermissions(t *testing.T) {
 	t.Parallel()

@@ -90,6 +90,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	// Relays are maintained also if the planning failed.
 	executeErr := r.execute(ctx, st)
 	if err := cmp.Or(st.failure, executeErr); err != nil {
+		r.reportFailure(ctx, &s, err)
 		return reconciler.AfterWrite(err)
 	}
 	return r.report(ctx, st)
