@@ -44,8 +44,9 @@ func (in Input) hasCopy(to *topology.Vhost) bool {
 func (in Input) NeedsConsent(to *topology.Vhost) bool {
 	p := in.Policy
 	edited := p.Generation != p.Status.ObservedGeneration
-	consented := p.Annotations[v1alpha1.AnnotationReplaceCopies] == "true"
-	if !p.Spec.AcceptDataLoss || edited || consented || in.hasCopy(to) {
+	annotated := p.Annotations[v1alpha1.AnnotationReplaceCopies] == "true"
+	reliesOnOldConsent := p.Spec.AcceptDataLoss && !edited && !annotated
+	if !reliesOnOldConsent || in.hasCopy(to) {
 		return false
 	}
 
