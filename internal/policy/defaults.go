@@ -68,7 +68,7 @@ func DefaultDeadLettersOf(c *v1alpha1.WorkloadCluster, vhost string) *DefaultDea
 	}
 	dead := c.Spec.Defaults.DeadLetter
 	name := cmp.Or(dead.Exchange, "dlx") // the schema's default
-	rest := name + ".unrouted"
+	rest := name + RestSuffix
 	return &DefaultDeadLetters{
 		Exchange: broker.Exchange{VHost: vhost, Name: name, Type: "direct", Durable: true, Arguments: map[string]any{topology.AlternateExchange: rest}},
 		Rest:     broker.Exchange{VHost: vhost, Name: rest, Type: "fanout", Durable: true},

@@ -100,6 +100,7 @@ func Read(snap *snapshot.Snapshot, previous Memory, leases *expiry.Result, out *
 		g := r.graphs[v]
 		g.readChanges(leases)
 		judge{graph: g, result: r, previous: previous}.decideRemovals(out)
+		warnOfLeftovers(v, out)
 	}
 	return r
 }
