@@ -57,7 +57,8 @@ func (r *Reconciler) observeSplit(ctx context.Context, st *state) (in split.Inpu
 	}
 	if b.Client == nil {
 		observeTargets(ctx, r.Reader, s, &in, clusters, retiredSource(ctx, r.Reader, s, in.Layout, clusters), notOlderThan)
-		return in, nil
+		in.Layout.Shared, err = r.sharedHomes(ctx, s, in.Layout, clusters)
+		return in, err
 	}
 	observeTargets(ctx, r.Reader, s, &in, clusters, b, notOlderThan)
 	return in, observeArrivals(ctx, b.Client, &in)

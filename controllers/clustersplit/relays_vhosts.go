@@ -12,6 +12,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/controllers/internal/importer"
 	"github.com/warren-mq/warren/internal/base/writelog"
+	"github.com/warren-mq/warren/internal/kube/target"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/execution"
 	"github.com/warren-mq/warren/internal/move/split/relay"
@@ -36,14 +37,33 @@ func (m *member) listVHosts(ctx context.Context, retiring map[string]bool) ([]st
 
 // sharedClusters returns the keys of the members that others use too: another split, or another namespace.
 func (r *Reconciler) sharedClusters(ctx context.Context, s *v1alpha1.ClusterSplit, all members) (map[string]bool, error) {
+	byKey := map[string]*v1alpha1.WorkloadCluster{}
+	for _, m := range all {
+		byKey[m.seen.Key] = m.At.Cluster
+	}
+	return r.sharedAmong(ctx, s, byKey)
+}
+
+// sharedHomes is sharedClusters for the clusters that a plan has read.
+func (r *Reconciler) sharedHomes(ctx context.Context, s *v1alpha1.ClusterSplit, l *split.Layout, clusters []*v1alpha1.WorkloadCluster,
+) (map[string]bool, error) {
+	byKey := map[string]*v1alpha1.WorkloadCluster{}
+	for key := range l.Homes {
+		byKey[key] = target.Named(s.Namespace, split.RefOfKey(key), clusters).Cluster
+	}
+	return r.sharedAmong(ctx, s, byKey)
+}
+
+func (r *Reconciler) sharedAmong(ctx context.Context, s *v1alpha1.ClusterSplit, byKey map[string]*v1alpha1.WorkloadCluster,
+) (map[string]bool, error) {
 	var list v1alpha1.ClusterSplitList
 	if err := r.Reader.Cached.List(ctx, &list, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("list ClusterSplits: %w", err)
 	}
 
 	shared := map[string]bool{}
-	for _, m := range all {
-		shared[m.seen.Key] = vhosts.Shared(s, m.At.Cluster, list.Items)
+	for key, c := range byKey {
+		shared[key] = vhosts.Shared(s, c, list.Items)
 	}
 	return shared, nil
 }

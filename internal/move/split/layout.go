@@ -28,6 +28,8 @@ type Layout struct {
 	// leave them.
 	Homes      map[string]Source
 	Unreadable map[string]string
+	// Shared are the keys of the Homes that another split or namespace uses too.
+	Shared map[string]bool
 }
 
 // resident is a queue of the split, before an edit and after it.
@@ -71,17 +73,13 @@ func (p *Plan) VHosts() []string {
 }
 
 // vhostsWithoutSource are those of the approved plan and those that the classes list. A split that never had a source
-// also takes every vhost of its targets, unless all classes list theirs. Only the relays can tell a deleted vhost from a lost one.
+// also takes the vhosts of its own targets, unless all classes list theirs. Only the relays can tell a deleted vhost from a lost one.
 func (e *editor) vhostsWithoutSource() (out []string) {
 	approved := e.approved.VHosts()
 	every := e.Sourceless && slices.ContainsFunc(e.rules.Classes, func(c RelayClass) bool { return len(c.VHosts) == 0 })
-	for _, home := range e.Homes {
-		for i := range home.Has.Exchanges { // every vhost has some
-			out = append(out, home.Has.Exchanges[i].VHost)
-		}
+	if every {
+		out = e.ownVHosts()
 	}
-	slices.Sort(out)
-	out = slices.DeleteFunc(slices.Compact(out), func(name string) bool { return !every || ownership.OfVHost(name) != ownership.Application })
 	out = append(out, approved...)
 	if every && len(out) == 0 {
 		out = append(out, "/")
@@ -94,6 +92,28 @@ func (e *editor) vhostsWithoutSource() (out []string) {
 	}
 	slices.Sort(out)
 	return slices.Compact(out)
+}
+
+// ownVHosts are the vhosts of applications on the homes that are not shared. Relays in any other vhost could take the messages of other
+// tenants away from their cluster.
+func (e *editor) ownVHosts() []string {
+	onOwn := map[string]bool{}
+	onShared := map[string]bool{}
+	for key, home := range e.Homes {
+		found := onOwn
+		if e.Shared[key] {
+			found = onShared
+		}
+		for i := range home.Has.Exchanges { // every vhost has some
+			found[home.Has.Exchanges[i].VHost] = true
+		}
+	}
+
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(onOwn)), func(name string) bool {
+		// After the approval, the relays decide on a vhost that both have: they know whether the shared home had it from the start.
+		leftToRelays := e.Approved != nil && onShared[name]
+		return leftToRelays || ownership.OfVHost(name) != ownership.Application
+	})
 }
 
 // locate finds the home of every lasting queue.
