@@ -4,6 +4,7 @@ package controllers_test
 
 import (
 	"errors"
+	"maps"
 	"slices"
 	"testing"
 	"time"
@@ -15,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/move/routes"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest"
 )
@@ -72,6 +74,31 @@ func (r *relayedSplit) bindingFollowsLogin() {
 	}
 }
 
+// newVHostGetsRoutes creates a vhost on a target, and checks its routes file.
+func (r *relayedSplit) newVHostGetsRoutes() {
+	r.t.Helper()
+	var before, after corev1.ConfigMap
+	must(r.t, get(r.t, r.s.Namespace, r.s.Name+"-routes", &before))
+	must(r.t, r.apis["runtime"].PutVHost(r.t.Context(), "later"))
+
+	r.until("the vhost has a routes file", func() error {
+		must(r.t, get(r.t, r.s.Namespace, before.Name, &after))
+		if after.BinaryData["routes-later.json"] == nil {
+			return errors.New("it has none")
+		}
+		return nil
+	})
+
+	file, err := routes.Parse(string(after.BinaryData["routes-later.json"]))
+	must(r.t, err)
+	if class := file.Classes["runtime"]; class.Phase != routes.Settled || file.Clusters[class.Cluster].VHost != "later" {
+		r.t.Errorf("the routes are %+v", file)
+	}
+	if !maps.Equal(before.Data, after.Data) {
+		r.t.Errorf("the variables went from %v to %v", before.Data, after.Data)
+	}
+}
+
 func TestASplitDropsItsSourceOnlyOnceItHasRetired(t *testing.T) {
 	t.Parallel()
 	const source, tooEarly = `{"connectionSecretRef": {"name": "outside"}}`, "until the source has retired"
@@ -110,6 +137,7 @@ func TestASplitDropsItsSourceOnlyOnceItHasRetired(t *testing.T) {
 	r.recreate(func(spec *v1alpha1.ClusterSplitSpec) { spec.SourceRetention = nil })
 	staysFinished()
 	r.bindingFollowsLogin()
+	r.newVHostGetsRoutes()
 
 	edit(t, r.s, func() { r.s.Annotations = map[string]string{v1alpha1.AnnotationRemoveRelays: "true"} })
 	must(t, kube.Delete(t.Context(), r.s))

@@ -3,6 +3,8 @@ package clustersplit
 import (
 	"context"
 	"errors"
+	"maps"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -20,7 +22,7 @@ func (r *Reconciler) routes(ctx context.Context, st *state) error {
 	s, plan := st.Object, st.Plan
 	switch {
 	case plan == nil && st.Execution == nil && st.Problem == nil:
-		return r.renewLogins(ctx, st)
+		return r.renewRoutes(ctx, st)
 	case plan == nil:
 		return r.retellRoutes(ctx, s, st.migrations)
 	case st.relays != nil && len(s.Status.Classes) > 0: // an edit that is not approved must not redirect applications
@@ -86,8 +88,8 @@ func (r *Reconciler) retellRoutes(ctx context.Context, s *v1alpha1.ClusterSplit,
 	return nil
 }
 
-// renewLogins keeps the service bindings current once the source has retired, when no plan does that.
-func (r *Reconciler) renewLogins(ctx context.Context, st *state) error {
+// renewRoutes keeps the service bindings current, and adds new vhosts, once the source has retired and no plan does that.
+func (r *Reconciler) renewRoutes(ctx context.Context, st *state) error {
 	s := st.Object
 	if st.approved == nil {
 		return nil
@@ -98,11 +100,31 @@ func (r *Reconciler) renewLogins(ctx context.Context, st *state) error {
 	}
 
 	err = r.bind(writelog.WithReason(ctx, "the login of a class changed"), s, live.Data, true)
+	if err == nil {
+		err = r.routeNewVHosts(ctx, st, live)
+	}
 	if refusal := (*status.Problem)(nil); errors.As(err, &refusal) {
 		st.Execution = &Execution{Problem: refusal}
 		return nil
 	}
 	return err
+}
+
+// routeNewVHosts adds the routes files that the vhosts of the approved plan lack.
+func (r *Reconciler) routeNewVHosts(ctx context.Context, st *state, live *corev1.ConfigMap) error {
+	lacksFile := func(vhost string) bool { return live.BinaryData[execution.RoutesKey(vhost)] == nil }
+	homesKnown := st.relays != nil && len(st.Object.Status.Classes) > 0
+	if !homesKnown || !slices.ContainsFunc(st.approved.WithoutQueues, lacksFile) {
+		return nil
+	}
+
+	layouts, err := layoutsOf(ctx, r.Reader, execution.AsApproved(st.Object, st.approved), st.approved)
+	if err != nil {
+		return err
+	}
+
+	maps.DeleteFunc(layouts, func(vhost string, _ *routes.Layout) bool { return !lacksFile(vhost) })
+	return r.tellRoutes(ctx, st.Object, layouts, nil)
 }
 
 // bind applications that log in by service bindings to the clusters that the variables name. anew reads their logins again.

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -32,6 +33,7 @@ func TestVersionsOfVHostsAfterTheSource(t *testing.T) {
 	m.awaitTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionReady, v1alpha1.ConditionOldQueuesRemoved)
 
 	onA, onB := m.addVHost("later")
+	m.hasRoutesFile("routes-later.json")
 	messages := letters(40, "amq.fanout", "key", "")
 	onA.send(messages[:20])
 	onB.send(messages[20:])
@@ -70,6 +72,11 @@ func (m *mesh) addVHost(name string) (onA, onB *tenant) {
 	})
 	m.awaitTrue(v1alpha1.ConditionRelaysHealthy, v1alpha1.ConditionReady)
 	return onA, newTenant(m.t, m.brokers["b"], name)
+}
+
+func (m *mesh) hasRoutesFile(name string) {
+	files := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: m.object.Namespace, Name: m.object.Name + "-routes"}}
+	await(m.t, files, "the routes have "+name, func() bool { return files.BinaryData[name] != nil })
 }
 
 func (m *mesh) onTargets(command ...string) {

@@ -52,3 +52,11 @@ func previousHomes(plan *split.Plan, l *routes.Layout, clusters map[string]route
 		}
 	}
 }
+
+// needsNoSource reports whether a split never had a source, or all its queues have left it.
+func needsNoSource(s *v1alpha1.ClusterSplit, plan *split.Plan) bool {
+	if !split.HadSource(s.Spec, plan) {
+		return true
+	}
+	return plan.Relays != nil && (plan.Relays.SourceRetired || relay.Vacated(s, plan, relay.Source))
+}

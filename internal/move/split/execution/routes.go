@@ -32,7 +32,8 @@ func Layouts(s *v1alpha1.ClusterSplit, plan *split.Plan, source routes.Where, ta
 		}
 		return out[vhost]
 	}
-	for i := 0; !split.HadSource(s.Spec, plan) && i < len(plan.WithoutQueues); i++ {
+	allOnTargets := needsNoSource(s, plan)
+	for i := 0; allOnTargets && i < len(plan.WithoutQueues); i++ {
 		in(plan.WithoutQueues[i])
 	}
 	for i := range plan.Queues {
