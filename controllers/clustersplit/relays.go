@@ -16,6 +16,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/execution"
 	"github.com/warren-mq/warren/internal/move/split/relay"
+	"github.com/warren-mq/warren/internal/move/split/relay/vhosts"
 	"github.com/warren-mq/warren/internal/reconciler"
 )
 
@@ -68,6 +69,9 @@ func (r relayEngine) Execute(ctx context.Context, st *state) (*execution.Progres
 		if failure != nil {
 			return nil, cmp.Or(err, failure)
 		}
+		if len(st.Relayed.VHosts.Added) > 0 && st.Relayed.Failure == "" {
+			st.due = r.Now() // the routes follow
+		}
 	case len(st.Object.Status.Classes) > 0:
 		st.Relayed = &Relayed{Decision: relay.Decision{Problems: []string{
 			"the approved plan is missing, so the relays are not maintained: approve the current plan, or restore its ConfigMap"}}}
@@ -102,12 +106,19 @@ func (r relayEngine) takeOver(ctx context.Context, st *state) error {
 	return nil
 }
 
-// followVHosts adds new vhosts without lasting queues to the approved plan, and removes those that are gone.
+// followVHosts adds new vhosts without lasting queues to the approved plan, and removes those that a user has deleted.
 func (r relayEngine) followVHosts(ctx context.Context, st *state) error {
 	if st.relays == nil || len(st.input.Source.Unreadable) > 0 {
 		return nil
 	}
-	return r.amend(ctx, st, execution.FollowVHosts(st.approved, st.Plan, st.input.Source.Has, st.relays.Prepared && len(st.ready) > 0))
+	previous, err := r.recallRelays(ctx, st.Object)
+	if err != nil {
+		return err
+	}
+
+	prepared := st.relays.Prepared && len(st.ready) > 0
+	mayLeave := func(vhost string) bool { return vhosts.MayLeave(st.Object, previous.record, vhost) }
+	return r.amend(ctx, st, execution.FollowVHosts(st.approved, st.Plan, st.input.Source.Has, prepared, mayLeave))
 }
 
 // relay maintains the relays and the Services of an approved plan, and cuts its classes over.

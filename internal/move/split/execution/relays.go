@@ -140,8 +140,8 @@ func begunOf(now *split.Plan, migrations []*v1alpha1.QueueMigration) map[Queue]b
 }
 
 // FollowVHosts returns the approved plan with the vhosts without lasting queues that it needs now; nil if it has them. It loses those that
-// the source no longer has. If the targets have just been prepared for the current plan, it gains those of that plan.
-func FollowVHosts(approved, now *split.Plan, source definitions.Document, prepared bool) *split.Plan {
+// the source no longer has, if they may leave. If the targets have just been prepared for the current plan, it gains those of that plan.
+func FollowVHosts(approved, now *split.Plan, source definitions.Document, prepared bool, mayLeave func(vhost string) bool) *split.Plan {
 	exists := map[string]bool{}
 	for i := range source.Exchanges { // every vhost has some
 		exists[source.Exchanges[i].VHost] = true
@@ -149,7 +149,7 @@ func FollowVHosts(approved, now *split.Plan, source definitions.Document, prepar
 	for _, name := range now.WithoutQueues { // all of them, once there is no source
 		exists[name] = true
 	}
-	vhosts := slices.DeleteFunc(slices.Clone(approved.WithoutQueues), func(name string) bool { return !exists[name] })
+	vhosts := slices.DeleteFunc(slices.Clone(approved.WithoutQueues), func(name string) bool { return !exists[name] && mayLeave(name) })
 	if prepared {
 		vhosts = append(vhosts, now.WithoutQueues...)
 	}

@@ -126,11 +126,12 @@ func TestServiceFaults(t *testing.T) {
 }
 
 func TestAnApprovedPlanFollowsTheVHostsWithoutQueues(t *testing.T) {
-	approved, now := &split.Plan{Hash: "1", WithoutQueues: []string{"deleted", "kept"}}, &split.Plan{WithoutQueues: []string{"new"}}
+	approved, now := &split.Plan{Hash: "1", WithoutQueues: []string{"deleted", "kept", "lost"}}, &split.Plan{WithoutQueues: []string{"new"}}
 	source := definitions.Document{Exchanges: []broker.Exchange{{VHost: "kept"}, {VHost: "new"}}}
-	for prepared, want := range map[bool]string{false: "kept", true: "kept new"} {
-		got := FollowVHosts(approved, now, source, prepared)
-		if strings.Join(got.WithoutQueues, " ") != want || got.Hash != "1" || FollowVHosts(got, now, source, prepared) != nil {
+	mayLeave := func(vhost string) bool { return vhost != "lost" }
+	for prepared, want := range map[bool]string{false: "kept lost", true: "kept lost new"} {
+		got := FollowVHosts(approved, now, source, prepared, mayLeave)
+		if strings.Join(got.WithoutQueues, " ") != want || got.Hash != "1" || FollowVHosts(got, now, source, prepared, mayLeave) != nil {
 			t.Errorf("prepared is %t: %+v", prepared, got)
 		}
 	}

@@ -36,7 +36,7 @@ type Record struct {
 	Holds map[string]map[string]Hold `json:"holds,omitempty"`
 	// VHosts have an entry for each exchange, queue and binding, under a hash of its name.
 	VHosts map[string]map[string]*Entry `json:"vhosts"`
-	// Listings, and the DatabaseIDs of their clusters, are kept once the source has retired.
+	// Listings, and the DatabaseIDs of their clusters, are kept once the source has retired. Until then, only it has a listing.
 	Listings    Listings          `json:"listings,omitempty"`
 	DatabaseIDs map[string]string `json:"databaseIDs,omitempty"`
 	// Census of each class that is changing its home.

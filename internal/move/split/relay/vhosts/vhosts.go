@@ -1,4 +1,5 @@
-// Package vhosts decides which vhosts a split has once its source has retired. Until then, they follow from the plan of the source.
+// Package vhosts decides which vhosts a split has once its source has retired. Until then, they follow from the plan of the source,
+// and this package only tells a deletion there from a loss.
 //
 // A new vhost spreads to all clusters. A deletion never does, since it would take queues and messages with it: a vhost leaves the split
 // when users have deleted it on every cluster.
@@ -32,8 +33,11 @@ type Result struct {
 func Follow(in snapshot.Input, shared map[string]bool) (r Result) {
 	retiring := snapshot.Retiring(in.Split, in.Plan, in.Now)
 	running := len(in.Split.Status.Classes) > 0 && in.Split.DeletionTimestamp.IsZero()
-	if !running || !retiring[snapshot.Source] {
+	if !running {
 		return r
+	}
+	if !retiring[snapshot.Source] {
+		return watchSource(in)
 	}
 
 	planned := in.Plan.VHosts()
