@@ -176,6 +176,10 @@ func (s site) lostData() bool {
 		return s.Losses.Emptied || len(s.Refilling) > 0
 	}
 
+	if s.snap.Joins(s.Parent) {
+		return false
+	}
+
 	// The Record forgets the copies of a WorkloadCluster that was deleted.
 	return s.Losses.Emptied && slices.ContainsFunc(s.Parent.Queues, func(q *snapshot.Queue) bool {
 		return q.Home == s.Site && q.AtHome() == nil && q.AnyCopy() != nil
