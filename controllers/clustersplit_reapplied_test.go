@@ -4,6 +4,7 @@ package controllers_test
 
 import (
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"testing"
@@ -18,6 +19,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/move/routes"
 	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest"
 )
 
@@ -79,12 +81,21 @@ func (r *relayedSplit) newVHostGetsRoutes() {
 	r.t.Helper()
 	var before, after corev1.ConfigMap
 	must(r.t, get(r.t, r.s.Namespace, r.s.Name+"-routes", &before))
+
+	// The in-memory broker admits the operator without storing its user, which a permission needs.
+	for name, namespace := range map[string]string{"runtime": r.s.Namespace, "rest": r.rest.Namespace} {
+		var login corev1.Secret
+		must(r.t, get(r.t, namespace, name+"-admin", &login))
+		user := broker.User{Name: string(login.Data["username"]), Password: string(login.Data["password"]), Tags: []string{broker.Administrator}}
+		must(r.t, r.apis[name].PutUser(r.t.Context(), user))
+	}
 	must(r.t, r.apis["runtime"].PutVHost(r.t.Context(), "later"))
 
 	r.until("the vhost has a routes file", func() error {
 		must(r.t, get(r.t, r.s.Namespace, before.Name, &after))
 		if after.BinaryData["routes-later.json"] == nil {
-			return errors.New("it has none")
+			must(r.t, get(r.t, r.s.Namespace, r.s.Name, r.s))
+			return fmt.Errorf("the split reports %+v", r.s.Status.Conditions)
 		}
 		return nil
 	})
