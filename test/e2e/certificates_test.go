@@ -20,10 +20,12 @@ import (
 )
 
 // keepCertificate writes a certificate of the authority for a cluster into a Secret, as whoever renews it does.
-func keepCertificate(t *testing.T, ca *authority.Authority, namespace, cluster, name string) *x509.Certificate {
+func keepCertificate(t *testing.T, ca *authority.Authority, namespace, cluster, name string, aliases ...string) *x509.Certificate {
 	t.Helper()
-	crt, key := ca.Certificate(t, time.Now().Add(-time.Hour), time.Now().AddDate(1, 0, 0),
-		fmt.Sprintf("%s.%s.svc", cluster, namespace), fmt.Sprintf("*.%s-nodes.%s.svc", cluster, namespace), fmt.Sprintf("*.%s-nodes.%s", cluster, namespace))
+	hosts := []string{
+		fmt.Sprintf("%s.%s.svc", cluster, namespace), fmt.Sprintf("*.%s-nodes.%s.svc", cluster, namespace), fmt.Sprintf("*.%s-nodes.%s", cluster, namespace),
+	}
+	crt, key := ca.Certificate(t, time.Now().Add(-time.Hour), time.Now().AddDate(1, 0, 0), append(hosts, aliases...)...)
 	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, Labels: map[string]string{labelOurs: "true"}}, Type: corev1.SecretTypeTLS}
 	secret.Data = map[string][]byte{corev1.TLSCertKey: crt, corev1.TLSPrivateKeyKey: key, "ca.crt": ca.PEM}
 	err := k.Client.Create(t.Context(), secret)

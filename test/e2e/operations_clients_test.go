@@ -63,7 +63,7 @@ func (l brokerLogin) dial(ctx context.Context, serviceName string) (*amqp.Connec
 	if err := k.Client.Get(ctx, dayTwoKey(service.Name+"-admin"), &admin); err != nil {
 		return nil, err
 	}
-	config.TLSClientConfig = &tls.Config{RootCAs: x509.NewCertPool(), ServerName: service.Name + "." + dayTwoNamespace + ".svc"}
+	config.TLSClientConfig = &tls.Config{RootCAs: x509.NewCertPool(), ServerName: serviceName + "." + dayTwoNamespace + ".svc"}
 	config.TLSClientConfig.RootCAs.AppendCertsFromPEM(admin.Data["ca.crt"])
 	return amqp.DialConfig("amqps://"+service.Spec.ClusterIP, config)
 }

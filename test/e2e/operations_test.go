@@ -58,8 +58,7 @@ var operations = []operation{
 	{name: "rotate-admin", run: (*dayTwo).rotateAdmin},
 	{name: "lose-admin-secret", run: (*dayTwo).loseAdminSecret},
 	{name: "lose-cookie", run: (*dayTwo).loseCookieSecret},
-	// A class Service cannot lead to both a plaintext source and a target that requires TLS.
-	{name: "tls", run: (*dayTwo).requireAndRemoveTLS, needs: []string{"retire-source"}},
+	{name: "tls", run: (*dayTwo).requireAndRemoveTLS},
 	{name: "scale-out", run: (*dayTwo).scaleOut},
 	{name: "scale-in", run: (*dayTwo).scaleIn, needs: []string{"scale-out"}},
 	{name: "upgrade", run: (*dayTwo).upgrade},
@@ -124,7 +123,7 @@ func TestOperationsOnASplit(t *testing.T) {
 
 // goOnIfHealthy ends the test after a failure that would fail every later operation too.
 func (d *dayTwo) goOnIfHealthy(t *testing.T) {
-	eventually(t, spreadsWithin, "the split is healthy enough to go on", notReady("ClusterSplit"))
+	eventually(t, stuckAfter, "the split is healthy enough to go on", notReady("ClusterSplit"))
 
 	for _, kind := range dayTwoKinds {
 		cause, err := notReady(kind)(t.Context())

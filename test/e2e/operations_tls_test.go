@@ -4,6 +4,7 @@ package e2e_test
 
 import (
 	"context"
+	"crypto/x509"
 	"fmt"
 	"testing"
 	"time"
@@ -14,7 +15,7 @@ import (
 // requireAndRemoveTLS closes the ports that the links of a target use, renews its certificate, and opens the ports again.
 func (d *dayTwo) requireAndRemoveTLS(t *testing.T) {
 	ca := authority.New(t, "shop")
-	certificate := keepCertificate(t, ca, dayTwoNamespace, d.mail.Name, "mail-tls")
+	certificate := d.issueCertificate(t, ca)
 	patch(t, dayTwoNamespace, d.mail.Name, `{"tls": {"secretRef": {"name": "mail-tls"}, "required": true}}`)
 	defer func() {
 		patch(t, dayTwoNamespace, d.mail.Name, `{"tls": null}`)
@@ -31,9 +32,16 @@ func (d *dayTwo) requireAndRemoveTLS(t *testing.T) {
 	d.verify(t)
 }
 
+// issueCertificate also names the class Services that can lead to mail, including that of a merged class.
+func (d *dayTwo) issueCertificate(t *testing.T, ca *authority.Authority) *x509.Certificate {
+	t.Helper()
+	const domain = "." + dayTwoNamespace + ".svc"
+	return keepCertificate(t, ca, dayTwoNamespace, d.mail.Name, "mail-tls", "shop-mail"+domain, "shop-reports"+domain)
+}
+
 func (d *dayTwo) renewCertificate(t *testing.T, ca *authority.Authority) {
 	before := brokerPods(t, d.mail)
-	renewed := keepCertificate(t, ca, dayTwoNamespace, d.mail.Name, "mail-tls")
+	renewed := d.issueCertificate(t, ca)
 
 	eventually(t, rollsWithin, "the target serves the renewed certificate", func(ctx context.Context) (string, error) {
 		// The kubelet and Erlang would take minutes to refresh the files. TestTLSAloneAndRenewed waits for that.
