@@ -34,6 +34,10 @@ func Follow(in snapshot.Input, shared map[string]bool) (r Result) {
 	retiring := snapshot.Retiring(in.Split, in.Plan, in.Now)
 	running := len(in.Split.Status.Classes) > 0 && in.Split.DeletionTimestamp.IsZero()
 	if !running {
+		// A split that is applied again still has to tell new vhosts from foreign ones. It may miss a loss meanwhile, so it forgets what
+		// would prove a deletion: the IDs of the databases, and the listing of the source.
+		r.Listings = maps.Clone(in.Record.Listings)
+		delete(r.Listings, snapshot.Source)
 		return r
 	}
 	if !retiring[snapshot.Source] {

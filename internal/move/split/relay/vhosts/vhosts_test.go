@@ -113,3 +113,18 @@ func TestWhichClustersAreShared(t *testing.T) {
 		}
 	}
 }
+
+func TestAVHostJoinsASplitThatIsAppliedAgain(t *testing.T) {
+	in := twoTargets()
+	withoutStatus := in
+	withoutStatus.Split = &v1alpha1.ClusterSplit{}
+	kept := Follow(withoutStatus, nil)
+	in.Record.Listings = kept.Listings
+	in.Record.DatabaseIDs = kept.DatabaseIDs
+
+	in.Clusters[0].AllVHosts = []string{"kept", "other", "new"}
+	in.Clusters[1].AllVHosts = []string{"kept"}
+	if r := Follow(in, nil); fmt.Sprint(r.Added, r.Deleted) != "[new] []" {
+		t.Errorf("added %q, deleted %q", r.Added, r.Deleted)
+	}
+}
