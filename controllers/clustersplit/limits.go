@@ -3,6 +3,8 @@ package clustersplit
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/move/split"
@@ -64,6 +66,9 @@ func checkLimits(ctx context.Context, all members, retiring map[string]bool, out
 			continue
 		}
 		limits.VHosts = withoutHolds(limits.VHosts, out.Holds.Close[m.seen.Key])
+		if m.seen.Key == relay.Source {
+			limits.VHosts = withoutHolds(limits.VHosts, slices.Collect(maps.Keys(out.Retirement.Closures)))
+		}
 		var queues []broker.Queue
 		for _, v := range m.seen.VHosts {
 			queues = append(queues, v.Queues...)

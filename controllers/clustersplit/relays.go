@@ -210,6 +210,7 @@ func (r *Reconciler) relayInput(ctx context.Context, s *v1alpha1.ClusterSplit, a
 	}
 
 	r.observeOffers(ctx, s, approved.Plan, all, hold)
+	observeAdmission(ctx, all, relay.Retiring(s, approved.Plan, r.Now()), previous.record)
 
 	in := relay.Input{Split: s, Plan: approved.Plan, Prepared: approved.Prepared, Hold: hold, Departed: departed,
 		Memory: previous.memory, Record: previous.record, Rehearsal: &previous.rehearsal}

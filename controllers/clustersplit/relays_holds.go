@@ -112,14 +112,7 @@ func openVHosts(ctx context.Context, api broker.Client, owner string, vhosts []s
 			continue
 		}
 
-		limit := broker.Limit{Of: vhost, Name: broker.MaxConnections}
-		if gate.Limit == nil {
-			err = broker.UnlessGone(api.DeleteLimit(ctx, limit))
-		} else {
-			limit.Value = *gate.Limit
-			err = api.PutLimit(ctx, limit)
-		}
-		if err != nil {
+		if err := restoreConnectionLimit(ctx, api, vhost, gate.Limit); err != nil {
 			return err
 		}
 

@@ -134,6 +134,9 @@ func (d *Relayed) progress(s *v1alpha1.ClusterSplit) execution.Progress {
 			Message: fmt.Sprintf("%d relays stay on the source until all of them are empty and unused", d.LeftOn[relay.Source])}
 	default:
 		out.Old = &metav1.Condition{Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonAsExpected, Message: "the source has no relays left"}
+		if len(d.Retirement.Closures) > 0 && len(d.Retirement.Warnings) == 0 {
+			out.Old.Message += ", and its vhosts refuse clients: to reuse one, clear its max-connections limit"
+		}
 	}
 	return out
 }
@@ -144,6 +147,10 @@ func summaryOf(d *Relayed, now time.Time) *v1alpha1.SplitRelayStatus {
 	warnings := slices.Clone(d.Urgent)
 	if len(d.Remains) > 0 {
 		warnings = append(warnings, remaining(d.Remains, mostWarnings/2))
+	}
+	if d.Retiring && d.LeftOn[relay.Source]+len(d.Remains) > 0 {
+		warnings = append(warnings, "sourceRetention has passed, so changes to the source's users, permissions, limits and policies "+
+			"no longer reach the targets: make them on every target")
 	}
 	warnings = append(warnings, d.Warnings...)
 	for _, warning := range warnings[:min(len(warnings), mostWarnings)] {

@@ -71,14 +71,18 @@ func (w *writes) send(ctx context.Context, m *member, actions []broker.Action) {
 
 // applyRelays returns the first failure.
 func (r *Reconciler) applyRelays(ctx context.Context, s *v1alpha1.ClusterSplit, all members, d relay.Decision) error {
+	// The source closes before it loses relays. It opens after they are declared again, and before their links connect.
+	source := all.at(relay.Source).Client
+	retireErr := closeSource(ctx, source, d.Retirement)
 	w := r.newWrites()
-
 	w.sendTopology(ctx, all, d)
+	reopenErr := reopenSource(ctx, source, d.Retirement)
+
 	stillLinked := w.removeLinks(ctx, all, d.Unlink)
 	w.createLinks(ctx, all, d.Link, stillLinked)
 	closeErr := r.closeConnections(ctx, s, all, d.Close, w.failed)
 
-	return cmp.Or(w.failure, closeErr)
+	return cmp.Or(retireErr, reopenErr, w.failure, closeErr)
 }
 
 func (r *Reconciler) newWrites() *writes {

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	amqp "github.com/rabbitmq/amqp091-go"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -109,7 +110,7 @@ func TestRelaysStayForASilentPublisher(t *testing.T) {
 	must(t, from.api.PermitAll(t.Context(), m.brokers[source].Username, from.vhost))
 	from.exchange("ev", "topic", nil)
 	from.queue("q", nil, "ev", "#")
-	from.queue("r", nil, "ev", "other")
+	from.queue("r", table{"x-queue-type": "quorum"}, "ev", "other")
 	_, disconnect := from.channel()
 	m.object.Spec.SourceRetention = &metav1.Duration{}
 	m.apply()
@@ -124,6 +125,7 @@ func TestRelaysStayForASilentPublisher(t *testing.T) {
 	m.on("a", from).gets("q", 20, "key")
 	disconnect()
 	m.awaitTrue(v1alpha1.ConditionOldQueuesRemoved)
+	m.refusesLatePublishers(from)
 
 	must(t, m.brokers[source].Kill())
 	home, elsewhere := m.on("a", from), m.on("b", from)
@@ -133,6 +135,29 @@ func TestRelaysStayForASilentPublisher(t *testing.T) {
 	elsewhere.send(letters(20, "ev", "late", ""))
 	home.gets("late", 20, "late")
 	m.awaitTrue(v1alpha1.ConditionReady)
+}
+
+// refusesLatePublishers expects a retired source to be closed, to open when it is called back, and to stay open once a user has opened it.
+func (m *mesh) refusesLatePublishers(from *tenant) {
+	expectClosed := func() {
+		connection, err := amqp.Dial(fmt.Sprintf("amqp://%s:%s@%s/%s", from.target.Username, from.target.Password, from.target.Hosts, from.vhost))
+		if err == nil {
+			_ = connection.Close()
+			m.t.Fatal("the retired source takes a publisher")
+		}
+	}
+	expectClosed()
+
+	m.edit(func(s *v1alpha1.ClusterSplit) { s.Spec.SourceRetention = nil })
+	from.send(letters(20, "ev", "back", "")) // it connects as soon as the vhost opens
+	m.on("a", from).gets("q", 20, "back")
+
+	m.edit(func(s *v1alpha1.ClusterSplit) { s.Spec.SourceRetention = &metav1.Duration{} })
+	m.awaitTrue(v1alpha1.ConditionOldQueuesRemoved, v1alpha1.ConditionReady)
+	expectClosed()
+
+	must(m.t, from.api.DeleteLimit(m.t.Context(), broker.Limit{Of: from.vhost, Name: broker.MaxConnections}))
+	m.warns("confirms and drops")
 }
 
 // The source loses a transient exchange in a restart, and its publisher declares only the exchange again.

@@ -144,6 +144,10 @@ func (w *realSplit) connect(connected bool) {
 		w.disconnect()
 	}
 	if w.disconnect = nil; connected {
+		if w.run.Retired { // The user opens the source again.
+			limit := broker.Limit{Of: w.apps[source].vhost, Name: broker.MaxConnections}
+			must(w.t, broker.UnlessGone(w.apps[source].api.DeleteLimit(w.t.Context(), limit)))
+		}
 		w.publisher, w.disconnect = w.apps[source].channel()
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/split/relay/holds"
 	"github.com/warren-mq/warren/internal/move/split/relay/links"
 	"github.com/warren-mq/warren/internal/move/split/relay/record"
+	"github.com/warren-mq/warren/internal/move/split/relay/retirement"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 	"github.com/warren-mq/warren/internal/move/split/relay/subscribers"
 	"github.com/warren-mq/warren/internal/move/split/relay/traffic"
@@ -67,6 +68,8 @@ type Decision struct {
 	Record Record
 	// Holds are the vhosts that refuse clients until their lost queues are back.
 	Holds holds.Result
+	// Retirement has the vhosts of the source that close before their relays are deleted.
+	Retirement retirement.Result
 	// Actions by cluster key.
 	Actions map[string][]broker.Action
 	// Unlink must succeed before Link: two links in opposite directions would pass messages back and forth.
@@ -176,10 +179,11 @@ func (p parts) decision(snap *snapshot.Snapshot, out *effects.List) Decision {
 	return Decision{
 		Record: Record{Version: record.Version, Booted: snap.Booted, VHosts: p.copies.Entries, Census: p.cutover.Census,
 			Budgets: p.budgets.Defaults, Rejections: p.budgets.Rejections, Consumed: p.delays.Consumed,
-			Nodes: snap.Nodes, Holds: p.holds.Holds, Notices: notices, Faults: faults},
+			Nodes: snap.Nodes, Holds: p.holds.Holds, Closures: p.retirement.Closures, Notices: notices, Faults: faults},
 		Memory: memory,
 
 		Holds:         p.holds,
+		Retirement:    p.retirement,
 		Actions:       out.Actions,
 		Subscriptions: out.Unawaited,
 		Unlink:        p.links.Remove,
@@ -195,7 +199,7 @@ func (p parts) decision(snap *snapshot.Snapshot, out *effects.List) Decision {
 		Pending:          out.Pending,
 		Problems:         slices.Concat(out.Problems, faults.Texts()),
 		Warnings:         slices.Compact(warnings),
-		Urgent:           slices.Concat(p.budgets.Urgent, p.delays.Warnings()),
+		Urgent:           slices.Concat(p.budgets.Urgent, p.delays.Warnings(), p.retirement.Warnings),
 		RehearsalFailure: p.cutover.Rehearsal.Failure,
 		Missing:          p.cutover.Missing,
 		Cutovers:         p.cutover.Traffic,

@@ -19,6 +19,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/split/relay/holds"
 	"github.com/warren-mq/warren/internal/move/split/relay/links"
 	"github.com/warren-mq/warren/internal/move/split/relay/policies"
+	"github.com/warren-mq/warren/internal/move/split/relay/retirement"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 	"github.com/warren-mq/warren/internal/move/split/relay/subscribers"
 	"github.com/warren-mq/warren/internal/move/split/relay/traffic"
@@ -31,6 +32,7 @@ type parts struct {
 	copies      *copies.Result
 	holds       holds.Result
 	traffic     *traffic.Result
+	retirement  retirement.Result
 	budgets     *budget.Result
 	subscribers *subscribers.Result
 	links       *links.Result
@@ -62,6 +64,7 @@ func Next(in Input) Decision {
 	p.copies = copies.Read(snap, memory.copies, p.leases, out)
 	p.holds = holds.Decide(snap, p.copies, out)
 	p.traffic = traffic.Watch(snap, memory.traffic, p.copies.Outdated)
+	p.retirement = retirement.Decide(snap, p.traffic, out)
 	reportUnreadable(snap, out)
 	for _, v := range snap.VHosts {
 		reportUnrelayed(v, out)
@@ -72,11 +75,13 @@ func Next(in Input) Decision {
 	p.subscribers = subscribers.Find(snap, memory.subscribers, p.copies, out)
 
 	// Decide the writes.
-	p.links = links.New(snap, memory.links, links.Input{Leases: p.leases, Copies: p.copies, Traffic: p.traffic, Budgets: p.budgets})
+	p.links = links.New(snap, memory.links, links.Input{Leases: p.leases, Copies: p.copies, Traffic: p.traffic, Budgets: p.budgets,
+		Retirement: p.retirement})
 	for _, v := range snap.VHosts {
 		p.write(snap, v, out)
 	}
 	p.links.Throttle(out)
+	p.retirement.AdaptDeletions(snap, out)
 
 	// The classes come last, because they wait for those writes.
 	p.cutover = cutover.Advance(snap, memory.cutover, cutover.Input{

@@ -14,6 +14,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/split/relay/copies"
 	"github.com/warren-mq/warren/internal/move/split/relay/effects"
 	"github.com/warren-mq/warren/internal/move/split/relay/expiry"
+	"github.com/warren-mq/warren/internal/move/split/relay/retirement"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 	"github.com/warren-mq/warren/internal/move/split/relay/traffic"
 )
@@ -28,10 +29,11 @@ type Memory struct {
 
 // Input is the results of the earlier parts.
 type Input struct {
-	Leases  *expiry.Result
-	Copies  *copies.Result
-	Traffic *traffic.Result
-	Budgets *budget.Result
+	Leases     *expiry.Result
+	Copies     *copies.Result
+	Traffic    *traffic.Result
+	Budgets    *budget.Result
+	Retirement retirement.Result
 }
 
 // Result is what to do with the links, and what is known of them.

@@ -54,7 +54,13 @@ func (r *Result) retire(q *snapshot.Queue, s *snapshot.Site, out *effects.List) 
 	unused := r.in.Traffic.Unused(q, s)
 	mayGetMessages := !unused || !r.in.Traffic.Idle(s.Key)
 	if mayGetMessages && !r.in.Copies.Deleted(q) {
-		r.forward(q, s, out)
+		// A closed vhost would refuse the link. It opens again if a message arrives.
+		if !r.in.Retirement.Closed(s) {
+			r.forward(q, s, out)
+		}
+		return
+	}
+	if r.in.Retirement.KeepsRelays(s) {
 		return
 	}
 

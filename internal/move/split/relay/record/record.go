@@ -34,6 +34,8 @@ type Record struct {
 	Nodes map[string]map[string]Node `json:"nodes,omitempty"`
 	// Holds by cluster key and vhost.
 	Holds map[string]map[string]Hold `json:"holds,omitempty"`
+	// Closures by vhost of the source.
+	Closures map[string]Closure `json:"closures,omitempty"`
 	// VHosts have an entry for each exchange, queue and binding, under a hash of its name.
 	VHosts map[string]map[string]*Entry `json:"vhosts"`
 	// Listings, and the DatabaseIDs of their clusters, are kept once the source has retired. Until then, only it has a listing.

@@ -73,6 +73,8 @@ type Cluster struct {
 	// vhosts without relays, each nil if it cannot be read.
 	Connections []broker.Connection
 	Others      map[string]*topology.Vhost
+	// Admission is read only on a cluster that retires, or that Warren has closed.
+	Admission Admission
 }
 
 // Reading is what was read of one vhost of a cluster.

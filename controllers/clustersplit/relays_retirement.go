@@ -1,0 +1,80 @@
+package clustersplit
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/warren-mq/warren/internal/base/writelog"
+	"github.com/warren-mq/warren/internal/move/split/relay"
+	"github.com/warren-mq/warren/internal/move/split/relay/retirement"
+	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/limits"
+)
+
+// observeAdmission reads the connection limits of the clusters that retire, and of a source that may have to open again.
+func observeAdmission(ctx context.Context, all members, retiring map[string]bool, previous relay.Record) {
+	for _, m := range all {
+		hasClosures := m.seen.Key == relay.Source && len(previous.Closures) > 0
+		if m.seen.Unreadable == "" && (retiring[m.seen.Key] || hasClosures) {
+			m.seen.Admission = m.readAdmission(ctx, hasClosures)
+		}
+	}
+}
+
+func (m *member) readAdmission(ctx context.Context, hasClosures bool) snapshot.Admission {
+	reported, err := m.VHostLimits(ctx)
+	if deniesLimits(err) && !hasClosures {
+		return snapshot.Admission{}
+	}
+	if err != nil {
+		return snapshot.Admission{Failure: err.Error()}
+	}
+
+	admission := snapshot.Admission{Limits: map[string]*int{}, Pinned: map[string]bool{}}
+	cluster := cmp.Or(m.At.Cluster, m.Behind)
+	for vhost := range m.seen.VHosts {
+		admission.Limits[vhost] = connectionLimit(reported, vhost)
+		admission.Pinned[vhost] = cluster != nil && limits.ManagesLimit(cluster, broker.Limit{Of: vhost, Name: broker.MaxConnections})
+	}
+	return admission
+}
+
+// deniesLimits reports whether an error is that of a broker that keeps its limits from Warren, as a hosted one may.
+func deniesLimits(err error) bool {
+	return broker.KindOf(err) == broker.Unauthorized || broker.IsInvalid(err) || broker.IsNotFound(err)
+}
+
+// closeSource sets the limits of retiring vhosts to 0. A denial is no failure: the status names the vhosts that stay open.
+func closeSource(ctx context.Context, api broker.Client, r retirement.Result) error {
+	ctx = writelog.WithReason(ctx, "without its relays, the vhost would confirm and drop messages")
+	for _, vhost := range r.Close {
+		err := api.PutLimit(ctx, broker.Limit{Of: vhost, Name: broker.MaxConnections})
+		if err != nil && !deniesLimits(err) {
+			return err
+		}
+	}
+	return nil
+}
+
+// reopenSource restores the limits that closeSource has replaced.
+func reopenSource(ctx context.Context, api broker.Client, r retirement.Result) error {
+	ctx = writelog.WithReason(ctx, "the vhost is in use again")
+	for _, vhost := range r.Open {
+		if err := restoreConnectionLimit(ctx, api, vhost, r.Closures[vhost].Previous); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// restoreConnectionLimit removes the limit of a vhost if previous is nil.
+func restoreConnectionLimit(ctx context.Context, api broker.Client, vhost string, previous *int) error {
+	limit := broker.Limit{Of: vhost, Name: broker.MaxConnections}
+	if previous == nil {
+		return broker.UnlessGone(api.DeleteLimit(ctx, limit))
+	}
+
+	limit.Value = *previous
+	return api.PutLimit(ctx, limit)
+}

@@ -1,0 +1,60 @@
+package clustersplit
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/move/split/relay"
+	"github.com/warren-mq/warren/internal/move/split/relay/record"
+	"github.com/warren-mq/warren/internal/move/split/relay/retirement"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest"
+)
+
+func TestTheLimitOfARetiringSource(t *testing.T) {
+	ctx := t.Context()
+	server := brokertest.New(t, brokertest.V4)
+	api, err := server.Connector().Connect(server.Target("test"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	m := &member{seen: &relay.Cluster{VHosts: map[string]*relay.VHost{"/": {}}}}
+	m.Client = api
+	change := retirement.Result{Close: []string{"/"}, Open: []string{"/"}, Closures: map[string]record.Closure{"/": {Previous: new(7)}}}
+
+	server.FailNext(1, http.StatusForbidden)
+	if err := closeSource(ctx, api, change); err != nil {
+		t.Errorf("a denied limit is a failure: %v", err)
+	}
+	server.FailNext(1, http.StatusForbidden)
+	if got := m.readAdmission(ctx, false); got.Failure != "" || got.MayClose("/") {
+		t.Errorf("a denied reading gives %+v", got)
+	}
+
+	err = closeSource(ctx, api, change)
+	if err != nil || !m.readAdmission(ctx, true).Refuses("/") {
+		t.Errorf("the vhost is not closed: %v", err)
+	}
+	err = reopenSource(ctx, api, change)
+	if limit := m.readAdmission(ctx, true).Limits["/"]; limit == nil || *limit != 7 {
+		t.Errorf("the limit is not restored: %v", err)
+	}
+
+	m.Behind = &v1alpha1.WorkloadCluster{}
+	m.Behind.Spec.Limits = &v1alpha1.LimitsSpec{VHosts: []v1alpha1.VHostLimits{{Name: "/", MaxConnections: new(int32(7))}}}
+	if m.readAdmission(ctx, false).MayClose("/") {
+		t.Error("the split would overwrite spec.limits")
+	}
+}
+
+func TestTheStatusSaysThatARetiringSourceIsNotFollowed(t *testing.T) {
+	for _, retiring := range []bool{false, true} {
+		d := &Relayed{Retiring: retiring, Decision: relay.Decision{LeftOn: map[string]int{relay.Source: 1}}}
+		warnings := strings.Join(summaryOf(d, time.Now()).Warnings, " ")
+		if strings.Contains(warnings, "no longer reach the targets") != retiring {
+			t.Errorf("retiring is %t, and the warnings are %q", retiring, warnings)
+		}
+	}
+}

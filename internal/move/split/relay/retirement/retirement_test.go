@@ -1,0 +1,196 @@
+package retirement_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/warren-mq/warren/internal/move/migration"
+	"github.com/warren-mq/warren/internal/move/split/relay"
+	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/test/relaytest"
+)
+
+const ownLimit = 500
+
+// scene is a split whose source is about to retire.
+type scene struct {
+	*relaytest.World
+	t      *testing.T
+	source *relay.Cluster
+	// hosted: the source rejects every limit.
+	hosted bool
+	// dropped are the queues that were deleted without a check by the broker.
+	dropped []string
+}
+
+func newScene(t *testing.T) *scene {
+	w := relaytest.New(t, false)
+	w.MoveAll()
+	w.Split.Spec.SourceRetention = &metav1.Duration{}
+
+	s := &scene{World: w, t: t, source: w.Cluster(relay.Source)}
+	s.source.Admission.Limits = map[string]*int{"/": new(ownLimit)}
+	s.Queue(relay.Source, "b.q").Type = broker.Quorum
+	return s
+}
+
+func (s *scene) run(d time.Duration) {
+	for end := s.Now.Add(d); s.Now.Before(end); {
+		s.Step()
+		if len(s.Last.Retirement.Close) > 0 && !s.hosted {
+			s.source.Admission.Limits["/"] = new(0)
+		}
+		if len(s.Last.Retirement.Open) > 0 {
+			s.source.Admission.Limits["/"] = s.Record.Closures["/"].Previous
+		}
+		for _, action := range s.Last.Actions[relay.Source] {
+			if action.Verb == broker.DropQueue {
+				s.dropped = append(s.dropped, action.Queue.Name)
+			}
+		}
+	}
+}
+
+type state struct {
+	limit           int
+	relays, warning bool
+}
+
+func (s *scene) expectAfter(d time.Duration, want state) {
+	s.t.Helper()
+	s.run(d)
+
+	got := state{
+		limit:   *s.source.Admission.Limits["/"],
+		relays:  s.Queue(relay.Source, "a.q") != nil,
+		warning: strings.Contains(strings.Join(s.Last.Urgent, " "), "old has retired"),
+	}
+	if got != want {
+		s.t.Fatalf("got %+v, want %+v; pending %q, problems %q", got, want, s.Last.Pending, s.Last.Problems)
+	}
+}
+
+func (s *scene) connect() {
+	s.source.Connections = []broker.Connection{{Name: "job", User: "app", VHost: "/"}}
+}
+
+func TestTheSourceClosesBeforeItLosesItsRelays(t *testing.T) {
+	s := newScene(t)
+	s.expectAfter(time.Second, state{relays: true})
+	s.expectAfter(snapshot.StatisticsLag, state{relays: true})
+
+	s.Restart()
+	s.expectAfter(time.Second, state{relays: true})
+	if len(s.Last.Link) > 0 {
+		t.Errorf("the closed vhost gets the links %v", s.Last.Link)
+	}
+
+	s.expectAfter(5*time.Minute, state{})
+	if !slices.Equal(s.dropped, []string{"b.q"}) || !s.Last.Settled() {
+		t.Errorf("%q are deleted without a poll, and %q is pending", s.dropped, s.Last.Pending)
+	}
+}
+
+func TestACrashBeforeTheLimitIsSetDoesNotCountAsARefusal(t *testing.T) {
+	s := newScene(t)
+	s.Step()
+	s.Restart()
+	s.Now = s.Now.Add(time.Hour)
+
+	for range 100 {
+		s.run(time.Second)
+		if s.source.Admission.Refuses("/") {
+			break
+		}
+	}
+	s.expectAfter(snapshot.StatisticsLag, state{relays: true})
+}
+
+func TestTheSourceOpensWhenItIsNeeded(t *testing.T) {
+	for name, need := range map[string]func(*scene){
+		"a client that is listed late":   (*scene).connect,
+		"a message that is counted late": func(s *scene) { s.Queue(relay.Source, "a.q").Messages = new(int64(1)) },
+		"a rollback after the retirement": func(s *scene) {
+			s.expectAfter(time.Minute, state{})
+			s.Restart()
+			s.Split.Spec.Classes[0].RollBack = true
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newScene(t)
+			s.expectAfter(snapshot.StatisticsLag, state{relays: true})
+
+			need(s)
+			s.expectAfter(30*time.Second, state{limit: ownLimit, relays: true})
+			if s.Record.Closures != nil || !strings.Contains(s.Links(), "b.q:old>b") {
+				t.Errorf("the closures are %v, and the links %s", s.Record.Closures, s.Links())
+			}
+		})
+	}
+}
+
+func TestASourceThatStaysOpenRetiresWithAWarning(t *testing.T) {
+	for name, prepare := range map[string]func(*scene){
+		"it rejects the limit":    func(s *scene) { s.hosted = true },
+		"its spec sets the limit": func(s *scene) { s.source.Admission.Pinned = map[string]bool{"/": true} },
+		"an application has a queue": func(s *scene) {
+			s.On(relay.Source).Queues = append(s.On(relay.Source).Queues, relaytest.Durable("other"))
+		},
+		"another split uses it": func(s *scene) {
+			marker, _ := snapshot.Names{Owner: "warren-0123456789ab-", VHost: "/"}.Markers("n/old")
+			s.DeclareExchange(relay.Source, marker)
+		},
+		"an earlier release has retired it": func(s *scene) {
+			s.Settle()
+			s.Record.Closures = nil
+		},
+		"a user has opened and reused it": func(s *scene) {
+			s.expectAfter(time.Minute, state{})
+			s.dropped = nil
+			s.source.Admission.Limits["/"] = new(ownLimit)
+			s.connect()
+			s.run(time.Minute)
+			s.source.Connections = nil
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newScene(t)
+			prepare(s)
+
+			s.expectAfter(5*time.Minute, state{limit: ownLimit, warning: true})
+			if len(s.dropped) > 0 {
+				t.Errorf("%q are deleted without a poll", s.dropped)
+			}
+		})
+	}
+}
+
+func TestTheRelaysStayWhileTheOwnLimitIsUnknown(t *testing.T) {
+	for name, prepare := range map[string]func(*scene){
+		"a failed reading": func(s *scene) { s.source.Admission.Failure = "timeout" },
+		"a hold":           func(s *scene) { s.DeclareExchange(relay.Source, migration.GateOf("/", relay.Owner(s.Split), nil)) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newScene(t)
+			prepare(s)
+			s.expectAfter(5*time.Minute, state{limit: ownLimit, relays: true})
+		})
+	}
+}
+
+func TestAFormerTargetStaysOpenWithAWarning(t *testing.T) {
+	s := newScene(t)
+	former := relaytest.NewCluster(t, "c", "4.3.6")
+	former.Former = true
+	s.Clusters = append(s.Clusters, former)
+
+	s.expectAfter(time.Minute, state{})
+	if got := s.Last.Retirement.Warnings; len(got) != 1 || !strings.HasPrefix(got[0], "c has retired") {
+		t.Errorf("the warnings are %q", got)
+	}
+}
