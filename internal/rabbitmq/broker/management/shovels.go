@@ -38,7 +38,7 @@ func (c *client) RunningShovels(ctx context.Context, vhost string) ([]broker.Sho
 
 func runsFrom(replies []shovelReply) []broker.ShovelRun {
 	var out []broker.ShovelRun
-	for _, r := range replies {
+	for _, r := range currentReplies(replies) {
 		run := broker.ShovelRun{VHost: r.VHost, Name: r.Name, State: broker.ShovelState(r.State), Since: r.Since}
 		if r.Reason != nil {
 			run.Reason = fmt.Sprint(r.Reason)
