@@ -95,6 +95,7 @@ func (r *Reconciler) read(ctx context.Context, s *v1alpha1.ClusterSplit, plan *s
 		return errors.New("it is not the cluster of the approved plan: restore its connection, or approve the new plan")
 	}
 	m.Broker, m.Where = b, reconciler.Where(b, m.At, s.Namespace)
+	m.seen.Address = strings.Join(m.Where.Hosts, ",")
 	facts, _, err := b.Facts(ctx)
 	if err == nil {
 		m.Behind, err = r.Reader.Behind(ctx, m.At, facts)

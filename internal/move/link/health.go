@@ -1,6 +1,7 @@
 package link
 
 import (
+	"cmp"
 	"regexp"
 	"strings"
 	"time"
@@ -54,6 +55,8 @@ type Sample struct {
 	Patience time.Duration
 	// Blocked: the destination accepts no messages, so a restart would not help.
 	Blocked bool
+	// Peer is the address that a new link would connect to; "" if that is unknown.
+	Peer string
 }
 
 // Health is what was seen of a link over time. It is not stored. The zero value has seen nothing.
@@ -80,6 +83,8 @@ type Health struct {
 	// stalled is since when the queue has a backlog of which nothing is acknowledged; zero if it has none.
 	stalled               time.Time
 	backlog, acknowledged int64
+	// peer is the last known Peer, and createdFor the one that the link has.
+	peer, createdFor string
 }
 
 // Observe adds a sample.
@@ -92,6 +97,8 @@ func (h Health) Observe(s Sample, now time.Time) Health {
 	} else if h.mute.IsZero() {
 		h.mute = now
 	}
+	h.peer = cmp.Or(s.Peer, h.peer)
+	h.createdFor = cmp.Or(h.createdFor, h.peer)
 	h.follow(s.Queue, now)
 	h.listen(s.Shovel, now)
 	if h.Fault = h.fault(s, now); h.Fault != "" {
@@ -160,6 +167,8 @@ func (h Health) fault(s Sample, now time.Time) string {
 	case since < connecting:
 	case s.Shovel.State == broker.ShovelTerminated:
 		return strings.TrimSuffix("it terminated: "+Redact(s.Shovel.Reason), ": ")
+	case !h.runs && h.peer != h.createdFor:
+		return "the address of its peer has changed"
 	case since < StuckAfter:
 	case !h.mute.IsZero() && now.Sub(h.mute) >= StuckAfter:
 		return "no node reports its status"
@@ -198,7 +207,10 @@ func (h *Health) Restart(now time.Time) bool {
 }
 
 // Created notes that Warren creates the link now: it needs time to connect, and does not count as flapping.
-func (h *Health) Created(now time.Time) { h.restarted, h.started = now, "" }
+func (h *Health) Created(now time.Time) {
+	h.restarted, h.started = now, ""
+	h.createdFor = h.peer
+}
 
 // NextRestart is when the backoff ends.
 func (h Health) NextRestart() time.Time { return h.restarted.Add(backoff) }

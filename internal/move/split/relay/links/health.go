@@ -29,8 +29,9 @@ type observation struct {
 
 // observe begins the observation of a link.
 func observe(v *snapshot.VHost, l snapshot.Link, kind string) observation {
+	_, peer := l.Ends()
 	return observation{
-		Sample:       link.Sample{Patience: link.StuckAfter},
+		Sample:       link.Sample{Patience: link.StuckAfter, Peer: v.Site(peer).Address},
 		vhost:        v,
 		subject:      l,
 		title:        "the " + kind + " from " + v.Site(l.From).Name + " to " + v.Site(l.To).Name,

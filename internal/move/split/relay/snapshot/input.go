@@ -38,6 +38,8 @@ type Cluster struct {
 	// Unreadable is why it could not be read. Gone: its WorkloadCluster or connection Secret does not exist.
 	Unreadable string
 	Gone       bool
+	// Address is where links connect to it; "" if that is unknown.
+	Address string
 	// SetsNoQueueType: its nodes are known to configure no default queue type.
 	SetsNoQueueType bool
 	// DefaultDeadLetters are the objects of its spec.defaults.deadLetter, by vhost.
