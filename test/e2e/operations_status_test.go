@@ -129,7 +129,7 @@ func awaitNodes(t *testing.T, r *cluster.Rabbit) {
 	})
 }
 
-// stuckAfter is how long the status of a long step may stay the same. A link gets a target's new address after two minutes.
+// stuckAfter is how long the status of a long step may stay the same.
 const stuckAfter = 180 * time.Second
 
 // awaitProgress waits for a long step. It logs each new answer, and fails early if the answer stops changing.
