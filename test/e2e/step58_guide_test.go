@@ -31,12 +31,20 @@ func TestTheGuideSplitsACluster(t *testing.T) {
 	}, springOrders, nodeNotify)
 	apps.openLedger()
 
-	// This machine does not resolve the names of Services, so the first command uses the pod's address.
-	g.run(g.next("--suggest"), "=admin", "=planner", "=secret", "=planner-secret", example, "http://"+podAddresses(t, s.source)[0]+":15672")
+	// This machine does not resolve the names of Services, so the warren commands use the pod's address.
+	const login = "WARREN_USERNAME=planner WARREN_PASSWORD=planner-secret"
+	pod := "http://" + podAddresses(t, s.source)[0] + ":15672"
+	advice := g.run(allowFindings(g.next("warren advise")), "=admin", "=planner", "=secret", "=planner-secret", example, pod)
+	g.wantPrinted(advice, adviceSummary)
+
+	g.variables = login + " MANAGEMENT=" + pod
+	g.run(g.next("--suggest"))
 	small := strings.Join(strings.Fields(string(templateOf(1).Template.Spec.Raw)), " ")
 	g.edit("split.yaml", `spec: {replicas: 1, version: "3.13"}`, "spec: "+strings.Replace(small, `"4.3"`, `"3.13"`, 1),
 		"\nspec:\n", "\nspec:\n  migration: {quiet: "+shortestQuiet.Duration.String()+"}\n")
-	g.variables = "WARREN_USERNAME=planner WARREN_PASSWORD=planner-secret MANAGEMENT=http://legacy." + namespace + ".svc:15672"
+	g.wantPrinted(g.run(allowFindings(g.next("--split"))), "with relays, no blockers", "Estimated gain: ")
+
+	g.variables = login + " MANAGEMENT=http://legacy." + namespace + ".svc:15672"
 	next := regexp.MustCompile(`Next: review the plan .* csplit/split (\w+)\n`).FindStringSubmatch(g.run(g.next("kubectl apply")))
 	if next == nil {
 		t.Fatal("the first plan cannot be approved")
@@ -50,6 +58,9 @@ func TestTheGuideSplitsACluster(t *testing.T) {
 		s.consumesOnly(a, k.Rabbit(namespace, a.class), s.source)
 	}
 
+	outcome := g.run(allowFindings(g.next("kubectl warren advise")))
+	g.wantPrinted(outcome, "TRAFFIC OF "+springOrders.class, "TRAFFIC OF "+nodeNotify.class, adviceSummary)
+
 	g.run(g.next(`"add"`), "1h", "10m")
 	s.consumesOnly(springOrders, s.source, k.Rabbit(namespace, springOrders.class))
 	g.run(g.next(`"remove"`))
@@ -60,6 +71,15 @@ func TestTheGuideSplitsACluster(t *testing.T) {
 		t.Errorf("the split has not ended, or %d blocks have not run", len(g.blocks))
 	}
 	apps.closeLedger()
+}
+
+// adviceSummary is in every report of warren advise, with or without findings.
+const adviceSummary = "Rules passed: "
+
+// allowFindings lets the last command of a block exit with 1, as advise does for a warning and plan for a blocker.
+func allowFindings(block string) string {
+	last := strings.LastIndex(strings.TrimSpace(block), "\n") + 1
+	return block[:last] + "{ " + block[last:] + "} || [ $? = 1 ]\n"
 }
 
 // guide has the shell blocks of a page that have not run yet.
@@ -105,6 +125,15 @@ func (g *guide) next(contains string) string {
 	block := g.blocks[0]
 	g.blocks = g.blocks[1:]
 	return block
+}
+
+func (g *guide) wantPrinted(out string, texts ...string) {
+	g.t.Helper()
+	for _, text := range texts {
+		if !strings.Contains(out, text) {
+			g.t.Errorf("the output above lacks %q", text)
+		}
+	}
 }
 
 func (g *guide) edit(name string, replace ...string) {
