@@ -41,7 +41,7 @@ func main() {
 	flag.IntVar(&b.connections, "connections", 5000, "connections that a cutover closes")
 	flag.DurationVar(&b.delay, "delay", 2600*time.Millisecond, "how long the slow management API takes for each request")
 	flag.DurationVar(&b.idleFor, "idle", 40*time.Second, "how long the CPU time of idle nodes is measured")
-	flag.DurationVar(&b.patience, "patience", 10*time.Minute, "how long one step may take")
+	flag.DurationVar(&b.patience, "patience", 15*time.Minute, "how long one step may take")
 	flag.Parse()
 	figures.Main("bench-cost", b.run)
 }

@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	// countedPolls is for how many poll intervals the requests are counted.
-	countedPolls = 2
+	// countedPolls is for how many poll intervals the requests are counted. A plan is made once in that time.
+	countedPolls = 4
 	// burstOver is when the operator fetches events at its slower rate again.
 	burstOver = 6 * time.Second
 )
