@@ -42,7 +42,7 @@ func TestTheGuideSplitsACluster(t *testing.T) {
 	small := strings.Join(strings.Fields(string(templateOf(1).Template.Spec.Raw)), " ")
 	g.edit("split.yaml", `spec: {replicas: 1, version: "3.13"}`, "spec: "+strings.Replace(small, `"4.3"`, `"3.13"`, 1),
 		"\nspec:\n", "\nspec:\n  migration: {quiet: "+shortestQuiet.Duration.String()+"}\n")
-	g.wantPrinted(g.run(allowFindings(g.next("--split"))), "with relays, no blockers", "Estimated gain: ")
+	g.wantPrinted(g.run(allowFindings(g.next("--split"))), "with relays", "no blockers", "Estimated gain: ")
 
 	g.variables = login + " MANAGEMENT=http://legacy." + namespace + ".svc:15672"
 	next := regexp.MustCompile(`Next: review the plan .* csplit/split (\w+)\n`).FindStringSubmatch(g.run(g.next("kubectl apply")))
