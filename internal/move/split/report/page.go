@@ -120,21 +120,34 @@ func ways(p *split.Plan) []way {
 	}
 	add("blocked", "until their blockers are resolved", "stop", p.Totals.Blocked, "")
 	add("stay", "left on the source or redeclared by clients", "rest", p.Totals.Stay, "")
-	total := 0.0
-	for _, w := range out {
-		total += w.Width
-	}
-	const thinnest = 1.5
-	height, from := float64(lane*len(out)), 0.0
-	for i := range out {
-		w := &out[i]
-		share := w.Width / total * height
-		w.Width = max(thinnest, min(share, lane*0.7))
-		begin, end := from+share/2, (float64(i)+0.5)*lane
-		w.Path = fmt.Sprintf("M0 %.1fC40 %.1f 60 %.1f 100 %.1f", begin, begin, end, end)
-		from += share
-	}
+	draw(out)
 	return out
+}
+
+// draw converts the width of each line from queues to units of the picture, and gives the line its path.
+func draw(lines []way) {
+	const thinnest, widest = 1.5, lane * 0.7
+
+	most := 0.0
+	for _, line := range lines {
+		most = max(most, line.Width)
+	}
+
+	// All lines share one scale, so that their widths can be compared.
+	total := 0.0
+	for i := range lines {
+		lines[i].Width = max(thinnest, widest*lines[i].Width/most)
+		total += lines[i].Width
+	}
+
+	// The lines leave the middle of the source side by side.
+	top := (float64(lane*len(lines)) - total) / 2
+	for i := range lines {
+		begin := top + lines[i].Width/2
+		end := (float64(i) + 0.5) * lane
+		lines[i].Path = fmt.Sprintf("M0 %.1fC40 %.1f 60 %.1f 100 %.1f", begin, begin, end, end)
+		top += lines[i].Width
+	}
 }
 
 func targetOf(t split.Sent) targetView {
