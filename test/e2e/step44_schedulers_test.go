@@ -145,6 +145,7 @@ func compareSchedulers(t *testing.T, namespace, name string, found int, sent *at
 	for _, n := range numbers {
 		slices.Sort(waits[n])
 		t.Logf("%2d schedulers: %.2f of the messages of the best fixed number (%d); P99 of %d confirms %s", n, median(n)/median(best), best, len(waits[n]), waits[n][len(waits[n])*99/100].Round(time.Millisecond))
+		t.Logf("%2d schedulers: P99.9 %s", n, waits[n][len(waits[n])*999/1000].Round(time.Millisecond))
 	}
 	t.Logf("found: %d", found)
 }
