@@ -102,7 +102,8 @@ func TestAFullQueueThatDeadLettersIsNotFlooded(t *testing.T) {
 	parallelInTurn(t)
 	m, from, to := linked(t, "full-dlx", map[string]table{"a.dead": nil})
 	m.approve()
-	m.awaitTrue(v1alpha1.ConditionRelaysHealthy)
+	// The connections of this test do not reconnect, so a cutover that closed them would report them as missing.
+	m.awaitTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionRelaysHealthy, v1alpha1.ConditionReady)
 	from.policy("full", "stays", table{"max-length": int64(5), "overflow": "reject-publish-dlx", "dead-letter-exchange": "ev",
 		"dead-letter-routing-key": "a.dead"})
 	m.await("the link of the queue has stopped", func(s *v1alpha1.ClusterSplitStatus) bool {
