@@ -17,7 +17,6 @@ func BootFailure(pod *corev1.Pod, container string, now time.Time) string {
 	if Ready(pod) || !pod.DeletionTimestamp.IsZero() {
 		return ""
 	}
-	why := broken(pod, now)
 	i := slices.IndexFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool { return c.Name == container })
 	if i < 0 {
 		return ""
@@ -26,6 +25,13 @@ func BootFailure(pod *corev1.Pod, container string, now time.Time) string {
 	if w := status.State.Waiting; status.Ready || w != nil && w.Reason != "CrashLoopBackOff" {
 		return ""
 	}
+
+	// A sidecar can fail while RabbitMQ is still booting, which says nothing about RabbitMQ's configuration.
+	alone := *pod
+	alone.Status.InitContainerStatuses = nil
+	alone.Status.ContainerStatuses = []corev1.ContainerStatus{status}
+
+	why := broken(&alone, now)
 	if ended := status.LastTerminationState.Terminated; ended != nil && why == "CrashLoopBackOff" {
 		why = fmt.Sprintf("it terminated %d times, most recently with exit code %d", status.RestartCount, ended.ExitCode)
 	}

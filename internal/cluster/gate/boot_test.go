@@ -35,11 +35,30 @@ func TestBootFailure(t *testing.T) {
 			pod.Status.ContainerStatuses = append(pod.Status.ContainerStatuses, sidecar)
 		}
 		got := BootFailure(pod, "rabbitmq", now)
-		if c.name == "one crash" || c.name == "starts" { // the sidecar keeps the pod, and the node may be innocent
-			continue
-		}
 		if c.want == "" && got != "" || !strings.Contains(got, c.want) {
 			t.Errorf("%s: %q, want %q", c.name, got, c.want)
+		}
+	}
+}
+
+func TestBootFailureIgnoresSidecars(t *testing.T) {
+	now := time.Now()
+	booting := corev1.ContainerStatus{Name: "rabbitmq", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}
+	failing := corev1.ContainerStatus{Name: "sidecar", State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ErrImagePull"}}}
+
+	for name, status := range map[string]corev1.PodStatus{
+		"container":      {ContainerStatuses: []corev1.ContainerStatus{failing, booting}},
+		"native sidecar": {ContainerStatuses: []corev1.ContainerStatus{booting}, InitContainerStatuses: []corev1.ContainerStatus{failing}},
+	} {
+		pod := &corev1.Pod{Status: status}
+		if got := BootFailure(pod, "rabbitmq", now); got != "" {
+			t.Errorf("%s: a node that is still booting failed with %q", name, got)
+		}
+
+		longAgo := metav1.NewTime(now.Add(-2 * readyPatience))
+		pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionFalse, LastTransitionTime: longAgo}}
+		if got := BootFailure(pod, "rabbitmq", now); !strings.HasPrefix(got, "not ready") {
+			t.Errorf("%s: a node that never became ready failed with %q", name, got)
 		}
 	}
 }
