@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -96,6 +97,22 @@ func (a admin) drained(t *testing.T, name string, limit time.Duration) {
 		}
 	}
 	t.Errorf("%d messages are left in %s after %s", left, name, limit)
+}
+
+// emptyAfterRestart waits until a queue has a consumer, and neither ready nor unacknowledged messages. The count of drained is not enough
+// after a restart: it is zero while a quorum queue recovers, and omits the messages that are still assigned to its previous consumers.
+func (a admin) emptyAfterRestart(t *testing.T, name string) {
+	t.Helper()
+	emptyWithConsumer := regexp.MustCompile(`(?m)^` + regexp.QuoteMeta(name) + `\t0\t[1-9]`)
+
+	var listing string
+	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(time.Second) {
+		listing = a.ctl(t, "list_queues", "name", "messages", "consumers")
+		if emptyWithConsumer.MatchString(listing) {
+			return
+		}
+	}
+	t.Errorf("%s has messages or no consumer after %s:\n%s", name, patience, listing)
 }
 
 // call the management API.

@@ -170,8 +170,8 @@ func TestOldBrokerDiesInTheMidstOfAMove(t *testing.T) {
 				if err := f.from.Restart(); err != nil {
 					t.Fatal(err)
 				}
-				admin{f.from}.drained(t, f.s.first, patience)
-				admin{f.from}.drained(t, f.s.second, patience)
+				admin{f.from}.emptyAfterRestart(t, f.s.first)
+				admin{f.from}.emptyAfterRestart(t, f.s.second)
 				f.quietConsumers(t)
 				f.phase(t, "Settled")
 				f.s.confirmsGoOn(200)
