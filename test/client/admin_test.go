@@ -106,6 +106,7 @@ func (a admin) emptyAfterRestart(t *testing.T, name string) {
 	emptyWithConsumer := regexp.MustCompile(`(?m)^` + regexp.QuoteMeta(name) + `\t0\t[1-9]`)
 
 	var listing string
+	// The broker sends no event when a queue has recovered, so the listing is polled.
 	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(time.Second) {
 		listing = a.ctl(t, "list_queues", "name", "messages", "consumers")
 		if emptyWithConsumer.MatchString(listing) {
