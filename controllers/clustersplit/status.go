@@ -129,6 +129,12 @@ func forPlan(in Split, out *v1alpha1.ClusterSplitStatus, set status.Setter) {
 		}
 		set.Set(v1alpha1.ConditionExecutable, executable(out.Plan))
 	}
+
+	outdated := in.Plan == nil && in.Problem != nil && out.Plan != nil
+	if outdated {
+		markBlockersOutdated(out.Plan, in.Problem, set)
+	}
+
 	if in.Untold != nil {
 		set.Set(v1alpha1.ConditionExecutable, status.No(in.Untold.Reason, in.Untold.Message))
 	}
@@ -140,6 +146,18 @@ func forPlan(in Split, out *v1alpha1.ClusterSplitStatus, set status.Setter) {
 	} else if in.Plan != nil {
 		set.Set(v1alpha1.ConditionPlanned, status.Yes(v1alpha1.ReasonAsExpected, "the plan reflects the current state of the clusters"))
 	}
+}
+
+// markBlockersOutdated puts the problem before the last plan's blockers. Ready repeats a False condition rather than an Unknown one, so it
+// would otherwise name only blockers that the user may have removed.
+func markBlockersOutdated(last *v1alpha1.SplitPlan, problem *status.Problem, set status.Setter) {
+	verdict := executable(last)
+	if verdict.Status == metav1.ConditionTrue {
+		return
+	}
+
+	verdict.Message = fmt.Sprintf("the plan cannot be updated (%s), so these blockers may be outdated; %s", problem.Message, verdict.Message)
+	set.Set(v1alpha1.ConditionExecutable, verdict)
 }
 
 // carriedOut says how far the approved plan is.

@@ -73,6 +73,33 @@ func TestASplitWhoseSourceIsSilent(t *testing.T) {
 	}
 }
 
+// The user may have removed a blocker since the last plan, so Ready has to name the reason why there is no newer one.
+func TestBlockersOfAnOutdatedPlan(t *testing.T) {
+	now := time.Unix(1e9, 0)
+	blocked := &split.Plan{Hash: "a", Findings: []split.Finding{{Code: split.TargetUnusable, Weight: split.Blocks, About: "clusters", Count: 1}}}
+	unreachable := &status.Problem{Reason: v1alpha1.ReasonUnreachable, Message: "source: no answer"}
+	const current = "the plan is blocked: TargetUnusable"
+	const outdated = "the plan cannot be updated (source: no answer), so these blockers may be outdated; " + current
+
+	s := &v1alpha1.ClusterSplit{}
+	for i, step := range []struct {
+		seen   Split
+		prefix string
+	}{
+		{Split{Object: s, Plan: blocked}, current},
+		{Split{Object: s, Problem: unreachable}, outdated},
+		{Split{Object: s, Problem: unreachable}, outdated},
+		{Split{Object: s, Plan: blocked}, current},
+	} {
+		s.Status = ForSplit(step.seen, now)
+
+		ready := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionReady)
+		if ready.Reason != v1alpha1.ReasonInTheWay || !strings.HasPrefix(ready.Message, step.prefix) {
+			t.Errorf("reconcile %d: Ready is %+v, want the prefix %q", i, ready, step.prefix)
+		}
+	}
+}
+
 // How far an approved plan is, in one sentence, and whether that makes the split ready.
 func TestHowFarASplitIs(t *testing.T) {
 	s := &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Generation: 1}}
