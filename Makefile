@@ -381,7 +381,7 @@ schedulers-long: ## Load a node whose schedulers are in mode Auto, until the sea
 .PHONY: split-long
 split-long: ## Split clusters under stock frameworks of five protocols, through faults, with TLS, as the guides do, and with changes of the layout
 	@mkdir -p $(OUT)
-	@PURPOSE=split go test -v -tags e2e$(SUITE) -timeout 90m -parallel 4 -count 1 ./test/e2e -long -rounds 0 $(ARGS) 2>&1 | tee $(OUT)/split-long.log
+	@PURPOSE=split go test -v -tags e2e$(SUITE) -timeout 90m -parallel 3 -count 1 ./test/e2e -long -rounds 0 $(ARGS) 2>&1 | tee $(OUT)/split-long.log
 
 .PHONY: upgrade-long
 upgrade-long: ## Upgrade a cluster under traffic from 3.12 to 4.3, one release series at a time, and check that the behaviour of 3.13 is kept; needs micromamba or conda

@@ -51,9 +51,8 @@ func TestOneClusterBecomesFour(t *testing.T) {
 	if !*long {
 		t.Skip("takes a quarter of an hour: make split-long")
 	}
-	if *rounds == 0 {
-		t.Parallel() // only the measurements need the machine to themselves
-	}
+
+	// The test is not parallel: beside other splits on two slow cores, its mirrored source stops answering the management API.
 	s := &wholeSplit{applications: newApplications(t, "e2e-split"), strict: "runtime"}
 	s.old = k.Rabbit(s.namespace, "legacy")
 	t.Cleanup(func() {
