@@ -86,6 +86,10 @@ type Cluster struct {
 	backend backend
 	// tools are the paths of clients by name: each is looked for once.
 	tools sync.Map
+
+	// loading guards loaded, the archives of RabbitMQ images that are on the nodes.
+	loading sync.Mutex
+	loaded  []string
 }
 
 // New describes a cluster without starting or asking anything.

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/warren-mq/warren/hack/progress"
@@ -66,10 +67,26 @@ func (c *Cluster) HaveRabbitMQ(ctx context.Context, versions ...string) error {
 	for line := range strings.Lines(out) {
 		archive, _, _ := strings.Cut(line, "\t")
 		if err == nil {
-			err = c.backend.load(ctx, archive)
+			err = c.loadOnce(ctx, archive)
 		}
 	}
 	return err
+}
+
+// loadOnce skips an archive that another test has loaded: on a busy machine, an import takes minutes.
+func (c *Cluster) loadOnce(ctx context.Context, archive string) error {
+	c.loading.Lock()
+	defer c.loading.Unlock()
+
+	if slices.Contains(c.loaded, archive) {
+		return nil
+	}
+	if err := c.backend.load(ctx, archive); err != nil {
+		return err
+	}
+
+	c.loaded = append(c.loaded, archive)
+	return nil
 }
 
 // Install installs the chart of the checkout, or upgrades it, and waits until Warren runs.
