@@ -19,6 +19,7 @@ import (
 	"github.com/warren-mq/warren/internal/advise/advisetest"
 	"github.com/warren-mq/warren/internal/advise/report"
 	"github.com/warren-mq/warren/internal/advise/sample"
+	"github.com/warren-mq/warren/test/watchdog"
 )
 
 // defaultCelery sends tasks with Celery's default settings, which have no confirms. The worker holds the delayed ones.
@@ -96,6 +97,7 @@ func (s *stage) runStock(directory, address, keys string, words []string) *atomi
 	out, err := command.StdoutPipe()
 	s.must(err)
 	s.must(command.Start())
+	watchdog.Guard(s.T, command.Process.Pid)
 	s.Cleanup(func() {
 		_ = syscall.Kill(-command.Process.Pid, syscall.SIGKILL)
 		_ = command.Wait() // it was killed

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/test/cluster"
+	"github.com/warren-mq/warren/test/watchdog"
 )
 
 // java starts a class of testdata/stock.
@@ -87,6 +88,8 @@ func startCommand(t *testing.T, name string, words, environment []string, read f
 	if err != nil {
 		t.Fatal(err)
 	}
+	watchdog.Guard(t, command.Process.Pid)
+
 	ended, d := make(chan struct{}), deployment{command.Process.Pid, &atomic.Bool{}}
 	go func() {
 		defer close(ended)
