@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"testing"
 	"time"
 
@@ -278,6 +279,15 @@ func TestOverABroker(t *testing.T) {
 	}
 }
 
+// awaitSpan returns when a span has ended, or the context has. A hook can end its span after the publisher has received the outcome,
+// and the exporter has no notification, so it is polled.
+func awaitSpan(ctx context.Context, spans *tracetest.InMemoryExporter, name string) {
+	named := func(s tracetest.SpanStub) bool { return s.Name == name }
+	for !slices.ContainsFunc(spans.GetSpans(), named) && ctx.Err() == nil {
+		time.Sleep(time.Millisecond)
+	}
+}
+
 // TestThrough follows a trace from a publisher to the handler, packed and plain, and on to the dead letter.
 func TestThrough(t *testing.T) {
 	for name, publishing := range map[string][]warren.PublisherOption{
@@ -319,6 +329,8 @@ func TestThrough(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+			awaitSpan(ctx, spans, "publish worker.resize.dead-letters")
+
 			linked := map[string]bool{}
 			var dead *tracetest.SpanStub
 			for _, s := range spans.GetSpans() {
