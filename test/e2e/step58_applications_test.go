@@ -94,6 +94,12 @@ func TestWholeApplicationsFollowASplit(t *testing.T) {
 	}
 	func() {
 		defer func() { periods[1].until = time.Now() }()
+		// The classes move in turn, each after a minute of measured traffic, so each gets its own deadline.
+		for _, a := range wholeApplications {
+			if a.class != "" {
+				s.reaches(stockApplication{class: a.class}, v1alpha1.HomeTarget, v1alpha1.CutoverSettled)
+			}
+		}
 		s.isTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionRelaysHealthy, v1alpha1.ConditionReady)
 	}()
 	homes := map[string]*cluster.Rabbit{"": source, "celery": first, "quotes": first, "jobs": second, "devices": second}
