@@ -56,17 +56,28 @@ func (w *writes) do(write func() error, clusters ...string) bool {
 }
 
 // send writes actions in their order. Only queues that follow each other are declared concurrently: each waits for the broker's disk.
-func (w *writes) send(ctx context.Context, m *member, actions []broker.Action) {
+// It returns those that the broker has executed.
+func (w *writes) send(ctx context.Context, m *member, actions []broker.Action) (done []broker.Action) {
 	for len(actions) > 0 {
 		n := 1
 		for actions[0].Verb == broker.DeclareQueue && n < len(actions) && actions[n].Verb == broker.DeclareQueue {
 			n++
 		}
+
+		executed := make([]bool, n)
 		workqueue.ParallelizeUntil(ctx, linksAtOnce, n, func(i int) {
-			w.do(func() error { return broker.Send(writelog.WithReason(ctx, actions[i].Why), m.Client, actions[i]) }, m.seen.Key)
+			write := func() error { return broker.Send(writelog.WithReason(ctx, actions[i].Why), m.Client, actions[i]) }
+			executed[i] = w.do(write, m.seen.Key)
 		})
+
+		for i, a := range actions[:n] {
+			if executed[i] {
+				done = append(done, a)
+			}
+		}
 		actions = actions[n:]
 	}
+	return done
 }
 
 // applyRelays returns the first failure.
@@ -89,9 +100,14 @@ func (r *Reconciler) newWrites() *writes {
 	return &writes{now: r.Now, until: r.Now().Add(writeFor), failed: map[string]bool{}}
 }
 
+// sendTopology also notes the outcomes in the record of the decision, whose entries the next decision reads.
 func (w *writes) sendTopology(ctx context.Context, all members, d relay.Decision) {
 	for _, m := range all {
-		w.send(ctx, m, d.Actions[m.seen.Key])
+		done := w.send(ctx, m, d.Actions[m.seen.Key])
+		for _, a := range done {
+			d.Record.NoteDone(m.seen.Key, a)
+		}
+
 		w.sendSubscriptions(ctx, m, d.Subscriptions[m.seen.Key])
 	}
 }

@@ -104,6 +104,7 @@ func (w *World) Step() {
 		for _, a := range slices.Concat(w.Last.Actions[c.Key], w.Last.Subscriptions[c.Key]) {
 			w.written = append(w.written, describe(a)+" on "+c.Name)
 			w.send(c.Key, a)
+			w.Record.NoteDone(c.Key, a)
 		}
 	}
 	w.relink()

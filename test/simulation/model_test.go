@@ -181,6 +181,7 @@ func (m *model) read() {
 func (m *model) send(c *cluster, a broker.Action) {
 	before := slices.Clone(c.Bindings)
 	c.send(a)
+	m.in.Record.NoteDone(c.key, a)
 	for _, b := range before {
 		deadEnd := b.ToExchange && c.exchange(b.Destination) == nil && autoDelete(b.Destination)
 		if !deadEnd && !slices.ContainsFunc(c.Bindings, same(b)) && m.run.Stable(b) && slices.Contains(m.run.Members(), c.name) {

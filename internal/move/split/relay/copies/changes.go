@@ -8,7 +8,6 @@ import (
 
 	"github.com/warren-mq/warren/internal/move/link"
 	"github.com/warren-mq/warren/internal/move/split"
-	"github.com/warren-mq/warren/internal/move/split/relay/expiry"
 	"github.com/warren-mq/warren/internal/move/split/relay/record"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
@@ -30,10 +29,10 @@ type object struct {
 func nodeDown(s *snapshot.Site) bool { return s.Losses.NodeDown }
 
 // readChanges records what applications have declared and removed since the last reading.
-func (g *graph) readChanges(leases *expiry.Result) {
+func (g *graph) readChanges() {
 	for _, q := range g.vhost.Queues {
 		g.readQueue(q)
-		g.revive(q, leases.Expires(q))
+		g.revive(q, g.leases.Expires(q))
 	}
 	g.readExchanges()
 	g.readBindings()

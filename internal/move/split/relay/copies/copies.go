@@ -35,7 +35,8 @@ type Result struct {
 
 // graph is the topology of one vhost on all clusters together.
 type graph struct {
-	vhost *snapshot.VHost
+	vhost  *snapshot.VHost
+	leases *expiry.Result
 	// recorded are the entries of the previous Record, nil without one, and entries those of the next.
 	recorded, entries map[string]*record.Entry
 
@@ -81,6 +82,7 @@ func Unread(snap *snapshot.Snapshot, leases *expiry.Result) *Result {
 		r.Entries[v.Name] = map[string]*record.Entry{}
 		r.graphs[v] = &graph{
 			vhost:     v,
+			leases:    leases,
 			recorded:  snap.Record.VHosts[v.Name],
 			entries:   r.Entries[v.Name],
 			queues:    map[*snapshot.Queue]*record.Entry{},
@@ -98,7 +100,8 @@ func Read(snap *snapshot.Snapshot, previous Memory, leases *expiry.Result, out *
 	r := Unread(snap, leases)
 	for _, v := range snap.VHosts {
 		g := r.graphs[v]
-		g.readChanges(leases)
+		g.readChanges()
+		g.reportLapses(out)
 		judge{graph: g, result: r, previous: previous}.decideRemovals(out)
 		warnOfLeftovers(v, out)
 	}

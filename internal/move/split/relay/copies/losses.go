@@ -3,13 +3,14 @@ package copies
 import (
 	"slices"
 
+	"github.com/warren-mq/warren/internal/move/split/relay/effects"
 	"github.com/warren-mq/warren/internal/move/split/relay/record"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 )
 
-// mayBeLost reports whether an object that a site no longer lists can have gone with a node, or with a return to older data.
+// mayBeLost reports whether an object that a site no longer lists can have gone with a node, an expired queue, or a return to older data.
 func (g *graph) mayBeLost(o object, s *snapshot.Site) bool {
-	if s.MayHaveLost(record.Replicated) {
+	if s.MayHaveLost(record.Replicated) || g.mayHaveLapsed(o.queue, s) {
 		return true
 	}
 	onAllNodes := o.queue == "" && !o.unlisted
@@ -28,6 +29,22 @@ func (g *graph) mayBeLost(o object, s *snapshot.Site) bool {
 		host = entry.Copies[s.Key].Host
 	}
 	return s.MayHaveLost(host)
+}
+
+func (g *graph) mayHaveLapsed(queue string, s *snapshot.Site) bool {
+	return g.leases.MayHaveLapsed(g.vhost.Queue(queue), s)
+}
+
+// reportLapses names the copies whose bindings are restored because they may have expired.
+func (g *graph) reportLapses(out *effects.List) {
+	for _, s := range g.vhost.Sites {
+		for _, queue := range g.lost[s] {
+			if g.mayHaveLapsed(queue, s) {
+				out.Notice("queue %s may have expired on %s and missed messages, so its bindings there are restored. If a binding was "+
+					"removed on purpose, remove it on all clusters at once", g.vhost.Queue(queue), s.Name)
+			}
+		}
+	}
 }
 
 // recordHosts notes the node of each listed copy of a queue.

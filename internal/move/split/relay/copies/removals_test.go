@@ -147,3 +147,35 @@ func TestAnAutoDeleteExchangeStaysWhileItHasABinding(t *testing.T) {
 		t.Errorf("want only the removal of the binding: %+v", writes)
 	}
 }
+
+func TestAnObjectThatIsDeclaredAgainAfterItsRemovalStays(t *testing.T) {
+	// redeclares declares the object before each reading at which cluster b lacks it.
+	redeclares := func(w *relaytest.World, exists func() bool, declare func()) {
+		for range 60 {
+			if !exists() {
+				declare()
+			}
+			w.Step()
+		}
+	}
+
+	relaytest.Run(t, []relaytest.Case{
+		{Name: "a binding", Want: "Bind events>a.q on a", Not: "pending", Do: func(w *relaytest.World) {
+			w.Unbind(w.On("a"), relaytest.Bound("a.q", "k"))
+			exists := func() bool {
+				return slices.ContainsFunc(w.On("b").Bindings, func(b broker.Binding) bool { return b.Destination == "a.q" })
+			}
+			redeclares(w, exists, func() { w.Bind("b", "events", "a.q", "k") })
+		}},
+		{Name: "an exchange", Want: "DeclareExchange events on a", Not: "pending", Do: func(w *relaytest.World) {
+			isEvents := func(e broker.Exchange) bool { return e.Name == "events" }
+			events := w.On("b").Exchanges[slices.IndexFunc(w.On("b").Exchanges, isEvents)]
+			w.DropExchange("a", "events")
+			redeclares(w, func() bool { return slices.ContainsFunc(w.On("b").Exchanges, isEvents) }, func() { w.DeclareExchange("b", events) })
+		}},
+		{Name: "a queue", Want: "DeclareQueue a.q on old", Not: "pending", Do: func(w *relaytest.World) {
+			w.Drop(relay.Source, "a.q")
+			redeclares(w, func() bool { return w.Queue("b", "a.q") != nil }, func() { w.Declare("b", "a.q") })
+		}},
+	})
+}

@@ -122,16 +122,6 @@ func (r *Result) DeleteQueue(q *snapshot.Queue, s *snapshot.Site, why string, ou
 
 // renew declares the copy of a queue with x-expires again.
 func (r *Result) renew(q *snapshot.Queue, s *snapshot.Site, out *effects.List) {
-	// If the queue expires first, no application has removed its bindings.
-	if r.leases.RenewalLate(q, s) {
-		g := r.graphs[q.VHost]
-		for _, b := range g.attached[r.entry(q)] {
-			if g.willHave(s, b.Entry) {
-				g.announceCreation(s, b.Entry)
-			}
-		}
-	}
-
 	const why = "the queue may be in use on another cluster"
 	out.WriteUnawaited(s, broker.Action{Verb: broker.DeclareQueue, Queue: declarationLike(q, *q.On(s)), Why: why})
 	r.leases.NoteDeclared(q, s)

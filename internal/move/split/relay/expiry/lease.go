@@ -26,6 +26,8 @@ type history struct {
 	// renewed is when Warren last kept each copy alive, by cluster key.
 	renewed map[string]time.Time
 	trials  map[string]trial
+	// unchecked are the copies that may lapse before their next reading, by cluster key.
+	unchecked map[string]bool
 }
 
 // lease is a queue with x-expires in this reading.
@@ -38,6 +40,8 @@ type lease struct {
 	length time.Duration
 	// used: this reading shows a consumer or a poller.
 	used bool
+	// doubtful are the copies that may have lapsed since their last reading, by cluster key.
+	doubtful map[string]bool
 }
 
 // observe continues the history of a queue with this reading.
@@ -52,6 +56,7 @@ func (l *lease) observe(previous *history, out *effects.List) {
 	l.consumed = previous.consumed || l.used
 	l.delays = !l.consumed && (split.Delays(l.queue.AnyCopy()) || l.queue.DelaysEverywhere())
 
+	l.observeLapses(previous)
 	l.observeTrials(previous)
 	l.reportExpiredCopies(out)
 

@@ -28,16 +28,11 @@ func (r *Result) RenewalDue(q *snapshot.Queue, s *snapshot.Site) bool {
 	return l.keptAlive(s) && l.sinceRenewal(s) >= l.length/renewalsPerLease
 }
 
-// RenewalLate reports whether a copy whose renewal is due may expire before that is written.
-func (r *Result) RenewalLate(q *snapshot.Queue, s *snapshot.Site) bool {
-	l := r.leases[q]
-	return l.sinceRenewal(s) > l.length*3/4
-}
-
 // NoteDeclared records that Warren declares the copy of a queue now, so that its survival is not taken for a sign of use.
 func (r *Result) NoteDeclared(q *snapshot.Queue, s *snapshot.Site) {
 	if l := r.leases[q]; l != nil {
 		l.renewed[s.Key] = l.snap.Now
+		l.unchecked[s.Key] = true
 	}
 }
 

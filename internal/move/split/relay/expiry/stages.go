@@ -100,7 +100,7 @@ func (l *lease) beginTest(out *effects.List) {
 		l.enter(parking)
 	default:
 		out.Warn("queue %s has had no consumer for longer than its x-expires. Warren keeps it, because it receives messages and an "+
-			"application may declare it on another cluster: if it is abandoned, remove its bindings", q)
+			"application may declare it on another cluster: if it is abandoned, remove its bindings on all clusters", q)
 	}
 }
 
