@@ -33,6 +33,15 @@ func TestRejectionsAreCounted(t *testing.T) {
 			w.Cluster("a").Unreadable = ""
 			w.Pass(time.Minute)
 		}},
+		{Name: "once, after a restart in an outage", Want: thirty, Not: "at least 60", Do: func(w *relaytest.World) {
+			counted(w, 200, 170, time.Minute)
+			w.Cluster("a").Unreadable = "no route"
+			w.Restart()
+			w.Pass(time.Minute)
+
+			w.Cluster("a").Unreadable = ""
+			w.Pass(time.Minute)
+		}},
 		{Name: "after dead letters", Want: thirty, Do: func(w *relaytest.World) {
 			counted(w, 100, 500, time.Minute)
 			counted(w, 130, 500, time.Minute)
