@@ -53,13 +53,18 @@ func handOverUnderTraffic(t *testing.T, version string) {
 	if from == to {
 		t.Fatalf("the relay is already on %s", to)
 	}
-	survivesUnknownState(t, channel, &there, to, func(script string) string {
+	eval := func(script string) string {
 		out, err := leaving.Run("rabbitmqctl", "-q", "eval", script)
 		must(t, err)
 		return string(out)
-	})
+	}
+	survivesUnknownState(t, channel, &there, to, eval)
 
-	stop := publishEachWay(t, channel)
+	// A queue confirms a small message when it is idle, and a large one when the message store has reported it.
+	confirmsItsLastMessage(t, &there, to, eval, 0)
+	confirmsItsLastMessage(t, &there, to, eval, 8<<10)
+
+	stop := publishEachWay(t, channel, nil, [][2]string{{"bus", "key"}, {"", "relay"}, {"", "delay"}})
 	until(t, "messages arrive", func() bool { return v.ready("home") > 0 })
 
 	left, err := leaving.Run("rabbitmqctl", "-q", "eval", nodeops.HandOver([]nodeops.Replica{
@@ -99,14 +104,48 @@ func survivesUnknownState(t *testing.T, channel *amqp.Channel, v *tenant, to str
 	}
 }
 
+// confirmsItsLastMessage has the script begin just after the queue has accepted a message, which is otherwise rare.
+func confirmsItsLastMessage(t *testing.T, v *tenant, to string, eval func(string) string, size int) {
+	const acceptOne = `receive {'$gen_cast', Cast} when element(1, Cast) =:= deliver ->
+		setelement(4, Server, element(2, rabbit_amqqueue_process:handle_cast(Cast, element(4, Server)))) end`
+
+	name := "owing." + strconv.Itoa(size)
+	v.queue(name, nil)
+	channel, done := v.channel()
+	defer done()
+	deliveries, err := channel.Consume(name, "", false, false, false, false, nil)
+	must(t, err)
+	go func() {
+		for d := range deliveries {
+			_ = d.Ack(false) // it fails only when the channel closes
+		}
+	}()
+
+	publisher, closePublisher := v.channel()
+	defer closePublisher()
+	stop := publishEachWay(t, publisher, make([]byte, size), [][2]string{{"", name}})
+	script := nodeops.HandOver([]nodeops.Replica{{VHost: v.vhost, Queue: name, Node: to}})
+	forced := strings.Replace(script, "-> HandOver(Server,", "-> HandOver("+acceptOne+",", 1)
+	if forced == script {
+		t.Fatal("the script has no call of HandOver")
+	}
+
+	left := eval(forced)
+	t.Logf("%d messages of %d bytes were published", stop(), size)
+	if node := v.listed(name).Node; node != to {
+		t.Errorf("queue %s is on %s, and the script has left %s", name, node, left)
+	}
+}
+
 func (v *tenant) listed(queue string) broker.Queue {
 	all, err := v.api.Queues(v.t.Context(), v.vhost)
 	must(v.t, err)
 	return all[slices.IndexFunc(all, func(q broker.Queue) bool { return q.Name == queue })]
 }
 
-// publishEachWay publishes without waiting for confirms. stop checks that all were confirmed, and counts them.
-func publishEachWay(t *testing.T, channel *amqp.Channel) (stop func() int) {
+// publishEachWay publishes to each exchange and routing key in turn, without waiting for confirms. stop checks that all were confirmed,
+// and counts them.
+func publishEachWay(t *testing.T, channel *amqp.Channel, body []byte, ways [][2]string) (stop func() int) {
 	must(t, channel.Confirm(false))
 	ctx, cancel := context.WithCancel(t.Context())
 	var confirms []*amqp.DeferredConfirmation
@@ -114,11 +153,11 @@ func publishEachWay(t *testing.T, channel *amqp.Channel) (stop func() int) {
 	var publisher sync.WaitGroup
 
 	publisher.Go(func() {
-		ways := [][2]string{{"bus", "key"}, {"", "relay"}, {"", "delay"}}
+		message := amqp.Publishing{DeliveryMode: amqp.Persistent, Body: body}
 		for ctx.Err() == nil && failure == nil {
 			way := ways[len(confirms)%len(ways)]
 			var confirm *amqp.DeferredConfirmation
-			confirm, failure = channel.PublishWithDeferredConfirm(way[0], way[1], false, false, amqp.Publishing{DeliveryMode: amqp.Persistent})
+			confirm, failure = channel.PublishWithDeferredConfirm(way[0], way[1], false, false, message)
 			confirms = append(confirms, confirm)
 			sleep(ctx, 5*time.Millisecond)
 		}

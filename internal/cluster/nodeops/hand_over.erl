@@ -1,4 +1,5 @@
 Length = fun(Queue) -> (element(5, Queue)):depth(element(6, Queue)) end,
+Unconfirmed = fun(Queue) -> map_size(element(13, Queue)) end,
 Now = fun() -> erlang:monotonic_time(millisecond) end,
 
 Drain = fun Drain(Queue, Deadline) ->
@@ -10,6 +11,19 @@ Drain = fun Drain(Queue, Deadline) ->
             element(1, Cast) =:= notify_sent; element(1, Cast) =:= resume ->
           Drain(element(2, rabbit_amqqueue_process:handle_cast(Cast, Queue)), Deadline)
       after 100 -> Drain(Queue, Deadline)
+      end
+  end
+end,
+
+Confirm = fun Confirm(Queue, Deadline) ->
+  Synced = element(2, rabbit_amqqueue_process:handle_info(timeout, Queue)),
+  case Unconfirmed(Synced) > 0 andalso Now() < Deadline of
+    false -> Synced;
+    true ->
+      receive
+        {'$gen_cast', {run_backing_queue, _, _} = Cast} ->
+          Confirm(element(2, rabbit_amqqueue_process:handle_cast(Cast, Synced)), Deadline)
+      after 100 -> Confirm(Synced, Deadline)
       end
   end
 end,
@@ -41,13 +55,15 @@ Check = fun(Server) ->
   {gs2_state, rabbit_amqqueue_process} = {element(1, Server), element(5, Server)},
   rabbit_priority_queue = element(5, element(4, Server)),
   true = is_integer(Length(element(4, Server))),
+  true = is_integer(Unconfirmed(element(4, Server))),
   case priority_queue:len(element(8, Server)) of 0 -> idle; _ -> busy end
 end,
 HandOver = fun(Server, Name, Node, Caller) ->
   case catch Check(Server) of
     busy -> Caller ! {Name, busy}, Server;
     idle ->
-      Queue = Drain(element(4, Server), Now() + 2000),
+      Drained = Drain(element(4, Server), Now() + 2000),
+      Queue = Confirm(Drained, Now() + 2000),
       case Length(Queue) of
         0 -> catch Replace(Name, Node, Caller);
         Left -> Caller ! {Name, {messages, Left}}
