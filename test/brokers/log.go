@@ -14,8 +14,10 @@ var (
 	// sweptShovel matches a crash that no client can avoid. Once a minute, the broker removes the workers of deleted shovels, and a
 	// request that is removing the same worker then crashes. The shovel is deleted all the same.
 	sweptShovel = regexp.MustCompile(`\{error,not_found\}.*\n?.*rabbit_shovel_dyn_worker_sup_sup[:,]stop_and_delete_child`)
-	// closedChannel captures the process of another such crash. A shovel that starts opens and closes a channel, and on a busy machine
-	// the broker's own client can take that channel's end for an error. The report quotes the shovel's addresses.
+	// notRunning matches the crash of a request that waits for the boot. Its report can follow the boot's last line.
+	notRunning = regexp.MustCompile(`\{proplists,get_keys,\[undefined,.*\{rabbit_mgmt_wm_nodes,all_nodes_raw,`)
+	// closedChannel captures the process of another crash that no client can avoid. A shovel that starts opens and closes a channel,
+	// and on a busy machine the broker's own client can take that channel's end for an error. The report quotes the shovel's addresses.
 	closedChannel = regexp.MustCompile(`\[error\] (<[0-9.]+>) .*\{internal_error,541,<<"<[0-9.]+>:noproc">>\}`)
 )
 
@@ -35,7 +37,7 @@ func Incidents(log, password string) (incidents []string) {
 		switch {
 		case credentials.MatchString(line) || strings.Contains(line, password):
 			incidents = append(incidents, "a password: "+line)
-		case crash.MatchString(line):
+		case crash.MatchString(line) && !notRunning.MatchString(line):
 			if !sweptShovel.MatchString(strings.Join(lines[i:min(i+6, len(lines))], "\n")) {
 				incidents = append(incidents, "a crash report:\n"+strings.Join(lines[i:min(i+12, len(lines))], "\n"))
 			}

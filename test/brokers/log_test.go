@@ -46,3 +46,17 @@ func TestIncidentsSkipOnlyTheShovelWhoseChannelClosedEarly(t *testing.T) {
 		}
 	}
 }
+
+func TestIncidentsSkipOnlyARequestToANodeThatStillBoots(t *testing.T) {
+	const report = "Time to start RabbitMQ\nRanch listener web had its request process <0.6.0> exit with reason "
+	for log, want := range map[string]int{
+		report + "{proplists,get_keys,[undefined,set]},{rabbit_mgmt_wm_nodes,all_nodes_raw,0}":         0,
+		report + "{proplists,get_keys,[undefined,set]},{rabbit_mgmt_wm_nodes,all_nodes_raw,0} hunter2": 1,
+		report + "{proplists,get_keys,[undefined,set]},{rabbit_mgmt_wm_queues,basic,1}":                1,
+		report + "{badmatch,timeout},{rabbit_mgmt_wm_nodes,all_nodes_raw,0}":                           1,
+	} {
+		if got := Incidents(log, "hunter2"); len(got) != want {
+			t.Errorf("%s: %q", log, got)
+		}
+	}
+}
