@@ -198,7 +198,14 @@ func (s *editScene) joinsAnotherApplication(class int) {
 		s.isHome("shared", "dead.1")
 		s.deletable("b")
 	})
-	other.gets("new.a", 5, "new.a")
+
+	// The subtest ends the other application's connection. It is the administrator's, whose login would block the next plan.
+	s.t.Run("the other application has its messages", func(t *testing.T) {
+		consumer := *other
+		consumer.t = t
+		consumer.gets("new.a", 5, "new.a")
+	})
+
 	copies, err := admin(s.t, s.brokers["a"]).Queues(s.t.Context(), vhost)
 	if err != nil || slices.ContainsFunc(copies, func(q broker.Queue) bool { return q.Name == "new.a" }) {
 		s.t.Errorf("the queue of the other application was copied to a: %v", err)
