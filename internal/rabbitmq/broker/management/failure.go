@@ -10,6 +10,9 @@ import (
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
+// handlerCrashed is the reason for a status 500 without a body, which RabbitMQ sends when the handler of a request crashes.
+const handlerCrashed = "status 500 without a reason: see the log of the broker, or of a proxy in front of it"
+
 // complaint is the body of the broker's own refusals.
 type complaint struct {
 	Error  string `json:"error"`
@@ -38,8 +41,8 @@ func foreignFailure(status int) (broker.ErrorKind, string) {
 		return broker.Unauthorized, "the broker rejected the credentials"
 	case status == http.StatusNotFound, status == http.StatusMethodNotAllowed:
 		return broker.Unavailable, fmt.Sprintf("status %d, and the response is not from the broker: path escaping broken by a proxy?", status)
-	case status == http.StatusInternalServerError: // RabbitMQ sends no body when the handler of a request crashes
-		return broker.Unavailable, "status 500 without a reason: see the log of the broker, or of a proxy in front of it"
+	case status == http.StatusInternalServerError:
+		return broker.Unavailable, handlerCrashed
 	case status >= 300 && status < 400:
 		return broker.Unavailable, fmt.Sprintf("status %d: redirects are not followed, so the URL must point directly to the management API", status)
 	}

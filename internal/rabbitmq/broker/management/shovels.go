@@ -2,6 +2,7 @@ package management
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	rabbithole "github.com/michaelklishin/rabbit-hole/v2"
@@ -82,7 +83,8 @@ func (c *client) PutFetch(ctx context.Context, f broker.Fetch) error {
 	c.shovels.Lock()
 	defer c.shovels.Unlock()
 	api, result := c.write(ctx, call{op: fmt.Sprintf("put shovel %q in vhost %q", f.Name, f.VHost)})
-	return result(api.PutRuntimeParameter("shovel", f.VHost, f.Name, definition)) // DeclareShovel cannot send src-predeclared
+	err := result(api.PutRuntimeParameter("shovel", f.VHost, f.Name, definition)) // DeclareShovel cannot send src-predeclared
+	return withRestartAdvice(err)
 }
 
 // DeleteShovel implements broker.Fetcher.
@@ -90,7 +92,23 @@ func (c *client) DeleteShovel(ctx context.Context, vhost, name string) error {
 	c.shovels.Lock()
 	defer c.shovels.Unlock()
 	api, result := c.write(ctx, call{op: fmt.Sprintf("delete shovel %q of vhost %q", name, vhost)})
-	return result(api.DeleteShovel(vhost, name))
+	err := result(api.DeleteShovel(vhost, name))
+	return withRestartAdvice(err)
+}
+
+// withRestartAdvice adds the remedy to the error of a shovel's write that crashed in the broker. Before RabbitMQ 4.1.8 and 4.2.3,
+// a deletion can race the plugin's periodic cleanup, and crash the supervisor of a node's shovels. Nothing in the management API
+// starts it again, and the node fails every later write of a shovel.
+func withRestartAdvice(err error) error {
+	failed, isFromBroker := errors.AsType[*broker.Error](err)
+	if !isFromBroker || failed.Reason != handlerCrashed {
+		return err
+	}
+
+	advised := *failed
+	advised.Reason += ". If writes of shovels keep failing, the shovel plugin's supervisor has probably crashed: " +
+		"restart the nodes of that cluster one at a time"
+	return &advised
 }
 
 // PermitReading implements broker.Fetcher.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -34,4 +35,24 @@ func TestShovelsAreWrittenOneAtATime(t *testing.T) {
 		})
 	}
 	writers.Wait()
+}
+
+func TestACrashedWriteOfAShovelAdvisesARestart(t *testing.T) {
+	for status, wantsAdvice := range map[int]bool{http.StatusInternalServerError: true, http.StatusBadGateway: false} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(status) }))
+		t.Cleanup(server.Close)
+		c := clientAt(t, server.URL, management.Options{})
+
+		putErr := c.PutFetch(t.Context(), broker.Fetch{VHost: "v", Name: "s"})
+		deleteErr := c.DeleteShovel(t.Context(), "v", "s")
+
+		for _, err := range []error{putErr, deleteErr} {
+			if broker.KindOf(err) != broker.Unavailable {
+				t.Fatalf("status %d gave %v, which would not be retried", status, err)
+			}
+			if hasAdvice := strings.Contains(err.Error(), "restart the nodes"); hasAdvice != wantsAdvice {
+				t.Errorf("status %d gave %q; advice wanted: %t", status, err, wantsAdvice)
+			}
+		}
+	}
 }

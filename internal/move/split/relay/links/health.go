@@ -134,6 +134,13 @@ func (o observation) cause(health link.Health, now time.Time) string {
 
 	runner, peer := o.subject.Ends()
 	advice := "check the log of " + o.vhost.Site(runner).Name
+
+	// A shovel that cannot connect is still reported, so the network is not the cause.
+	unreported := o.intact && o.Shovel.State == ""
+	if unreported {
+		return "no node reports its shovel; " + advice + ", and restart its nodes one at a time if the shovel plugin has crashed"
+	}
+
 	mayBeUnreachable := health.Reason == "" || strings.Contains(health.Reason, "connect")
 	if mayBeUnreachable && !o.Shovel.Runs() {
 		advice += ", and that its nodes can connect to " + o.vhost.Site(peer).Name

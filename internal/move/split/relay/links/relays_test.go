@@ -23,6 +23,13 @@ func TestWhatKeepsARelayFromForwardingIsReported(t *testing.T) {
 			w.Keep(terminate("failed to connect"))
 			terminate("failed to connect")(w)
 		}},
+		{Name: "a crashed shovel plugin", Want: "no node reports its shovel; check the log of b, and restart its nodes", Do: func(w *relaytest.World) {
+			forget := func(w *relaytest.World) {
+				w.On("b").Shovels[w.Names().Link("a.q", "b", relay.Source)] = relay.Shovel{Queue: "a.q"}
+			}
+			w.Keep(forget)
+			forget(w)
+		}},
 		{Name: "an unknown CA", Want: "from b to old is down: unknown CA", Not: "a.q:b>old", Do: func(w *relaytest.World) {
 			w.Cluster("b").Untrusted = map[string]string{relay.Source: "unknown CA"}
 			clear(w.On("b").Shovels)
