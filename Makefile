@@ -337,8 +337,8 @@ versions-long: ## Run test-series, and then splits, migrations and rehearsals be
 	@mkdir -p $(OUT)
 	@$(if $(ARGS),$(LOCAL) images $(VERSIONS),$(MAKE) test-series)
 	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); \
-	go test -v -tags broker$(SUITE) -timeout 90m -parallel 10 -count 1 ./test/migration -long $(ARGS) 2>&1 | tee $(OUT)/versions-long.log
-	@go test -v -tags broker$(SUITE) -timeout 20m -count 1 ./test/logins $(ARGS) 2>&1 | tee -a $(OUT)/versions-long.log
+	(go test -v -tags broker$(SUITE) -timeout 90m -parallel 10 -count 1 ./test/migration -long $(ARGS) || failed=1; \
+	go test -v -tags broker$(SUITE) -timeout 20m -count 1 ./test/logins $(ARGS) || failed=1; [ -z "$$failed" ]) 2>&1 | tee $(OUT)/versions-long.log
 
 # The CPU requests of any six of these tests fit on a Kubernetes node with two cores.
 .PHONY: e2e
