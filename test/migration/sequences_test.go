@@ -196,8 +196,9 @@ func (w *realSplit) Settle() (err error) {
 			must(w.t, w.admit(cluster, true))
 		}
 	}
+	// A retirement is the longest step: both cutovers run in turn before the source's queues are removed.
 	began := time.Now()
-	for time.Since(began) < patience/2 && sleep(w.t.Context(), time.Second) {
+	for time.Since(began) < patience && sleep(w.t.Context(), time.Second) {
 		if w.disconnect != nil && w.publisher.IsClosed() { // A cutover has closed the connection, and waits for the publisher to return.
 			w.connect(true)
 		}
