@@ -47,6 +47,7 @@ type spec struct {
 	Replicas                      int32
 	TerminationGracePeriodSeconds int64
 	TLS                           tls
+	Resources                     corev1.ResourceRequirements
 }
 
 type tls struct {
@@ -177,6 +178,8 @@ func pod(source metav1.Object, image string) corev1.PodSpec {
 	}
 	rabbit := *setup.DeepCopy()
 	rabbit.Name, rabbit.Command = "rabbitmq", nil
+	// A pod without a CPU request gets almost no CPU time on a busy Kubernetes node.
+	rabbit.Resources = specOf(source).Resources
 	rabbit.VolumeMounts = append(rabbit.VolumeMounts, corev1.VolumeMount{Name: "persistence", MountPath: home + "/mnesia/"},
 		corev1.VolumeMount{Name: "pod-info", MountPath: "/etc/pod-info"})
 	rabbit.Env = []corev1.EnvVar{
