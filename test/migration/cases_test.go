@@ -132,8 +132,11 @@ func expiryInTransit(t *testing.T) {
 	v.queue("feeder", table{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "slow"})
 	v.send(letters(1, "", "feeder", ""))
 	m := newMove(v, v, "q", "slow")
-	v.send(letters(2000, "ev", "order.created", "40000"))
 	m.apply()
+
+	// Messages that were published earlier could expire in q while the move is still starting.
+	m.await("the round waits", func(s *v1alpha1.QueueMigrationStatus) bool { return s.Ledger == "HH" })
+	v.send(letters(2000, "ev", "order.created", "40000"))
 	until(t, "the messages have expired", func() bool { return v.ready("dead") >= 2000 || !sleep(t.Context(), 2*time.Second) })
 	inTransit := 0
 	for _, d := range v.take("dead", nil) {
