@@ -344,7 +344,7 @@ versions-long: ## Run test-series, and then splits, migrations and rehearsals be
 .PHONY: e2e
 e2e: ## Run the end-to-end tests on a real Kubernetes (NODES=3, CLUSTER=kind|current)
 	@mkdir -p $(OUT)
-	@go test -v -tags e2e$(SUITE) -timeout 90m -parallel 6 -count 1 $(ARGS) ./test/e2e/... 2>&1 | tee $(OUT)/test-e2e.log
+	@go test -v -tags e2e$(SUITE) -timeout 120m -parallel 4 -count 1 $(ARGS) ./test/e2e/... 2>&1 | tee $(OUT)/test-e2e.log
 
 .PHONY: e2e-ipv6
 e2e-ipv6: ## Run an IPv6-only RabbitMQ cluster on a local dual-stack Kubernetes

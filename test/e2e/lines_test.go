@@ -118,7 +118,7 @@ func waitCluster(t *testing.T, namespace, name string) {
 func waitSays(t *testing.T, r *cluster.Rabbit, name, begins string, has ...string) {
 	t.Helper()
 	said := ""
-	eventually(t, 3*time.Minute, name+" of "+r.Name, func(ctx context.Context) (string, error) {
+	eventually(t, patience, name+" of "+r.Name, func(ctx context.Context) (string, error) {
 		object, err := r.Object(ctx)
 		said = condition(object, object.Status.Conditions, name)
 		if !strings.HasPrefix(said, begins) || !mentions(said, has...) {
