@@ -161,7 +161,12 @@ var progressFaults = []fault{
 	}},
 	{rule: "no-consumers", severity: advise.Warning, mentions: "work", provoke: func(a *application) cure {
 		a.retryQueue() // receiving dead letters does not make it a dead-letter queue
-		a.backlog("work", 1200)
+
+		// The rule needs the count of published messages, and RabbitMQ can lose the last statistics of a closed channel.
+		_, publisher := a.channel(a.lasting, "publisher")
+		a.must(publisher.Confirm(false))
+		a.batch(publisher, "", "work", 1200)
+
 		return func(advise.Remedy) { a.work(a.lasting, "work") }
 	}},
 	{rule: "uneven-consumers", severity: advise.Notice, mentions: "jobs", provoke: func(a *application) cure {
