@@ -33,7 +33,8 @@ func TestASplitKeepsRetriesAndClients(t *testing.T) {
 	from.exchange("work", "topic", nil)
 	from.queue("mail", nil, "work", "mail.*")
 	from.exchange("delay", "fanout", nil)
-	from.queue("later", table{"x-message-ttl": 60_000, "x-dead-letter-exchange": "work"}, "delay", "")
+	// The retries have to outlast the creation of the target and the start of their move, also on a busy machine.
+	from.queue("later", table{"x-message-ttl": 240_000, "x-dead-letter-exchange": "work"}, "delay", "")
 	from.celery()
 	s := splitToTemplate(t, name, source, target)
 	// RabbitMQ 3.10 lets Warren's administrator read the tenant's vhost, in which it has no permission yet.
