@@ -340,7 +340,7 @@ versions-long: ## Run test-series, and then splits, migrations and rehearsals be
 	(go test -v -tags broker$(SUITE) -timeout 90m -parallel 10 -count 1 ./test/migration -long $(ARGS) || failed=1; \
 	go test -v -tags broker$(SUITE) -timeout 20m -count 1 ./test/logins $(ARGS) || failed=1; [ -z "$$failed" ]) 2>&1 | tee $(OUT)/versions-long.log
 
-# The CPU requests of any six of these tests fit on a Kubernetes node with two cores.
+# On two cores, more than four of these tests at once starve the brokers that are booting.
 .PHONY: e2e
 e2e: ## Run the end-to-end tests on a real Kubernetes (NODES=3, CLUSTER=kind|current)
 	@mkdir -p $(OUT)
