@@ -36,6 +36,8 @@ type account struct {
 	// last number that was consumed, by the rest of the id, and the ids that came after later ones.
 	last     map[string]int
 	disorder []string
+	// lateRedeliveries counts the entries of disorder that the broker marked as redelivered.
+	lateRedeliveries int
 }
 
 func newAccount() *account {
@@ -49,7 +51,7 @@ func (a *account) confirm(id string, began time.Time) {
 	a.longest = max(a.longest, time.Since(began))
 }
 
-func (a *account) consume(id string) {
+func (a *account) consume(id string, redelivered bool) {
 	defer func() { time.Sleep(a.each()) }() // the work of an application on a message: with none, no queue would have a backlog that moves
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -58,6 +60,9 @@ func (a *account) consume(id string) {
 	n, _ := strconv.Atoi(number)
 	if a.consumed[id] == 1 && n < a.last[from] {
 		a.disorder = append(a.disorder, fmt.Sprintf("%s after %d", id, a.last[from]))
+		if redelivered {
+			a.lateRedeliveries++
+		}
 	}
 	a.last[from] = max(a.last[from], n)
 }
@@ -171,7 +176,7 @@ func consume(ctx context.Context, t *testing.T, apps *sync.WaitGroup, router *wa
 		apps.Go(func() {
 			err := router.Consume(ctx, queue, func(_ context.Context, batch *warren.Batch) error {
 				for _, m := range batch.Messages() {
-					a.consume(m.ID)
+					a.consume(m.ID, m.Redelivered)
 				}
 				return nil
 			}, warren.Workers(1))
@@ -280,7 +285,7 @@ func (p *ignorant) consumeFrom(ctx context.Context, at *brokers.Broker) {
 	}
 	p.apps.Go(func() {
 		for m := range messages {
-			p.consume(m.MessageId)
+			p.consume(m.MessageId, m.Redelivered)
 			_ = m.Ack(false)
 		}
 	})

@@ -77,6 +77,8 @@ type fault struct {
 	happens func(g *ground, ctx context.Context, scenes ...*scene) error
 }
 
+const targetNodeDies = "a node of the target dies"
+
 var (
 	// ofScenes hurt nobody but the moves that they happen to.
 	ofScenes = []fault{
@@ -87,7 +89,7 @@ var (
 	}
 	ofClusters = []fault{
 		{"a node of the source dies", func(g *ground, ctx context.Context, _ ...*scene) error { return g.source.bereave(ctx) }},
-		{"a node of the target dies", func(g *ground, ctx context.Context, _ ...*scene) error { return g.target.bereave(ctx) }},
+		{targetNodeDies, func(g *ground, ctx context.Context, _ ...*scene) error { return g.target.bereave(ctx) }},
 		{"the target's disk is full", (*ground).fill},
 	}
 )
@@ -276,8 +278,17 @@ func (a *account) report(t *testing.T, s *scene, faults []fault) {
 	if ordering != v1alpha1.OrderingStrict {
 		return
 	}
-	found.Add("out of order: "+what, float64(len(a.disorder)), "messages", figures.AtMost(0), "")
-	if len(a.disorder) > 0 || s.object.Status.OutOfOrder > 0 {
+
+	// A quorum queue delivers newer messages before it requeues those that a consumer on a dead node had prefetched, also without a move.
+	// A shovel does not pass the redelivered flag on, so messages that reach the target out of order still count.
+	reordered := len(a.disorder)
+	if slices.Contains(names, targetNodeDies) {
+		reordered -= a.lateRedeliveries
+	}
+
+	t.Logf("%s: %d redeliveries followed newer messages", ordering, a.lateRedeliveries)
+	found.Add("out of order: "+what, float64(reordered), "messages", figures.AtMost(0), "")
+	if reordered > 0 || s.object.Status.OutOfOrder > 0 {
 		t.Errorf("%d messages came after later ones, the first is %s; Warren counts %d", len(a.disorder), a.disorder[:min(1, len(a.disorder))], s.object.Status.OutOfOrder)
 	}
 }
