@@ -58,8 +58,12 @@ func (l Log) Requests(user string) ([]Request, error) {
 	if _, err := file.Seek(l.From, io.SeekStart); err != nil {
 		return nil, err
 	}
+	return parse(file, user)
+}
+
+func parse(log io.Reader, user string) ([]Request, error) {
 	var out []Request
-	lines := bufio.NewScanner(file)
+	lines := bufio.NewScanner(log)
 	lines.Buffer(nil, 1<<20)
 	for lines.Scan() {
 		var event struct {

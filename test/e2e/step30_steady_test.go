@@ -157,10 +157,14 @@ func resourceVersions(t *testing.T) map[string]string {
 	return out
 }
 
-// warrenWrites reads the audit log for writes of Warren, but for its lease.
+// warrenWrites reads the audit log for writes of Warren, but for its lease and the final counts of earlier events.
 func warrenWrites(t *testing.T, log audit.Log) (writes []string) {
 	t.Helper()
 	requests, err := log.Requests(cluster.ServiceAccount)
+	if err != nil {
+		t.Fatal(err)
+	}
+	series, err := log.EarlierSeries(cluster.ServiceAccount)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -170,6 +174,7 @@ func warrenWrites(t *testing.T, log audit.Log) (writes []string) {
 		case !request.Writes():
 		case request.Resource == "leases" && request.Namespace == cluster.Namespace:
 			renewals++
+		case series.Contains(request): // client-go writes these minutes after their cause
 		default:
 			writes = append(writes, request.String())
 		}
