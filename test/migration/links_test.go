@@ -46,6 +46,27 @@ func (m *mesh) users(cluster string) map[string]broker.Permission {
 	return out
 }
 
+// disconnect closes the connections of a user. It uses the management API, because a busy machine takes too long to start rabbitmqctl
+// three times within a minute. Errors are only logged, since a listed connection may have ended already.
+func disconnect(t *testing.T, api broker.Client, user string) {
+	connections, err := api.Connections(t.Context())
+	if err != nil {
+		t.Logf("cannot list the connections: %v", err)
+		return
+	}
+
+	for _, c := range connections {
+		if c.User != user {
+			continue
+		}
+		if err := api.CloseConnection(t.Context(), c.Name); err != nil {
+			t.Logf("cannot close connection %s: %v", c.Name, err)
+			continue
+		}
+		t.Logf("%s closed connection %s", time.Now().Format(time.TimeOnly), c.Name)
+	}
+}
+
 func TestALinkThatCannotDeliverIsReported(t *testing.T) {
 	parallelInTurn(t)
 	m, from, to := linked(t, "undeliverable", map[string]table{"a.large": nil, "a.flaps": nil})
@@ -74,9 +95,10 @@ func TestALinkThatCannotDeliverIsReported(t *testing.T) {
 
 	ctx, stop := context.WithCancel(t.Context())
 	var closing sync.WaitGroup
+	t.Cleanup(closing.Wait) // the goroutine must not log after a failed test has ended
 	closing.Go(func() {
 		for sleep(ctx, 5*time.Second) {
-			_, _ = m.brokers[source].Run("rabbitmqctl", "close_all_user_connections", flaps, "test")
+			disconnect(t, api, flaps)
 		}
 	})
 	m.degraded("a.flaps", "keeps restarting")
