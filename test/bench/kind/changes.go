@@ -175,6 +175,7 @@ func (j *job) measured(ctx context.Context, name string, s variant) (bench.Resul
 }
 
 // prefetch: one consumer takes a backlog of one classic queue, each message acknowledged on its own.
+// A run needs three whole seconds, so each backlog lasts about eight on a fast machine.
 func (j *job) prefetch(ctx context.Context) error {
 	if _, err := j.rabbit(ctx, "prefetch", "4.3", 1, nil); err != nil {
 		return err
@@ -183,7 +184,7 @@ func (j *job) prefetch(ctx context.Context) error {
 	for _, c := range []struct {
 		prefetch int
 		backlog  int64
-	}{{1, 25_000}, {200, 120_000}, {1000, 120_000}} {
+	}{{1, 50_000}, {200, 240_000}, {1000, 240_000}} {
 		const description = "One consumer drains a classic queue; one node with one CPU."
 		variants = append(variants, variant{"prefetch", j.load(fmt.Sprintf("PrefetchOf%d", c.prefetch), description, func(s *bench.Scenario) {
 			s.Publishers.Count, s.Backlog = 1, &bench.Backlog{Messages: c.backlog}
