@@ -465,7 +465,10 @@ bench-cost: ## Measure what Warren costs its brokers: 500 vhosts, a slow API, 5,
 
 .PHONY: bench-mirrors
 bench-mirrors: ## Measure the safe ways to move a mirrored queue against a plain shovel; needs micromamba or conda
-	@$(MAKE) versions-long ARGS='-run TestVersionsOfAShovelWhenAMirrorTakesOver -measure $(ARGS)'
+	@mkdir -p $(OUT)
+	@$(LOCAL) images $(VERSIONS)
+	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); \
+	go test -v -tags broker -timeout 30m -count 1 ./test/migration -long -measure -run TestVersionsOfAShovelWhenAMirrorTakesOver $(ARGS) 2>&1 | tee $(OUT)/bench-mirrors.log
 
 ##@ Demo
 
