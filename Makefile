@@ -332,13 +332,14 @@ test-series: ## Run the broker contract on the release series between 3.10 and 4
 	@WARREN_BETWEEN="$(filter-out 3.10.% 4.3.%,$(VERSIONS))" \
 	go test -v -tags broker$(SUITE) -timeout 40m -parallel 5 -count 1 $(ARGS) ./test/broker 2>&1 | tee $(OUT)/test-series.log
 
+# Only test/migration has the flag -measure, which bench-mirrors passes.
 .PHONY: versions-long
 versions-long: ## Run test-series, and then splits, migrations and rehearsals between the series; with ARGS, only the latter (ARGS="-run TestVersionsInPairs")
 	@mkdir -p $(OUT)
 	@$(if $(ARGS),$(LOCAL) images $(VERSIONS),$(MAKE) test-series)
 	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); \
 	(go test -v -tags broker$(SUITE) -timeout 90m -parallel 10 -count 1 ./test/migration -long $(ARGS) || failed=1; \
-	go test -v -tags broker$(SUITE) -timeout 20m -count 1 ./test/logins $(ARGS) || failed=1; [ -z "$$failed" ]) 2>&1 | tee $(OUT)/versions-long.log
+	go test -v -tags broker$(SUITE) -timeout 20m -count 1 ./test/logins $(filter-out -measure,$(ARGS)) || failed=1; [ -z "$$failed" ]) 2>&1 | tee $(OUT)/versions-long.log
 
 # On two cores, more than four of these tests at once starve the brokers that are booting.
 .PHONY: e2e
@@ -465,10 +466,7 @@ bench-cost: ## Measure what Warren costs its brokers: 500 vhosts, a slow API, 5,
 
 .PHONY: bench-mirrors
 bench-mirrors: ## Measure the safe ways to move a mirrored queue against a plain shovel; needs micromamba or conda
-	@mkdir -p $(OUT)
-	@$(LOCAL) images $(VERSIONS)
-	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); \
-	go test -v -tags broker -timeout 30m -count 1 ./test/migration -long -measure -run TestVersionsOfAShovelWhenAMirrorTakesOver $(ARGS) 2>&1 | tee $(OUT)/bench-mirrors.log
+	@$(MAKE) versions-long ARGS='-run TestVersionsOfAShovelWhenAMirrorTakesOver -measure $(ARGS)'
 
 ##@ Demo
 
