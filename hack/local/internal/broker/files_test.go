@@ -70,3 +70,18 @@ func TestFreePortsDiffer(t *testing.T) {
 		t.Error("a port was handed out twice")
 	}
 }
+
+func TestFreePortsLeaveThoseOfKubernetes(t *testing.T) {
+	const controllerManager, scheduler = 10257, 10259
+
+	found, err := freePorts(t.TempDir(), 1000)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, port := range []int{controllerManager, scheduler} {
+		if slices.Contains(found, port) {
+			t.Errorf("a broker was given port %d of the control plane", port)
+		}
+	}
+}

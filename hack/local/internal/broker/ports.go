@@ -14,7 +14,8 @@ import (
 // freePorts hands out ports that nothing listens on. It takes them in turn, from a counter in dir, because a broker that is starting or is
 // down does not listen on its own. They lie below those that the kernel gives to outgoing connections.
 func freePorts(dir string, count int) (found []int, err error) {
-	const low, size = 10000, 20000
+	// The range starts above the ports of Kubernetes, which a cluster that starts at the same time takes after the check below.
+	const low, size = 11000, 19000
 	path, next := filepath.Join(dir, ".next-port"), 0
 	unlock, err := cache.Lock(path + ".lock")
 	if err != nil {
