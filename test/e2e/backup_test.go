@@ -26,6 +26,10 @@ import (
 	"github.com/warren-mq/warren/test/cluster"
 )
 
+// controlAttempts limits the backups without sync. Such a backup is complete if the kernel writes the dirty pages back before the
+// snapshots, which it does whenever memory reclaim meets them. Snapshots that contain the page cache lose nothing in any attempt.
+const controlAttempts = 8
+
 // TestBackupsAreRestored backs up three nodes under confirmed traffic, deletes them with their volumes, and restores them. The first
 // round also has links, the second restores from copies of the backup's objects, and the third kills the operator. A last round
 // without sync has to lose messages, or the snapshots would prove nothing.
@@ -49,7 +53,7 @@ func TestBackupsAreRestored(t *testing.T) {
 				b.wantMembersAlike()
 			}
 			var lost []string
-			for n := *rounds + 1; n <= *rounds+3 && len(lost) == 0; n++ { // the kernel may happen to write the pages back in time
+			for n := *rounds + 1; n <= *rounds+controlAttempts && len(lost) == 0; n++ {
 				b.disableSync()
 				lost = b.round(-n)
 			}
@@ -253,10 +257,11 @@ func (b *backupRun) wantMembersAlike() {
 }
 
 // disableSync puts a program named sync that does nothing first into the PATH of each node. It flushes the volumes first: the
-// kernel writes a file back 30 seconds after its first change, which should be one of the next round.
+// kernel writes a file back 30 seconds after its first change, which should be one of the next round. It flushes no other file
+// system, because the pods share their kernel with the other version's backup without sync.
 func (b *backupRun) disableSync() {
 	const replace = `[{ok, true}] = lists:usort(erpc:multicall([node() | nodes()], os, putenv, ["PATH", "/tmp:" ++ os:getenv("PATH")])).`
-	commands := [][]string{{"sh", "-ec", "sync; ln -s /bin/true /tmp/sync"}}
+	commands := [][]string{{"sh", "-ec", "sync -f /var/lib/rabbitmq/mnesia; ln -s /bin/true /tmp/sync"}}
 	for i := 2; i >= 0; i-- {
 		if i == 0 {
 			commands = append(commands, []string{"rabbitmqctl", "eval", replace})
