@@ -11,6 +11,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/cluster/nodeops"
 	"github.com/warren-mq/warren/internal/kube/object"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // foreignPrefix begins the termination message of an init container that has found the data of another node.
@@ -22,7 +23,17 @@ func dataCheck(directory, node, report string) string {
 	return nodeops.DataCheck(directory, node, foreignPrefix, report)
 }
 
-// withDataCheck has the init container check the volume, and then repair the stream indexes in the directory of its own node.
+// streamRepairs is a script that repairs the stream files which this version of RabbitMQ cannot open. It has no repair that the version
+// does not need, because a change of the script restarts the pods.
+func streamRepairs(version broker.Capabilities, directory, node string) string {
+	script := nodeops.RepairStreamIndexes(directory, node)
+	if !version.OpensUnwrittenSegments {
+		script += nodeops.RepairStreamSegments(directory, node)
+	}
+	return script
+}
+
+// withDataCheck has the init container check the volume, and then repair the streams in the directory of its own node.
 func withDataCheck(in Input, init corev1.Container) corev1.Container {
 	c := in.Cluster
 	if c.Spec.Storage.Ephemeral {
@@ -30,7 +41,7 @@ func withDataCheck(in Input, init corev1.Container) corev1.Container {
 	}
 	node := NodeName(c.Namespace, c.Name, "$(hostname)")
 	init.Command[len(init.Command)-1] += dataCheck(dataFolder, node, corev1.TerminationMessagePathDefault) +
-		nodeops.RepairStreamIndexes(dataFolder, node)
+		streamRepairs(in.Capabilities, dataFolder, node)
 	init.VolumeMounts = append(init.VolumeMounts, corev1.VolumeMount{Name: DataVolume(c), MountPath: dataFolder})
 	return init
 }

@@ -58,6 +58,12 @@ func RepairStreamIndexes(directory, node string) string {
 	return "\n" + render("stream_indexes.sh", values{"DIRECTORY": directory, "NODE": node})
 }
 
+// RepairStreamSegments shortens each stream segment of a stopped node that has only zeros after its header of 8 bytes. A volume snapshot
+// or a power failure leaves such a file if the file system had recorded the size of the first messages, but not their contents.
+func RepairStreamSegments(directory, node string) string {
+	return "\n" + render("stream_segments.sh", values{"DIRECTORY": directory, "NODE": node})
+}
+
 // OwnVolume gives the files in directory to the user and group id. It skips the data of nodes other than node, which may belong to an
 // installation that needs them back, and the directories of the storage itself.
 func OwnVolume(directory, node string, id int64) string {

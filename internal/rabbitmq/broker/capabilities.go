@@ -77,6 +77,9 @@ type Capabilities struct {
 	RepliesCountAsUnroutable bool
 	// ProtectsUsers: the management API neither changes nor deletes a user with the tag ProtectedTag (4.2).
 	ProtectsUsers bool
+	// OpensUnwrittenSegments: a stream starts although its only segment has zeros in the place of its first messages (3.13, and late
+	// releases of 3.12).
+	OpensUnwrittenSegments bool
 	// WALSizeKey is the key of rabbitmq.conf for the size of the quorum queues' write-ahead log. RabbitMQ 4.3 accepts the earlier key, and
 	// ignores it.
 	WALSizeKey string
@@ -140,6 +143,7 @@ func CapabilitiesOf(v Version) (Capabilities, error) {
 		MirrorsStallConfirms:     !v.atLeast(3, 10, 10) || v.atLeast(3, 11, 0) && !v.atLeast(3, 11, 2),
 		RepliesCountAsUnroutable: !v.atLeast(4, 2, 0),
 		ProtectsUsers:            v.atLeast(4, 2, 0),
+		OpensUnwrittenSegments:   v.atLeast(3, 13, 0),
 		WALSizeKey:               KeyRaftWALSize,
 		MaxMessageSize:           128 << 20,
 		KubernetesPeerDiscovery:  "kubernetes",

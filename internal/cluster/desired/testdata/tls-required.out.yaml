@@ -735,6 +735,10 @@ spec:
             [ "$extra" != 0 ] && [ "$(od -A n -t x1 -N 8 "$index" | tr -d ' ')" = 4f53494900000001 ] || continue
             if truncate -s $((size - extra)) "$index"; then echo "Removed an incomplete record of $extra bytes from $index"; fi
           done
+          find "/var/lib/rabbitmq/mnesia/rabbit@$(hostname).legacy-nodes.messaging/stream" -name '*.segment' -size +8c -exec stat -c '%s %n' {} + 2>/dev/null | while read -r size segment; do
+            cmp -s -n $((size - 8)) "$segment" /dev/zero 8 || continue
+            if truncate -s 8 "$segment"; then echo "Removed $((size - 8)) bytes of zeros from $segment"; fi
+          done
         image: rabbitmq:3.10-management
         name: erlang-cookie
         resources:
