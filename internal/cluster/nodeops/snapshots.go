@@ -10,7 +10,8 @@ import (
 
 // Sync is the expression that makes each of the nodes write the file system of its data directory to disk. Classic queues and streams
 // confirm messages that are only in the page cache, which a volume snapshot does not contain. The registry of quorum queues is a
-// DETS table with a write cache of its own, and a node discards the log of a queue that is missing from it.
+// DETS table with a write cache of its own, and a node discards the log of a queue that is missing from it. Mnesia's log has such a
+// cache too, which holds a new queue for two seconds on the nodes that did not declare it.
 func Sync(nodes []string, data string) string {
 	return render("sync.erl", values{"NODES": "'" + strings.Join(nodes, "', '") + "'", "DATA": data})
 }
