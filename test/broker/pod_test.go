@@ -45,6 +45,8 @@ func TestASmallNode(t *testing.T) {
 			t.Run("finds no foreign data on its own volume", n.passesDataCheck)
 			t.Run("opens a stream whose index ends with an incomplete record", n.repairsStreamIndex)
 			t.Run("opens a stream whose first messages did not reach the disk", n.opensUnwrittenStream)
+			t.Run("writes its metadata to disk for a backup", n.flushesMetadata)
+			t.Run("lets a Job wait for the network", n.awaitsNetwork)
 			t.Run("passes more than its memory through a quorum queue", n.passesMessages)
 			t.Run("is ready while it is full, and not while it is drained", n.isReadyWhileFull)
 			t.Run("is managed below a path prefix", n.isManagedBelowPrefix)

@@ -127,6 +127,8 @@ func actionPod(c *v1alpha1.WorkloadCluster, set *appsv1.StatefulSet, action Acti
 	no := false
 	ownerOnly := secretMode(c)
 	speech := distributionOf(of)
+	preparation := nodeops.JobCookie(cookieFolder+"/"+KeyErlangCookie, homeFolder) + speech.writeFiles() + speech.resolves() +
+		nodeops.AwaitNetwork(NodesServiceName(c.Name)+"."+c.Namespace, portEpmd, speech.ipv6)
 	own := corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}
 	pod := corev1.PodSpec{
 		ServiceAccountName: accountName(c.Name), AutomountServiceAccountToken: &no, EnableServiceLinks: &no,
@@ -136,7 +138,7 @@ func actionPod(c *v1alpha1.WorkloadCluster, set *appsv1.StatefulSet, action Acti
 		SecurityContext: podSecurity(c),
 		Containers: []corev1.Container{{
 			Name: "action", Image: ImageOf(of.Containers),
-			Command: []string{"/bin/sh", "-ec", nodeops.JobCookie(cookieFolder+"/"+KeyErlangCookie, homeFolder) + speech.writeFiles() + speech.resolves() + "\n" + withoutReferences(action.script())},
+			Command: []string{"/bin/sh", "-ec", preparation + "\n" + withoutReferences(action.script())},
 			Env: append([]corev1.EnvVar{
 				{Name: "HOME", Value: homeFolder},
 				{Name: envResolver, Value: resolverFile},

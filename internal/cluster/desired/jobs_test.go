@@ -2,9 +2,11 @@ package desired
 
 import (
 	"maps"
+	"strings"
 	"testing"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/cluster/nodeops"
 )
 
 func TestJobsHaveTheMetadataAndPlacementOfThePods(t *testing.T) {
@@ -25,6 +27,17 @@ func TestJobsHaveTheMetadataAndPlacementOfThePods(t *testing.T) {
 	if !maps.Equal(pod.Annotations, map[string]string{"example.com/owner": "a", "linkerd.io/inject": "disabled"}) ||
 		pod.Spec.NodeSelector["pool"] != "a" {
 		t.Errorf("annotations %v, nodeSelector %v", pod.Annotations, pod.Spec.NodeSelector)
+	}
+}
+
+func TestAJobWaitsForTheNetworkBeforeItsCommands(t *testing.T) {
+	c := read(t, "minimal")
+	action := Forget("a", "b")
+
+	script := ActionJob(c, set(t, Build(input(t, c))), action).Spec.Template.Spec.Containers[0].Command[2]
+
+	if want := nodeops.AwaitNetwork("runtime-nodes.messaging", 4369, false) + "\n" + action.script(); !strings.HasSuffix(script, want) {
+		t.Errorf("the script does not wait for the nodes' Service: %s", script)
 	}
 }
 

@@ -6,6 +6,17 @@ import (
 	"strings"
 )
 
+// AwaitNetwork waits until every address of a host accepts connections on a port. A network plugin needs a moment to admit a new pod to
+// a NetworkPolicy, and a Job's next attempt would be a new pod again. The script gives up after ten seconds and never fails, because
+// some Jobs run while a node is down.
+func AwaitNetwork(host string, port int, ipv6 bool) string {
+	family := "inet"
+	if ipv6 {
+		family = "inet6"
+	}
+	return "\n" + render("await_network.sh", values{"HOST": host, "PORT": strconv.Itoa(port), "FAMILY": family})
+}
+
 // SetLogin has node $1 create or update user $2, with the password in file $3.
 //
 // Commands that take a password read it from a terminal or, on some versions of Erlang, from nowhere, else it is an argument that

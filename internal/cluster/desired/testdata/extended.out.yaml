@@ -940,6 +940,11 @@ spec:
         - -ec
         - |
           umask 077; cp /run/secrets/erlang-cookie/.erlang.cookie /var/lib/rabbitmq; echo '{inet6, false}.' > /var/lib/rabbitmq/.inetrc
+          erl +S 1 +Q 1024 -noinput -eval 'timer:apply_after(10000, erlang, halt, []),
+          Accepts = fun(Address) -> element(1, gen_tcp:connect(Address, 4369, [inet], 1000)) =:= ok end,
+          Admitted = fun() -> case inet:getaddrs("runtime-nodes.messaging", inet) of {ok, Addresses} -> lists:all(Accepts, Addresses); _ -> false end end,
+          Await = fun Again() -> Admitted() orelse begin timer:sleep(200), Again() end end,
+          Await(), halt().' || true
           'sh' '-c' 'octets() { od -An -v -tu1 | tr -s '\'' \n'\'' , | sed '\''s/^,//; s/,$$//'\''; }
           printf '\''User = <<%s>>, Password = <<%s>>, By = <<"warren">>, ok = case rabbit_auth_backend_internal:exists(User) of
           true -> rabbit_auth_backend_internal:change_password(User, Password, By);
