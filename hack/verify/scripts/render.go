@@ -20,6 +20,7 @@ import (
 var specs = map[string]string{
 	"plain":     `{workloadClass: a, version: "3.10", replicas: 1, storage: {ephemeral: true}, erlang: {watchdog: Disabled}}`,
 	"ownership": `{workloadClass: a, version: "4.3", storage: {ownership: InitContainer}}`,
+	"oldest":    `{workloadClass: a, version: "3.10"}`,
 	"full": `{workloadClass: a, version: "4.3", tls: {secretRef: {name: a}, internode: true, public: {secretRef: {name: b}, hosts: [b.example]}},
 		network: {ipFamilies: [IPv6]}, erlang: {inetConfig: "{cache_size, 0}."}}`,
 }
