@@ -12,7 +12,7 @@ import (
 )
 
 // flushesMetadata commits a transaction without the flush that RabbitMQ adds, as a node does that did not declare the queue. The
-// flush of a backup has to bring it into Mnesia's log file.
+// flush of a backup has to bring it into Mnesia's log file. On a node with Khepri, the test shows only that the flush succeeds.
 func (n smallNode) flushesMetadata(t *testing.T) {
 	const (
 		commit = `Mnesia = mnesia:system_info(is_running) =:= yes,
@@ -48,7 +48,9 @@ func (n smallNode) awaitsNetwork(t *testing.T) {
 
 	ended := make(chan error, 1)
 	go func() { ended <- await() }()
-	time.Sleep(3 * time.Second) // a script that tries only once has ended by now
+	// The delay stands for the network plugin. A refused connection leaves no trace that the test could wait for, and a script that
+	// tries only once has ended by then.
+	time.Sleep(3 * time.Second)
 	listener, err := net.ListenTCP("tcp", address)
 	must(t, err)
 	defer listener.Close()
