@@ -42,6 +42,7 @@ func TestASmallNode(t *testing.T) {
 		t.Run(version, func(t *testing.T) {
 			n := startSmallNode(t, version)
 			t.Run("has its open files", n.hasOpenFiles)
+			t.Run("has a WAL that fits its memory", n.hasWALSize)
 			t.Run("finds no foreign data on its own volume", n.passesDataCheck)
 			t.Run("opens a stream whose index ends with an incomplete record", n.repairsStreamIndex)
 			t.Run("opens a stream whose first messages did not reach the disk", n.opensUnwrittenStream)
@@ -72,7 +73,8 @@ func startSmallNode(t *testing.T, version string) smallNode {
 		case *appsv1.StatefulSet:
 			n.pod = o.Spec.Template.Spec
 		case *corev1.ConfigMap:
-			lines := regexp.MustCompile(`(?m)^(vm_memory|raft|connection_max|tcp_listen).*\n`).FindAllString(o.Data["10-warren.conf"], -1)
+			limits := regexp.MustCompile(`(?m)^(vm_memory|\w+\.wal_|connection_max|tcp_listen).*\n`)
+			lines := limits.FindAllString(o.Data["10-warren.conf"], -1)
 			must(t, os.WriteFile(filepath.Join(n.Dir, "etc", "conf.d", "20-small.conf"), []byte(strings.Join(lines, "")), 0o644))
 		}
 	}
@@ -111,6 +113,16 @@ func (n smallNode) hasOpenFiles(t *testing.T) {
 		}
 		return *got == min(hard, n.tuning.OpenFiles), fmt.Sprintf("the limit is %d, and the hard limit %d", *got, hard)
 	})
+}
+
+// hasWALSize asks the node, because RabbitMQ 4.3 accepts the key of earlier versions and ignores it. With its default WAL, that version
+// blocks publishers only in some runs of passesMessages.
+func (n smallNode) hasWALSize(t *testing.T) {
+	got := evaluate(t, n.Broker, `maps:get(wal_max_size_bytes, ra_system:fetch(quorum_queues)).`)
+
+	if want := strconv.FormatInt(*n.tuning.WALSize, 10); got != want {
+		t.Errorf("the WAL has a limit of %s bytes, want %s", got, want)
+	}
 }
 
 func (n smallNode) passesDataCheck(t *testing.T) {
