@@ -37,16 +37,25 @@ func (d *dayTwo) deleteVHost(t *testing.T) {
 	d.unwatch("mail.tenant")
 	pruneInForeground(t, "WorkloadUser/tenant", "WorkloadUser/tenant-control")
 
+	// The previous operation may have restarted a node. A split that sees the restart and the deletion in one reading keeps the vhost,
+	// because the node may have lost it.
+	d.awaitReading(t, "mail.earlier")
+
 	var all v1alpha1.WorkloadClusterList
 	succeed(t, k.Client.List(t.Context(), &all, client.InNamespace(dayTwoNamespace)))
 	for _, c := range all.Items {
 		succeed(t, k.Rabbit(c.Namespace, c.Name).Call(t.Context(), http.MethodDelete, "vhosts/tenant", nil, nil))
 	}
 
-	// A queue that gets its relays shows that the split has read the brokers since, and still works.
-	d.addQueue(t, &watchedQueue{name: "mail.later", class: "mail"})
-	d.awaitSpread(t)
+	d.awaitReading(t, "mail.later")
 	d.awaitAbsence(t, "vhosts/tenant")
+}
+
+// awaitReading declares a new queue and waits for its relays. They show that the split has read the brokers since, and still works.
+func (d *dayTwo) awaitReading(t *testing.T, queue string) {
+	t.Helper()
+	d.addQueue(t, &watchedQueue{name: queue, class: "mail"})
+	d.awaitSpread(t)
 }
 
 // declareUntypedQueue declares a queue of the Quorum class on another cluster, so Warren chooses its type at the home.
