@@ -48,8 +48,8 @@ func stopLasts() time.Duration {
 }
 
 var (
-	// smallNode has a volume of 1 GiB, and a write-ahead log that fits it. cappedNode also has half a CPU.
-	smallNode  = []string{"--disk-mib", "1024", "--erl-args", "+S 1:1 -ra wal_max_size_bytes 33554432"}
+	// smallNode has a volume of 1 GiB and one scheduler. cappedNode also has half a CPU.
+	smallNode  = []string{"--disk-mib", "1024", "--erl-args", "+S 1:1"}
 	cappedNode = append([]string{"--cpus", "0.5"}, smallNode...)
 )
 
