@@ -167,11 +167,14 @@ func TestVerdictsOfClients(t *testing.T) {
 		t.Skip("the broker needs cores that no other test uses, or they are what it lacks: make load-long")
 	}
 	at := realBroker(t, versions[1])
+
+	// The broker updates a queue's message counts every 5 s, and reports zeros until the first update. Each backlog
+	// must last for several updates even on a fast machine, or the verdict has no evidence that messages are waiting.
 	drained := func(messages int64, prefetch, consumers int, latency time.Duration) func(*bench.Scenario) {
 		return func(s *bench.Scenario) {
 			s.Load, s.Backlog = bench.Load{Mode: bench.ClosedLoop}, &bench.Backlog{Messages: messages}
 			s.Consumers.Prefetch, s.Consumers.Count, s.Consumers.Latency = prefetch, consumers, bench.Duration(latency)
-			s.Duration = seconds(30)
+			s.Duration = seconds(20)
 		}
 	}
 	window := func(n int) func(*bench.Scenario) {
@@ -186,7 +189,7 @@ func TestVerdictsOfClients(t *testing.T) {
 		change, more func(*bench.Scenario)
 	}{
 		{"WindowOfOne", "each message waits for its confirm", bench.ConfirmWindowBound, []string{"client.windowUse", "client.windowWait"}, window(1), window(4)},
-		{"PrefetchOfOne", "one message at a time", bench.PrefetchBound, []string{"messagesReady", "prefetchUse"}, drained(100_000, 1, 2, 0), drained(100_000, 4, 2, 0)},
+		{"PrefetchOfOne", "one message at a time", bench.PrefetchBound, []string{"messagesReady", "prefetchUse"}, drained(500_000, 1, 2, 0), drained(500_000, 4, 2, 0)},
 		{"SlowHandlers", "two consumers with a handler of 20 ms", bench.ConsumerBound, []string{"messagesReady", "client.handler"}, drained(1200, 10, 2, 20*time.Millisecond), drained(1200, 10, 4, 20*time.Millisecond)},
 	} {
 		t.Run(c.name, func(t *testing.T) {
