@@ -3,6 +3,7 @@
 package broker_test
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"sync/atomic"
@@ -101,13 +102,18 @@ func publish(t *testing.T, at *brokers.Broker, queue string) *atomic.Int64 {
 	must(t, channel.Confirm(false))
 	confirmed := &atomic.Int64{}
 	go func() {
-		for i := 0; ; i++ {
+		for {
 			time.Sleep(5 * time.Millisecond) // each message is a chunk, and all of them are read when a node starts
-			confirmation, err := channel.PublishWithDeferredConfirm("", queue, false, false, amqp.Publishing{Body: fmt.Append(nil, i)})
+			confirmation, err := channel.PublishWithDeferredConfirm("", queue, false, false, amqp.Publishing{Body: fmt.Append(nil, confirmed.Load())})
 			if err != nil {
 				return
 			}
-			if taken, err := confirmation.WaitContext(t.Context()); taken && err == nil {
+
+			// RabbitMQ 3.10 can drop a confirm while a stream's members change, so the publisher sends the message again.
+			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+			taken, err := confirmation.WaitContext(ctx)
+			cancel()
+			if taken && err == nil {
 				confirmed.Add(1)
 			}
 		}
