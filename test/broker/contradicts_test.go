@@ -8,12 +8,40 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/internal/cluster/nodeops"
+	"github.com/warren-mq/warren/test/brokers"
 )
 
 // A node has lost its disk, and chose itself as the leader of a new metadata store before the others reached it, who still have it as a member. Without what looks after it, its
 // start fails again and again: its entries are those of other terms than theirs.
 func TestANodeWhoseNewStoreContradictsTheOldOneJoins(t *testing.T) {
-	nodes := nodesForFaults(t, "4.3.6")
+	takesLong(t)
+
+	// The fault is a race with the node's start, so an attempt can miss it. Each attempt has its own cluster.
+	const attempts = 4
+	provoked := false
+	for attempt := 1; attempt <= attempts && !provoked && !t.Failed(); attempt++ {
+		t.Run(fmt.Sprint("attempt ", attempt), func(t *testing.T) {
+			nodes := threeNodes(t, "4.3.6")
+			started := startWithContradictingStore(t, nodes)
+
+			select {
+			case err := <-started:
+				t.Logf("the stores do not contradict each other: the node started without help (%v)", err)
+			case <-time.After(20 * time.Second):
+				provoked = true
+				wantWatchdogToRejoin(t, nodes[2], started)
+			}
+		})
+	}
+
+	if !provoked {
+		t.Error("no attempt made the stores contradict each other")
+	}
+}
+
+// startWithContradictingStore starts the third node with a new metadata store. The channel has the result of the start.
+func startWithContradictingStore(t *testing.T, nodes []*brokers.Broker) <-chan error {
+	t.Helper()
 	lost := nodes[2]
 	others := fmt.Sprintf("[list_to_atom(N ++ \"@localhost\") || N <- [%q, %q]]", nodes[0].Name, nodes[1].Name)
 
@@ -47,11 +75,12 @@ func TestANodeWhoseNewStoreContradictsTheOldOneJoins(t *testing.T) {
 		started <- err
 	}()
 
-	select {
-	case err := <-started:
-		t.Fatalf("the stores do not contradict each other: the node started without help (%v)", err)
-	case <-time.After(20 * time.Second):
-	}
+	return started
+}
+
+// wantWatchdogToRejoin starts the watchdog on a node whose start hangs, and checks that the node joins its cluster.
+func wantWatchdogToRejoin(t *testing.T, lost *brokers.Broker, started <-chan error) {
+	t.Helper()
 	eventually(t, func() (bool, string) {
 		got := evaluate(t, lost, `O = {rabbitmq_metadata, node()}, #{state := S} = ra:key_metrics(O), {S =/= leader, element(2, ra:members({local, O})) =:= [O]}.`)
 		return got == "{true,true}", "its store does not follow another one that it does not know: " + got
