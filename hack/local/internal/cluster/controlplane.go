@@ -35,18 +35,18 @@ rules:
 - level: None
 `
 
-// corefile serves the names of the cluster on the bridge and nothing else. Short times to live let a name
-// follow its pod at once.
+// corefile serves the names of the cluster on the bridge and nothing else. Like the DNS of most clusters, it caches
+// each answer for 30 seconds, also the answer that a name does not exist.
 func (c *Cluster) corefile() string {
 	return fmt.Sprintf(`. {
     bind %s
     errors
     ready %s:8181
-    cache 1
+    cache 30
     kubernetes cluster.local in-addr.arpa ip6.arpa {
         kubeconfig %s
         pods verified
-        ttl 1
+        ttl 30
     }
 }
 `, c.Slot.Host(), c.Slot.Loopback(), c.kubeconfigOf("coredns"))
