@@ -54,6 +54,9 @@ type Capabilities struct {
 	QuotedConfigValues bool
 	// PredeclaredShovels: a shovel can be told to make no queue (4.0).
 	PredeclaredShovels bool
+	// PassiveNeedsConfigure: a passive declaration needs the configure permission (only 4.2.6 and 4.3.0). Earlier releases ask for
+	// no permission, and later ones for any permission on the queue or exchange.
+	PassiveNeedsConfigure bool
 	// ShovelsCancelOnFailover: a shovel accepts the consumer argument x-cancel-on-ha-failover (all versions but 4.0.0 to 4.2.4).
 	ShovelsCancelOnFailover bool
 	// RelaxedDeclarations: by a line of rabbitmq.conf, who declares a quorum queue as a classic one is not refused (3.11.16).
@@ -133,6 +136,7 @@ func CapabilitiesOf(v Version) (Capabilities, error) {
 		RaftMetadataStore:        v.atLeast(3, 13, 0),
 		QuotedConfigValues:       v.atLeast(3, 13, 7),
 		PredeclaredShovels:       v.atLeast(4, 0, 0),
+		PassiveNeedsConfigure:    v == Version{Major: 4, Minor: 2, Patch: 6} || v == Version{Major: 4, Minor: 3, Patch: 0},
 		ShovelsCancelOnFailover:  !v.atLeast(4, 0, 0) || v.atLeast(4, 2, 5),
 		RelaxedDeclarations:      v.atLeast(3, 11, 16),
 		UntypedIsClassic:         v.atLeast(4, 0, 0),

@@ -136,7 +136,8 @@ type Fetcher interface {
 	PutFetch(ctx context.Context, fetch Fetch) error
 	// DeleteShovel ends one. What was not confirmed goes back to its source. One that is gone is an error of kind NotFound.
 	DeleteShovel(ctx context.Context, vhost, name string) error
-	// PermitReading lets a user consume from one queue of a vhost, and do nothing else there.
+	// PermitReading lets a user consume from one queue of a vhost, and do nothing else there. Where
+	// Capabilities.PassiveNeedsConfigure, the user may also configure that queue.
 	PermitReading(ctx context.Context, user, vhost, queue string) error
 	// Tell publishes a text to an exchange; heard says whether any queue got it. A missing exchange is an error of kind NotFound.
 	Tell(ctx context.Context, vhost, exchange, text string) (heard bool, err error)

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
-	"regexp"
 
 	rabbithole "github.com/michaelklishin/rabbit-hole/v2"
 
@@ -20,22 +19,6 @@ const relayPriority int64 = 1 << 40
 func ofRelay(arguments map[string]any) bool {
 	priority, _ := arguments["x-priority"].(int64)
 	return priority == relayPriority || priority == -relayPriority || arguments["warren-relay"] != nil
-}
-
-// only is the permission for exactly one name. In the broker's regular expressions, $ would also match before a final line feed.
-func only(name string) string { return "^" + regexp.QuoteMeta(name) + `\z` }
-
-// PermitPublishing implements broker.Linker.
-func (c *client) PermitPublishing(ctx context.Context, user, vhost, exchange string) error {
-	api, result := c.write(ctx, call{op: fmt.Sprintf("permit user %q to publish in vhost %q", user, vhost)})
-	return result(api.UpdatePermissionsIn(vhost, user, rabbithole.Permissions{Configure: "^$", Write: only(exchange), Read: "^$"}))
-}
-
-// PermitFederating implements broker.Linker. A link declares a queue and two exchanges on its upstream, named after both its ends.
-func (c *client) PermitFederating(ctx context.Context, user, vhost, exchange, into string) error {
-	own := "^" + regexp.QuoteMeta("federation: "+exchange+" -> ") + ".*:" + regexp.QuoteMeta(into) + `( [AB])?\z`
-	api, result := c.write(ctx, call{op: fmt.Sprintf("permit user %q to federate in vhost %q", user, vhost)})
-	return result(api.UpdatePermissionsIn(vhost, user, rabbithole.Permissions{Configure: own, Write: own, Read: own + "|" + only(exchange)}))
 }
 
 // BindExclusive implements broker.Linker.

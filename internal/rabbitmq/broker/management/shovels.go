@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 
-	rabbithole "github.com/michaelklishin/rabbit-hole/v2"
-
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
@@ -61,7 +59,7 @@ func (c *client) PutFetch(ctx context.Context, f broker.Fetch) error {
 	}
 	if f.Target.PredeclaredShovels { // else a queue that has gone is made anew, as a classic one
 		definition["src-predeclared"], definition["dest-predeclared"] = true, true
-	} else if f.Relay { // an argument of the wrong type makes the shovel's declaration of a missing queue fail
+	} else { // an argument of the wrong type makes the shovel's declaration of a missing queue fail
 		definition["src-queue-args"] = map[string]int{"x-dead-letter-exchange": 0}
 	}
 	if f.To != nil {
@@ -109,10 +107,4 @@ func withRestartAdvice(err error) error {
 	advised.Reason += ". If writes of shovels keep failing, the shovel plugin's supervisor has probably crashed: " +
 		"restart the nodes of that cluster one at a time"
 	return &advised
-}
-
-// PermitReading implements broker.Fetcher.
-func (c *client) PermitReading(ctx context.Context, user, vhost, queue string) error {
-	api, result := c.write(ctx, call{op: fmt.Sprintf("permit user %q to read in vhost %q", user, vhost)})
-	return result(api.UpdatePermissionsIn(vhost, user, rabbithole.Permissions{Configure: "^$", Write: "^$", Read: only(queue)}))
 }
