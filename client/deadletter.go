@@ -127,6 +127,9 @@ func (in *intake) bury(messages []Message) []error {
 		second[i] = messages[at]
 	}
 	for i, err := range in.publishAll(second) {
+		if errors.Is(err, ErrReturned) {
+			err = fmt.Errorf("%w: the dead-letter queue does not exist: declare it, or give the user configure permission on it", err)
+		}
 		errs[missed[i]] = err
 	}
 	return errs
@@ -145,6 +148,11 @@ func (in *intake) prepare(ctx context.Context) error {
 		_, err := ch.QueueDeclarePassive(in.graveyard, true, false, false, false, nil)
 		return err
 	})
+	// From RabbitMQ 4.2.6, a passive declaration needs a permission on the queue, whereas publishing to it needs one only on the
+	// default exchange. So the queue may exist and work. If it does not, the broker returns the dead letters, and bury reports that.
+	if code(err) == amqp.AccessRefused {
+		return nil
+	}
 	if code(err) == amqp.NotFound {
 		err = in.declare(ctx, func(ch *link.Channel) error {
 			_, err := ch.QueueDeclare(in.graveyard, true, false, false, false, nil)

@@ -83,6 +83,7 @@ type Broker struct {
 	plan            func(Published) Verdict
 	dropAfter       int
 	refusing        bool
+	undeclarable    []string
 	consumerTimeout time.Duration
 	consumerTimer   *time.Timer
 }

@@ -137,6 +137,9 @@ func onQueueDeclare(ch *channel, a *cursor) *amqpError {
 	if a.bad {
 		return syntaxError(queueDeclare)
 	}
+	if v := ch.conn.vhost; slices.Contains(v.broker.undeclarable, name) {
+		return soft(codeAccessRefused, "configure access to queue '%s' in vhost '%s' refused", name, v.name)
+	}
 	passive, noWait := bits&1 != 0, bits&16 != 0
 	q, err := ch.conn.vhost.declare(ch.conn, name, passive, bits&2 != 0, bits&4 != 0, bits&8 != 0, args)
 	if err != nil {

@@ -153,6 +153,14 @@ func (b *Broker) RefuseConnections(refuse bool) {
 	b.refusing = refuse
 }
 
+// RefuseDeclarations makes the broker answer every declaration of these queues with 403 ACCESS_REFUSED, also a passive one, as
+// RabbitMQ does from 4.2.6 for a user without any permission on them. It replaces the queues of an earlier call.
+func (b *Broker) RefuseDeclarations(queues ...string) {
+	b.lock()
+	defer b.unlock()
+	b.undeclarable = slices.Clone(queues)
+}
+
 // Restart is that of a node: all connections are reset, and what is transient is gone: queues and exchanges that are not
 // durable or are exclusive, and messages in classic queues that are not persistent. The address stays.
 func (b *Broker) Restart() {
