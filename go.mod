@@ -16,7 +16,7 @@ require (
 	github.com/santhosh-tekuri/jsonschema/v6 v6.0.3
 	github.com/spf13/cobra v1.10.2
 	github.com/spf13/pflag v1.0.10
-	github.com/warren-mq/warren/client v0.0.0-20261229195847-a6a51a837ca0
+	github.com/warren-mq/warren/client v0.0.0-20270105043443-55ac3fe4fa04
 	github.com/yuin/gopher-lua v1.1.2
 	go.uber.org/goleak v1.3.0
 	go.yaml.in/yaml/v2 v2.4.5

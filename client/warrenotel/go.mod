@@ -3,7 +3,7 @@ module github.com/warren-mq/warren/client/warrenotel
 go 1.26.0
 
 require (
-	github.com/warren-mq/warren/client v0.0.0-20261229195847-a6a51a837ca0
+	github.com/warren-mq/warren/client v0.0.0-20270105043443-55ac3fe4fa04
 	go.opentelemetry.io/otel v1.47.0
 	go.opentelemetry.io/otel/sdk v1.47.0
 	go.opentelemetry.io/otel/trace v1.47.0

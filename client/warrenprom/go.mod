@@ -5,7 +5,7 @@ go 1.26.0
 require (
 	github.com/prometheus/client_golang v1.25.0
 	github.com/prometheus/common v0.72.0
-	github.com/warren-mq/warren/client v0.0.0-20261229195847-a6a51a837ca0
+	github.com/warren-mq/warren/client v0.0.0-20270105043443-55ac3fe4fa04
 )
 
 require (
