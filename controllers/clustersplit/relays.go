@@ -180,14 +180,13 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 	followErr := r.followOriginals(ctx, s, approved.Plan, all, began, out)
 	brokersErr := r.applyRelays(ctx, s, all, out.Decision)
 	releaseErr := endHolds(ctx, s, all, out.Decision)
-	usersErr := r.narrowUsers(ctx, s, all)
 	rehearsalErr := r.rehearse(ctx, s, all, out)
 	vhostsErr := r.amendVHosts(ctx, s, approved, all, out.VHosts)
 	out.Unswept = out.Unswept || retried.failure != nil // a deletion also waits for the removal of inlet grants
 
 	// The status names one failure, by preference that of a broker.
 	brokersErr = cmp.Or(holdErr, brokersErr, releaseErr)
-	if failure := cmp.Or(brokersErr, servicesErr, recordErr, followErr, usersErr, retried.failure, rehearsalErr, vhostsErr); failure != nil {
+	if failure := cmp.Or(brokersErr, servicesErr, recordErr, followErr, retried.failure, rehearsalErr, vhostsErr); failure != nil {
 		out.Failure = failure.Error()
 	}
 	checkLimits(ctx, all, retiring, out)

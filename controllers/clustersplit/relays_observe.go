@@ -252,7 +252,7 @@ func (m *member) readVHost(ctx context.Context, s *v1alpha1.ClusterSplit, plan *
 		if shovel.VHost == name {
 			run := states[shovel.Name]
 			out.Shovels[shovel.Name] = relay.Shovel{Declared: true, Queue: shovel.Source.Queue, Most: shovel.Most, FailoverSafe: shovel.FailoverSafe,
-				State: run.State, Reason: run.Reason, Since: run.Since}
+				State: run.State, Reason: run.Reason, Since: run.Since, Remote: shovel.Remote}
 		}
 	}
 	return out, err

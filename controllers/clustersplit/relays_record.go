@@ -24,8 +24,6 @@ type remembered struct {
 	rehearsal rehearsal.State
 	// stored is what the ConfigMap of the record holds.
 	stored []byte
-	// narrowed: the users of the links were checked.
-	narrowed bool
 }
 
 // recallRelays reads the record from its ConfigMap after a restart of the operator.

@@ -138,7 +138,7 @@ func (w *writes) removeLinks(ctx context.Context, all members, links []relay.Lin
 
 // createLinks skips the queues that still have an unwanted link: two in opposite directions would pass messages back and forth.
 func (w *writes) createLinks(ctx context.Context, all members, links []relay.Link, stillLinked map[split.Object]bool) {
-	ctx = writelog.WithReason(ctx, "a link is missing or down")
+	ctx = writelog.WithReason(ctx, "a link is missing, down or outdated")
 	workqueue.ParallelizeUntil(ctx, linksAtOnce, len(links), func(i int) {
 		l := links[i]
 		if !stillLinked[split.Object{VHost: l.VHost, Name: l.Queue}] {

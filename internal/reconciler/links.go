@@ -34,6 +34,11 @@ func (e LinkEnds) Create(ctx context.Context, l link.Link) error {
 func (e LinkEnds) Federate(ctx context.Context, upstream broker.Upstream, into string) error {
 	user, where := broker.User{Name: upstream.Name, Password: rand.Text()}, e.Peer.Where
 	where.VHost = upstream.VHost
+
+	// This closes all connections that were opened with the previous password. The link's queue on the peer keeps its messages.
+	if err := broker.UnlessGone(e.Peer.DeleteUser(ctx, user.Name)); err != nil {
+		return err
+	}
 	if err := e.Peer.PutUser(ctx, user); err != nil {
 		return err
 	}
@@ -86,7 +91,7 @@ func (e LinkEnds) write(ctx context.Context, l link.Link, w link.Write, password
 		peer.VHost = l.VHost
 		return secretly(at.PutFetch(ctx, l.Shovel(link.Addresses(peer, l.Name, password, e.Trust), e.Can)))
 	case link.DeleteUser:
-		return at.DeleteUser(ctx, l.Name)
+		return broker.UnlessGone(at.DeleteUser(ctx, l.Name))
 	case link.BindForRetries:
 		return at.PutBinding(ctx, l.RetryBinding())
 	case link.UnbindInlet:

@@ -37,18 +37,18 @@ func testLinker(t *testing.T, s *subject) {
 	})
 
 	t.Run("upstreams", func(t *testing.T) {
-		are := func(want map[string]bool) {
+		are := func(want map[string]broker.Remote) {
 			t.Helper()
 			if got, err := client.Upstreams(ctx, vhost); err != nil || !maps.Equal(got, want) {
 				t.Errorf("got %v, %v; want %v", got, err, want)
 			}
 		}
 		are(nil)
-		address := "amqp://" + url.UserPassword(user, "a secret").String() + "@" + s.amqp + "/" + url.PathEscape(vhost)
+		address := "amqp://" + url.UserPassword(user, "a secret").String() + "@" + s.amqp + "/" + url.PathEscape(vhost) + "?warren=7"
 		for range 2 {
 			must(t, client.PutUpstream(ctx, broker.Upstream{VHost: vhost, Name: name, Exchange: name, URIs: []string{address}}))
 		}
-		are(map[string]bool{name: true})
+		are(map[string]broker.Remote{name: {Connects: true, Generation: "7"}})
 		must(t, client.DeleteUpstream(ctx, vhost, name))
 		are(nil)
 		s.wantKind(t, client.DeleteUpstream(ctx, vhost, name), broker.NotFound)

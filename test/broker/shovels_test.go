@@ -65,13 +65,14 @@ func testShovels(t *testing.T, s *subject) {
 	for range 2 { // it is started anew
 		must(t, fetcher.PutFetch(ctx, broker.Fetch{
 			VHost: vhost, Name: name, Queue: "q", Exchange: "amq.fanout", Prefetch: 100, CancelOnFailover: s.caps.ShovelsCancelOnFailover, Target: s.caps,
-			From: []string{"amqp://" + url.UserPassword(user, "a secret").String() + "@" + s.amqp + "/" + url.PathEscape(vhost)},
+			From: []string{"amqp://" + url.UserPassword(user, "a secret").String() + "@" + s.amqp + "/" + url.PathEscape(vhost) + "?warren=7"},
 		}))
 	}
 	declared, err := client.Shovels(ctx)
 	must(t, err)
 	if len(declared) != 1 || declared[0] != (broker.Shovel{VHost: vhost, Name: name, Source: broker.ShovelEnd{Queue: "q"},
-		Destination: broker.ShovelEnd{Exchange: "amq.fanout"}, FailoverSafe: s.caps.ShovelsCancelOnFailover}) {
+		Destination: broker.ShovelEnd{Exchange: "amq.fanout"}, FailoverSafe: s.caps.ShovelsCancelOnFailover,
+		Remote: broker.Remote{Connects: true, Generation: "7"}}) {
 		t.Errorf("declared are %+v", declared)
 	}
 	state := func() (out broker.ShovelState) {

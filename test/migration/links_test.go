@@ -5,7 +5,6 @@ package migration
 import (
 	"context"
 	"fmt"
-	"maps"
 	"strings"
 	"sync"
 	"testing"
@@ -72,20 +71,17 @@ func TestALinkThatCannotDeliverIsReported(t *testing.T) {
 	m, from, to := linked(t, "undeliverable", map[string]table{"a.large": nil, "a.flaps": nil})
 	m.approve()
 	m.awaitTrue(v1alpha1.ConditionReady)
-	api, narrow := admin(t, m.brokers[source]), m.users(source)
+	api := admin(t, m.brokers[source])
 	var flaps string
-	for name, may := range narrow {
+	for name, may := range m.users(source) {
 		if strings.Contains(may.Read, "flaps") {
 			flaps = name
 			readsOnly(t, from, may, "a.flaps", "a.large", "stays")
 		}
-		may.Read = ".*" // as earlier releases did
-		must(t, api.PutPermission(t.Context(), name, may))
 	}
 	m.operator.Kill()
 	m.settings.Poll = 30 * time.Second // the default
 	m.program.start()
-	until(t, "the users of earlier releases are narrowed", func() bool { return maps.Equal(m.users(source), narrow) })
 
 	from.policy("full", "stays", table{"max-length": int64(5), "overflow": "reject-publish"})
 	to.send(letters(15, "ev", "stays", ""))

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/warren-mq/warren/internal/move/link"
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
@@ -92,11 +93,11 @@ func (w *World) relink() {
 	for _, l := range w.Last.Link {
 		runner, _ := l.Ends()
 		if l.Federation {
-			w.On(runner).Upstreams[l.Name] = true
+			w.On(runner).Upstreams[l.Name] = w.remote(l)
 			w.On(l.From).Consumers["federation: "+l.Name] = []broker.Consumer{{User: l.Name}}
 			continue
 		}
-		w.On(runner).Shovels[l.Name] = running(l)
+		w.On(runner).Shovels[l.Name] = w.running(l)
 		if l.Queue == "" {
 			continue
 		}
@@ -124,8 +125,16 @@ func (w *World) bindForRetries(l relay.Link) {
 	}
 }
 
-func running(l relay.Link) relay.Shovel {
-	return relay.Shovel{Queue: l.Shovel().Queue, Most: l.Most, FailoverSafe: l.Mirrored, State: broker.ShovelRunning}
+// remote is what the URIs of a new link show.
+func (w *World) remote(l relay.Link) broker.Remote {
+	if l.From == l.To {
+		return broker.Remote{}
+	}
+	return broker.Remote{Connects: true, Generation: link.Generation}
+}
+
+func (w *World) running(l relay.Link) relay.Shovel {
+	return relay.Shovel{Queue: l.Shovel().Queue, Most: l.Most, FailoverSafe: l.Mirrored, State: broker.ShovelRunning, Remote: w.remote(l)}
 }
 
 // match applies the policies, as a broker does.

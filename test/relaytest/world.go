@@ -40,7 +40,7 @@ func NewCluster(t *testing.T, key, version string) *relay.Cluster {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &relay.Cluster{Key: key, Name: cmp.Or(key, "old"), Shovelling: key != relay.Source, VHosts: map[string]*relay.VHost{"/": {Upstreams: map[string]bool{},
+	return &relay.Cluster{Key: key, Name: cmp.Or(key, "old"), Shovelling: key != relay.Source, VHosts: map[string]*relay.VHost{"/": {Upstreams: map[string]broker.Remote{},
 		Vhost: &topology.Vhost{Name: "/", Capabilities: can, AlarmsKnown: true}, Shovels: map[string]relay.Shovel{}, Consumers: map[string][]broker.Consumer{}}}}
 }
 

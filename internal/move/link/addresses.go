@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/internal/move/routes"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // Trust is by what the target checks a source that takes TLS only.
@@ -22,7 +23,7 @@ func Addresses(w routes.Where, username, password string, trusted Trust) (out []
 	escape := func(text string) string { return strings.ReplaceAll(url.QueryEscape(text), "+", "%20") }
 	for _, host := range w.Hosts {
 		at := url.URL{Scheme: "amqp", User: url.UserPassword(username, password), Host: strings.TrimSpace(host)}
-		options := "heartbeat=5&connection_timeout=5000"
+		options := "heartbeat=5&connection_timeout=5000&" + broker.GenerationOption + "=" + Generation
 		if w.TLS {
 			at.Scheme = "amqps"
 			options += "&verify=verify_peer&depth=10&customize_hostname_check=https&cacertfile=" + escape(trusted.File)

@@ -36,6 +36,7 @@ type Shovel struct {
 	FailoverSafe bool
 	// NoInlet: it is declared and does not publish to a bound inlet.
 	NoInlet bool
+	Remote  broker.Remote
 	// State is "" if no node reports it. Reason is why it terminated, and Since when it entered its state.
 	State         broker.ShovelState
 	Reason, Since string
@@ -85,6 +86,7 @@ type Health struct {
 	backlog, acknowledged int64
 	// peer is the last known Peer, and createdFor the one that the link has.
 	peer, createdFor string
+	replacing        bool
 }
 
 // Observe adds a sample.
@@ -99,6 +101,9 @@ func (h Health) Observe(s Sample, now time.Time) Health {
 	}
 	h.peer = cmp.Or(s.Peer, h.peer)
 	h.createdFor = cmp.Or(h.createdFor, h.peer)
+	if h.runs && now.Sub(h.restarted) >= connecting {
+		h.replacing = false
+	}
 	h.follow(s.Queue, now)
 	h.listen(s.Shovel, now)
 	if h.Fault = h.fault(s, now); h.Fault != "" {
@@ -157,9 +162,10 @@ func (h Health) Flapping(now time.Time) bool {
 	return inEverySample || now.Sub(h.reconnects[2]) < flapsWithin
 }
 
-// Doubtful reports whether the next samples have to come soon, to decide whether the link has stalled or keeps restarting.
+// Doubtful reports whether the next samples have to come soon, to decide whether the link has stalled, keeps restarting or was
+// replaced with success.
 func (h Health) Doubtful(now time.Time) bool {
-	return (h.slowing && h.Stalled(now) < flapsWithin) || now.Sub(h.reconnects[0]) < flapsWithin
+	return h.replacing || (h.slowing && h.Stalled(now) < flapsWithin) || now.Sub(h.reconnects[0]) < flapsWithin
 }
 
 func (h Health) fault(s Sample, now time.Time) string {

@@ -134,15 +134,16 @@ func (l Link) OnPeer(w Write) bool {
 }
 
 // Creation returns the writes that create or restart a link. The shovel is deleted first: one that ran while its inlet was declared
-// but not yet bound would have its messages confirmed and dropped.
+// but not yet bound would have its messages confirmed and dropped. The user is deleted too, because that closes its connections,
+// and a new password alone does not.
 func (l Link) Creation() []Write {
 	if l.Exchange != "" {
-		return []Write{DeleteShovel, PutUser, PermitUser, PutShovel}
+		return []Write{DeleteShovel, DeleteUser, PutUser, PermitUser, PutShovel}
 	}
 	if l.Direction == Local {
 		return []Write{DeleteShovel, PutInlet, BindInlet, PutShovel}
 	}
-	return []Write{DeleteShovel, PutInlet, BindInlet, PutUser, PermitUser, PutShovel}
+	return []Write{DeleteShovel, DeleteUser, PutInlet, BindInlet, PutUser, PermitUser, PutShovel}
 }
 
 // Removal returns the writes that remove a link. The inlet goes last, since it shows that the removal is unfinished. An inlet

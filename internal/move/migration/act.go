@@ -14,6 +14,7 @@ import (
 // act is what the recorded steps need to be done.
 func (p *pass) act() {
 	var preparing, moving []int
+	var fetching []string
 	for i, step := range p.ledger {
 		name := p.name(i)
 		shovel, there := p.in.Shovels[p.shovelOf(name)]
@@ -29,11 +30,14 @@ func (p *pass) act() {
 		case fetches && p.shovels() && p.target[name] != nil: // without its queue the target would confirm and drop
 			if order := p.tend(name, shovel); order != nil {
 				p.out.Shovels = append(p.out.Shovels, *order)
+			} else if shovel.Declared {
+				fetching = append(fetching, name)
 			}
 		case !fetches && there:
 			p.out.Shovels = append(p.out.Shovels, ShovelOrder{Verb: DeleteShovel, Name: p.shovelOf(name), Queue: name, Why: "the source queue is empty"})
 		}
 	}
+	p.replaceOutdated(fetching)
 	slices.Sort(preparing)
 	p.out.Prepare = append(p.carryOver(slices.Compact(preparing)), p.provisions(moving)...)
 	if len(p.out.Prepare)+len(p.out.Mark)+len(p.out.Shovels) > 0 {

@@ -38,7 +38,8 @@ func Declared(shovels []broker.Shovel, v *topology.Vhost) map[string]Shovel {
 	}
 	for _, s := range shovels {
 		if s.VHost == v.Name {
-			out[s.Name] = Shovel{Declared: true, Most: s.Most, FailoverSafe: s.FailoverSafe, NoInlet: !bound[s.Destination.Exchange]}
+			out[s.Name] = Shovel{Declared: true, Most: s.Most, FailoverSafe: s.FailoverSafe, NoInlet: !bound[s.Destination.Exchange],
+				Remote: s.Remote}
 		}
 	}
 	return out

@@ -42,6 +42,6 @@ type VHostContent struct {
 	Queues                     []Queue
 	Consumers                  map[string][]Consumer
 	GlobalQoS                  map[string]Consumer
-	Upstreams                  map[string]bool
+	Upstreams                  map[string]Remote
 	RunningShovels             []ShovelRun
 }

@@ -49,8 +49,8 @@ type Linker interface {
 	// Declarations empties the queue of SubscribeToDeclarations. Without that queue, it returns an error of kind NotFound.
 	// An empty queue costs one request, which need not renew its lease.
 	Declarations(ctx context.Context, queue string) ([]Declaration, error)
-	// Upstreams returns the set of the federation upstreams of a vhost, by name. It needs the plugin rabbitmq_federation.
-	Upstreams(ctx context.Context, vhost string) (map[string]bool, error)
+	// Upstreams returns the federation upstreams of a vhost, by name. It needs the plugin rabbitmq_federation.
+	Upstreams(ctx context.Context, vhost string) (map[string]Remote, error)
 	// PutUpstream creates or replaces an upstream whose messages make one hop, and wait for an hour while its link is down.
 	PutUpstream(ctx context.Context, upstream Upstream) error
 	// DeleteUpstream returns an error of kind NotFound if there is none.

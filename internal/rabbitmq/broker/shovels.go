@@ -14,6 +14,7 @@ type Shovel struct {
 	Most int64
 	// FailoverSafe: it acknowledges no wrong message after a mirror has become the leader of its queue.
 	FailoverSafe bool
+	Remote       Remote
 }
 
 // CancelOnFailover is the argument of a consumer that is cancelled when a mirror becomes the leader of its queue.
@@ -42,7 +43,8 @@ func ShovelOf(vhost, name string, value map[string]any) Shovel {
 	most, _ := normalize(value["src-delete-after"]).(int64) // or a word
 	arguments, _ := value["src-consumer-args"].(map[string]any)
 	safe := arguments[CancelOnFailover] == true || normalize(value["src-prefetch-count"]) == int64(1)
-	return Shovel{VHost: vhost, Name: name, Source: end("src"), Destination: end("dest"), Most: most, FailoverSafe: safe}
+	return Shovel{VHost: vhost, Name: name, Source: end("src"), Destination: end("dest"), Most: most, FailoverSafe: safe,
+		Remote: RemoteOf(value["src-uri"], value["dest-uri"])}
 }
 
 // endAt an address of AMQP 1.0, as 4.x writes them (/queues/NAME, /exchanges/NAME/KEY) or as versions before did. Those of other brokers may be anything.

@@ -158,7 +158,7 @@ func (b Broker) ConsumersSince(ctx context.Context, vhost string, notOlderThan t
 }
 
 // UpstreamsSince is Upstreams, as ConsumersSince is Consumers.
-func (b Broker) UpstreamsSince(ctx context.Context, vhost string, notOlderThan time.Time) (map[string]bool, error) {
+func (b Broker) UpstreamsSince(ctx context.Context, vhost string, notOlderThan time.Time) (map[string]broker.Remote, error) {
 	return shared(ctx, b, &b.snapshots.vhost(b.shared, vhost).upstreams, b.Upstreams, vhost, notOlderThan)
 }
 

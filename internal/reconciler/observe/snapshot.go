@@ -71,7 +71,7 @@ type vhostSnapshot struct {
 	bindings            Cell[[]broker.Binding]
 	globalQoS           Cell[map[string]broker.Consumer]
 	consumers           Cell[map[string][]broker.Consumer]
-	upstreams           Cell[map[string]bool]
+	upstreams           Cell[map[string]broker.Remote]
 	shovels             Cell[[]broker.ShovelRun]
 	used                time.Time
 }

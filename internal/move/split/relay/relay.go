@@ -81,6 +81,7 @@ func Next(in Input) Decision {
 		p.write(snap, v, out)
 	}
 	p.links.Throttle(out)
+	p.links.ReplaceOutdated()
 	p.retirement.AdaptDeletions(snap, out)
 
 	// The classes come last, because they wait for those writes.

@@ -7,7 +7,7 @@ import (
 	"slices"
 )
 
-// upstreams is the component of the runtime parameters of federation. The fake stores their names, and runs no link.
+// upstreams is the component of the runtime parameters of federation. The fake stores them, and runs no link.
 const upstreams = "federation-upstream"
 
 // listUpstreams is GET /api/parameters/federation-upstream/VHOST.
@@ -19,7 +19,7 @@ func (s *Server) listUpstreams(r exchange) (reply, *refusal) {
 	}
 	rows := []map[string]any{}
 	for _, name := range slices.Sorted(maps.Keys(v.federation[upstreams])) {
-		rows = append(rows, map[string]any{"vhost": vhost, "component": upstreams, "name": name})
+		rows = append(rows, map[string]any{"vhost": vhost, "component": upstreams, "name": name, "value": v.federation[upstreams][name]})
 	}
 	return reply{http.StatusOK, rows}, nil
 }
@@ -36,7 +36,7 @@ func (s *Server) putFederation(r exchange) (reply, *refusal) {
 	if json.NewDecoder(r.Body).Decode(&body) != nil || body.Value == nil {
 		return reply{}, badRequest("Validation failed")
 	}
-	v.federation[r.names[0]][r.names[2]] = true
+	v.federation[r.names[0]][r.names[2]] = body.Value
 	return reply{status: http.StatusCreated}, nil
 }
 
@@ -46,7 +46,7 @@ func (s *Server) deleteUpstream(r exchange) (reply, *refusal) {
 	if refused != nil {
 		return reply{}, refused
 	}
-	if !v.federation[upstreams][r.names[2]] {
+	if v.federation[upstreams][r.names[2]] == nil {
 		return reply{}, notFound
 	}
 	delete(v.federation[upstreams], r.names[2])

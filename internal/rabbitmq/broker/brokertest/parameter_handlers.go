@@ -21,7 +21,7 @@ func (s *Server) listParameters(exchange) (reply, *refusal) {
 	return reply{http.StatusOK, replies}, nil
 }
 
-// AddShovel declares one without HTTP, with a password in its addresses.
+// AddShovel declares one without HTTP.
 func (s *Server) AddShovel(shovel broker.Shovel) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -74,7 +74,7 @@ func (s *Server) listShovels(r exchange) (reply, *refusal) {
 			break
 		}
 		rows = append(rows, map[string]any{"vhost": shovel.VHost, "component": "shovel", "name": shovel.Name, "value": map[string]any{
-			"src-uri": "amqp://user:secret@a", "dest-uri": "amqp://user:secret@b", "src-queue": shovel.Source.Queue, "src-exchange": shovel.Source.Exchange, "dest-queue": shovel.Destination.Queue, "dest-exchange": shovel.Destination.Exchange,
+			"src-uri": uriOf(shovel.Remote), "dest-uri": "amqp://", "src-queue": shovel.Source.Queue, "src-exchange": shovel.Source.Exchange, "dest-queue": shovel.Destination.Queue, "dest-exchange": shovel.Destination.Exchange,
 			"src-delete-after": deleteAfter(shovel), "src-consumer-args": map[string]bool{broker.CancelOnFailover: shovel.FailoverSafe},
 		}})
 	}
@@ -102,6 +102,18 @@ func (s *Server) putShovel(r exchange) (reply, *refusal) {
 	}
 	s.shovels = append(s.shovels, wanted)
 	return reply{status: http.StatusCreated}, nil
+}
+
+// uriOf returns a URI with a password that shows a connection.
+func uriOf(remote broker.Remote) string {
+	if !remote.Connects {
+		return "amqp://"
+	}
+	scheme := "amqp"
+	if remote.TLS {
+		scheme = "amqps"
+	}
+	return scheme + "://user:secret@peer?" + broker.GenerationOption + "=" + remote.Generation
 }
 
 func deleteAfter(s broker.Shovel) any {

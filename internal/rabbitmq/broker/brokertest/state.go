@@ -1,6 +1,7 @@
 package brokertest
 
 import (
+	"encoding/json"
 	"maps"
 	"slices"
 	"strings"
@@ -22,8 +23,8 @@ type vhost struct {
 
 	exchanges map[string]broker.Exchange
 	bindings  []broker.Binding // without the default exchange's
-	// federation has the names of the runtime parameters of each component.
-	federation map[string]map[string]bool
+	// federation has the values of the runtime parameters of each component, by name.
+	federation map[string]map[string]json.RawMessage
 	limits     map[string]int
 	unlimited  bool // since somebody deleted a limit
 }
@@ -31,7 +32,7 @@ type vhost struct {
 func newVHost(caps broker.Capabilities) *vhost {
 	v := &vhost{
 		queues: map[string]*queue{}, policies: map[string]broker.Policy{}, operator: map[string]broker.Policy{},
-		exchanges: ownExchanges(), limits: map[string]int{}, federation: map[string]map[string]bool{upstreams: {}},
+		exchanges: ownExchanges(), limits: map[string]int{}, federation: map[string]map[string]json.RawMessage{upstreams: {}},
 	}
 	if caps.DefaultQueueType {
 		v.queueType = broker.Classic

@@ -48,7 +48,7 @@ func (c *client) DropExchange(ctx context.Context, vhost, name string) error {
 }
 
 // Upstreams implements broker.Linker.
-func (c *client) Upstreams(ctx context.Context, vhost string) (map[string]bool, error) {
+func (c *client) Upstreams(ctx context.Context, vhost string) (map[string]broker.Remote, error) {
 	var declared []upstreamReply
 	op := fmt.Sprintf("list federation upstreams of vhost %q", vhost)
 	if err := c.list(ctx, op, at("parameters", "federation-upstream").named(vhost), nil, &declared); err != nil {
@@ -60,15 +60,18 @@ func (c *client) Upstreams(ctx context.Context, vhost string) (map[string]bool, 
 type upstreamReply struct {
 	VHost string `json:"vhost"`
 	Name  string `json:"name"`
+	Value struct {
+		URI any `json:"uri"`
+	} `json:"value"`
 }
 
-func upstreamsFrom(declared []upstreamReply) map[string]bool {
+func upstreamsFrom(declared []upstreamReply) map[string]broker.Remote {
 	if len(declared) == 0 {
 		return nil
 	}
-	out := map[string]bool{}
+	out := map[string]broker.Remote{}
 	for _, upstream := range declared {
-		out[upstream.Name] = true
+		out[upstream.Name] = broker.RemoteOf(upstream.Value.URI)
 	}
 	return out
 }

@@ -54,11 +54,14 @@ func (r *Result) MaintainReplies(v *snapshot.VHost, l snapshot.Link, out *effect
 	r.mend(o, out)
 }
 
-// MendFederation mends a federation link between readable sites, which the statistics of its upstream cluster do not show.
-func (r *Result) MendFederation(v *snapshot.VHost, l snapshot.Link, out *effects.List) {
+// MaintainFederation maintains a federation link between readable sites. It runs if the statistics of its upstream cluster show it.
+func (r *Result) MaintainFederation(v *snapshot.VHost, l snapshot.Link, runs bool, out *effects.List) {
 	o := observe(v, l, "federation link of exchange "+v.Describe(l.Exchange))
 	o.Shovel = link.Shovel{State: broker.ShovelStarting}
-	o.intact = v.Site(l.To).Upstreams[l.Name]
+	o.Shovel.Remote, o.intact = v.Site(l.To).Upstreams[l.Name]
+	if runs {
+		o.Shovel.State = broker.ShovelRunning
+	}
 	o.downAfter = link.Patience(v.Site(l.From).Vhost, o.downAfter)
 	r.mend(o, out)
 }
@@ -77,6 +80,8 @@ func (r *Result) mend(o observation, out *effects.List) {
 	if create {
 		r.Create = append(r.Create, o.subject)
 		health.Created(now)
+	} else if o.intact {
+		r.noteOutdated(o)
 	}
 	r.Memory.Health[o.subject.Name] = health
 

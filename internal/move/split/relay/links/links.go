@@ -52,6 +52,9 @@ type Result struct {
 	keptOutboxes map[snapshot.Place]bool
 	// unlinked are the clusters from which a link of a class is not running.
 	unlinked map[classOnCluster]bool
+	// declared counts the links that are complete and need no restart. outdated are those of them that are to be replaced.
+	declared int
+	outdated []snapshot.Link
 }
 
 type classOnCluster struct {

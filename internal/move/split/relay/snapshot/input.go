@@ -86,7 +86,7 @@ type Reading struct {
 	// Shovels that are declared, by name.
 	Shovels map[string]link.Shovel
 	// Upstreams as broker.Linker lists them.
-	Upstreams map[string]bool
+	Upstreams map[string]broker.Remote
 	// GlobalQoS as broker.Fetcher lists it.
 	GlobalQoS map[string]broker.Consumer
 	// Replacing: a QueueMigration was replacing queues during the reading.

@@ -93,6 +93,12 @@ func (s *Site) HasInlet(l Link) bool {
 	return s.inlets[inlet.Name] == binding.Destination
 }
 
+// HasUpstream reports whether a readable site has a federation upstream.
+func (s *Site) HasUpstream(name string) bool {
+	_, declared := s.Upstreams[name]
+	return declared
+}
+
 // Applications returns the consumers of a queue that are not links.
 func (s *Site) Applications(queue string) []broker.Consumer {
 	if !s.Readable() {

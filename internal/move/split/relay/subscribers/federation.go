@@ -28,7 +28,7 @@ func (r *Result) upstreams(s *snapshot.Site) (all []snapshot.Link) {
 // federates reports whether a federation link runs: its user then consumes on the upstream cluster. The list of links would show that
 // too, but it reads every channel, and RabbitMQ 3 can crash on it while any link starts.
 func (r *Result) federates(v *snapshot.VHost, l snapshot.Link) bool {
-	return v.Site(l.To).Upstreams[l.Name] && r.consuming[v.Site(l.From).Place(l.Name)]
+	return v.Site(l.To).HasUpstream(l.Name) && r.consuming[v.Site(l.From).Place(l.Name)]
 }
 
 func (r *Result) maintainUpstreams(s *snapshot.Site, linker *links.Result, out *effects.List) {
@@ -36,13 +36,13 @@ func (r *Result) maintainUpstreams(s *snapshot.Site, linker *links.Result, out *
 	for _, l := range r.upstreams(s) {
 		// A new link waits until its upstream cluster has the exchange.
 		from := v.Site(l.From)
-		if !s.Upstreams[l.Name] && !r.wanted.WillHaveExchange(l.Exchange, from) {
+		if !s.HasUpstream(l.Name) && !r.wanted.WillHaveExchange(l.Exchange, from) {
 			continue
 		}
 
 		linker.Keep(v, l.Name)
-		if from.Readable() && !r.federates(v, l) {
-			linker.MendFederation(v, l, out)
+		if from.Readable() {
+			linker.MaintainFederation(v, l, r.federates(v, l), out)
 		}
 	}
 

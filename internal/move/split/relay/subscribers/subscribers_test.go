@@ -89,7 +89,7 @@ func TestTheFederationOfAnEarlierReleaseStaysUntilTheHelpersRun(t *testing.T) {
 	earlier, upstream := w.Names().Policy("earlier"), w.Names().Link("", "b", "a")
 	w.On("a").Policies = append(w.On("a").Policies, broker.Policy{VHost: "/", Name: earlier, Pattern: topology.ExactPatterns([]string{"events"})[0],
 		ApplyTo: broker.ApplyToExchanges, Priority: link.Priority, Definition: map[string]any{"federation-upstream-set": "set"}})
-	w.Cluster("a").Federation, w.On("a").Upstreams[upstream] = true, true
+	w.Cluster("a").Federation, w.On("a").Upstreams[upstream] = true, broker.Remote{Connects: true}
 	w.Subscribe("a", "amq.gen-1", "order.*")
 	for _, stays := range []bool{true, false} {
 		w.Step()
