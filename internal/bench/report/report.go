@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/internal/base/numbers"
+	"github.com/warren-mq/warren/internal/base/printable"
 	"github.com/warren-mq/warren/internal/bench"
 )
 
@@ -39,7 +40,8 @@ func Page(in Input) ([]byte, error) {
 	if err := page.Execute(&out, viewOf(in)); err != nil {
 		return nil, fmt.Errorf("rendering the report: %w", err)
 	}
-	return out.Bytes(), nil
+	// html/template escapes only markup, and a result can come from anywhere.
+	return []byte(printable.Text(out.String())), nil
 }
 
 type view struct {

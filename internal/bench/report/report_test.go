@@ -104,7 +104,7 @@ func TestPageNeedsNothingElse(t *testing.T) {
 
 func TestPageEscapes(t *testing.T) {
 	in := example(t)
-	evil := `"><script>alert(1)</script>`
+	evil := `"><script>alert(1)</script>` + "\x1b[2J\u202e"
 	in.Title, in.Results[0].Scenario.Description, in.Results[0].Fingerprint.Image = evil, evil, evil
 	in.Results[0].Runs[0].Queues[0].Queue = evil
 	for i := range in.Results[0].Runs[1].Broker {
@@ -113,6 +113,9 @@ func TestPageEscapes(t *testing.T) {
 	got, err := Page(in)
 	if err != nil || bytes.Contains(got, []byte("<script")) {
 		t.Errorf("%v: text became markup", err)
+	}
+	if bytes.ContainsAny(got, "\x1b\u202e") {
+		t.Error("the page has a control character")
 	}
 }
 

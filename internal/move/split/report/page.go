@@ -14,7 +14,7 @@ import (
 //go:embed page.html
 var pageText string
 
-var page = template.Must(template.New("page").Parse(pageText))
+var page = escapingControls(template.Must(template.New("page").Parse(pageText)))
 
 const (
 	// mostQueues of one class that a page lists, those that need a person first.

@@ -2,9 +2,12 @@ package report
 
 import (
 	"math"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/splittest"
 )
 
 func TestLinesAreAsWideAsTheirQueues(t *testing.T) {
@@ -25,5 +28,27 @@ func TestLinesAreAsWideAsTheirQueues(t *testing.T) {
 	}
 	if audit < 1 {
 		t.Errorf("the line of one queue is too thin to see: %.2f", audit)
+	}
+}
+
+func TestThePageShowsControlCharactersAsTheTextDoes(t *testing.T) {
+	const name, shown = "<b>\x1b[2J\n\t\u202e\u0085\xff", `&lt;b&gt;\x1b[2J\n\t\u202e\u0085\xff`
+	plan := splittest.Example()
+	plan.Queues[0].Name = "queue" + name
+	plan.Queues[0].VHost = "vhost" + name
+	plan.Targets[0].Name = "target" + name
+	plan.Findings[0].Examples = []string{"example" + name}
+
+	page, err := Page(plan, time.Time{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, kind := range []string{"queue", "vhost", "target", "example"} {
+		if !strings.Contains(string(page), kind+shown) {
+			t.Errorf("the page does not show %s", kind+shown)
+		}
+	}
+	if strings.ContainsAny(string(page), "\x1b\u202e\u0085") {
+		t.Error("the page has a control character")
 	}
 }
