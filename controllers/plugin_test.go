@@ -23,6 +23,7 @@ import (
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/base/shell"
 	"github.com/warren-mq/warren/internal/cluster/desired"
 	"github.com/warren-mq/warren/internal/plugin"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest"
@@ -142,7 +143,7 @@ func TestThePluginOfKubectl(t *testing.T) {
 	if out, err := kubectlWarren(t, c.Namespace, "credentials", "runtime"); err != nil || strings.Contains(out, password) || !strings.Contains(out, "runtime-admin") {
 		t.Errorf("without being asked for the login, the plugin says (%v)\n%s", err, out)
 	}
-	pluginSays(t, c.Namespace, "export RMQ_PASSWORD='"+password+"'", "credentials", "runtime", "-o", "env")
+	pluginSays(t, c.Namespace, "export RMQ_PASSWORD="+shell.Command(password), "credentials", "runtime", "-o", "env")
 	address, err := kubectlWarren(t, c.Namespace, "credentials", "runtime", "-o", "url")
 	must(t, err)
 	if parsed, err := url.Parse(strings.TrimSpace(address)); err != nil || parsed.Host != "runtime."+c.Namespace+".svc:5672" {

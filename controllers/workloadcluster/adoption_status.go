@@ -2,12 +2,12 @@ package workloadcluster
 
 import (
 	"cmp"
-	"fmt"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/base/shell"
 	"github.com/warren-mq/warren/internal/cluster/adoption"
 	"github.com/warren-mq/warren/internal/kube/status"
 )
@@ -34,9 +34,8 @@ func (a Adoption) problem(c *v1alpha1.WorkloadCluster) *status.Problem {
 	case a.Phase == adoption.Blocked:
 		return &status.Problem{Reason: v1alpha1.ReasonAdoptionBlocked, Message: strings.Join(a.Report.Blockers, ". ")}
 	case a.Phase == adoption.Unapproved:
-		return &status.Problem{Reason: v1alpha1.ReasonWaitingForApproval, Message: fmt.Sprintf("nothing has been changed: read status.adoption, "+
-			"then approve it with: kubectl annotate -n %s workloadcluster %s --overwrite %s=%s",
-			c.Namespace, c.Name, v1alpha1.AnnotationApproveUpdate, a.Plan)}
+		return &status.Problem{Reason: v1alpha1.ReasonWaitingForApproval, Message: "nothing has been changed: read status.adoption, " +
+			"then approve it with: " + approvalCommand(c, a.Plan)}
 	}
 	return &status.Problem{Reason: v1alpha1.ReasonAdopting, Message: a.Step.Why + ". Do not delete the RabbitmqCluster yet"}
 }
@@ -57,9 +56,9 @@ func setAdoption(s status.Setter, in state, out *v1alpha1.WorkloadClusterStatus)
 			s.Drop(v1alpha1.ConditionFeatureFlagsEnabled)
 		}
 	case a.SourceRemains:
-		s.Set(v1alpha1.ConditionAdopted, status.Yes(v1alpha1.ReasonSafeToDelete, fmt.Sprintf("the RabbitmqCluster owns nothing that the "+
+		s.Set(v1alpha1.ConditionAdopted, status.Yes(v1alpha1.ReasonSafeToDelete, "the RabbitmqCluster owns nothing that the "+
 			"cluster needs. Keep it paused while objects of the Messaging Topology Operator refer to it; otherwise delete it with: "+
-			"kubectl delete -n %s rabbitmqcluster %s", c.Namespace, c.Name)))
+			shell.Command("kubectl", "delete", "-n", c.Namespace, "rabbitmqcluster", c.Name)))
 	default:
 		s.Set(v1alpha1.ConditionAdopted, status.Yes(v1alpha1.ReasonAsExpected, "the cluster is adopted, and the RabbitmqCluster is gone"))
 	}
@@ -76,4 +75,10 @@ func unblocked(report *v1alpha1.AdoptionStatus) *v1alpha1.AdoptionStatus {
 func sourceIsGone(c *v1alpha1.WorkloadCluster) bool {
 	condition := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionAdopted)
 	return condition != nil && condition.Reason == v1alpha1.ReasonAsExpected
+}
+
+// approvalCommand approves the adoption or the rolling restart that has this hash.
+func approvalCommand(c *v1alpha1.WorkloadCluster, hash string) string {
+	return shell.Command("kubectl", "annotate", "-n", c.Namespace, "workloadcluster", c.Name,
+		"--overwrite", v1alpha1.AnnotationApproveUpdate+"="+hash)
 }

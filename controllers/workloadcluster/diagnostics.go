@@ -2,7 +2,6 @@ package workloadcluster
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -10,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/base/shell"
 	"github.com/warren-mq/warren/internal/cluster/desired"
 	"github.com/warren-mq/warren/internal/cluster/gate"
 	"github.com/warren-mq/warren/internal/cluster/tuning"
@@ -51,7 +51,8 @@ func observeBootFailure(ctx context.Context, r observe.Reader, s *state, is desi
 		}
 	}
 	if out.Pod != "" && is.HasSources() { // a node writes values that it cannot take into its log, in whatever form
-		out.Said = fmt.Sprintf("its log is not shown, because it may contain values from Secrets: kubectl logs -n %s %s -c %s --previous", c.Namespace, out.Pod, desired.ContainerName)
+		out.Said = "its log is not shown, because it may contain values from Secrets: " +
+			shell.Command("kubectl", "logs", "-n", c.Namespace, out.Pod, "-c", desired.ContainerName, "--previous")
 		return out
 	}
 	if out.Pod == "" || r.Logs == nil {

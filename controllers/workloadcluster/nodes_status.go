@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/base/shell"
 	"github.com/warren-mq/warren/internal/cluster/desired"
 	"github.com/warren-mq/warren/internal/cluster/gate"
 	"github.com/warren-mq/warren/internal/kube/status"
@@ -145,7 +146,8 @@ func waitingContainers(pods []corev1.Pod) string {
 			}
 			text := strings.TrimSuffix(fmt.Sprintf("pod %s: %s: %s", pod.Name, w.Reason, w.Message), ": ")
 			if w.Reason == "CrashLoopBackOff" {
-				text += fmt.Sprintf(" (for the cause, read from the top: kubectl logs -n %s %s -c %s --previous)", pod.Namespace, pod.Name, c.Name)
+				text += fmt.Sprintf(" (for the cause, read from the top: %s)",
+					shell.Command("kubectl", "logs", "-n", pod.Namespace, pod.Name, "-c", c.Name, "--previous"))
 			}
 			return text
 		}
@@ -169,7 +171,7 @@ func inMaintenance(in state) string {
 }
 
 func revive(pod *corev1.Pod) string {
-	return fmt.Sprintf("kubectl exec -n %s %s -c %s -- rabbitmq-upgrade revive", pod.Namespace, pod.Name, desired.ContainerName)
+	return shell.Command("kubectl", "exec", "-n", pod.Namespace, pod.Name, "-c", desired.ContainerName, "--", "rabbitmq-upgrade", "revive")
 }
 
 // maybeInMaintenance names maintenance mode as a possible cause unless the broker rules it out. RabbitMQ 3.10 does not report it, and no
@@ -318,8 +320,8 @@ func nodes(in state) []v1alpha1.NodeStatus {
 func apart(in state, pod corev1.Pod, name string) string {
 	for _, stray := range in.Strays {
 		if stray.Node == name { // it may get a queue before it is reset, and is kept out of service then
-			return stray.Says() + fmt.Sprintf(". To discard its data: kubectl delete -n %s pvc/%s pod/%s; it then joins the cluster with an empty volume",
-				pod.Namespace, desired.ClaimOfPod(in.Object, pod.Name), pod.Name)
+			return stray.Says() + fmt.Sprintf(". To discard its data: %s; it then joins the cluster with an empty volume",
+				shell.Command("kubectl", "delete", "-n", pod.Namespace, "pvc/"+desired.ClaimOfPod(in.Object, pod.Name), "pod/"+pod.Name))
 		}
 	}
 	if gate.Serves(in.Broker.Nodes, name) && gate.HasReadyCondition(pod) && !slices.Contains(in.Unconfirmed, pod.Name) {

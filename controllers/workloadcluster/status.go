@@ -159,8 +159,7 @@ func updatePending(in state) status.Verdict {
 	if u.HeldEdits {
 		cause = "releases spec edits that were on hold"
 	}
-	message := fmt.Sprintf("the operator upgrade %s; approve the rolling restart with: kubectl annotate -n %s workloadcluster %s --overwrite %s=%s",
-		cause, in.Object.Namespace, in.Object.Name, v1alpha1.AnnotationApproveUpdate, u.Pending)
+	message := fmt.Sprintf("the operator upgrade %s; approve the rolling restart with: %s", cause, approvalCommand(in.Object, u.Pending))
 	if u.Window != "" {
 		message += "; otherwise it starts in the window " + u.Window
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/base/shell"
 	"github.com/warren-mq/warren/internal/cluster/desired"
 	"github.com/warren-mq/warren/internal/kube/status"
 )
@@ -27,7 +28,8 @@ func vhostsRunning(in state) status.Verdict {
 		return status.Yes(v1alpha1.ReasonAsExpected, "no vhost is stopped on a running node")
 	}
 
+	restart := shell.Command("kubectl", "exec", "-n", in.Object.Namespace, "POD", "-c", desired.ContainerName, "--",
+		"rabbitmqctl", "restart_vhost", "-p", "VHOST")
 	return status.No(v1alpha1.ReasonVHostStopped, fmt.Sprintf("these vhosts are stopped, and reject clients there: %s. Correct the error "+
-		"in the pod's log, then run: kubectl exec -n %s POD -c %s -- rabbitmqctl restart_vhost -p VHOST",
-		status.Names(stopped), in.Object.Namespace, desired.ContainerName))
+		"in the pod's log, then run: %s", status.Names(stopped), restart))
 }

@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/base/shell"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
@@ -35,12 +36,13 @@ func (c *check) patch(spec, text string) Remedy {
 	if c.target.Cluster == "" {
 		return Remedy{Text: text}
 	}
-	patch, command := `{"spec":`+spec+`}`, "kubectl patch workloadcluster "+c.target.Cluster
+	patch := `{"spec":` + spec + `}`
+	command := []string{"kubectl", "patch", "workloadcluster", c.target.Cluster}
 	if c.target.Namespace != "" {
-		command += " -n " + c.target.Namespace
+		command = append(command, "-n", c.target.Namespace)
 	}
 	return Remedy{Text: text + " For this WorkloadCluster, apply the patch.", Patch: patch,
-		Command: command + " --type merge -p '" + patch + "'"}
+		Command: shell.Command(append(command, "--type", "merge", "-p", patch)...)}
 }
 
 // rollingPatch is a patch that changes the pods.

@@ -3,8 +3,10 @@ package convert
 import (
 	"cmp"
 	"regexp"
+	"slices"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/base/shell"
 	"github.com/warren-mq/warren/internal/cluster/desired"
 )
 
@@ -49,8 +51,10 @@ func (c *conversion) finishAdoption() {
 	}
 	c.remark(Action, "adoption", "after you apply the manifests, nothing changes until you approve the operator's report. "+
 		"Keep the RabbitmqCluster until the condition Adopted is True: deleting it earlier may delete its volumes")
-	target := namespaceFlag(c.cluster.Namespace) + " " + quote(c.cluster.Name)
-	c.notes[len(c.notes)-1].Command = "kubectl warren status" + target + "\nkubectl warren approve" + target
+	plugin := func(verb string) string {
+		return shell.Command(slices.Concat([]string{"kubectl", "warren", verb}, namespaceFlag(c.cluster.Namespace), []string{c.cluster.Name})...)
+	}
+	c.notes[len(c.notes)-1].Command = plugin("status") + "\n" + plugin("approve")
 	if len(c.topology) > 0 {
 		c.remark(Action, "topology operator", "delete its objects only after the RabbitmqCluster: while that exists, deleting one deletes "+
 			"its queue, user or policy in the broker")

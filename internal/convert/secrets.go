@@ -3,11 +3,10 @@ package convert
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/warren-mq/warren/internal/base/printable"
+	"github.com/warren-mq/warren/internal/base/shell"
 )
 
 // origin is where the user finds a value that belongs into a Secret. At most one of the three ways is set.
@@ -64,15 +63,15 @@ func (c *conversion) store(suffix, key string, from origin) string {
 func (c *conversion) noteSecrets() {
 	for _, s := range c.secrets {
 		text := "create it before you apply the manifests. It holds " + s.purpose
-		words := []string{"kubectl" + namespaceFlag(c.cluster.Namespace) + " create secret generic " + quote(s.name)}
+		words := []string{kubectl(c.cluster.Namespace, "create", "secret", "generic", s.name)}
 		for _, e := range s.entries {
 			switch {
 			case e.from.literal != "":
-				words = append(words, "--from-literal="+quote(e.key+"="+e.from.literal))
+				words = append(words, "--from-literal="+shell.Command(e.key+"="+e.from.literal))
 			case e.from.kind != "":
-				words = append(words, "--from-file="+quote(e.key)+"=<("+c.readCommand(e.from)+")")
+				words = append(words, "--from-file="+shell.Command(e.key)+"=<("+c.readCommand(e.from)+")")
 			default:
-				words = append(words, "--from-file="+quote(e.key))
+				words = append(words, "--from-file="+shell.Command(e.key))
 				text += fmt.Sprintf(". Write %s to the file %s", cmp.Or(e.from.manual, "the old cluster's "+e.key), e.key)
 				if e.key == "username" || e.key == "password" {
 					text += ", without a line break"
@@ -85,27 +84,21 @@ func (c *conversion) noteSecrets() {
 }
 
 func (c *conversion) readCommand(from origin) string {
-	command := fmt.Sprintf("kubectl%s get %s %s -o %s", namespaceFlag(cmp.Or(from.namespace, c.old.namespace)), from.kind,
-		quote(from.name), quote("jsonpath={.data."+strings.ReplaceAll(from.key, ".", `\.`)+"}"))
+	path := "jsonpath={.data." + strings.ReplaceAll(from.key, ".", `\.`) + "}"
+	command := kubectl(cmp.Or(from.namespace, c.old.namespace), "get", from.kind, from.name, "-o", path)
 	if from.kind == "secret" {
 		command += " | base64 -d"
 	}
 	return command
 }
 
-func namespaceFlag(namespace string) string {
-	if namespace == "" {
-		return ""
-	}
-	return " -n " + quote(namespace)
+func kubectl(namespace string, arguments ...string) string {
+	return shell.Command(slices.Concat([]string{"kubectl"}, namespaceFlag(namespace), arguments)...)
 }
 
-var shellWord = regexp.MustCompile(`^[\w./:=,@-]+$`)
-
-// quote makes one word for a shell.
-func quote(word string) string {
-	if shellWord.MatchString(word) {
-		return word
+func namespaceFlag(namespace string) []string {
+	if namespace == "" {
+		return nil
 	}
-	return "'" + strings.ReplaceAll(printable.Line(word), "'", `'\''`) + "'"
+	return []string{"-n", namespace}
 }

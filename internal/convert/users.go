@@ -130,8 +130,8 @@ func (c *conversion) login(u *v1alpha1.WorkloadUser, object *node, username, sec
 	if username == "" || (username != u.Name && c.passwords.in(username)) {
 		c.remark(Action, "username of WorkloadUser "+u.Name, "set spec.username before you apply it, because the field is immutable. "+
 			"The name is in Secret %s, which must have the key password too", secretName)
-		c.notes[len(c.notes)-1].Command = "kubectl" + namespaceFlag(cmp.Or(object.get("metadata.namespace").text(), c.old.namespace)) +
-			" get secret " + quote(secretName) + " -o 'jsonpath={.data.username}' | base64 -d"
+		c.notes[len(c.notes)-1].Command = c.readCommand(origin{
+			kind: "secret", namespace: object.get("metadata.namespace").text(), name: secretName, key: "username"})
 		return
 	}
 	c.carry("spec.username", object.get("status.username"))

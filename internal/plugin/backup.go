@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/base/shell"
 	"github.com/warren-mq/warren/internal/kube/apply"
 )
 
@@ -35,7 +36,8 @@ To restore it, create the WorkloadCluster again with spec.storage.restoreFrom.`,
 		if err := (apply.Writer{Client: a.Client}).Submit(command.Context(), b); err != nil {
 			return fmt.Errorf("create WorkloadBackup %s: %w", b.Name, err)
 		}
-		fmt.Fprintf(command.OutOrStdout(), "created WorkloadBackup %s: kubectl get wlb -n %s %s --watch\n", b.Name, b.Namespace, b.Name)
+		fmt.Fprintf(command.OutOrStdout(), "created WorkloadBackup %s: %s\n", b.Name,
+			shell.Command("kubectl", "get", "wlb", "-n", b.Namespace, b.Name, "--watch"))
 		if wait <= 0 {
 			return nil
 		}

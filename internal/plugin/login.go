@@ -2,13 +2,13 @@ package plugin
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/base/shell"
 	"github.com/warren-mq/warren/internal/cluster/desired"
 )
 
@@ -47,12 +47,10 @@ The administrator has full access. Give applications their own users.`,
 func login(secret corev1.Secret, form string) (string, error) {
 	switch form {
 	case "env":
-		return fmt.Sprintf("export RMQ_USERNAME=%s\nexport RMQ_PASSWORD=%s", quoted(secret.Data[desired.KeyAdminUser]), quoted(secret.Data[desired.KeyAdminPassword])), nil
+		return fmt.Sprintf("export RMQ_USERNAME=%s\nexport RMQ_PASSWORD=%s",
+			shell.Command(string(secret.Data[desired.KeyAdminUser])), shell.Command(string(secret.Data[desired.KeyAdminPassword]))), nil
 	case "url":
 		return string(secret.Data[desired.KeyConnectionString]), nil
 	}
 	return "", fmt.Errorf("--output %q is neither env nor url", form)
 }
-
-// quoted for a shell, whatever is in it.
-func quoted(text []byte) string { return "'" + strings.ReplaceAll(string(text), "'", `'\''`) + "'" }

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/base/shell"
 	"github.com/warren-mq/warren/internal/plugin/page"
 )
 
@@ -141,7 +142,8 @@ func (s session) approvePlan(ctx context.Context, name, read string) (string, er
 		return fmt.Sprintf("plan %s of %s is already approved, and %s queues have moved", plan.Hash, name, split.Status.Moved), nil
 	case read == "":
 		return fmt.Sprintf("plan %s: of %d queues, %d move, %d stay and %d are blocked. Review it (%s), then approve it: %s %s",
-			plan.Hash, plan.Queues, plan.Move, plan.Stay, plan.Blocked, review, page.Call("approve", a.namespace, "csplit/"+name), plan.Hash), nil
+			plan.Hash, plan.Queues, plan.Move, plan.Stay, plan.Blocked, review, page.Call("approve", a.namespace, "csplit/"+name),
+			shell.Command(plan.Hash)), nil
 	case read != plan.Hash:
 		return "", fmt.Errorf("the plan of %s is now %s, not %s: review it again (%s)", name, plan.Hash, read, review)
 	}

@@ -2,12 +2,14 @@ package plugin
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/warren-mq/warren/internal/base/shell/shelltest"
 	"github.com/warren-mq/warren/internal/cluster/desired"
 )
 
@@ -25,10 +27,14 @@ func TestLinesOfLogs(t *testing.T) {
 
 // Passwords that people choose reach a shell as they are.
 func TestLoginForAShell(t *testing.T) {
-	secret := corev1.Secret{Data: map[string][]byte{desired.KeyAdminUser: []byte("admin"), desired.KeyAdminPassword: []byte(`it's $HOME "x" \`)}}
+	secret := corev1.Secret{Data: map[string][]byte{desired.KeyAdminUser: []byte("admin"), desired.KeyAdminPassword: []byte(shelltest.Hostile)}}
 	got, err := login(secret, "env")
-	if want := "export RMQ_USERNAME='admin'\nexport RMQ_PASSWORD='it'\\''s $HOME \"x\" \\'"; err != nil || got != want {
-		t.Errorf("got %s, want %s (%v)", got, want, err)
+	if err != nil {
+		t.Fatal(err)
+	}
+	exported := shelltest.Arguments(t, "application \"$(\n"+got+"\n"+`printenv RMQ_USERNAME RMQ_PASSWORD)"`)
+	if want := []string{"admin\n" + shelltest.Hostile}; !slices.Equal(exported, want) {
+		t.Errorf("%s exports %q, want %q", got, exported, want)
 	}
 	if _, err := login(secret, "json"); err == nil {
 		t.Error("an unknown form is no error")

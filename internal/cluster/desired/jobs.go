@@ -52,7 +52,8 @@ func ActionName(cluster string, action Action) string {
 	return cluster + "-" + action.Name + "-" + hex.EncodeToString(sum[:5])
 }
 
-// script quotes every word: names of users may hold anything.
+// script quotes every word: names of users may hold anything. It does not use shell.Command, because its text enters the name of the
+// Job: with other quotes, an upgrade of the operator would run each action again.
 func (a Action) script() string {
 	var b strings.Builder
 	for _, command := range a.Commands {

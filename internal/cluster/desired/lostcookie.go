@@ -6,6 +6,7 @@ import (
 	k8slabels "k8s.io/apimachinery/pkg/labels"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/base/shell"
 	"github.com/warren-mq/warren/internal/kube/object"
 )
 
@@ -17,15 +18,16 @@ func (i Identity) CookieLost() bool {
 // lostCookieAdvice gives the commands that recover from a lost cookie and keep the data.
 func (i Identity) lostCookieAdvice(c *v1alpha1.WorkloadCluster) string {
 	name := CookieSecretName(c.Name)
-	kubectl := "kubectl -n " + c.Namespace
+	kubectl := func(arguments ...string) string {
+		return shell.Command(append([]string{"kubectl", "-n", c.Namespace}, arguments...)...)
+	}
 
-	read := fmt.Sprintf("%s exec %s -c %s -- cat %s/%s", kubectl, i.CookieHolder, ContainerName, homeFolder, KeyErlangCookie)
-	create := fmt.Sprintf("%s create secret generic %s --from-file=%s=/dev/stdin", kubectl, name, KeyErlangCookie)
-	label := fmt.Sprintf("%s label secret %s %s=%s %s=%s",
-		kubectl, name, v1alpha1.LabelCluster, c.Name, object.LabelManagedBy, object.ManagedBy)
+	read := kubectl("exec", i.CookieHolder, "-c", ContainerName, "--", "cat", homeFolder+"/"+KeyErlangCookie)
+	create := kubectl("create", "secret", "generic", name, "--from-file="+KeyErlangCookie+"=/dev/stdin")
+	label := kubectl("label", "secret", name, v1alpha1.LabelCluster+"="+c.Name, object.LabelManagedBy+"="+object.ManagedBy)
 	restore := read + " | " + create + " && " + label
 	if i.Cookie != nil {
-		restore = fmt.Sprintf("%s delete secret %s && %s", kubectl, name, restore)
+		restore = kubectl("delete", "secret", name) + " && " + restore
 	}
 
 	advice := fmt.Sprintf("Secret %s with key %s is missing, so no pod can start, and changes to the pods are on hold. "+
@@ -34,5 +36,5 @@ func (i Identity) lostCookieAdvice(c *v1alpha1.WorkloadCluster) string {
 		return advice // deleting the pods would delete the data
 	}
 	return advice + fmt.Sprintf(". If no node runs, delete all pods together; they return with a new cookie, and keep their volumes: "+
-		"`%s delete pod -l %s`", kubectl, k8slabels.FormatLabels(SelectorLabels(c.Name)))
+		"`%s`", kubectl("delete", "pod", "-l", k8slabels.FormatLabels(SelectorLabels(c.Name))))
 }

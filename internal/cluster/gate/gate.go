@@ -269,7 +269,7 @@ func (f Facts) brokerNotWell() string {
 		case pod.Latest && alarmed(node):
 			return fmt.Sprintf("node %s, which has the latest pod template, has an alarm", pod.Node)
 		case node.BeingDrained != nil && *node.BeingDrained:
-			return fmt.Sprintf("node %s is in maintenance mode; end it with: %s", pod.Node, f.exec(pod, "rabbitmq-upgrade revive"))
+			return fmt.Sprintf("node %s is in maintenance mode; end it with: %s", pod.Node, f.exec(pod, "rabbitmq-upgrade", "revive"))
 		}
 	}
 	return f.stoppedVHosts()

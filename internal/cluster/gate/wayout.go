@@ -1,9 +1,9 @@
 package gate
 
 import (
-	"fmt"
 	"slices"
 
+	"github.com/warren-mq/warren/internal/base/shell"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
@@ -23,9 +23,9 @@ func (f Facts) withoutHealth(d Decision) Decision {
 
 // byHand gives the commands that restart a pod after the checks that the operator cannot make.
 func (f Facts) byHand(p Pod) string {
-	commands := f.exec(p, "rabbitmq-queues check_if_node_is_quorum_critical") + " && "
+	commands := f.exec(p, "rabbitmq-queues", "check_if_node_is_quorum_critical") + " && "
 	if f.Mirrors {
-		commands += f.exec(p, "rabbitmq-queues check_if_node_is_mirror_sync_critical") + " && "
+		commands += f.exec(p, "rabbitmq-queues", "check_if_node_is_mirror_sync_critical") + " && "
 	}
 	return ". If the update repairs that, restart one pod yourself (queues with fewer than three replicas always fail the check): " +
 		commands + f.deletion(p)
@@ -58,7 +58,7 @@ func (f Facts) stuckHook(p Pod) string {
 		return ""
 	}
 	return ": the preStop hook of the previous operator waits for a quorum that cannot exist without this node. Stop the node with: " +
-		f.exec(p, "rabbitmqctl stop")
+		f.exec(p, "rabbitmqctl", "stop")
 }
 
 // neverSpared reports whether RabbitMQ's own checks may fail for a node that passes the gate, however long they wait: with fewer than three
@@ -79,10 +79,10 @@ func (f Facts) skipsHook(d Decision) bool {
 	})
 }
 
-func (f Facts) exec(p Pod, command string) string {
-	return fmt.Sprintf("kubectl exec -n %s %s -c %s -- %s", f.Namespace, p.Name, rabbitContainer, command)
+func (f Facts) exec(p Pod, program, argument string) string {
+	return shell.Command("kubectl", "exec", "-n", f.Namespace, p.Name, "-c", rabbitContainer, "--", program, argument)
 }
 
 func (f Facts) deletion(p Pod) string {
-	return fmt.Sprintf("kubectl delete -n %s pod %s", f.Namespace, p.Name)
+	return shell.Command("kubectl", "delete", "-n", f.Namespace, "pod", p.Name)
 }

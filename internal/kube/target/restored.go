@@ -4,14 +4,16 @@ import (
 	"fmt"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/base/shell"
 	"github.com/warren-mq/warren/internal/kube/status"
 )
 
 // LinksHeld explains why splits and migrations do not use a cluster that was restored from a backup.
 func LinksHeld(c *v1alpha1.WorkloadCluster, backup string) string {
+	resume := shell.Command("kubectl", "annotate", "-n", c.Namespace, "workloadcluster", c.Name,
+		"--overwrite", v1alpha1.AnnotationResumeLinks+"="+string(c.UID))
 	return fmt.Sprintf("WorkloadCluster %s was restored from backup %s without the links of splits and migrations. Resuming them moves "+
-		"live messages to it, and its restored messages to other clusters: kubectl annotate -n %s workloadcluster %s --overwrite %s=%s",
-		c.Name, backup, c.Namespace, c.Name, v1alpha1.AnnotationResumeLinks, c.UID)
+		"live messages to it, and its restored messages to other clusters: %s", c.Name, backup, resume)
 }
 
 // unlessRestored keeps a split or a migration from a restored cluster until a user has released it.

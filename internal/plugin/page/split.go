@@ -16,6 +16,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/base/printable"
+	"github.com/warren-mq/warren/internal/base/shell"
 )
 
 // Split writes the status of a ClusterSplit for a terminal.
@@ -124,21 +125,22 @@ func splitNotices(out io.Writer, s *v1alpha1.ClusterSplit) {
 // nextStep is what a user does next, with its command.
 func nextStep(s *v1alpha1.ClusterSplit) string {
 	call := func(command string) string { return Call(command, s.Namespace, "csplit/"+s.Name) }
+	edit := shell.Command("kubectl", "edit", "csplit", "-n", s.Namespace, s.Name)
 	is := func(name string) bool { return meta.IsStatusConditionTrue(s.Status.Conditions, name) }
 	ready, plan := condition(s.Status.Conditions, v1alpha1.ConditionReady), s.Status.Plan
 	switch {
 	case s.Status.ObservedGeneration != s.Generation:
 		return "wait for the operator to read the latest spec: " + call("status --watch")
 	case plan == nil || blockers(s) != nil:
-		return fmt.Sprintf("fix what is named above: kubectl edit csplit -n %s %s", s.Namespace, s.Name)
+		return "fix what is named above: " + edit
 	case plan.Hash != s.Spec.ApprovedPlan:
-		return fmt.Sprintf("review the plan (%s), and approve it: %s %s", call("plan"), call("approve"), plan.Hash)
+		return fmt.Sprintf("review the plan (%s), and approve it: %s %s", call("plan"), call("approve"), shell.Command(plan.Hash))
 	case s.Spec.Paused:
 		return call("resume")
 	case ready.Reason == v1alpha1.ReasonClientsMissing:
 		return "restart or fix the clients that are named above, or use a command above"
 	case ready.Reason == v1alpha1.ReasonRolledBack:
-		return fmt.Sprintf("unset rollBack to move the class again: kubectl edit csplit -n %s %s", s.Namespace, s.Name)
+		return "unset rollBack to move the class again: " + edit
 	case !is(v1alpha1.ConditionReady):
 		return call("status --watch")
 	}
@@ -153,9 +155,8 @@ func lastStep(s *v1alpha1.ClusterSplit, sourceEmpty bool) string {
 	case s.Spec.Source == v1alpha1.SplitSource{}:
 		return "nothing; keep this ClusterSplit"
 	case s.Spec.SourceRetention == nil:
-		return fmt.Sprintf("to have the source's queues deleted after a week, which is irreversible, run: "+
-			`kubectl patch csplit -n %s %s --type merge -p '{"spec": {"sourceRetention": "168h"}}'`,
-			s.Namespace, s.Name)
+		return "to have the source's queues deleted after a week, which is irreversible, run: " +
+			shell.Command("kubectl", "patch", "csplit", "-n", s.Namespace, s.Name, "--type", "merge", "-p", `{"spec": {"sourceRetention": "168h"}}`)
 	case !sourceEmpty:
 		return "wait for OldQueuesRemoved before you delete the source"
 	case len(s.Status.Classes) > 0:

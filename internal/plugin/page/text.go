@@ -13,6 +13,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/base/printable"
+	"github.com/warren-mq/warren/internal/base/shell"
 	"github.com/warren-mq/warren/internal/cluster/desired"
 )
 
@@ -24,7 +25,7 @@ const Program = "kubectl warren"
 
 // Call is a command of the plugin about an object, to be copied.
 func Call(command, namespace, name string) string {
-	return fmt.Sprintf("%s %s -n %s %s", Program, command, namespace, name)
+	return shell.Command(append(strings.Fields(Program+" "+command), "-n", namespace, name)...)
 }
 
 // Text writes the page for a terminal.

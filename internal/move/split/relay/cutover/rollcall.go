@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/base/shell"
 	"github.com/warren-mq/warren/internal/kube/status"
 	"github.com/warren-mq/warren/internal/move/flow"
 	"github.com/warren-mq/warren/internal/move/link"
@@ -258,8 +259,8 @@ func (r rollCall) describeMissing(missing []record.Client, lacks []lack) string 
 	s := r.snap.Split
 	at := slices.IndexFunc(s.Spec.Classes, func(c v1alpha1.SplitClass) bool { return c.Name == r.class.Name })
 	if at >= 0 && !s.Spec.Classes[at].RollBack {
-		text += fmt.Sprintf(`. To roll back, run: kubectl -n %s patch csplit %s --type json -p '[{"op":"add","path":"/spec/classes/%d/rollBack","value":true}]'`,
-			s.Namespace, s.Name, at)
+		patch := fmt.Sprintf(`[{"op":"add","path":"/spec/classes/%d/rollBack","value":true}]`, at)
+		text += ". To roll back, run: " + shell.Command("kubectl", "-n", s.Namespace, "patch", "csplit", s.Name, "--type", "json", "-p", patch)
 	}
 	return text
 }

@@ -40,7 +40,7 @@ func TestEachCrossingHasItsRemedy(t *testing.T) {
 		"a whole pattern": {func(w *relaytest.World) {
 			w.Split.Spec.Classes[0].Queues = []string{"^a", "it's"}
 			publish(w, "b", 10, "a.q", "b.q")
-		}, `{"op":"replace","path":"/spec/classes/0/queues","value":["it\u0027s"]}`},
+		}, `{"op":"replace","path":"/spec/classes/0/queues","value":["it'"'"'s"]}`},
 		"the only pattern": {func(w *relaytest.World) { publish(w, "b", 10, "a.q", "b.q") }, "put these queues into a class on b"},
 		"dead letters": {func(w *relaytest.World) {
 			w.Redeclare("b.q", map[string]any{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "a.q"})

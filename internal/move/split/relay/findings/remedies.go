@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/base/shell"
 	"github.com/warren-mq/warren/internal/move/flow"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
@@ -162,9 +163,7 @@ func (m move) patch(s *v1alpha1.ClusterSplit) string {
 		}
 	}
 	text, _ := json.Marshal(operations) // strings always encode
-
-	// The patch stands between single quotes in a shell, and queue names come from applications.
-	return strings.ReplaceAll(string(text), "'", `\u0027`)
+	return string(text)
 }
 
 func (m move) describe(s *v1alpha1.ClusterSplit) string {
@@ -173,6 +172,7 @@ func (m move) describe(s *v1alpha1.ClusterSplit) string {
 	if to.Service {
 		address = "Service " + split.ServiceName(s.Name, to.Name)
 	}
-	return fmt.Sprintf("move %s to class %s, approve the new plan, and point the consumers at %s: kubectl -n %s patch csplit %s --type json -p '%s'",
-		strings.Join(m.patterns, " and "), to.Name, address, s.Namespace, s.Name, m.patch(s))
+	command := shell.Command("kubectl", "-n", s.Namespace, "patch", "csplit", s.Name, "--type", "json", "-p", m.patch(s))
+	return fmt.Sprintf("move %s to class %s, approve the new plan, and point the consumers at %s: %s",
+		strings.Join(m.patterns, " and "), to.Name, address, command)
 }

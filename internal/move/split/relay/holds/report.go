@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/warren-mq/warren/internal/base/shell"
 	"github.com/warren-mq/warren/internal/move/link"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/relay/effects"
@@ -13,8 +14,9 @@ import (
 )
 
 func (s site) reportHold(hold record.Hold, out *effects.List) {
+	lift := shell.Command("rabbitmqctl", "clear_vhost_limits", "-p", s.Parent.Name)
 	out.Fail("%s refuses clients in vhost %q, because %s. If the operator is down, lift that with "+
-		"rabbitmqctl clear_vhost_limits -p %[2]q, and set the vhost's max-queues again if it had one", s.Name, s.Parent.Name, s.cause(hold))
+		"%s, and set the vhost's max-queues again if it had one", s.Name, s.Parent.Name, s.cause(hold), lift)
 }
 
 func (s site) cause(hold record.Hold) string {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/warren-mq/warren/internal/base/shell"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 )
 
@@ -16,19 +17,22 @@ func warnings(snap *snapshot.Snapshot) (all []string) {
 				open = append(open, v.Name)
 			}
 		}
-		if len(open) == 0 {
-			continue
+		if len(open) > 0 {
+			all = append(all, stillOpen(c.Name, open))
 		}
-
-		where := fmt.Sprintf("vhost %q", open[0])
-		if len(open) > 1 {
-			where += fmt.Sprintf(" and %d more", len(open)-1)
-		}
-		all = append(all, fmt.Sprintf("%s has retired but still takes clients in %s, where RabbitMQ confirms and drops messages for the "+
-			"queues that have moved: point occasional publishers at a target, and delete the cluster or close the vhost with "+
-			`rabbitmqctl set_vhost_limits -p %q '{"max-connections": 0}'`, c.Name, where, open[0]))
 	}
 	return all
+}
+
+func stillOpen(cluster string, vhosts []string) string {
+	where := fmt.Sprintf("vhost %q", vhosts[0])
+	if len(vhosts) > 1 {
+		where += fmt.Sprintf(" and %d more", len(vhosts)-1)
+	}
+	command := shell.Command("rabbitmqctl", "set_vhost_limits", "-p", vhosts[0], `{"max-connections": 0}`)
+	return fmt.Sprintf("%s has retired but still takes clients in %s, where RabbitMQ confirms and drops messages for the "+
+		"queues that have moved: point occasional publishers at a target, and delete the cluster or close the vhost with %s",
+		cluster, where, command)
 }
 
 func dropsMessages(s *snapshot.Site) bool {
