@@ -167,3 +167,14 @@ func onlyThree(ctx context.Context, r *cluster.Rabbit) (string, error) {
 	}
 	return "", err
 }
+
+func awaitStream(t *testing.T, rabbit *cluster.Rabbit, name string, messages int) {
+	t.Helper()
+	eventually(t, time.Minute, "the stream has its messages", func(ctx context.Context) (string, error) {
+		var stream struct{ Messages int }
+		if err := rabbit.Call(ctx, "GET", "queues/%2F/"+name, nil, &stream); err != nil || stream.Messages != messages {
+			return fmt.Sprintf("%d of %d: %v", stream.Messages, messages, err), nil
+		}
+		return "", nil
+	})
+}

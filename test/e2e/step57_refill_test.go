@@ -140,17 +140,6 @@ func wantMembers(t *testing.T, rabbit *cluster.Rabbit, members int) {
 	}
 }
 
-func awaitStream(t *testing.T, rabbit *cluster.Rabbit, name string, messages int) {
-	t.Helper()
-	eventually(t, time.Minute, "the stream has its messages", func(ctx context.Context) (string, error) {
-		var stream struct{ Messages int }
-		if err := rabbit.Call(ctx, "GET", "queues/%2F/"+name, nil, &stream); err != nil || stream.Messages != messages {
-			return fmt.Sprintf("%d of %d: %v", stream.Messages, messages, err), nil
-		}
-		return "", nil
-	})
-}
-
 // loseLeader stops a queue's members for good while a volume is replaced. The status names the queue until it is deleted.
 func loseLeader(t *testing.T, rabbit *cluster.Rabbit) {
 	t.Helper()

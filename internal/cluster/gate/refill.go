@@ -46,12 +46,15 @@ func NextVolumes(before []v1alpha1.NodeVolume, volumes []Volume, now time.Time) 
 
 // Wiped reports whether the Raft members of a pod's node show that it has started without its data: a queue's member is empty, or it lacks
 // the member of the stream coordinator that another node has. A node without a record is new, and RabbitMQ adds that member later.
+// The count of a node that omits members proves nothing. Such a node has data from an earlier version, so it has not been wiped since.
 func Wiped(records []v1alpha1.NodeVolume, members map[string]broker.RaftMembers, pod string) bool {
 	own, most := members[pod], 0
 	for _, other := range members {
 		most = max(most, other.Internal)
 	}
-	return own.Empty > 0 || (own.Internal < most && slices.ContainsFunc(records, func(r v1alpha1.NodeVolume) bool { return r.Name == pod }))
+	lacksCoordinator := own.Internal < most && !own.Incomplete
+	recorded := slices.ContainsFunc(records, func(r v1alpha1.NodeVolume) bool { return r.Name == pod })
+	return own.Empty > 0 || (lacksCoordinator && recorded)
 }
 
 // Refilling names the pods whose nodes need a refill.

@@ -69,9 +69,10 @@ func TestAScaleInWaitsForARemainingNodeThatBoots(t *testing.T) {
 func TestWiped(t *testing.T) {
 	members := map[string]broker.RaftMembers{
 		"whole": {Internal: 2}, "empty queue": {Empty: 1, Internal: 2}, "no coordinator": {Internal: 1}, "new": {Internal: 1},
+		"upgraded to 4.2": {Internal: 1, Incomplete: true},
 	}
-	records := []v1alpha1.NodeVolume{{Name: "whole"}, {Name: "empty queue"}, {Name: "no coordinator"}}
-	for pod, want := range map[string]bool{"whole": false, "empty queue": true, "no coordinator": true, "new": false} {
+	records := []v1alpha1.NodeVolume{{Name: "whole"}, {Name: "empty queue"}, {Name: "no coordinator"}, {Name: "upgraded to 4.2"}}
+	for pod, want := range map[string]bool{"whole": false, "empty queue": true, "no coordinator": true, "new": false, "upgraded to 4.2": false} {
 		if got := Wiped(records, members, pod); got != want {
 			t.Errorf("%s: wiped is %t, want %t", pod, got, want)
 		}

@@ -14,6 +14,9 @@ func TestRaftMembers(t *testing.T) {
 			RaftMembers{Empty: 1, Internal: 1}},
 		"4.1.3": {index + `{raft_cluster="rabbitmq_metadata"} 3` + "\n" + index + `{vhost="/",queue="b"} 0` + "\n",
 			RaftMembers{Empty: 1, Internal: 1}},
+		// These two have the data of 4.1. The second also has a queue that was declared after the upgrade.
+		"4.2.0": {"rabbitmq_identity_info 1\n", RaftMembers{Internal: 1, Incomplete: true}},
+		"4.2.5": {`rabbitmq_detailed_raft_last_written_index{queue="c",vhost="/"} 2.0` + "\n", RaftMembers{Internal: 1, Incomplete: true}},
 		"4.3.6": {short + `{module="rabbit_khepri",ra_system="coordination"} 59.0` + "\n" +
 			short + `{module="rabbit_stream_coordinator",ra_system="coordination"} 5.0` + "\n", RaftMembers{Internal: 2}},
 	} {

@@ -1,5 +1,7 @@
 package broker
 
+import "slices"
+
 // fold combines the values of a series that a page has with several sets of labels.
 type fold int
 
@@ -127,12 +129,15 @@ type RaftMembers struct {
 	Empty int
 	// Internal is the number of members that belong to no queue: those of the metadata store and of the stream coordinator.
 	Internal int
+	// Incomplete: the node has members that it does not report. From 4.2, RabbitMQ omits every member that an earlier version has created.
+	Incomplete bool
 }
 
 // RaftMembers counts the members on a page that has a line for each. The second name is that of RabbitMQ 4.2. RabbitMQ 3.10 can omit
 // the labels of a queue's series. On 3.13 a series without labels can be that of the unused metadata store, which is empty.
 func (m Metrics) RaftMembers(of Capabilities) (n RaftMembers) {
-	for _, name := range []string{"rabbitmq_raft_log_last_written_index", "rabbitmq_raft_last_written_index"} {
+	const before42, from42 = "rabbitmq_raft_log_last_written_index", "rabbitmq_raft_last_written_index"
+	for _, name := range []string{before42, from42} {
 		for _, p := range m.points(name) {
 			if p.labels["queue"] == "" {
 				n.Internal++
@@ -141,6 +146,14 @@ func (m Metrics) RaftMembers(of Capabilities) (n RaftMembers) {
 				n.Empty++
 			}
 		}
+	}
+
+	// Every such node has a member of the metadata store, which is the oldest of its members.
+	isMetadataStore := func(p point) bool { return p.labels["module"] == "rabbit_khepri" }
+	reportsAll := len(m.points(before42)) > 0 || slices.ContainsFunc(m.points(from42), isMetadataStore)
+	if of.RaftMetadataStore && !reportsAll {
+		n.Incomplete = true
+		n.Internal++
 	}
 	return n
 }
