@@ -20,8 +20,7 @@ func (r *Reconciler) reportFailure(ctx context.Context, s *v1alpha1.ClusterSplit
 	before := s.Status.Conditions
 	next := *s.Status.DeepCopy()
 	set := status.Setter{Conditions: &next.Conditions, Generation: s.Generation, Now: r.Now()}
-	set.Set(v1alpha1.ConditionReady, status.No(v1alpha1.ReasonApplyFailed,
-		"a reconcile failed and is retried, so the rest of the status may be outdated: "+status.Cut(failure.Error(), status.ExampleMost)))
+	set.Set(v1alpha1.ConditionReady, status.Failed(failure))
 
 	written, err := r.Writer.SplitStatus(ctx, s, next)
 	if err != nil && !apierrors.IsConflict(err) {

@@ -27,11 +27,12 @@ func (r *Reconciler) schedule(ctx context.Context, s *v1alpha1.WorkloadBackup) (
 			d.Status = backup.Delayed(s, err, r.Now())
 		}
 	}
-	if err := r.report(ctx, s, d.Status, d.Due); err != nil {
-		return reconciler.AfterWrite(err)
-	}
 	if err == nil && len(d.Delete) > 0 {
 		err = r.prune(writelog.WithReason(ctx, "the retention of the schedule"), s, d)
+		d.Status = backup.AfterPruning(s, d.Status, err, r.Now())
+	}
+	if err := r.report(ctx, s, d.Status, d.Due); err != nil {
+		return reconciler.AfterWrite(err)
 	}
 	if err != nil {
 		return ctrl.Result{}, err

@@ -183,5 +183,6 @@ func (r *Reconciler) SetupWithManager(manager ctrl.Manager) error {
 	gone := handler.Funcs{DeleteFunc: func(_ context.Context, e event.DeleteEvent, _ workqueue.TypedRateLimitingInterface[reconcile.Request]) {
 		r.Connector.Forget(string(e.Object.GetUID()))
 	}}
-	return controller.Watches(&v1alpha1.WorkloadCluster{}, gone).WithOptions(options).Complete(r.Wrapped(r))
+	return controller.Watches(&v1alpha1.WorkloadCluster{}, gone).WithOptions(options).
+		Complete(r.Wrapped(r.ReportingFailures(r, &v1alpha1.WorkloadCluster{})))
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
@@ -120,11 +121,24 @@ func ready(in state, out v1alpha1.WorkloadClusterStatus, now time.Time) status.V
 	if staysUnknown(out.Scaling, now) {
 		return status.No(v1alpha1.ReasonReplicationUnknown, "a quorum queue may have too few members, so replace no volume: "+out.Scaling.Message)
 	}
+	if failure := stepFailure(in); status.StaysUnready(failure, in.Object.Status.Conditions, in.Object.Generation) {
+		return status.Failed(failure)
+	}
 	says := fmt.Sprintf("%d nodes of RabbitMQ %s are running and tuned", in.Object.Spec.Nodes(), out.Version)
 	if out.Scaling != nil && in.Spreading.Verb != "" {
 		return status.Yes(v1alpha1.ReasonSpreadingQueues, says+"; "+out.Scaling.Message)
 	}
 	return status.Yes(v1alpha1.ReasonReady, says)
+}
+
+// stepFailure is the first error of a step; nil if there is none. A conflict is not a failure: the reconcile has read an outdated object.
+func stepFailure(in state) error {
+	for _, err := range in.errs {
+		if !apierrors.IsConflict(err) {
+			return err
+		}
+	}
+	return nil
 }
 
 // PolicyNamespacesWarning is for a cluster that uses the deprecated field.

@@ -153,7 +153,7 @@ reasons:
     - "A rollout is paused by an alarm."
     - "Clear the alarm; the rollout resumes."
   ApplyFailed:
-    - "A write failed."
+    - "A write failed, or a reconcile did. An object that is ready keeps `Ready` until all its reconciles have failed for one poll interval."
     - "Check the quoted error for RBAC, quota or admission causes."
   AsExpected:
     - "The condition is met."
