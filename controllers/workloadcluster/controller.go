@@ -22,6 +22,7 @@ import (
 	"github.com/warren-mq/warren/internal/base/writelog"
 	"github.com/warren-mq/warren/internal/cluster/desired"
 	"github.com/warren-mq/warren/internal/kube/status"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/reconciler"
 	"github.com/warren-mq/warren/internal/reconciler/observe"
 )
@@ -101,6 +102,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	if err != nil {
 		return ctrl.Result{}, err
 	}
+	work = broker.WithAddresses(work, desired.NodeAddresses(&cluster, s.Pods))
 	s.Kept = keptBefore(&cluster)
 	for _, step := range steps {
 		err := step.run(r, writelog.WithReason(work, step.reason), s)

@@ -4,6 +4,8 @@ import (
 	"context"
 	"net"
 	"time"
+
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 const (
@@ -14,6 +16,20 @@ const (
 )
 
 type dialFunc = func(ctx context.Context, network, address string) (net.Conn, error)
+
+// toKnownAddress connects to the address that the caller gave for a host with broker.WithAddresses, and leaves other hosts to DNS.
+func toKnownAddress(dial dialFunc) dialFunc {
+	return func(ctx context.Context, network, address string) (net.Conn, error) {
+		host, port, err := net.SplitHostPort(address)
+		if err != nil {
+			return nil, err
+		}
+		if known, found := broker.AddressOf(ctx, host); found {
+			address = net.JoinHostPort(known.String(), port)
+		}
+		return dial(ctx, network, address)
+	}
+}
 
 // hedged starts further attempts beside one that gets no answer, and answers as the first does that ends.
 //

@@ -3,12 +3,18 @@ package management
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net"
+	"net/http"
+	"net/http/httptest"
+	"net/netip"
 	"sync/atomic"
 	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // countedConn counts itself out when it is closed.
@@ -64,5 +70,21 @@ func TestAnUnansweredDialIsHedged(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+func TestAKnownAddressNeedsNoDNS(t *testing.T) {
+	const host = "runtime-0.runtime-nodes.messaging.invalid"
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = fmt.Fprintln(w, "erlang_vm_schedulers 2")
+	}))
+	defer node.Close()
+	listener := netip.MustParseAddrPort(node.Listener.Addr().String())
+	ctx := broker.WithAddresses(t.Context(), map[string]netip.Addr{host: listener.Addr()})
+
+	_, err := NewConnector(Options{}).Runtime(ctx, fmt.Sprintf("http://%s:%d", host, listener.Port()), "")
+
+	if err != nil {
+		t.Error(err)
 	}
 }

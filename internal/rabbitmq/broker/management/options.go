@@ -56,7 +56,7 @@ func (o Options) withDefaults() Options {
 		o.Restarts = 3
 	}
 	if o.Dial == nil {
-		o.Dial = hedged((&net.Dialer{KeepAlive: 30 * time.Second}).DialContext)
+		o.Dial = hedged(toKnownAddress((&net.Dialer{KeepAlive: 30 * time.Second}).DialContext))
 	}
 	if o.OnRequest == nil {
 		o.OnRequest = func(string, string) {}
