@@ -71,7 +71,7 @@ rbac:
 
 # The default memory limit is for up to 500 WorkloadClusters: see Sizing in the README.
 resources:
-  requests: {cpu: 100m, memory: 128Mi}
+  requests: {cpu: 100m, memory: 128Mi, ephemeral-storage: 256Mi}
   limits: {cpu: "1", memory: 512Mi}
 
 podDisruptionBudget:

@@ -39,7 +39,7 @@ spec:
             httpGet: {path: /readyz, port: probes}
             periodSeconds: 5
           resources:
-            requests: {cpu: 100m, memory: 128Mi}
+            requests: {cpu: 100m, memory: 128Mi, ephemeral-storage: 256Mi}
             limits: {cpu: "1", memory: 512Mi}
           securityContext:
             allowPrivilegeEscalation: false

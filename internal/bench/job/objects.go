@@ -3,6 +3,7 @@ package job
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -280,7 +281,7 @@ func podSpec(in Input, run string, t Template) corev1.PodSpec {
 				fromSecret(t, EnvUsername, desired.KeyAdminUser), fromSecret(t, EnvPassword, desired.KeyAdminPassword),
 				{Name: EnvHost, ValueFrom: &corev1.EnvVarSource{FieldRef: &corev1.ObjectFieldSelector{APIVersion: "v1", FieldPath: "spec.nodeName"}}},
 			},
-			Resources:                generator.Resources,
+			Resources:                withLocalStorage(generator.Resources),
 			TerminationMessagePolicy: corev1.TerminationMessageFallbackToLogsOnError,
 			VolumeMounts:             []corev1.VolumeMount{{Name: "plan", MountPath: "/etc/warren-bench", ReadOnly: true}},
 			SecurityContext: &corev1.SecurityContext{
@@ -299,6 +300,20 @@ func podSpec(in Input, run string, t Template) corev1.PodSpec {
 		s.RunAsUser, s.RunAsGroup, s.FSGroup = nil, nil, nil
 	}
 	return spec
+}
+
+// withLocalStorage requests ephemeral-storage for the pod's log, unless the spec has a request, or a limit from which Kubernetes takes one.
+func withLocalStorage(resources corev1.ResourceRequirements) corev1.ResourceRequirements {
+	_, requested := resources.Requests[corev1.ResourceEphemeralStorage]
+	_, limited := resources.Limits[corev1.ResourceEphemeralStorage]
+	if requested || limited {
+		return resources
+	}
+
+	requests := corev1.ResourceList{corev1.ResourceEphemeralStorage: resource.MustParse(desired.JobStorage)}
+	maps.Copy(requests, resources.Requests)
+	resources.Requests = requests
+	return resources
 }
 
 // mountBroker gives the pods what they need of the administrator's Secret, and nothing else.

@@ -147,8 +147,11 @@ func actionPod(c *v1alpha1.WorkloadCluster, set *appsv1.StatefulSet, action Acti
 				{Name: "LC_ALL", Value: "C.UTF-8"}, // or names and passwords beyond ASCII are read as others
 			}, append(speech.variables(), speech.resolver()...)...),
 			Resources: corev1.ResourceRequirements{
-				Requests: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("50m"), corev1.ResourceMemory: resource.MustParse("128Mi")},
-				Limits:   corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("1"), corev1.ResourceMemory: resource.MustParse("512Mi")},
+				Requests: corev1.ResourceList{
+					corev1.ResourceCPU: resource.MustParse("50m"), corev1.ResourceMemory: resource.MustParse("128Mi"),
+					corev1.ResourceEphemeralStorage: resource.MustParse(JobStorage),
+				},
+				Limits: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("1"), corev1.ResourceMemory: resource.MustParse("512Mi")},
 			},
 			SecurityContext:          containerSecurity(),
 			TerminationMessagePolicy: corev1.TerminationMessageFallbackToLogsOnError,

@@ -259,6 +259,8 @@ spec:
           limits:
             cpu: "2"
             memory: 1Gi
+          requests:
+            ephemeral-storage: 256Mi
         securityContext:
           allowPrivilegeEscalation: false
           capabilities:
