@@ -172,7 +172,9 @@ func (p pod) write(t *testing.T) string {
 		Mounts       []mount
 	}
 	out.Hostname = name
-	out.Command = []string{"/bin/sh", "-ec", `sh -ec "$0"; exec docker-entrypoint.sh rabbitmq-server`, expand(setup.Command[2], name)}
+	// The line in the node's hosts file stands in for DNS.
+	const start = `POD_IPS=$(hostname -i) sh -ec "$0"; echo "$(hostname -i) $1" >> ~/.hosts; exec docker-entrypoint.sh rabbitmq-server`
+	out.Command = []string{"/bin/sh", "-ec", start, expand(setup.Command[2], name), desired.NodeHost(p.cluster.Namespace, p.cluster.Name, name)}
 	for _, v := range rabbit.Env {
 		switch from := v.ValueFrom; {
 		case from == nil:

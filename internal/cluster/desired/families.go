@@ -54,12 +54,19 @@ const (
 	resolverFile = homeFolder + "/.inetrc"
 	hostsFile    = homeFolder + "/.hosts"
 	envResolver  = "ERL_INETRC"
+	envAddresses = "POD_IPS"
 )
 
 // knowsItself continues a script that prepares a node's home folder: Erlang finds the node's own name without DNS, which may not have it yet
 // when the node starts, and has it no more when the cluster's Services went first. A command then tries for 54 seconds.
 func knowsItself(in Input) string {
-	return nodeops.Hosts(peerHost(in.Cluster.Namespace, in.Cluster.Name, "$(hostname)"), hostsFile, resolverFile)
+	return nodeops.Hosts(peerHost(in.Cluster.Namespace, in.Cluster.Name, "$(hostname)"), envAddresses, in.ipv6(), hostsFile, resolverFile)
+}
+
+// addressesVariable has the pod's address in each IP family, for knowsItself.
+func addressesVariable() corev1.EnvVar {
+	field := &corev1.ObjectFieldSelector{APIVersion: "v1", FieldPath: "status.podIPs"}
+	return corev1.EnvVar{Name: envAddresses, ValueFrom: &corev1.EnvVarSource{FieldRef: field}}
 }
 
 // withAddresses adds the lines by which listeners that take IPv4 alone take IPv6 as well. An address needs its port beside it.

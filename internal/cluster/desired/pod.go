@@ -95,9 +95,9 @@ func cookieContainer(in Input) corev1.Container {
 		Name:  cookieContainerName,
 		Image: in.Image,
 		Command: []string{"/bin/sh", "-ec", nodeops.NodeCookie(cookieFolder+"/"+KeyErlangCookie, homeFolder+"/"+KeyErlangCookie) +
-			in.distribution().writeFiles() + knowsItself(in) + in.distribution().resolves() + writeLimits(in.Tuning) + in.watchdog() +
+			in.distribution().writeFiles() + knowsItself(in) + in.distribution().resolves() + writeLimits(in.Tuning) + in.beforeRabbitMQ() +
 			in.publicSchema()},
-		Env:             in.distribution().resolver(),
+		Env:             append(in.distribution().resolver(), addressesVariable()),
 		Resources:       resources(in),
 		SecurityContext: containerSecurity(),
 		VolumeMounts: []corev1.VolumeMount{
@@ -209,5 +209,6 @@ func resources(in Input) corev1.ResourceRequirements {
 	if q := in.Tuning.MemoryRequest; q != nil {
 		r.Requests[corev1.ResourceMemory] = *q
 	}
+	r.Requests[corev1.ResourceEphemeralStorage] = localStorage(in.Cluster.Spec.Storage)
 	return r
 }

@@ -16,7 +16,7 @@ func TestPodsHaveNoServiceLinks(t *testing.T) {
 func TestTheWatchdogCanBeTurnedOff(t *testing.T) {
 	for mode, want := range map[v1alpha1.WatchdogMode]bool{"": true, v1alpha1.WatchdogEnabled: true, v1alpha1.WatchdogDisabled: false} {
 		pod := set(t, build(t, "minimal", func(c *v1alpha1.WorkloadCluster) { c.Spec.Erlang.Watchdog = mode })).Spec.Template
-		if got := strings.Contains(asJSON(t, pod), watchFile); got != want {
+		if got := strings.Contains(asJSON(t, pod), "register(warren, "); got != want {
 			t.Errorf("%q: the watchdog is there: %t", mode, got)
 		}
 	}

@@ -26,9 +26,14 @@ func InternodeTLS(ca, certificate, key, file string) string {
 	return "; " + render("internode_tls.sh", values{"CA": ca, "CERTIFICATE": certificate, "KEY": key, "FILE": file})
 }
 
-// Hosts makes Erlang resolve host to the pod's address without DNS.
-func Hosts(host, hostsFile, inetrc string) string {
-	return "\n" + render("hosts.sh", values{"HOST": host, "HOSTS_FILE": hostsFile, "INETRC": inetrc})
+// Hosts makes Erlang resolve host to the pod's address without DNS. The environment variable lists the pod's addresses with commas between
+// them, and those of the other IP family are left out.
+func Hosts(host, variable string, ipv6 bool, hostsFile, inetrc string) string {
+	pattern := "*.*"
+	if ipv6 {
+		pattern = "*:*"
+	}
+	return "\n" + render("hosts.sh", values{"HOST": host, "VARIABLE": variable, "PATTERN": pattern, "HOSTS_FILE": hostsFile, "INETRC": inetrc})
 }
 
 // InetConfig appends the value of an environment variable to the configuration of Erlang's resolver.

@@ -10,11 +10,7 @@ import (
 // a NetworkPolicy, and a Job's next attempt would be a new pod again. The script gives up after ten seconds and never fails, because
 // some Jobs run while a node is down.
 func AwaitNetwork(host string, port int, ipv6 bool) string {
-	family := "inet"
-	if ipv6 {
-		family = "inet6"
-	}
-	return "\n" + render("await_network.sh", values{"HOST": host, "PORT": strconv.Itoa(port), "FAMILY": family})
+	return "\n" + render("await_network.sh", values{"HOST": host, "PORT": strconv.Itoa(port), "FAMILY": family(ipv6)})
 }
 
 // SetLogin has node $1 create or update user $2, with the password in file $3.

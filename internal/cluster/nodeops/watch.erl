@@ -35,9 +35,11 @@ Fenced = fun Fenced(Runs, WasBack) ->
   end
 end,
 Isolated = fun(Heard) ->
-  [_ | _] = Silent = [N || {N, {_, Looks}} <- maps:to_list(Heard), Looks * (Every div 10) >= net_kernel:get_net_ticktime() * 500, lists:member(N, Voters())],
-  true = length(Voters()) > 2 andalso not Most([node() | nodes()] -- Silent),
-  logger:warning("~p are silent: the node is in a minority, and serves nobody", [Silent]),
+  Silent = [N || {N, {_, Looks}} <- maps:to_list(Heard), Looks * (Every div 10) >= net_kernel:get_net_ticktime() * 500, lists:member(N, Voters())],
+  true = Silent =/= [] orelse not Khepri(),
+  Reachable = [node() | nodes()] -- Silent,
+  true = length(Voters()) > 2 andalso not Most(Reachable),
+  logger:warning("~p are unreachable: the node is in a minority, and serves nobody", [Voters() -- Reachable]),
   Runs = monitor(process, rabbit_sup),
   catch rabbit_maintenance:suspend_all_client_listeners(),
   catch [exit(P, kill) || P <- rabbit_networking:local_connections() ++ rabbit_networking:local_non_amqp_connections() ++ rabbit_channel:list_local()],

@@ -27,6 +27,8 @@ import (
 // a majority is back. Looks are counted, not seconds: a node that stood still itself has not listened. It takes two looks at a majority to let clients in, so that
 // a node that missed its pause has ended before.
 //
+// A Mnesia node that loses its majority while it boots never pauses, because RabbitMQ is not watching yet. It turns its clients away too.
+//
 // What collects a node's statistics can crash for good when nodes connect to one another anew (seen on 3.10); the node then says no figures and no
 // alarms until it is restarted. So it is started again. RabbitMQ does not restart the pg scope in which the management API finds the collectors either,
 // and the API of that node then responds with status 500.
@@ -38,8 +40,7 @@ func Watch(every time.Duration) string {
 // and each module is then looked for in each of them: a fifth of the CPU time of a start (4.3.6). The folders of plugins that are enabled it adds anew, and they are read anew.
 var cachePaths = render("cache_paths.erl", nil) + "\n"
 
-// InstallWatch continues a script that prepares a node's home folder. Erlang evaluates .erlang before anything else; what a flag such as -eval names waits until
-// RabbitMQ has started, which it may never do.
-func InstallWatch(every time.Duration, home, file, flag string) string {
-	return "\n" + render("install_watch.sh", values{"PROGRAM": cachePaths + Watch(every), "HOME": home, "FILE": file, "FLAG": flag})
+// Watchdog is all that a node with a watchdog runs before RabbitMQ starts. data is the parent of the node's data directory.
+func Watchdog(every time.Duration, data string) string {
+	return cachePaths + Watch(every) + "\n" + awaitMajority(data)
 }

@@ -464,6 +464,7 @@ spec:
             memory: 4Gi
           requests:
             cpu: "2"
+            ephemeral-storage: 1Gi
             memory: 4Gi
         securityContext:
           allowPrivilegeEscalation: false
@@ -506,12 +507,34 @@ spec:
         - -ec
         - |-
           umask 077; cp /run/secrets/erlang-cookie/.erlang.cookie /var/lib/rabbitmq/.erlang.cookie.new; mv /var/lib/rabbitmq/.erlang.cookie.new /var/lib/rabbitmq/.erlang.cookie; echo '{inet6, false}.' > /var/lib/rabbitmq/.inetrc
-          echo "$(hostname -i | cut -d ' ' -f 1) $(hostname).runtime-nodes.messaging" > /var/lib/rabbitmq/.hosts
+          for address in $(echo "$POD_IPS" | tr , ' '); do
+            case $address in *.*) echo "$address $(hostname).runtime-nodes.messaging" ;; esac
+          done > /var/lib/rabbitmq/.hosts
           echo '{hosts_file, "/var/lib/rabbitmq/.hosts"}. {lookup, [file, native]}.' >> /var/lib/rabbitmq/.inetrc
           echo 'ulimit -S -n 262144 2> /dev/null || ulimit -S -n "$(ulimit -H -n)"
           export ERL_MAX_PORTS="${ERL_MAX_PORTS:-65536}"
           if [ -f /etc/rabbitmq/rabbitmq-env.conf ]; then . /etc/rabbitmq/rabbitmq-env.conf; fi' > /var/lib/rabbitmq/.rabbitmq-env.conf
-          cat > /var/lib/rabbitmq/.watch.erl <<'END'
+          cat > /var/lib/rabbitmq/.start.erl <<'END'
+          fun() ->
+            [_, Host] = string:split(os:getenv("RABBITMQ_NODENAME"), "@"),
+            Name = Host ++ ".svc",
+            Own = inet:getaddrs(Host, inet),
+            Deadline = erlang:monotonic_time(second) + 90,
+            Await = fun
+              Await(0) -> ok;
+              Await(Remaining) ->
+                Answer = inet:getaddrs(Name, inet),
+                Overdue = erlang:monotonic_time(second) > Deadline,
+                if
+                  Answer =:= Own -> timer:sleep(50), Await(Remaining - 1);
+                  Overdue -> io:format("DNS still answers ~p for ~s, and the node starts anyway~n", [Answer, Name]);
+                  true -> timer:sleep(500), Await(10)
+                end
+            end,
+            io:format("Waiting until DNS resolves ~s to the address of this pod~n", [Name]),
+            timer:sleep(1000),
+            Await(10)
+          end().
           spawn(fun Cache() ->
             case application:get_env(rabbit, plugins_dir) of
               undefined -> timer:sleep(20), Cache();
@@ -555,9 +578,11 @@ spec:
             end
           end,
           Isolated = fun(Heard) ->
-            [_ | _] = Silent = [N || {N, {_, Looks}} <- maps:to_list(Heard), Looks * (Every div 10) >= net_kernel:get_net_ticktime() * 500, lists:member(N, Voters())],
-            true = length(Voters()) > 2 andalso not Most([node() | nodes()] -- Silent),
-            logger:warning("~p are silent: the node is in a minority, and serves nobody", [Silent]),
+            Silent = [N || {N, {_, Looks}} <- maps:to_list(Heard), Looks * (Every div 10) >= net_kernel:get_net_ticktime() * 500, lists:member(N, Voters())],
+            true = Silent =/= [] orelse not Khepri(),
+            Reachable = [node() | nodes()] -- Silent,
+            true = length(Voters()) > 2 andalso not Most(Reachable),
+            logger:warning("~p are unreachable: the node is in a minority, and serves nobody", [Voters() -- Reachable]),
             Runs = monitor(process, rabbit_sup),
             catch rabbit_maintenance:suspend_all_client_listeners(),
             catch [exit(P, kill) || P <- rabbit_networking:local_connections() ++ rabbit_networking:local_non_amqp_connections() ++ rabbit_channel:list_local()],
@@ -617,8 +642,34 @@ spec:
             end
           end,
           register(warren, spawn(fun() -> Watch(0, none) end)).
+          fun() ->
+            Directory = "/var/lib/rabbitmq/mnesia/" ++ os:getenv("RABBITMQ_NODENAME"),
+            Members = case file:consult(Directory ++ "/cluster_nodes.config") of {ok, [{All, _}]} -> All; _ -> [] end,
+            Flags = case file:consult(Directory ++ "-feature_flags") of {ok, [Enabled]} -> Enabled; _ -> [] end,
+            Forced = filelib:is_file(Directory ++ "/force_load"),
+            Deadline = erlang:monotonic_time(second) + 45,
+            MayStart = fun() ->
+              Peers = [N || N <- nodes(), lists:member(N, Members)],
+              Missing = Members -- [node() | Peers],
+              [spawn(net_kernel, connect_node, [N]) || N <- Missing],
+              SeenByPeers = lists:append([Seen || {ok, Seen} <- erpc:multicall(Peers, erlang, nodes, [], 5000)]),
+              InMajority = 2 * length(Missing) < length(Members),
+              ReachesAllThatRun = Missing -- SeenByPeers =:= Missing,
+              PausesInMinority = application:get_env(rabbit, cluster_partition_handling) =:= {ok, pause_minority},
+              Overdue = not PausesInMinority andalso erlang:monotonic_time(second) > Deadline,
+              (InMajority andalso ReachesAllThatRun) orelse Overdue
+            end,
+            Await = fun Await() -> MayStart() orelse begin timer:sleep(250), Await() end end,
+            case length(Members) > 1 andalso not lists:member(khepri_db, Flags) andalso not Forced of
+              true ->
+                {ok, _} = application:ensure_all_started(rabbitmq_prelaunch, transient),
+                io:format("Waiting for connections to a majority of ~w~n", [Members]),
+                Await();
+              false -> ok
+            end
+          end().
           END
-          echo '[file:eval("/var/lib/rabbitmq/.watch.erl") || {ok, _} <- [init:get_argument(warren)]].' > /var/lib/rabbitmq/.erlang
+          echo '[file:eval("/var/lib/rabbitmq/.start.erl") || {ok, _} <- [init:get_argument(warren)]].' > /var/lib/rabbitmq/.erlang
           own="/var/lib/rabbitmq/mnesia/rabbit@$(hostname).runtime-nodes.messaging"
           for found in /var/lib/rabbitmq/mnesia/*@* /var/lib/rabbitmq/mnesia/mnesia/*@*; do
             case "$found" in "$own"|*-plugins-expand) continue;; esac
@@ -631,6 +682,12 @@ spec:
             [ "$extra" != 0 ] && [ "$(od -A n -t x1 -N 8 "$index" | tr -d ' ')" = 4f53494900000001 ] || continue
             if truncate -s $((size - extra)) "$index"; then echo "Removed an incomplete record of $extra bytes from $index"; fi
           done
+        env:
+        - name: POD_IPS
+          valueFrom:
+            fieldRef:
+              apiVersion: v1
+              fieldPath: status.podIPs
         image: rabbitmq:4.3-management
         name: erlang-cookie
         resources:
@@ -639,6 +696,7 @@ spec:
             memory: 4Gi
           requests:
             cpu: "2"
+            ephemeral-storage: 1Gi
             memory: 4Gi
         securityContext:
           allowPrivilegeEscalation: false

@@ -1,0 +1,73 @@
+//go:build broker && (!suite || suite_faults_nodes)
+
+package broker_test
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/test/brokers"
+)
+
+// With Mnesia, the node that stopped last has all it needs to start, and RabbitMQ does not pause it. It waits for a second node.
+func TestTheNodeThatStoppedLastDoesNotStartAlone(t *testing.T) {
+	takesLong(t)
+	for _, version := range []string{"3.10.8", "4.1.3"} {
+		t.Run(version, func(t *testing.T) {
+			nodes := threeNodes(t, version)
+			last, second := nodes[0], nodes[1]
+			watchFromItsStart(t, last)
+			for _, node := range []*brokers.Broker{nodes[2], second, last} {
+				_, err := node.Run("rabbitmqctl", "-q", "stop_app")
+				must(t, err)
+			}
+			must(t, nodes[2].Kill())
+			must(t, second.Kill())
+
+			started := make(chan error, 1)
+			go func() { started <- last.Restart() }()
+			logs(t, last, "Waiting for connections to a majority")
+			select {
+			case err := <-started:
+				t.Fatalf("the node has started alone: %v", err)
+			case <-time.After(20 * time.Second): // nothing is to happen, for longer than a start takes
+			}
+
+			must(t, second.Restart())
+			must(t, <-started)
+			sees(t, last, "{1,2}")
+		})
+	}
+}
+
+// A node that loses the others while it boots does not pause. Here RabbitMQ is told to pause only after they have gone.
+func TestAMnesiaNodeThatFindsItselfAloneKeepsNoClients(t *testing.T) {
+	nodes := nodesForFaults(t, "3.10.8")
+	connects := func() bool {
+		connection, err := amqp.Dial(nodes[0].AMQP)
+		return err == nil && connection.Close() == nil
+	}
+	must(t, nodes[1].Kill())
+	must(t, nodes[2].Kill())
+	sees(t, nodes[0], "{0,1}")
+
+	watched(t, nodes[0])
+	within(t, time.Minute, func() (bool, string) { return !connects(), "a node in a minority takes clients" })
+
+	must(t, nodes[1].Restart())
+	within(t, time.Minute, func() (bool, string) { return connects(), "a node in a majority takes no clients" })
+}
+
+// watchFromItsStart has a node start as in Warren's pods from now on.
+func watchFromItsStart(t *testing.T, node *brokers.Broker) {
+	t.Helper()
+	_, err := node.Run("sh", "-ec", desired.Watches(10*time.Second))
+	must(t, err)
+	must(t, os.WriteFile(filepath.Join(node.Dir, "etc", "rabbitmq-env.conf"), []byte("SERVER_START_ARGS="+desired.WatchFlag+"\n"), 0o644))
+	must(t, os.WriteFile(filepath.Join(node.Dir, "etc", "conf.d", "20-pause.conf"), []byte("cluster_partition_handling = pause_minority\n"), 0o644))
+}
