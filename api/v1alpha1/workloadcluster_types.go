@@ -816,7 +816,7 @@ type UpgradeChange struct {
 	// Kept is true if Warren keeps the previous behaviour, so that no action is needed.
 	// +optional
 	Kept bool `json:"kept,omitempty"`
-	// Affected names the first ten queues or connected clients that the change concerns.
+	// Affected names the first ten queues, bindings or connected clients that the change concerns.
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=10
 	// +optional

@@ -32,6 +32,9 @@ func (r *Reconciler) beginUpgrade(ctx context.Context, s *state, resolved desire
 		}
 		next = gate.NextUpgrade(facts)
 	}
+	if next.Verb == gate.UpgradeNone {
+		next = r.nextPatch(ctx, s, resolved)
+	}
 	switch next.Verb {
 	case gate.UpgradeRefuse:
 		return &status.Problem{Reason: v1alpha1.ReasonUpgradeRefused, Message: next.Why}

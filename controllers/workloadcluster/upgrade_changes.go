@@ -39,6 +39,11 @@ func observeChanges(ctx context.Context, r observe.Reader, s *state, target brok
 			return nil, err
 		}
 	}
+	if slices.ContainsFunc(changes, broker.Change.OfBindings) {
+		if usage.ManyWildcards, err = bindingsWithManyWildcards(ctx, api); err != nil {
+			return nil, err
+		}
+	}
 	return gate.FindChanges(changes, usage), nil
 }
 

@@ -53,7 +53,7 @@ func upgradeChanges(changes []gate.FoundChange) (out []v1alpha1.UpgradeChange) {
 			one.Message += " The affected queues are unknown: " + status.Cut(change.Unknown, 256)
 		case change.Unknown != "":
 			one.Message += " The affected clients are unknown: " + status.Cut(change.Unknown, 256)
-		case change.OfQueues() || change.OfClients():
+		case change.OfQueues() || change.OfClients() || change.OfBindings():
 			one.AffectedCount = new(int32(len(change.Affected)))
 		}
 		out = append(out, one)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
@@ -12,6 +13,7 @@ import (
 func testTopology(t *testing.T, s *subject) {
 	t.Run("exchanges", func(t *testing.T) { testExchanges(t, s) })
 	t.Run("bindings", func(t *testing.T) { testBindings(t, s) })
+	t.Run("wildcards", func(t *testing.T) { testWildcards(t, s) })
 	t.Run("unknown-arguments-are-kept-and-not-compared", func(t *testing.T) { testMarks(t, s) })
 	t.Run("C13-only-empty-and-unused-things-are-deleted", func(t *testing.T) { testDeleteUnused(t, s) })
 	t.Run("growing", func(t *testing.T) { testGrow(t, s) })
@@ -96,6 +98,33 @@ func testBindings(t *testing.T, s *subject) {
 	must(t, client.DeleteQueue(ctx, vhost, "q/ö"))
 	if got, err = client.Bindings(ctx, vhost); err != nil || len(got) != 1 {
 		t.Errorf("bindings of a queue that is gone: %+v, %v", got, err)
+	}
+}
+
+// testWildcards: the broker rejects exactly the bindings that its capabilities predict, also in an import.
+func testWildcards(t *testing.T, s *subject) {
+	ctx, client := context.Background(), s.client(t)
+	vhost := s.vhost(t, client, "")
+	must(t, client.PutQueue(ctx, broker.Queue{VHost: vhost, Name: "q", Durable: true}))
+	exchanges := []broker.Exchange{
+		{VHost: vhost, Name: "events", Type: "topic", Durable: true},
+		{VHost: vhost, Name: "jobs", Type: "direct", Durable: true},
+	}
+	for _, e := range exchanges {
+		must(t, client.PutExchange(ctx, e))
+	}
+
+	for _, source := range []string{"events", "jobs", "amq.topic"} {
+		for _, key := range []string{"#.a.#", "#.a.#.b.#", "#.#.#", "###", "a#.b#.#c.#"} {
+			b := broker.Binding{VHost: vhost, Source: source, Destination: "q", RoutingKey: key}
+			for _, err := range []error{client.PutBinding(ctx, b), client.BindExclusive(ctx, vhost, []broker.Binding{b})} {
+				if !s.caps.RejectsBinding(b, exchanges) {
+					must(t, err)
+				} else if !broker.IsInvalid(err) || !strings.Contains(err.Error(), "'#' wildcards") {
+					t.Errorf("binding %s: got %v", b.Route(), err)
+				}
+			}
+		}
 	}
 }
 

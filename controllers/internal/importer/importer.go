@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -106,11 +107,20 @@ func (i *Importer) sendBatch(ctx context.Context, batch definitions.Document) er
 		for _, object := range batch.Objects() {
 			i.refusals[object] = "the broker rejects it: see the broker's log for the cause"
 			if !object.Secret() {
-				i.refusals[object] = err.Error()
+				i.refusals[object] = causeOf(batch, err)
 			}
 		}
 	}
 	return nil
+}
+
+// causeOf a rejected batch is the broker's text, except for the limit on wildcards, which it reports as an unformatted Erlang term.
+func causeOf(batch definitions.Document, err error) string {
+	isOneBinding := batch.Len() == 1 && len(batch.Bindings) == 1
+	if isOneBinding && strings.Contains(err.Error(), "'#' wildcards") {
+		return broker.WildcardRule + " Give it a key with at most two, in the definitions and in its application"
+	}
+	return err.Error()
 }
 
 // Importable is what of a document the broker of c can have and Warren may put there, and what was said of the rest.

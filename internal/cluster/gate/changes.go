@@ -14,12 +14,14 @@ import (
 type Usage struct {
 	Queues  []broker.Queue
 	Clients broker.Clients
+	// ManyWildcards are the bindings that exceed the limit on wildcards.
+	ManyWildcards []broker.Binding
 }
 
 // FoundChange is a change of an upgrade with what it affects in one cluster.
 type FoundChange struct {
 	broker.Change
-	// Affected are queues or clients, sorted. Broken are those of them that would lose messages or stop working.
+	// Affected are queues, clients or bindings, sorted. Broken are those of them that would lose messages or stop working.
 	Affected, Broken []string
 	// Unknown is why Affected may be wrong; "" if the broker has reported all that matters.
 	Unknown string
@@ -35,6 +37,7 @@ func FindChanges(changes []broker.Change, u Usage) (out []FoundChange) {
 		found := FoundChange{Change: change}
 		found.addQueues(u)
 		found.addClients(u.Clients)
+		found.addBindings(u.ManyWildcards)
 		if change.Breaks && !change.Kept {
 			found.Broken = found.Affected
 		}
@@ -131,6 +134,15 @@ func (f *FoundChange) addClients(clients broker.Clients) {
 		}
 	}
 	f.Affected = slices.AppendSeq(f.Affected, maps.Keys(found))
+}
+
+func (f *FoundChange) addBindings(bindings []broker.Binding) {
+	if !f.OfBindings() {
+		return
+	}
+	for _, b := range bindings {
+		f.Affected = append(f.Affected, fmt.Sprintf("binding %s in vhost %s", b.Route(), b.VHost))
+	}
 }
 
 // breaking are the changes that would break something, and that the user has not accepted.

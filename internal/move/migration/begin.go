@@ -80,7 +80,7 @@ func (p *pass) obstacle(i int) string {
 		return "it is a quorum queue with a delivery limit: each broken shovel connection counts as a delivery attempt, and a message over the limit " +
 			"is dropped. Set strategy Drain in the ClusterSplit, or in a new QueueMigration. With Shovel, " + remedy
 	}
-	return cmp.Or(p.changes(i), p.unguarded(&want), p.oversized(has))
+	return cmp.Or(p.changes(i), p.unguarded(&want), p.oversized(has), p.rejectedBinding(spec.Name))
 }
 
 // oversized reports a queue that is known to hold a message which the target rejects.

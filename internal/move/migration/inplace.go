@@ -130,7 +130,7 @@ func (p *pass) unfitHere(i int) string {
 			return fmt.Sprintf("shovel %s in vhost %s may publish to it even while the vhost is closed: delete or stop the shovel first", s.Name, s.VHost)
 		}
 	}
-	return cmp.Or(p.hazard(i), p.tooLarge(q))
+	return cmp.Or(p.hazard(i), p.tooLarge(q), p.rejectedBindingHere(name))
 }
 
 // hazard reports what replacing a queue now would break; "" for nothing. It is checked until the queue is replaced.

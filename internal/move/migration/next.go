@@ -181,10 +181,11 @@ func Next(in Input) (Decision, error) {
 	}
 	p := &pass{in: in, was: ledger, ledger: slices.Clone(ledger), source: byName(in.Source), target: byName(in.Target), waits: make([]string, len(ledger))}
 	p.helpers = FindHelpers(in)
+	p.into = waysOf(in.Source.Bindings)
 	if in.Object.Spec.InPlace() {
 		return p.inPlace()
 	}
-	p.into, p.there, p.missing = waysOf(in.Source.Bindings), waysOf(in.Target.Bindings), map[string]string{}
+	p.there, p.missing = waysOf(in.Target.Bindings), map[string]string{}
 	names := namesOf(in.Object)
 	p.index, p.reached = make(map[string]int, len(names)), map[[3]string]reach{}
 	for i, name := range names {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
 )
 
@@ -41,6 +42,7 @@ const (
 	SharedExchange      Code = "SharedExchange"
 	AlternateLeaves     Code = "AlternateLeaves"
 	ExchangeTypeMissing Code = "ExchangeTypeMissing"
+	BindingKeyRejected  Code = "BindingKeyRejected"
 	ExchangeDiffers     Code = "ExchangeDiffers"
 	PolicyRefused       Code = "PolicyRefused"
 	VHostUnreadable     Code = "VHostUnreadable"
@@ -158,6 +160,7 @@ var meanings = map[Code]meaning{
 	AlternateLeaves: {exchanges, Blocks, "These exchanges have an alternate exchange that routes to a queue on another cluster, so " +
 		"unroutable messages would be dropped. Put the queues in one class, or list that queue in sharedQueues."},
 	ExchangeTypeMissing: {exchanges, Blocks, "The type of these exchanges needs a plugin that the target does not have. " + addPlugin},
+	BindingKeyRejected:  {"bindings", Blocks, "The target would reject these bindings. " + broker.WildcardRule + " " + broker.WildcardRemedy},
 	ExchangeDiffers: {exchanges, Blocks, "The target has exchanges with these names but different properties, and exchanges are " +
 		"immutable. Delete the unused ones on the target."},
 	PolicyRefused: {policies, Blocks, "The target's RabbitMQ version would reject these policies. Change them on the source, or create " +

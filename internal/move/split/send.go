@@ -21,6 +21,7 @@ func (p *planner) send(i int) {
 	for _, v := range p.vhosts {
 		if v.all&(1<<i) != 0 {
 			v.collect(i, &want)
+			v.bindingKeys(i, want.Bindings)
 		}
 	}
 	mapped, said := definitions.Map(want, target.Capabilities)

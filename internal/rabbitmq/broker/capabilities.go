@@ -83,6 +83,8 @@ type Capabilities struct {
 	// OpensUnwrittenSegments: a stream starts although its only segment has zeros in the place of its first messages (3.13, and late
 	// releases of 3.12).
 	OpensUnwrittenSegments bool
+	// LimitsWildcards: a topic exchange rejects a binding whose key has more than two # wildcards, also if it has that binding (4.3.5).
+	LimitsWildcards bool
 	// WALSizeKey is the key of rabbitmq.conf for the size of the quorum queues' write-ahead log. RabbitMQ 4.3 accepts the earlier key, and
 	// ignores it.
 	WALSizeKey string
@@ -108,6 +110,9 @@ const (
 	OldestLine = "3.10"
 	NewestLine = "4.3"
 )
+
+// wildcardLimitSince is the first version with LimitsWildcards. An upgrade names it too.
+var wildcardLimitSince = Version{Major: 4, Minor: 3, Patch: 5}
 
 // lines that exist between the oldest and the newest.
 var lines = []string{"3.10", "3.11", "3.12", "3.13", "4.0", "4.1", "4.2", "4.3"}
@@ -148,6 +153,7 @@ func CapabilitiesOf(v Version) (Capabilities, error) {
 		RepliesCountAsUnroutable: !v.atLeast(4, 2, 0),
 		ProtectsUsers:            v.atLeast(4, 2, 0),
 		OpensUnwrittenSegments:   v.atLeast(3, 13, 0),
+		LimitsWildcards:          v.reaches(wildcardLimitSince),
 		WALSizeKey:               KeyRaftWALSize,
 		MaxMessageSize:           128 << 20,
 		KubernetesPeerDiscovery:  "kubernetes",

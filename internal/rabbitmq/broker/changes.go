@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// Change is a difference in behaviour that applications can notice from a release series on.
+// Change is a difference in behaviour that applications can notice from a version on, which is mostly the first of its series.
 type Change struct {
 	// Name is part of the API: the status shows it, and an annotation accepts it.
 	Name  string
@@ -37,6 +37,7 @@ type Wire struct {
 const (
 	ChangeDeliveryLimit = "delivery-limit"
 	ChangeGlobalQoS     = "global-qos"
+	ChangeWildcards     = "binding-wildcards"
 )
 
 // The keys of rabbitmq.conf for the size of messages.
@@ -138,12 +139,15 @@ var changes = []Change{
 	{Name: "stream-batch-size", Since: firstOf(4, 3), queue: isStream,
 		Effect: "From 4.3.5, the broker rejects a sub-entry batch of the stream protocol that is above 64 MiB uncompressed.",
 		Remedy: "Publish smaller batches, or raise stream.max_uncompressed_sub_entry_batch_size on 4.3.5 or later."},
+	{Name: ChangeWildcards, Since: wildcardLimitSince, Breaks: true,
+		Effect: WildcardRule + " An application that declares an existing one again loses its channel.",
+		Remedy: WildcardRemedy},
 }
 
-// ChangesBetween returns the changes after one release series, up to and including another.
+// ChangesBetween returns the changes after one version, up to and including another.
 func ChangesBetween(from, to Version) []Change {
 	return slices.DeleteFunc(slices.Clone(changes), func(c Change) bool {
-		return firstOf(from.Major, from.Minor).reaches(c.Since) || !to.reaches(c.Since)
+		return from.reaches(c.Since) || !to.reaches(c.Since)
 	})
 }
 
@@ -152,6 +156,9 @@ func (c Change) OfQueues() bool { return c.queue != nil }
 
 // OfClients reports whether the connections tell what the change affects.
 func (c Change) OfClients() bool { return c.client != nil }
+
+// OfBindings reports whether the change affects the bindings for which ExceedsWildcards is true.
+func (c Change) OfBindings() bool { return c.Name == ChangeWildcards }
 
 // AffectsQueue needs the type, arguments and effective definition of a queue.
 func (c Change) AffectsQueue(q *Queue) bool { return c.queue != nil && c.queue(q) }

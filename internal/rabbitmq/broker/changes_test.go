@@ -9,7 +9,7 @@ func TestEachChangeBelongsToOneStep(t *testing.T) {
 	seen := map[string]bool{}
 	for i := range lines[1:] {
 		from, _ := ParseVersion(lines[i])
-		to, _ := ParseVersion(lines[i+1] + ".2")
+		to, _ := ParseVersion(lines[i+1] + ".5")
 		can, _ := CapabilitiesOf(to)
 		for _, c := range ChangesBetween(from, to) {
 			if seen[c.Name] || c.Since.Line() != to.Line() || (c.Remedy == "" && (!c.Kept || c.OfQueues() || c.OfClients())) {

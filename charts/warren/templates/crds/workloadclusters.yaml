@@ -6447,8 +6447,8 @@ spec:
                         that applications can notice.
                       properties:
                         affected:
-                          description: Affected names the first ten queues or connected
-                            clients that the change concerns.
+                          description: Affected names the first ten queues, bindings
+                            or connected clients that the change concerns.
                           items:
                             type: string
                           maxItems: 10

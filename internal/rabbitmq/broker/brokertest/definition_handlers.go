@@ -315,6 +315,9 @@ func (s *Server) importBinding(_ exchange, fields map[string]any) *refusal {
 	if !b.ToExchange {
 		destination = v.queues[b.Destination] != nil
 	}
+	if s.caps.RejectsBinding(b, []broker.Exchange{v.exchanges[b.Source]}) {
+		return tooManyWildcards
+	}
 	if source && destination {
 		v.bind(b)
 		return nil

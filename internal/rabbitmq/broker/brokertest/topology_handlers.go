@@ -250,6 +250,8 @@ func (s *Server) bindingsBetween(r exchange) (reply, *refusal) {
 	return reply{}, notFound
 }
 
+var tooManyWildcards = badRequest("the binding key has too many '#' wildcards")
+
 // postBinding is POST /api/bindings/{vhost}/e/{source}/{q or e}/{destination}.
 func (s *Server) postBinding(r exchange) (reply, *refusal) {
 	v, refused := s.vhostOf(r.names[0])
@@ -277,6 +279,8 @@ func (s *Server) postBinding(r exchange) (reply, *refusal) {
 		return reply{}, &refusal{http.StatusNotFound, "not_found", fmt.Sprintf("no exchange '%s' in vhost '%s'", missing, b.VHost)}
 	case !b.ToExchange && v.queues[b.Destination] == nil:
 		return reply{}, &refusal{http.StatusNotFound, "not_found", fmt.Sprintf("no queue '%s' in vhost '%s'", b.Destination, b.VHost)}
+	case s.caps.RejectsBinding(b, []broker.Exchange{v.exchanges[b.Source]}):
+		return reply{}, tooManyWildcards
 	}
 	v.bind(b)
 	return reply{status: http.StatusCreated}, nil

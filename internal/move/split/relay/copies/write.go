@@ -172,6 +172,13 @@ func (r *Result) copyBinding(b *binding, s *snapshot.Site, out *effects.List) {
 		return
 	}
 
+	// The write would fail in every reconcile, and so keep the cluster from getting anything after it.
+	if s.Rejects(b.Binding) {
+		out.Fail("%s drops the messages that are published there for binding %s, which it cannot have. %s %s",
+			s.Name, s.Parent.Describe(b.Route()), broker.WildcardRule, broker.WildcardRemedy)
+		return
+	}
+
 	action := broker.Action{Verb: broker.Bind, Binding: b.Binding, Why: whyDeclared}
 	if !b.ToExchange && r.leases.Local(s.Parent.Queue(b.Destination)) {
 		out.WriteUnawaited(s, action)

@@ -137,3 +137,9 @@ func (s *Site) DescribePoller(queue string) string {
 	}
 	return "one of the polling connections, such as " + pollers[0].Describe()
 }
+
+// Rejects reports whether the version of a readable site rejects a binding that some cluster has.
+func (s *Site) Rejects(b broker.Binding) bool {
+	// The exchange may have yet to be copied to this site.
+	return slices.ContainsFunc(s.Parent.Observed(), func(other *Site) bool { return s.Capabilities.RejectsBinding(b, other.Exchanges) })
+}

@@ -79,6 +79,12 @@ func (r *Result) serve(s *snapshot.Site, sub subscription, out *effects.List) {
 		}
 		return
 	}
+	// Federation repeats the key on the other clusters. One that rejects it would stop the link for all subscribers of the exchange.
+	if at := slices.IndexFunc(v.Observed(), func(other *snapshot.Site) bool { return other.Rejects(sub.Binding) }); at >= 0 {
+		out.Fail("a subscriber on %s misses the messages of other clusters, because %s rejects its binding %s. %s %s",
+			s.Name, v.Observed()[at].Name, v.Describe(sub.Route()), broker.WildcardRule, broker.WildcardRemedy)
+		return
+	}
 	helper := helperName(s, sub.exchange)
 	if r.helpers[s][helper] == nil && len(r.helpers[s]) >= mostHelpers {
 		out.Problem(unserved+"its vhost has subscribers on more than %d exchanges", v.Describe(sub.Source), s.Name, mostHelpers)
