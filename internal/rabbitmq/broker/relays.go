@@ -37,7 +37,6 @@ type Linker interface {
 	// PermitPublishing lets a user publish to one exchange of a vhost, and do nothing else there.
 	PermitPublishing(ctx context.Context, user, vhost, exchange string) error
 	// PermitFederating lets a user federate one exchange of a vhost into the exchange named into, and do nothing else there.
-	// Where Capabilities.PassiveNeedsConfigure, the user may also configure that exchange.
 	PermitFederating(ctx context.Context, user, vhost, exchange, into string) error
 	// BindExclusive creates bindings, also to the exclusive queues of other connections. It is an import of definitions, after which the
 	// node collects the garbage of all its processes. If a queue is gone, the error is of kind Invalid and the others are bound.

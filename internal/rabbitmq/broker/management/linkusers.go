@@ -39,21 +39,11 @@ func (c *client) PermitPublishing(ctx context.Context, user, vhost, exchange str
 }
 
 // PermitFederating implements broker.Linker. A link declares a queue and two exchanges on its upstream, named after both its ends.
+// It also declares the upstream exchange passively. Where that is refused, it logs an error and continues.
 func (c *client) PermitFederating(ctx context.Context, user, vhost, exchange, into string) error {
-	needsConfigure, err := c.passiveNeedsConfigure(ctx)
-	if err != nil {
-		return err
-	}
-
 	own := "^" + regexp.QuoteMeta("federation: "+exchange+" -> ") + ".*:" + regexp.QuoteMeta(into) + `( [AB])?\z`
-	ownAndUpstream := own + "|" + only(exchange)
-	permissions := rabbithole.Permissions{Configure: own, Write: own, Read: ownAndUpstream}
-	// The link declares the upstream exchange passively each time it connects.
-	if needsConfigure {
-		permissions.Configure = ownAndUpstream
-	}
 	api, result := c.write(ctx, call{op: fmt.Sprintf("permit user %q to federate in vhost %q", user, vhost)})
-	return result(api.UpdatePermissionsIn(vhost, user, permissions))
+	return result(api.UpdatePermissionsIn(vhost, user, rabbithole.Permissions{Configure: own, Write: own, Read: own + "|" + only(exchange)}))
 }
 
 // passiveNeedsConfigure reads the version anew each time: a link is often recreated because an upgrade of its peer has stopped it.

@@ -33,12 +33,12 @@ func recordingWrites(t *testing.T, version string) (broker.Client, <-chan map[st
 	return clientAt(t, server.URL, management.Options{}), writes
 }
 
-func TestALinkUserMayConfigureItsSourceOnlyWhereAPassiveDeclarationNeedsThat(t *testing.T) {
+func TestALinkUserMayConfigureItsSourceOnlyWhereTheLinkNeedsThat(t *testing.T) {
 	for version, want := range map[string]bool{
 		"3.9.29": false, "3.10.8": false, "4.2.5": false, "4.2.6": true, "4.2.7": false, "4.3.0": true, "4.3.1": false, "4.3.6": false,
 	} {
 		client, writes := recordingWrites(t, version)
-		check := func(link string, err error) {
+		check := func(link string, want bool, err error) {
 			t.Helper()
 			if err != nil {
 				t.Fatal(err)
@@ -51,8 +51,8 @@ func TestALinkUserMayConfigureItsSourceOnlyWhereAPassiveDeclarationNeedsThat(t *
 				t.Errorf("%s on %s may configure another name: %s", link, version, configure)
 			}
 		}
-		check("a shovel", client.PermitReading(t.Context(), "link", "/", "orders"))
-		check("a federation link", client.PermitFederating(t.Context(), "link", "/", "orders", "helper"))
+		check("a shovel", want, client.PermitReading(t.Context(), "link", "/", "orders"))
+		check("a federation link", false, client.PermitFederating(t.Context(), "link", "/", "orders", "helper"))
 	}
 }
 
