@@ -573,8 +573,7 @@ func TestPublishersAreHandedOver(t *testing.T) {
 	}
 }
 
-// The nodes of a WorkloadCluster are told whom to trust when a source takes TLS only, and no queue begins before that. What is missing is said. Nothing is left of it
-// when nobody fetches any more.
+// The nodes of a WorkloadCluster are told whom to trust when a source takes TLS only, and no queue begins before that. What is missing is said.
 func TestATargetIsToldWhomToTrust(t *testing.T) {
 	t.Parallel()
 	namespace := newNamespace(t)
@@ -613,11 +612,4 @@ func TestATargetIsToldWhomToTrust(t *testing.T) {
 	if len(told.Data) != 1 || slices.Collect(maps.Values(told.Data))[0] != trusted {
 		t.Errorf("the nodes have %v", told.Data)
 	}
-	must(t, kube.Delete(t.Context(), m))
-	eventually(t, "the nodes trust nobody any more", func() error {
-		if err := get(t, namespace, told.Name, &told); !apierrors.IsNotFound(err) {
-			return fmt.Errorf("the ConfigMap is there: %w", err)
-		}
-		return nil
-	})
 }

@@ -134,6 +134,7 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 		r.measureMembers(s, approved, nil, nil) // no cluster may be read
 		if err == nil {
 			r.abandonRehearsal(s)
+			r.abandonTLSTrial(s)
 		}
 		return out, nil
 	}
@@ -170,7 +171,7 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 	in.Services = services
 	in.Now = r.Now()
 	out.Decision = relay.NextWithVHosts(in)
-	out.Warnings = slices.Concat(out.Warnings, retried.denied, retried.unchecked)
+	out.Warnings = slices.Concat(out.Warnings, retried.denied, retried.unchecked, all.unencrypted())
 	r.beginInterval(in, all, out.Decision)
 
 	// The record announces the writes, so it is stored first. No step is skipped after a failure: the relays need their

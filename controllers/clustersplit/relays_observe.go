@@ -3,6 +3,7 @@ package clustersplit
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -12,6 +13,7 @@ import (
 	"github.com/warren-mq/warren/internal/base/schedule"
 	"github.com/warren-mq/warren/internal/kube/target"
 	"github.com/warren-mq/warren/internal/move/link"
+	"github.com/warren-mq/warren/internal/move/link/encryption"
 	"github.com/warren-mq/warren/internal/move/migration"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/execution"
@@ -32,6 +34,8 @@ type member struct {
 	unknownPlugins bool
 	// trusts is how its nodes verify the other members, by key.
 	trusts map[string]link.Trust
+	// pairs are what those follow from.
+	pairs []encryption.Sample
 }
 
 // members are those of a plan, in its order.
@@ -69,15 +73,8 @@ func (r *Reconciler) observeMembers(ctx context.Context, s *v1alpha1.ClusterSpli
 		m.seen.SetsNoQueueType = split.SetsNoQueueType(m.At.Cluster)
 		m.seen.DefaultDeadLetters = policy.DefaultDeadLettersByVHost(m.At.Cluster)
 		m.seen.Relaxed = split.Relaxed(m.At.Cluster)
-		m.trusts, m.seen.Untrusted = map[string]link.Trust{}, map[string]string{}
-		for _, peer := range all {
-			if peer == m || m.Client == nil || peer.Client == nil {
-				continue
-			}
-			if m.trusts[peer.seen.Key], err = reconciler.Trust(ctx, r.Reader, s.Namespace, peer.End, m.End); err != nil {
-				return nil, err
-			}
-			m.seen.Untrusted[peer.seen.Key] = m.trusts[peer.seen.Key].Missing
+		if err := r.observeEncryption(ctx, s, m, all); err != nil {
+			return nil, err
 		}
 	}
 	return all, nil
@@ -95,7 +92,7 @@ func (r *Reconciler) read(ctx context.Context, s *v1alpha1.ClusterSplit, plan *s
 		return errors.New("it is not the cluster of the approved plan: restore its connection, or approve the new plan")
 	}
 	m.Broker, m.Where = b, reconciler.Where(b, m.At, s.Namespace)
-	m.seen.Address = strings.Join(m.Where.Hosts, ",")
+	m.seen.Address = fmt.Sprint(m.Where.Hosts, m.Where.AlsoTLS)
 	facts, _, err := b.Facts(ctx)
 	if err == nil {
 		m.Behind, err = r.Reader.Behind(ctx, m.At, facts)

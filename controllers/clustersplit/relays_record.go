@@ -11,6 +11,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/base/writelog"
 	"github.com/warren-mq/warren/internal/kube/object"
+	"github.com/warren-mq/warren/internal/move/link/encryption"
 	"github.com/warren-mq/warren/internal/move/link/rehearsal"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/relay"
@@ -22,9 +23,14 @@ type remembered struct {
 	record relay.Record
 	// rehearsal is the last one.
 	rehearsal rehearsal.State
+	// encryption is what the trials of TLS have shown.
+	encryption encryption.Memory
 	// stored is what the ConfigMap of the record holds.
 	stored []byte
 }
+
+// rehearsing reports whether a rehearsal or a trial of TLS is running.
+func (m remembered) rehearsing() bool { return m.rehearsal.Active() || m.encryption.Rehearsal.Active() }
 
 // recallRelays reads the record from its ConfigMap after a restart of the operator.
 func (r *Reconciler) recallRelays(ctx context.Context, s *v1alpha1.ClusterSplit) (remembered, error) {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/move/link/encryption"
 	"github.com/warren-mq/warren/internal/move/link/rehearsal"
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
@@ -13,7 +14,7 @@ import (
 	"github.com/warren-mq/warren/internal/reconciler"
 )
 
-// rehearse begins or continues the rehearsal of a split. A split that is being deleted only removes its scratch objects.
+// rehearse begins or continues the rehearsal of a split, or its trials of TLS. A split that is being deleted no longer rehearses.
 func (r *Reconciler) rehearse(ctx context.Context, s *v1alpha1.ClusterSplit, all members, out *Relayed) error {
 	stage := reconciler.Stage{Prefix: relay.Scratch(s), Ends: all.between, Seen: map[string][]*topology.Vhost{}, Now: r.Now}
 	for _, m := range all {
@@ -25,11 +26,19 @@ func (r *Reconciler) rehearse(ctx context.Context, s *v1alpha1.ClusterSplit, all
 		r.abandonRehearsal(s)
 	}
 	is := r.relays.Get(s.UID)
-	out.Rehearsing = is.rehearsal.Active() || out.Rehearse != nil
-	err := stage.Rehearse(ctx, &is.rehearsal, out.Rehearse)
+	var err error
+	out.Rehearsing, err = stage.Play(ctx, &is.rehearsal, out.Rehearse, &is.encryption, all.pairs(out.Unlinked))
 	r.relays.Set(s.UID, is)
-	out.Unswept = err != nil
+	out.Unswept = err != nil || is.rehearsing()
 	return err
+}
+
+// abandonTLSTrial forgets a running trial whose scratch objects have been removed.
+func (r *Reconciler) abandonTLSTrial(s *v1alpha1.ClusterSplit) {
+	if is, known := r.relays.Lookup(s.UID); known {
+		is.encryption = encryption.Memory{}
+		r.relays.Set(s.UID, is)
+	}
 }
 
 // abandonRehearsal forgets the rehearsal of a split, so that its scratch objects count as leftovers.
@@ -52,8 +61,7 @@ func (r *Reconciler) rehearsing(st *state) bool {
 	for _, t := range st.input.Targets {
 		has = append(has, cmp.Or(t.Has, &definitions.Document{}))
 	}
-	last := r.relays.Get(st.Object.UID).rehearsal
-	return last.Active() || slices.ContainsFunc(has, func(d *definitions.Document) bool {
+	return r.relays.Get(st.Object.UID).rehearsing() || slices.ContainsFunc(has, func(d *definitions.Document) bool {
 		return len(relay.Scratch(st.Object).Leftovers(&topology.Vhost{Queues: d.Queues, Exchanges: d.Exchanges, Policies: d.Policies})) > 0
 	})
 }

@@ -23,7 +23,7 @@ type Relayed struct {
 	relay.Decision
 	// Failure is the first write that failed.
 	Failure string
-	// Rehearsing: a rehearsal is running, or has just ended. Unswept: its scratch objects could not be removed.
+	// Rehearsing: a rehearsal is running, or has just ended. Unswept: its scratch objects still exist.
 	Rehearsing, Unswept bool
 	// Retiring: sourceRetention has passed for the source. Unplanned: the split is not planned until it is edited.
 	Retiring, Unplanned bool

@@ -224,8 +224,7 @@ func (r *Reconciler) revoke(ctx context.Context, s *v1alpha1.ClusterSplit, plan 
 
 // hasLinks reports whether a split has relays, or a running rehearsal.
 func (r *Reconciler) hasLinks(s *v1alpha1.ClusterSplit) bool {
-	last := r.relays.Get(s.UID).rehearsal
-	return len(s.Status.Classes) > 0 || last.Active()
+	return len(s.Status.Classes) > 0 || r.relays.Get(s.UID).rehearsing()
 }
 
 func (r *Reconciler) removeAccess(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, at target.Target) error {

@@ -20,6 +20,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/base/writelog"
 	"github.com/warren-mq/warren/internal/kube/object"
+	"github.com/warren-mq/warren/internal/move/link/encryption"
 	"github.com/warren-mq/warren/internal/move/link/rehearsal"
 	"github.com/warren-mq/warren/internal/move/migration"
 	"github.com/warren-mq/warren/internal/move/split/execution"
@@ -46,6 +47,8 @@ type Reconciler struct {
 	probed reconciler.Memo[types.UID, probe]
 	// rehearsed is the last rehearsal of each migration.
 	rehearsed reconciler.Memo[types.UID, rehearsal.State]
+	// encryption is what the trials of TLS have shown.
+	encryption reconciler.Memo[types.UID, encryption.Memory]
 }
 
 // +kubebuilder:rbac:groups=rabbitmq.warren.dev,resources=queuemigrations,verbs=list;watch;patch
@@ -135,6 +138,7 @@ func (r *Reconciler) pass(ctx context.Context, m *v1alpha1.QueueMigration, outco
 	}
 	in.Heard, in.Tried, in.Now = heard, maps.Collect(r.tried.All), r.Now()
 	in.TargetName, in.Rehearsal = target.Where.Name, new(r.rehearsed.Get(m.UID))
+	in.Trust = r.encryption.Get(m.UID).Trust(migration.EncryptionSample(in), in.Now)
 	if !m.Spec.InPlace() {
 		in.Holders = Holders(ctx, source, m.Spec.VHost, migration.Hoarded(heard))
 	}
@@ -236,6 +240,7 @@ func (r *Reconciler) forget(m *v1alpha1.QueueMigration) {
 	r.wrote.Delete(m.UID)
 	r.probed.Delete(m.UID)
 	r.rehearsed.Delete(m.UID)
+	r.encryption.Delete(m.UID)
 	r.paused.Delete(m.UID)
 	for marker := range r.tried.All {
 		if strings.HasPrefix(marker, migration.Prefix(string(m.UID))) {

@@ -153,7 +153,7 @@ func observeMigration(ctx context.Context, r observe.Reader, m *v1alpha1.QueueMi
 		if c := target.At.Cluster; c != nil {
 			in.MessageSize = split.MessageLimitOf(c).Bytes(in.Target.Capabilities)
 		}
-		if in.Trust, err = reconciler.Trust(ctx, r, m.Namespace, source, target); err != nil {
+		if in.TLS, err = reconciler.TLSOffer(ctx, r, m.Namespace, source, target); err != nil {
 			return in, err
 		}
 	}

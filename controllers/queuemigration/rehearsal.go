@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/warren-mq/warren/internal/move/link/encryption"
 	"github.com/warren-mq/warren/internal/move/link/rehearsal"
 	"github.com/warren-mq/warren/internal/move/migration"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
@@ -22,14 +23,22 @@ func (r *Reconciler) stage(source, target reconciler.End, in migration.Input) re
 	}
 }
 
-// rehearse begins or continues the rehearsal of a migration, and has the next reconcile follow soon. A migration that is being deleted
-// only removes its scratch objects.
+// rehearse begins or continues the rehearsal of a migration or its trial of TLS, and has the next reconcile follow soon. A migration that
+// is being deleted only removes its scratch objects.
 func (r *Reconciler) rehearse(ctx context.Context, d *migration.Decision, source, target reconciler.End, in migration.Input) error {
 	if !in.Object.DeletionTimestamp.IsZero() {
 		in.Rehearsal = &rehearsal.State{}
 	}
-	active := in.Rehearsal.Active() || d.Rehearse != nil
-	err := r.stage(source, target, in).Rehearse(ctx, in.Rehearsal, d.Rehearse)
+	pair := migration.EncryptionSample(in)
+	pair.Needed = migration.NeedsShovels(in, *d)
+	tls := r.encryption.Get(in.Object.UID)
+
+	active, err := r.stage(source, target, in).Play(ctx, in.Rehearsal, d.Rehearse, &tls, []encryption.Sample{pair})
+	r.encryption.Set(in.Object.UID, tls)
+
+	if why := tls.Trust(pair, r.Now()).Unencrypted; why != "" && in.Trust.Unencrypted == "" {
+		r.reportUnencrypted(in, why)
+	}
 	if r.rehearsed.Set(in.Object.UID, *in.Rehearsal); active {
 		d.LookAgain = time.Second
 		r.wrote.Set(in.Object.UID, r.Now())

@@ -25,12 +25,21 @@ func (r *Reconciler) obey(ctx context.Context, m *v1alpha1.QueueMigration, o mig
 	if err := ends.Create(ctx, o.Link(m)); err != nil || o.Again || m.Spec.InPlace() {
 		return err
 	}
+	if why := in.Trust.Unencrypted; why != "" {
+		r.reportUnencrypted(in, why)
+	}
 	if o.BrokerText != "" {
 		o.Why += ": " + o.BrokerText
 	}
 	r.Events.Eventf(m, nil, corev1.EventTypeNormal, "FetchingQueue", string(o.Verb), "%s",
 		reconciler.Note(fmt.Sprintf("%s starts a shovel for queue %q: %s", target.Where.Name, o.Queue, o.Why)))
 	return nil
+}
+
+// reportUnencrypted warns that the shovels cannot use the TLS that the source offers.
+func (r *Reconciler) reportUnencrypted(in migration.Input, why string) {
+	r.Events.Eventf(in.Object, nil, corev1.EventTypeWarning, "ShovelsNotEncrypted", "Observe", "%s",
+		reconciler.Note(fmt.Sprintf("the shovels of %s connect to %s without TLS, because %s", in.TargetName, in.SourceName, why)))
 }
 
 // removeAccess deletes the users and shovels of a migration on one cluster, and what its rehearsal has there.

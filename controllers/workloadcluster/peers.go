@@ -3,6 +3,7 @@ package workloadcluster
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -51,7 +52,10 @@ func relayPeers(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadClust
 	return out, nil
 }
 
-// authoritiesOf returns the CA certificates of the peers that require TLS. One that cannot be read stays as the ConfigMap has it.
+// keptAuthorityBytes is the size up to which the ConfigMap keeps the CA certificates of former peers. It holds at most 1 MiB.
+const keptAuthorityBytes = 512 << 10
+
+// authoritiesOf returns the CA certificates of the peers. One that cannot be read stays as the ConfigMap has it.
 func authoritiesOf(ctx context.Context, r observe.Reader, peers []peer, has *corev1.ConfigMap) (map[string]string, error) {
 	out := map[string]string{}
 	for _, p := range peers {
@@ -69,5 +73,24 @@ func authoritiesOf(ctx context.Context, r observe.Reader, peers []peer, has *cor
 			out[key] = text
 		}
 	}
+	if has != nil {
+		keepFormerPeers(out, has.Data)
+	}
 	return out, nil
+}
+
+// keepFormerPeers adds the distributed certificates that no object asks for any more. The links of a deleted split keep running, and
+// read their file whenever they reconnect. Only a link that names a file trusts it.
+func keepFormerPeers(wanted, distributed map[string]string) {
+	size := 0
+	for _, text := range wanted {
+		size += len(text)
+	}
+	for _, key := range slices.Sorted(maps.Keys(distributed)) {
+		text := distributed[key]
+		if wanted[key] == "" && size+len(text) <= keptAuthorityBytes {
+			wanted[key] = text
+			size += len(text)
+		}
+	}
 }

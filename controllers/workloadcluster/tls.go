@@ -84,13 +84,13 @@ func Authorities(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadClus
 	return authoritiesOf(ctx, r, peers, has)
 }
 
-// sourceCA of a cluster that takes TLS only; "" for any other.
+// sourceCA of a cluster; "" if it has none.
 func sourceCA(ctx context.Context, r observe.Reader, namespace string, at target.Target) (string, error) {
 	if at.Cluster == nil && at.Secret == "" {
 		return "", fmt.Errorf("no cluster: %s", at.Message)
 	}
 	b, err := r.Open(ctx, namespace, at, false)
-	if err != nil || !reconciler.Where(b, at, namespace).TLS {
+	if err != nil {
 		return "", err
 	}
 	return b.Target().CABundle, nil

@@ -3,6 +3,7 @@ package workloadcluster
 import (
 	"errors"
 	"maps"
+	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -27,6 +28,15 @@ func TestAuthoritiesBesideAMigrationInPlace(t *testing.T) {
 		if got, err := Authorities(t.Context(), readerOf([]client.Object{m}, nil), clusterNamed(name), nil); err != nil || len(got) > 0 {
 			t.Errorf("%s: %v, %v", name, got, err)
 		}
+	}
+}
+
+// The links of a deleted split keep running, and read their CA certificate whenever they reconnect.
+func TestTheCAOfAFormerPeerStays(t *testing.T) {
+	distributed := &corev1.ConfigMap{Data: map[string]string{"a.pem": "former", "b.pem": strings.Repeat("x", keptAuthorityBytes)}}
+	got, err := authoritiesOf(t.Context(), observe.Reader{}, nil, distributed)
+	if err != nil || len(got) != 1 || got["a.pem"] != "former" {
+		t.Errorf("the nodes keep %d certificates: %v", len(got), err)
 	}
 }
 

@@ -29,6 +29,8 @@ func WhereOf(at target.Target, hosts string, tls bool, namespace string) routes.
 		out.TLS = tls
 	case c.Spec.TLS != nil && c.Spec.TLS.Required:
 		out.TLS, out.Hosts = true, []string{fmt.Sprintf("%s:%d", desired.ClientHost(c.Namespace, c.Name), desired.PortAMQPS)}
+	case c.Spec.TLS != nil:
+		out.AlsoTLS = true
 	}
 	return out
 }

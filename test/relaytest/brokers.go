@@ -130,7 +130,8 @@ func (w *World) remote(l relay.Link) broker.Remote {
 	if l.From == l.To {
 		return broker.Remote{}
 	}
-	return broker.Remote{Connects: true, Generation: link.Generation}
+	runner, peer := l.Ends()
+	return broker.Remote{Connects: true, TLS: w.Cluster(runner).ProvenTLS[peer], Generation: link.Generation}
 }
 
 func (w *World) running(l relay.Link) relay.Shovel {

@@ -13,7 +13,7 @@ import (
 // queue is to come by TLS.
 const authoritiesFolder = "/etc/warren-authorities"
 
-// AuthoritiesName of the ConfigMap that the folder shows; it is there only while somebody needs it.
+// AuthoritiesName of the ConfigMap that the folder shows; it is there once a link has needed it.
 func AuthoritiesName(cluster string) string { return cluster + "-authorities" }
 
 // AuthorityKey of a cluster in that ConfigMap, by what an object in a namespace calls the cluster. What the file holds may change, its name does not.

@@ -9,8 +9,14 @@ import (
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
-// Trust is by what the target checks a source that takes TLS only.
+// Trust is how a link that is created now connects to its peer, and verifies it.
 type Trust struct {
+	// Hosts are the TLS addresses of the peer, which replace its others; nil if the link does not use them.
+	Hosts []string
+	// Proven: a trial has shown that links can connect to those.
+	Proven bool
+	// Unencrypted is why the link cannot use the TLS that its peer offers; "" if it can, or that is not known yet.
+	Unencrypted string
 	// File on each node of the target, with the authority.
 	File string
 	// Missing says why the target could not fetch now; "" when nothing is.
@@ -21,6 +27,9 @@ type Trust struct {
 // in a file of the cluster that fetches. Whatever a version or its configuration would do without being told is told.
 func Addresses(w routes.Where, username, password string, trusted Trust) (out []string) {
 	escape := func(text string) string { return strings.ReplaceAll(url.QueryEscape(text), "+", "%20") }
+	if trusted.Hosts != nil {
+		w.Hosts, w.TLS = trusted.Hosts, true
+	}
 	for _, host := range w.Hosts {
 		at := url.URL{Scheme: "amqp", User: url.UserPassword(username, password), Host: strings.TrimSpace(host)}
 		options := "heartbeat=5&connection_timeout=5000&" + broker.GenerationOption + "=" + Generation

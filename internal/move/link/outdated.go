@@ -14,10 +14,15 @@ const (
 	mostReplaced = 250
 )
 
-// Outdated returns why a declared shovel or upstream has to be replaced although it may work; "" if it does not.
-func Outdated(declared broker.Remote) string {
-	if declared.Connects && declared.Generation != Generation {
+// Outdated returns why a declared shovel or upstream has to be replaced although it may work; "" if it does not. provenTLS is Trust.Proven.
+func Outdated(declared broker.Remote, provenTLS bool) string {
+	switch {
+	case !declared.Connects:
+		return ""
+	case declared.Generation != Generation:
 		return "its password may have leaked"
+	case provenTLS && !declared.TLS:
+		return "it connects without TLS"
 	}
 	return ""
 }

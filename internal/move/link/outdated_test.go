@@ -22,9 +22,22 @@ func TestOutdated(t *testing.T) {
 		"no URIs are reported": {},
 	} {
 		shovel := broker.ShovelOf("/", "link", map[string]any{"src-uri": c.from, "dest-uri": c.to})
-		if why := Outdated(shovel.Remote); (why != "") != c.outdated {
+		if why := Outdated(shovel.Remote, false); (why != "") != c.outdated {
 			t.Errorf("%s: got %q", name, why)
 		}
+	}
+}
+
+func TestALinkChangesToTLSOnlyOnceThatIsProven(t *testing.T) {
+	at := routes.Where{Hosts: []string{"old:5672"}, VHost: "/"}
+	plain := broker.RemoteOf(Addresses(at, "link", "secret", Trust{})[0])
+	secure := broker.RemoteOf(Addresses(at, "link", "secret", Trust{Hosts: []string{"old:5671"}, File: "/ca.pem"})[0])
+
+	if Outdated(plain, true) == "" {
+		t.Error("a link stays without TLS")
+	}
+	if why := Outdated(plain, false) + Outdated(secure, true) + Outdated(broker.Remote{}, true); why != "" {
+		t.Errorf("a link is replaced because %s", why)
 	}
 }
 

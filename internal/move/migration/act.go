@@ -47,6 +47,9 @@ func (p *pass) act() {
 
 // tend says what a shovel needs; nil for nothing.
 func (p *pass) tend(queue string, s Shovel) *ShovelOrder {
+	if p.in.Trust.Missing != "" {
+		return nil // a new shovel could not connect
+	}
 	heard := p.out.Heard[queue]
 	put := ShovelOrder{Verb: PutShovel, Name: p.shovelOf(queue), Queue: queue, Mirrored: p.mirrored(queue)}
 	failing, again := "", false

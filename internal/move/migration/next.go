@@ -12,6 +12,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/base/schedule"
 	"github.com/warren-mq/warren/internal/move/link"
+	"github.com/warren-mq/warren/internal/move/link/encryption"
 	"github.com/warren-mq/warren/internal/move/link/rehearsal"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
@@ -39,6 +40,8 @@ type Input struct {
 	Shovels map[string]Shovel
 	// MessageSize is the max_message_size of the target, with strategy Shovel; 0 if it is unknown.
 	MessageSize int64
+	// TLS is how the target could connect to the source with it, with strategy Shovel.
+	TLS encryption.Offer
 	// Trust of the target in the source, with strategy Shovel.
 	Trust link.Trust
 	// Backup names one that is taking snapshots of the source or the target; "" if none is.
@@ -532,6 +535,8 @@ func (p *pass) noise(name string, old *broker.Queue) string {
 		return p.in.SourceName + " to report whether " + name + " receives messages: statistics are disabled"
 	case *old.Messages > 0 && p.in.Shovels[p.shovelOf(name)].State == broker.ShovelStarting:
 		return fmt.Sprintf("the shovel to connect to %s, which holds %d messages of %s: check the log of the target's nodes for the cause", p.in.SourceName, *old.Messages, name)
+	case *old.Messages > 0 && p.in.Trust.Missing != "" && !p.in.Shovels[p.shovelOf(name)].Runs():
+		return "the shovel of " + name + ": " + p.in.Trust.Missing
 	case *old.Messages > 0 && old.Consumers != nil && *old.Consumers == 0:
 		return fmt.Sprintf("consumers of %s on %s, which holds %d messages", name, p.in.SourceName, *old.Messages)
 	case old.Unacknowledged != nil && p.out.Heard[name].hoarded(hoard):

@@ -18,7 +18,7 @@ func (p *pass) replaceOutdated(queues []string) {
 	left := link.Replaceable(len(queues), replacing)
 	for _, queue := range queues {
 		shovel := p.in.Shovels[p.shovelOf(queue)]
-		why := link.Outdated(shovel.Remote)
+		why := link.Outdated(shovel.Remote, p.in.Trust.Proven)
 		if why == "" || left == 0 {
 			continue
 		}

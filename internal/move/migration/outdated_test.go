@@ -55,6 +55,24 @@ func TestOutdatedShovelsAreReplacedInTurn(t *testing.T) {
 	}
 }
 
+func TestAShovelChangesToTLS(t *testing.T) {
+	in := fetchingTwo(broker.Remote{Connects: true, Generation: link.Generation})
+	in.Trust.Proven = true
+	if got := replacedIn(t, &in, broker.ShovelRunning); len(got) != 1 {
+		t.Errorf("the shovels of %q are replaced", got)
+	}
+}
+
+func TestANewShovelWaitsForTheTrialOfTLS(t *testing.T) {
+	in := fetchingTwo(broker.Remote{})
+	in.Shovels = nil
+	in.Trust.Missing = "Warren is checking TLS"
+	d, err := Next(in)
+	if err != nil || len(d.Shovels) > 0 || !NeedsShovels(in, d) {
+		t.Errorf("got %+v, %v", d, err)
+	}
+}
+
 func TestAShovelIsNotReplacedByOneThatCannotVerifyTheSource(t *testing.T) {
 	in := fetchingTwo(broker.Remote{Connects: true})
 	in.Trust.Missing = "the CA certificate is missing"

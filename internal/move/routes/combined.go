@@ -336,6 +336,10 @@ func Variables(files []string) (map[string]string, error) {
 // variables of a cluster under a prefix. Those of another one do not hold for it when only one of the two has TLS.
 func (c Cluster) variables(prefix string, withTLS bool, into map[string]string) {
 	into[prefix+"_HOSTS"] = strings.Join(c.Hosts, ",")
+	if c.servesBoth() { // applications without the client library may rely on a port
+		into[prefix+"_HOSTS"] = c.addresses(plainPort)
+		into[prefix+"_TLS_ADDRESSES"] = c.addresses(tlsPort)
+	}
 	if withTLS {
 		into[prefix+"_TLS"] = strconv.FormatBool(c.TLS != nil)
 	}

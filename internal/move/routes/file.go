@@ -1,7 +1,12 @@
 // Package routes reads, writes and combines the routes file that tells applications where their queues are. It is pure.
 package routes
 
-import "encoding/json"
+import (
+	"encoding/json"
+	"net/url"
+	"slices"
+	"strings"
+)
 
 // The phases of the client library.
 const (
@@ -21,6 +26,8 @@ type Where struct {
 	VHost string
 	// TLS is all that it takes.
 	TLS bool
+	// AlsoTLS: the Hosts have the default plaintext port, and serve TLS on its default port too.
+	AlsoTLS bool
 }
 
 // File is the routes file of the client library: docs/client-routing.md.
@@ -44,14 +51,45 @@ type tls struct {
 	Enabled bool `json:"enabled"`
 }
 
+// The default ports of AMQP.
+const (
+	plainPort = ":5672"
+	tlsPort   = ":5671"
+)
+
 // Cluster returns the entry of a file.
+//
+// A cluster that serves both plaintext and TLS is listed without a port. A client then takes the default port of whichever it is
+// configured for. An additional field could not offer TLS: clients of version 1 reject a file with a field that they do not know.
 func (w Where) Cluster() Cluster {
-	out := Cluster{Hosts: w.Hosts, VHost: w.VHost}
+	out := Cluster{VHost: w.VHost}
 	if w.TLS {
 		out.TLS = &tls{Enabled: true}
 	}
+	for _, host := range w.Hosts {
+		switch {
+		case w.AlsoTLS:
+			host = strings.TrimSuffix(host, plainPort)
+		case !w.TLS && !hasPort(host):
+			host += plainPort
+		}
+		out.Hosts = append(out.Hosts, host)
+	}
 	return out
 }
+
+func hasPort(host string) bool {
+	address := url.URL{Host: strings.TrimSpace(host)}
+	return address.Port() != ""
+}
+
+// servesBoth reports whether the entry leaves the choice of TLS to the client.
+func (c Cluster) servesBoth() bool {
+	return c.TLS == nil && len(c.Hosts) > 0 && !slices.ContainsFunc(c.Hosts, hasPort)
+}
+
+// addresses returns the hosts of an entry that has no ports, with this one.
+func (c Cluster) addresses(port string) string { return strings.Join(c.Hosts, port+",") + port }
 
 // Class moves from Old to Cluster.
 type Class struct {

@@ -118,6 +118,9 @@ type Overview struct {
 	StatisticsOff bool `json:"disable_stats"`
 	// OperatorPoliciesWritable is nil before RabbitMQ 3.11.9, which cannot lock them.
 	OperatorPoliciesWritable *bool `json:"is_op_policy_updating_enabled,omitempty"`
+	// TLSPort is that of a node's listener for AMQP with TLS, and 0 if the nodes have only plaintext ones. It is nil if no listener
+	// for AMQP is reported, as without statistics, without the tag monitoring, and while the only node starts.
+	TLSPort *int `json:"-"`
 }
 
 // Runtime is what one node's Prometheus endpoint says of it; a nil pointer is a series that was absent. A node says so from its

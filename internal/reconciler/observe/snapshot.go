@@ -84,6 +84,8 @@ type ClusterFacts struct {
 	Name string
 	// StatisticsOff: it collects no statistics.
 	StatisticsOff bool
+	// TLSPort is that of broker.Overview.
+	TLSPort *int
 	// id of the cluster; anonymous: this user may not read it.
 	id        string
 	anonymous bool
@@ -279,7 +281,7 @@ func (b Broker) Facts(ctx context.Context) (ClusterFacts, time.Time, error) {
 		}
 		id, _ := parameters[clusterID].(string)
 		return ClusterFacts{Capabilities: capabilities, Nodes: nodes, Name: overview.ClusterName, StatisticsOff: overview.StatisticsOff,
-			id: id, anonymous: anonymous}, err
+			TLSPort: overview.TLSPort, id: id, anonymous: anonymous}, err
 	})
 }
 

@@ -33,17 +33,17 @@ func TestRoutesFollowTheCutoverInBothDirections(t *testing.T) {
 		hosts, old string
 		departed   bool
 	}{
-		{v1alpha1.HomeSource, v1alpha1.CutoverSettled, "old", "", false},
-		{v1alpha1.HomeSource, v1alpha1.CutoverSwitching, "new", "old", false},
-		{v1alpha1.HomeTarget, v1alpha1.CutoverDraining, "new", "", true},
-		{v1alpha1.HomeTarget, v1alpha1.CutoverSettled, "new", "", true},
-		{v1alpha1.HomeTarget, v1alpha1.CutoverSwitching, "old", "new", true},
-		{v1alpha1.HomeSource, v1alpha1.CutoverDraining, "old", "", false},
-		{v1alpha1.HomeSource, v1alpha1.CutoverSettled, "old", "", false},
+		{v1alpha1.HomeSource, v1alpha1.CutoverSettled, "old:1", "", false},
+		{v1alpha1.HomeSource, v1alpha1.CutoverSwitching, "new:1", "old:1", false},
+		{v1alpha1.HomeTarget, v1alpha1.CutoverDraining, "new:1", "", true},
+		{v1alpha1.HomeTarget, v1alpha1.CutoverSettled, "new:1", "", true},
+		{v1alpha1.HomeTarget, v1alpha1.CutoverSwitching, "old:1", "new:1", true},
+		{v1alpha1.HomeSource, v1alpha1.CutoverDraining, "old:1", "", false},
+		{v1alpha1.HomeSource, v1alpha1.CutoverSettled, "old:1", "", false},
 	} {
 		s, plan := relayedSplit(step.home, step.phase)
-		layouts := Layouts(s, plan, routes.Where{Name: "old", Hosts: []string{"old"}},
-			map[string]routes.Where{"n/a": {Name: "a", Hosts: []string{"new"}}})
+		layouts := Layouts(s, plan, routes.Where{Name: "old", Hosts: []string{"old:1"}},
+			map[string]routes.Where{"n/a": {Name: "a", Hosts: []string{"new:1"}}})
 		var err error
 		if file, err = routes.Combined(file, layouts["/"], nil); err != nil {
 			t.Fatal(err)
@@ -57,11 +57,11 @@ func TestRoutesFollowTheCutoverInBothDirections(t *testing.T) {
 
 func TestSingleActiveConsumersAreNeverSentToBothClusters(t *testing.T) {
 	file := ""
-	for home, want := range []string{"new", "old"} {
+	for home, want := range []string{"new:1", "old:1"} {
 		s, plan := relayedSplit([]v1alpha1.SplitHome{v1alpha1.HomeSource, v1alpha1.HomeTarget}[home], v1alpha1.CutoverSwitching)
 		plan.Queues[0].Arguments = map[string]any{"x-single-active-consumer": true}
-		layouts := Layouts(s, plan, routes.Where{Name: "old", Hosts: []string{"old"}},
-			map[string]routes.Where{"n/a": {Name: "a", Hosts: []string{"new"}}})
+		layouts := Layouts(s, plan, routes.Where{Name: "old", Hosts: []string{"old:1"}},
+			map[string]routes.Where{"n/a": {Name: "a", Hosts: []string{"new:1"}}})
 		var err error
 		if file, err = routes.Combined(file, layouts["/"], nil); err != nil {
 			t.Fatal(err)
@@ -126,7 +126,7 @@ func TestServiceFaults(t *testing.T) {
 }
 
 func TestAnApprovedPlanFollowsTheVHostsWithoutQueues(t *testing.T) {
-	approved, now := &split.Plan{Hash: "1", WithoutQueues: []string{"deleted", "kept", "lost"}}, &split.Plan{WithoutQueues: []string{"new"}}
+	approved, now := &split.Plan{Hash: "1", WithoutQueues: []string{"deleted", "kept", "lost"}}, &split.Plan{WithoutQueues: []string{"new:1"}}
 	source := definitions.Document{Exchanges: []broker.Exchange{{VHost: "kept"}, {VHost: "new"}}}
 	mayLeave := func(vhost string) bool { return vhost != "lost" }
 	for prepared, want := range map[bool]string{false: "kept lost", true: "kept lost new"} {

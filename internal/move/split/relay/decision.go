@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/move/link/encryption"
 	"github.com/warren-mq/warren/internal/move/link/rehearsal"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/relay/budget"
@@ -74,6 +75,8 @@ type Decision struct {
 	Actions map[string][]broker.Action
 	// Unlink must succeed before Link: two links in opposite directions would pass messages back and forth.
 	Unlink, Link []Link
+	// Unlinked are the pairs of clusters that lack a link, or are to rehearse one.
+	Unlinked map[encryption.Pair]bool
 	// Subscriptions follow the Actions, by cluster key. Subscribers and queues that expire come and go at any time, so nothing waits for
 	// these writes, and one that finds its queue gone has not failed. Subscribed: a cluster without events has helpers, so only polls
 	// find its subscribers.
@@ -188,6 +191,7 @@ func (p parts) decision(snap *snapshot.Snapshot, out *effects.List) Decision {
 		Subscriptions: out.Unawaited,
 		Unlink:        p.links.Remove,
 		Link:          p.links.Create,
+		Unlinked:      out.Unlinked,
 		Close:         p.cutover.Close,
 		Rehearse:      p.cutover.Rehearsal.Begin,
 		Classes:       p.cutover.Classes,

@@ -136,7 +136,7 @@ func recordHomes(in Input, builder snapshot.Builder, resumed cutover.Resumed, ou
 		d.Record.Notices = in.Record.Notices.With(out.Notices, in.Now)
 		d.Record.Faults = in.Record.Faults.With(out.Faults, in.Now)
 
-		trial := cutover.PlanRehearsal(snap, copies.Unread(snap, leases), in.Rehearsal)
+		trial := cutover.PlanRehearsal(snap, copies.Unread(snap, leases), in.Rehearsal, out)
 		d.Rehearse = trial.Begin
 		d.RehearsalFailure = trial.Failure
 		if trial.WaitsFor != "" {
@@ -145,6 +145,7 @@ func recordHomes(in Input, builder snapshot.Builder, resumed cutover.Resumed, ou
 		}
 	}
 
+	d.Unlinked = out.Unlinked
 	d.Problems = out.Problems
 	d.Warnings = out.Warnings
 	return d

@@ -21,8 +21,12 @@ func (s *Server) getOverview(exchange) (reply, *refusal) {
 	if s.hosting.LocksOperatorPolicies {
 		writable = new(false)
 	}
+	listeners := []map[string]any{{"protocol": "amqp", "port": 5672}}
+	if s.overview.TLSPort != nil {
+		listeners = append(listeners, map[string]any{"protocol": "amqp/ssl", "port": *s.overview.TLSPort})
+	}
 	return reply{http.StatusOK, map[string]any{
-		"is_op_policy_updating_enabled": writable,
+		"is_op_policy_updating_enabled": writable, "listeners": listeners,
 
 		"erlang_full_version": fmt.Sprintf("Erlang/OTP %s [64-bit] [smp:%d:%d]", s.overview.ErlangVersion, schedulers, online),
 		"management_version":  s.overview.RabbitMQVersion, "rabbitmq_version": s.overview.RabbitMQVersion,

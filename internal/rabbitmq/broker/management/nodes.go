@@ -23,6 +23,8 @@ func (c *client) overview(ctx context.Context, long bool) (broker.Totals, error)
 	var reply struct {
 		broker.Totals
 		Erlang string `json:"erlang_full_version"`
+
+		Listeners []listenerReply `json:"listeners"`
 	}
 	if err := c.read(ctx, call{op: op, path: at("overview"), long: long}, &lenient{&reply}); err != nil {
 		return broker.Totals{}, err
@@ -34,7 +36,26 @@ func (c *client) overview(ctx context.Context, long bool) (broker.Totals, error)
 	if found := smp.FindStringSubmatch(reply.Erlang); found != nil {
 		_ = reply.Schedulers.UnmarshalJSON([]byte(found[1])) // it never fails
 	}
+	reply.TLSPort = tlsPort(reply.Listeners)
 	return reply.Totals, nil
+}
+
+type listenerReply struct {
+	Protocol string `json:"protocol"`
+	Port     int    `json:"port"`
+}
+
+// tlsPort returns broker.Overview.TLSPort.
+func tlsPort(listeners []listenerReply) (port *int) {
+	for _, l := range listeners {
+		switch l.Protocol {
+		case "amqp/ssl":
+			return &l.Port
+		case "amqp":
+			port = new(0)
+		}
+	}
+	return port
 }
 
 type nodeReply struct {

@@ -66,6 +66,7 @@ type decider struct {
 	snap     *snapshot.Snapshot
 	previous Memory
 	in       Input
+	out      *effects.List
 	result   Result
 
 	// busy names a cutover that others wait for.
@@ -76,7 +77,7 @@ type decider struct {
 
 // Advance takes each class to its next phase, or records what that waits for. One class moves to its target at a time.
 func Advance(snap *snapshot.Snapshot, previous Memory, in Input, out *effects.List) Result {
-	d := &decider{snap: snap, previous: previous, in: in, separated: map[*snapshot.Site][]separation{}}
+	d := &decider{snap: snap, previous: previous, in: in, out: out, separated: map[*snapshot.Site][]separation{}}
 	d.result = Result{
 		Memory: Memory{rounds: map[roundKey]round{}, callers: map[client]time.Time{}},
 		Census: map[string]*record.Census{},

@@ -93,7 +93,7 @@ func (d *decider) prepare(c *snapshot.Class) (waitsFor string) {
 
 	// One class rehearses at a time, in their order.
 	if d.result.Rehearsal.WaitsFor == "" {
-		d.result.Rehearsal = classRehearsal(d.snap, d.in.Copies, d.in.Rehearsal, c)
+		d.result.Rehearsal = classRehearsal(d.snap, d.in.Copies, d.in.Rehearsal, c, d.out)
 	}
 	return cmp.Or(d.result.Rehearsal.WaitsFor, d.unmeasured(c))
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/link/rehearsal"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/relay/copies"
+	"github.com/warren-mq/warren/internal/move/split/relay/effects"
 	"github.com/warren-mq/warren/internal/move/split/relay/policies"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 	"github.com/warren-mq/warren/internal/move/split/relay/subscribers"
@@ -31,18 +32,18 @@ func Scratch(s *v1alpha1.ClusterSplit) rehearsal.Prefix {
 }
 
 // PlanRehearsal returns the rehearsal of all links of the plan.
-func PlanRehearsal(snap *snapshot.Snapshot, wanted *copies.Result, last *rehearsal.State) Rehearsal {
-	w := scriptWriter{snap: snap, wanted: wanted, script: &rehearsal.Script{Subject: "plan " + snap.Plan.Hash}}
+func PlanRehearsal(snap *snapshot.Snapshot, wanted *copies.Result, last *rehearsal.State, out *effects.List) Rehearsal {
+	w := scriptWriter{snap: snap, wanted: wanted, out: out, script: &rehearsal.Script{Subject: "plan " + snap.Plan.Hash}}
 	return w.rehearse(last, func(*snapshot.Queue) bool { return true })
 }
 
-func classRehearsal(snap *snapshot.Snapshot, wanted *copies.Result, last *rehearsal.State, c *snapshot.Class) Rehearsal {
+func classRehearsal(snap *snapshot.Snapshot, wanted *copies.Result, last *rehearsal.State, c *snapshot.Class, out *effects.List) Rehearsal {
 	subject := cutoverOf(c)
 	if c.Move.Number > 0 { // an earlier rehearsal has tried other links
 		subject += fmt.Sprintf(" (move %d)", c.Move.Number)
 	}
 
-	w := scriptWriter{snap: snap, wanted: wanted, script: &rehearsal.Script{Subject: subject}}
+	w := scriptWriter{snap: snap, wanted: wanted, out: out, script: &rehearsal.Script{Subject: subject}}
 	return w.rehearse(last, func(q *snapshot.Queue) bool { return q.Class == c && q.Moves() })
 }
 
@@ -51,6 +52,7 @@ type scriptWriter struct {
 	snap   *snapshot.Snapshot
 	wanted *copies.Result
 	script *rehearsal.Script
+	out    *effects.List
 }
 
 // rehearse judges the last rehearsal, and scripts the next one for some queues if that is due.
@@ -178,6 +180,7 @@ func (w scriptWriter) trial(v *snapshot.VHost, from, to rehearsal.End, l snapsho
 	l.VHost = v.Name
 	l.From = from.Cluster
 	l.To = to.Cluster
+	w.out.NeedLink(l.Ends())
 
 	trial := Scratch(w.snap.Split).Trial(from, to, l.Shovel(), l.Federation)
 	trial.Blocked = len(v.Site(l.From).Alarms)+len(v.Site(l.To).Alarms) > 0

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/warren-mq/warren/internal/move/link/encryption"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
@@ -27,11 +28,19 @@ type List struct {
 	Blockers map[string]string
 	// Notices are warnings about an event, and Faults such problems. Later readings do not show them.
 	Notices, Faults []string
+	// Unlinked are the pairs of clusters that lack a link.
+	Unlinked map[encryption.Pair]bool
 }
 
 // New returns an empty List.
 func New() *List {
-	return &List{Actions: map[string][]broker.Action{}, Unawaited: map[string][]broker.Action{}, Blockers: map[string]string{}}
+	return &List{Actions: map[string][]broker.Action{}, Unawaited: map[string][]broker.Action{}, Blockers: map[string]string{},
+		Unlinked: map[encryption.Pair]bool{}}
+}
+
+// NeedLink notes that a cluster is to get a link to a peer.
+func (l *List) NeedLink(runner, peer string) {
+	l.Unlinked[encryption.Pair{Runner: runner, Peer: peer}] = true
 }
 
 var removals = []broker.ActionVerb{broker.DeletePolicy, broker.DeleteOperatorPolicy, broker.DeleteQueue, broker.DeleteExchange,

@@ -70,6 +70,9 @@ func (r *Result) MaintainFederation(v *snapshot.VHost, l snapshot.Link, runs boo
 func (r *Result) mend(o observation, out *effects.List) {
 	now := r.snap.Now
 	o.Blocked = o.obstacle != ""
+	if !o.intact {
+		out.NeedLink(o.subject.Ends())
+	}
 	health := r.previous.Health[o.subject.Name].Observe(o.Sample, now)
 
 	create := o.possible() && !o.intact

@@ -5,7 +5,9 @@ import "github.com/warren-mq/warren/internal/move/link"
 // noteOutdated remembers a declared link for ReplaceOutdated, if it is outdated and a new one can be created.
 func (r *Result) noteOutdated(o observation) {
 	r.declared++
-	if link.Outdated(o.Shovel.Remote) != "" && o.possible() {
+	runner, peer := o.subject.Ends()
+	provenTLS := o.vhost.Site(runner).ProvenTLS[peer]
+	if link.Outdated(o.Shovel.Remote, provenTLS) != "" && o.possible() {
 		r.outdated = append(r.outdated, o.subject)
 	}
 }

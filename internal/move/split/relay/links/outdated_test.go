@@ -3,6 +3,7 @@ package links_test
 import (
 	"testing"
 
+	"github.com/warren-mq/warren/internal/move/link/encryption"
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/test/relaytest"
@@ -78,5 +79,36 @@ func TestALinkIsNotReplacedByOneThatCannotVerifyItsPeer(t *testing.T) {
 		if shovel.Remote.Generation != "" {
 			t.Errorf("link %s was replaced", name)
 		}
+	}
+}
+
+func TestOnlyTheLinksToAPeerWithProvenTLSChangeOver(t *testing.T) {
+	w := relaytest.New(t, false)
+	w.MoveAll()
+	w.Cluster("a").ProvenTLS = map[string]bool{"b": true}
+	w.Settle()
+
+	for _, runner := range w.Clusters {
+		for _, peer := range w.Clusters {
+			sample, _ := relay.EncryptionSample(w.Split, runner, peer, encryption.Offer{})
+			proven := runner.ProvenTLS[peer.Key]
+			if runner != peer && (sample.Declared.TLS != proven || (proven && sample.Declared.Plain)) {
+				t.Errorf("%s has these links to %s: %+v", runner.Name, peer.Name, sample.Declared)
+			}
+		}
+	}
+}
+
+func TestAMissingLinkAsksForItsTrial(t *testing.T) {
+	w := relaytest.New(t, false)
+	if len(w.Last.Unlinked) > 0 {
+		t.Errorf("with all links running, these are needed: %v", w.Last.Unlinked)
+	}
+
+	clear(w.On("b").Shovels)
+	w.Cluster("b").Untrusted = map[string]string{relay.Source: "Warren is checking TLS"}
+	w.Step()
+	if len(w.Last.Link) > 0 || !w.Last.Unlinked[encryption.Pair{Runner: "b", Peer: relay.Source}] {
+		t.Errorf("created are %v, and needed %v", w.Last.Link, w.Last.Unlinked)
 	}
 }

@@ -98,6 +98,7 @@ func (r *Result) connect(l snapshot.Link, q *snapshot.Queue, s *snapshot.Site, o
 
 	switch {
 	case tight:
+		out.NeedLink(l.Ends())
 		r.deliverPortion(l, q, fit, out)
 		state.Doubtful = true
 	case r.in.Budgets.LinkWouldOverspend(q, s):

@@ -52,6 +52,8 @@ type Cluster struct {
 	Federation, Shovelling, Events bool
 	// Untrusted is why its nodes cannot verify the certificate of another cluster, by that cluster's key.
 	Untrusted map[string]string
+	// ProvenTLS are the keys of the clusters to which its links are known to be able to connect with TLS.
+	ProvenTLS map[string]bool
 	VHosts    map[string]*Reading
 	// AllVHosts are the names of its vhosts, also of those that have stopped or are not in the split.
 	AllVHosts []string
