@@ -39,7 +39,8 @@ func upgradeUnderCutover(t *testing.T, upgrade func()) {
 	waitPhase(t, split, v1alpha1.HomeSource, v1alpha1.CutoverSwitching)
 	flow.Route(t.Context(), target, source)
 	flow.flows(t)
-	hash, pods, links := split.Spec.ApprovedPlan, brokerPods(t, source, target), linkConnections(t, split, source, target)
+	hash, pods := split.Spec.ApprovedPlan, brokerPods(t, source, target)
+	wantNewPasswords := notePasswords(t, source, target)
 	stored := storedObjects(t, namespace, "wlc,csplit", 3)
 	wantSameRecord := keepsRecord(t, split, target.Name)
 
@@ -49,8 +50,8 @@ func upgradeUnderCutover(t *testing.T, upgrade func()) {
 	}
 	reconcileSplit(t, split, v1alpha1.ConditionRelaysHealthy)
 	waitPhase(t, split, v1alpha1.HomeSource, v1alpha1.CutoverSwitching)
+	wantNewPasswords()
 	flow.flows(t)
-	wantSameLinks(t, links, split, source, target)
 	wantSameRecord()
 
 	flow.Route(t.Context(), target, source, target)

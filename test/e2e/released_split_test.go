@@ -53,8 +53,9 @@ func upgradeUnderSettledSplit(t *testing.T, upgrade func()) {
 	waitSplit(t, split, v1alpha1.ConditionMoved, v1alpha1.ConditionRelaysHealthy, v1alpha1.ConditionReady)
 	probe.bind(orders, "late.kept", "late.removed") // the released operator copies these
 	probe.routes("early.kept", "early.removed", "late.kept", "late.removed")
-	hash, pods, links, password := split.Spec.ApprovedPlan, brokerPods(t, all...), linkConnections(t, split, all...), passwordOf(t, user)
+	hash, pods, password := split.Spec.ApprovedPlan, brokerPods(t, all...), passwordOf(t, user)
 	stored, silence := storedObjects(t, namespace, "wlc,wlu,csplit", 5), listener.listensTo(orders)
+	wantNewPasswords := notePasswords(t, all...)
 
 	upgrade()
 	for _, object := range stored {
@@ -67,6 +68,7 @@ func upgradeUnderSettledSplit(t *testing.T, upgrade func()) {
 	probe.unbind(source, "late.removed")
 	probe.routes("early.kept", "late.kept", "new.elsewhere", "new.home")
 	wantHelpers(t, all...)
+	wantNewPasswords()
 	wantUserManaged(t, user, password, all...)
 	silence()
 	listener.wantAll()
@@ -76,7 +78,6 @@ func upgradeUnderSettledSplit(t *testing.T, upgrade func()) {
 	if budgets := split.Status.Relays.Budgets; len(budgets) != len(all) {
 		t.Errorf("after the upgrade, the clusters have the budgets %+v", budgets)
 	}
-	wantSameLinks(t, links, split, all...)
 	wantFollowed(t, apps, source)
 	for _, r := range all {
 		waitCluster(t, namespace, r.Name)
@@ -136,45 +137,6 @@ func reconcileSplit(t *testing.T, split *v1alpha1.ClusterSplit, conditions ...st
 	change := fmt.Sprintf(`{"spec": {"estimate": {"messagesPerSecond": %d}}}`, split.Spec.Estimate.MessagesPerSecond+1)
 	kubectlIn(t, split.Namespace, "patch", "csplit", split.Name, "--type", "merge", "-p", change)
 	waitSplit(t, split, conditions...)
-}
-
-// linkConnections waits until the brokers report one network connection for each link of a split, and returns their names. A link that
-// restarts gets another connection.
-func linkConnections(t *testing.T, split *v1alpha1.ClusterSplit, clusters ...*cluster.Rabbit) (names []string) {
-	t.Helper()
-	eventually(t, 3*time.Minute, "the links of "+split.Name+" are connected", func(ctx context.Context) (string, error) {
-		names = nil
-		for _, r := range clusters {
-			var connections []struct {
-				Name, User, Type string
-				Purpose          string `json:"user_provided_name"`
-			}
-			if err := r.Call(ctx, http.MethodGet, "connections", nil, &connections); err != nil {
-				return "", err
-			}
-			for _, c := range connections {
-				if c.Type == "network" && strings.Contains(c.User, "-relay-") && !strings.HasPrefix(c.Purpose, "Federation") {
-					names = append(names, c.User+" "+c.Name)
-				}
-			}
-		}
-		err := k.Client.Get(ctx, client.ObjectKeyFromObject(split), split)
-		relays := split.Status.Relays
-		if relays == nil || relays.Links == 0 || relays.Running != relays.Links || len(names) != int(relays.Links) {
-			return fmt.Sprintf("the status has %+v, the brokers have %v", relays, names), err
-		}
-		return "", err
-	})
-	slices.Sort(names)
-	return names
-}
-
-func wantSameLinks(t *testing.T, before []string, split *v1alpha1.ClusterSplit, clusters ...*cluster.Rabbit) {
-	t.Helper()
-	after := linkConnections(t, split, clusters...)
-	if t.Logf("%d links run", len(after)); !slices.Equal(before, after) {
-		t.Errorf("links have restarted. Their connections were\n%s\nand are\n%s", strings.Join(before, "\n"), strings.Join(after, "\n"))
-	}
 }
 
 // wantFollowed checks that no confirmed message is lost, and that each application went from the source to its target and stayed there.

@@ -74,11 +74,13 @@ func upgradeUnderMigrations(t *testing.T, upgrade func()) {
 	hash, pods := split.Spec.ApprovedPlan, brokerPods(t, source, target)
 	wantStep(t, running, migration.Flipped)
 	stored := storedObjects(t, source.Namespace, "wlc,qpol,qmig,csplit", 8) // two clusters, three policies, two migrations and a split
+	wantNewPasswords := notePasswords(t, target)
 
 	upgrade()
 	for _, object := range stored {
 		wantDecodes(t, object)
 	}
+	wantNewPasswords()
 	flow.flows(t)
 	flow.follow(t, running)
 	kubectlIn(t, split.Namespace, "patch", "csplit", split.Name, "--type", "merge", "-p", `{"spec":{"paused":false}}`)

@@ -86,6 +86,22 @@ func (a *tally) of(stage string) map[string]int {
 	return out
 }
 
+func (a *tally) follow(name string, deliveries <-chan amqp.Delivery) {
+	go func() {
+		for d := range deliveries {
+			a.handle(name, d)
+		}
+	}()
+}
+
+func (v *tenant) consume(queue string, into *tally) {
+	channel, done := v.channel()
+	v.t.Cleanup(done)
+	deliveries, err := channel.Consume(queue, "", false, false, false, false, nil)
+	must(v.t, err)
+	into.follow(queue, deliveries)
+}
+
 // application consumes queues over one connection, and reconnects to wherever it is sent.
 func application(ctx context.Context, a *tally, address func() string, queues []string) {
 	for ; ctx.Err() == nil; sleep(ctx, 200*time.Millisecond) {

@@ -60,14 +60,6 @@ func TestSubscribersAndRepliesCrossClusters(t *testing.T) {
 	}
 }
 
-func (a *tally) follow(name string, deliveries <-chan amqp.Delivery) {
-	go func() {
-		for d := range deliveries {
-			a.handle(name, d)
-		}
-	}()
-}
-
 // publish sends n messages on each cluster.
 func (c *crossing) publish(stage string, n int, exchange, key string) {
 	for cluster, v := range c.on {
@@ -137,14 +129,6 @@ func (c *crossing) besideDurableQueues() {
 }
 
 // consume counts the messages of a durable queue until the test ends.
-func (v *tenant) consume(queue string, into *tally) {
-	channel, done := v.channel()
-	v.t.Cleanup(done)
-	deliveries, err := channel.Consume(queue, "", false, false, false, false, nil)
-	must(v.t, err)
-	into.follow(queue, deliveries)
-}
-
 // durableQueueComesLater binds a durable queue to an exchange that has had only a subscriber, under traffic.
 func (c *crossing) durableQueueComesLater() {
 	heard, durable := &tally{}, &tally{}
