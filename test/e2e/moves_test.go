@@ -20,6 +20,9 @@ import (
 // shortestQuiet is the least that a migration accepts as spec.quiet.
 var shortestQuiet = metav1.Duration{Duration: 15 * time.Second}
 
+// serviceQuiet is the spec.migration.quiet of a split with class Services. It outlasts the 30 seconds for which DNS caches an answer.
+var serviceQuiet = metav1.Duration{Duration: 35 * time.Second}
+
 // sourceAndTarget creates a 3.10 cluster of one node and a 4.3 cluster that can run shovels, each with a QueuePolicy of its own name for
 // the queues jobs.*, and waits until all are Ready.
 func sourceAndTarget(t *testing.T, namespace string, targetNodes int32) (source, target *cluster.Rabbit) {

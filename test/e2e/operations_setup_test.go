@@ -136,7 +136,7 @@ func (d *dayTwo) populate(t *testing.T) []*watchedQueue {
 
 func (d *dayTwo) planFirstSplit(t *testing.T) {
 	d.layout.Source = endAt(d.source)
-	d.layout.Migration.Quiet = shortestQuiet
+	d.layout.Migration.Quiet = serviceQuiet
 	d.layout.Classes = []v1alpha1.SplitClass{
 		{Name: "orders", Queues: []string{`^orders\.`}, QueueType: "Quorum", Service: true, Target: smallTemplate("3.13", 3)},
 		{Name: "mail", Queues: []string{`^(mail|reports|audit)\.`}, QueueType: "Classic", Service: true, Target: smallTemplate("3.13", 1)},

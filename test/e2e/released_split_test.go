@@ -102,7 +102,7 @@ func startShop(t *testing.T, apps topic.Applications, source *cluster.Rabbit) (*
 		t.Fatal(err)
 	}
 	split := &v1alpha1.ClusterSplit{ObjectMeta: at}
-	split.Spec.Source, split.Spec.Migration.Quiet = endAt(source), shortestQuiet
+	split.Spec.Source, split.Spec.Migration.Quiet = endAt(source), serviceQuiet
 	for _, a := range apps.All {
 		class := v1alpha1.SplitClass{Name: a.Name, Queues: []string{"^" + a.Name + `\.`}, Target: smallTarget(shop), Service: true}
 		split.Spec.Classes = append(split.Spec.Classes, class)

@@ -107,7 +107,7 @@ func (a *gitApplication) addSplit() {
 	a.split = &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Name: "shop"}, Spec: v1alpha1.ClusterSplitSpec{
 		Source:          v1alpha1.SplitSource{ClusterRef: a.user.Spec.ClusterRef},
 		Classes:         []v1alpha1.SplitClass{orders, {Name: "billing", Queues: []string{".*"}, Target: existing(k.Rabbit(a.namespace, "billing"))}},
-		Migration:       v1alpha1.SplitMigration{Quiet: metav1.Duration{Duration: 15 * time.Second}},
+		Migration:       v1alpha1.SplitMigration{Quiet: serviceQuiet},
 		SourceRetention: &metav1.Duration{},
 	}}
 	a.sync()

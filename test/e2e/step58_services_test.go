@@ -153,7 +153,7 @@ func (s *serviceSplit) create(connection map[string]string, classes ...v1alpha1.
 	connection["username"], connection["password"] = "planner", "planner-secret"
 	split := &v1alpha1.ClusterSplit{ObjectMeta: at, Spec: v1alpha1.ClusterSplitSpec{
 		Source:    v1alpha1.SplitSource{ConnectionSecretRef: &v1alpha1.LocalSecretReference{Name: at.Name}},
-		Migration: v1alpha1.SplitMigration{Quiet: shortestQuiet},
+		Migration: v1alpha1.SplitMigration{Quiet: serviceQuiet},
 		Classes:   classes,
 	}}
 	createAll(s.t, &corev1.Secret{ObjectMeta: at, StringData: connection}, split)

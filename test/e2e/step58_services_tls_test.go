@@ -58,7 +58,7 @@ func TestTheTLSGuideSplitsACluster(t *testing.T) {
 	g.follow(issue, ",DNS:notify-rabbit.shop.svc", "", "-CA ca.crt -CAkey ca.key", "-CA other.crt -CAkey other.key",
 		"--from-file=ca.crt", "--from-file=ca.crt=other.crt")
 	const indent = "\n            "
-	g.follow(g.next("kind: ClusterSplit"), "\nspec:\n", "\nspec:\n  migration: {quiet: "+shortestQuiet.Duration.String()+"}\n",
+	g.follow(g.next("kind: ClusterSplit"), "\nspec:\n", "\nspec:\n  migration: {quiet: "+serviceQuiet.Duration.String()+"}\n",
 		"replicas: 3", "replicas: 1"+indent+"storage: {size: 1Gi, deletionPolicy: Delete}"+indent+
 			"resources: {limits: {cpu: 1, memory: 1Gi}, requests: {cpu: 50m, memory: 256Mi}}")
 	s.await("the name and the CA block the plan", func(is *v1alpha1.ClusterSplit) bool {

@@ -27,4 +27,4 @@ spec:
       service: true
       target: *target
   migration:
-    quiet: 15s
+    quiet: 35s # outlasts the 30 seconds for which cluster DNS caches the address of a Service
