@@ -6,10 +6,12 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 MAKEFLAGS += --no-print-directory
 
-# VERSION of the program.
-VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
+# APP_VERSION is the release that this checkout is, or becomes.
+APP_VERSION := $(shell sed -n 's/^appVersion: //p' charts/warren/Chart.yaml)
+# VERSION of the program. The commit follows the release, because benchmark results of different builds are not comparable.
+VERSION ?= $(APP_VERSION)$(addprefix +,$(shell git describe --always --dirty --exclude '*' 2>/dev/null))
 # IMAGE that `make image` names its archive after; the tag is the one that the chart asks for.
-IMAGE ?= warren-mq/warren:$(shell sed -n 's/^appVersion: //p' charts/warren/Chart.yaml)
+IMAGE ?= warren-mq/warren:$(APP_VERSION)
 # IMG is the image of docker-build and deploy.
 IMG ?= $(IMAGE)
 # NODES of the local Kubernetes, for demo and e2e.
@@ -27,9 +29,9 @@ BIN ?= $(HOME)/.local/bin
 RACE ?=
 DETECTOR := $(if $(shell command -v cc),-race)
 # RELEASED is the commit that test-upgrade starts from.
-RELEASED := 67c5cd02
+RELEASED := 6368d913
 # RELEASES are all released commits; test-releases and test-everything upgrade from each.
-RELEASES := a881408 c15f4b1 4e9bd59c 67c5cd02
+RELEASES := a881408 c15f4b1 4e9bd59c 67c5cd02 6368d913
 # VERSIONS has one release of each RabbitMQ series that can be installed.
 VERSIONS := 3.10.8 3.12.13 3.13.7 4.0.5 4.1.3 4.2.5 4.3.6
 # ARGS are further arguments of go test.
@@ -80,7 +82,7 @@ docker-build: ## Build the image IMG with Docker, for this machine's architectur
 	docker build --build-arg VERSION=$(VERSION) --tag $(IMG) .
 
 .PHONY: dist
-dist: ## Write the files of a release into dist/ (VERSION=0.1.0)
+dist: ## Write the files of a release into dist/ (VERSION=0.2.0)
 	@hack/dist $(VERSION)
 
 .PHONY: generate

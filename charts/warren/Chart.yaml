@@ -2,8 +2,8 @@ apiVersion: v2
 name: warren
 description: Warren tunes and shards RabbitMQ clusters on Kubernetes
 type: application
-version: 0.1.0
-appVersion: 0.1.0
+version: 0.2.0
+appVersion: 0.2.0
 # Warren compares its tuning with the resources that the kubelet reports, which it does since 1.33.
 kubeVersion: ">=1.33.0-0"
 keywords: [rabbitmq, operator, messaging]

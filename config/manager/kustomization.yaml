@@ -6,7 +6,7 @@ resources:
 images:
   - name: warren
     newName: warren-mq/warren
-    newTag: 0.1.0
+    newTag: 0.2.0
 # The pods of Benchmarks have the manager's own image.
 replacements:
   - source: {kind: Deployment, name: warren, fieldPath: 'spec.template.spec.containers.[name=manager].image'}
