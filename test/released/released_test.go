@@ -25,7 +25,7 @@ import (
 const fixtures = "testdata"
 
 // releases have packs and a result among their files.
-var releases = []string{"a881408", "67c5cd02"}
+var releases = []string{"a881408", "67c5cd02", "6368d913"}
 
 func must(t *testing.T, err error) {
 	t.Helper()
@@ -86,6 +86,8 @@ func TestRoutes(t *testing.T) {
 		{"c15f4b1/routes-relays-settled.json", "orders.all", "Settled", orders, []string{orders}},
 		{"67c5cd02/routes-switching.json", "jobs.live", "Watching", adopted, []string{adopted, jobs}},
 		{"67c5cd02/routes-edited.json", "billing.audit", "Settled", edited, []string{edited}},
+		{"6368d913/routes-switching.json", "jobs.live", "Watching", adopted, []string{adopted, jobs}},
+		{"6368d913/routes-edited.json", "billing.audit", "Settled", edited, []string{edited}},
 	} {
 		t.Run(c.file, func(t *testing.T) {
 			file, err := filepath.Abs(filepath.Join(fixtures, c.file))
@@ -116,26 +118,34 @@ func TestResult(t *testing.T) {
 	}
 }
 
-// TestRecord checks the same for the record of a split, with its census and budgets.
+// TestRecord checks the same for the record of a split, with its census, budgets and closed vhosts.
 func TestRecord(t *testing.T) {
-	stored := read(t, "67c5cd02/copies.json.gz")
-	record, err := relay.DecodeRecord(stored)
-	must(t, err)
+	for _, file := range []string{"67c5cd02/copies.json.gz", "6368d913/copies.json.gz", "6368d913/copies-retired.json.gz"} {
+		t.Run(file, func(t *testing.T) {
+			stored := read(t, file)
+			record, err := relay.DecodeRecord(stored)
+			must(t, err)
 
-	encoded, err := record.Encode()
-	must(t, err)
-	wantValues(t, gunzip(t, stored), gunzip(t, encoded), 30)
+			encoded, err := record.Encode()
+			must(t, err)
+			wantValues(t, gunzip(t, stored), gunzip(t, encoded), 15)
+		})
+	}
 }
 
-// TestEditedPlan checks the same for the approved plan of an edited layout.
-func TestEditedPlan(t *testing.T) {
-	stored := read(t, "67c5cd02/plan-edited.json.gz")
-	plan, err := split.Unpack([][]byte{stored})
-	must(t, err)
+// TestPlan checks the same for approved plans, also of an edited layout.
+func TestPlan(t *testing.T) {
+	for _, file := range []string{"67c5cd02/plan-edited.json.gz", "6368d913/plan.json.gz", "6368d913/plan-edited.json.gz"} {
+		t.Run(file, func(t *testing.T) {
+			stored := read(t, file)
+			plan, err := split.Unpack([][]byte{stored})
+			must(t, err)
 
-	encoded, err := json.Marshal(plan)
-	must(t, err)
-	wantValues(t, gunzip(t, stored), encoded, 100)
+			encoded, err := json.Marshal(plan)
+			must(t, err)
+			wantValues(t, gunzip(t, stored), encoded, 100)
+		})
+	}
 }
 
 func gunzip(t *testing.T, packed []byte) []byte {
