@@ -20,14 +20,19 @@ import (
 type bindingProbe struct {
 	t               *testing.T
 	exchange, queue string
-	home            *cluster.Rabbit
-	clusters        []*cluster.Rabbit
+	// loginSecret has the application's login; "" for that of each cluster's administrator.
+	loginSecret string
+	home        *cluster.Rabbit
+	clusters    []*cluster.Rabbit
 	// keys that have ever been bound.
 	keys []string
 }
 
 func (p *bindingProbe) on(r *cluster.Rabbit, do func(*amqp.Channel) error) {
 	p.t.Helper()
+	if p.loginSecret != "" {
+		r = withLogin(r, p.loginSecret)
+	}
 	connection, err := r.AMQP(p.t.Context())
 	if err != nil {
 		p.t.Fatal(err)

@@ -36,11 +36,11 @@ func upgradeUnderSettledSplit(t *testing.T, upgrade func()) {
 	source, orders, billing := k.Rabbit(namespace, "legacy"), k.Rabbit(namespace, "orders"), k.Rabbit(namespace, "billing")
 	all := []*cluster.Rabbit{source, orders, billing}
 	apps := topic.Applications{Cluster: k, Namespace: namespace, Exchange: "events", LoginSecret: "shop-binding", All: shopApplications}
-	probe := &bindingProbe{t: t, exchange: apps.Exchange, queue: "orders.probe", home: orders, clusters: all}
+	probe := &bindingProbe{t: t, exchange: apps.Exchange, queue: "orders.probe", loginSecret: apps.LoginSecret, home: orders, clusters: all}
 	user, split := startShop(t, apps, source)
 	declareClassic(t, source, 0, probe.queue)
 	probe.bind(source, "early.kept", "early.removed")
-	listener := subscribe(t, source)
+	listener := subscribe(t, withLogin(source, apps.LoginSecret))
 	createAll(t, split)
 	image, err := k.Image(t.Context(), "application", topic.Program)
 	if err == nil {
@@ -108,6 +108,14 @@ func startShop(t *testing.T, apps topic.Applications, source *cluster.Rabbit) (*
 		split.Spec.Classes = append(split.Spec.Classes, class)
 	}
 	return user, split
+}
+
+// withLogin returns a cluster as the user of a Secret reaches it. From 6368d913, a plan with class Services is blocked by a client that
+// logs in as the source's administrator, because each target has another password for that user.
+func withLogin(r *cluster.Rabbit, secret string) *cluster.Rabbit {
+	as := k.Rabbit(r.Namespace, r.Name)
+	as.LoginSecret = secret
+	return as
 }
 
 // smallTarget is the template of a 4.3 cluster with one node.
@@ -183,9 +191,7 @@ func wantUserManaged(t *testing.T, user *v1alpha1.WorkloadUser, password string,
 		t.Error("the password of the WorkloadUser has changed")
 	}
 	for _, r := range clusters {
-		as := k.Rabbit(r.Namespace, r.Name)
-		as.LoginSecret = user.Name + "-binding"
-		if err := as.Call(t.Context(), http.MethodGet, "whoami", nil, nil); err != nil {
+		if err := withLogin(r, user.Name+"-binding").Call(t.Context(), http.MethodGet, "whoami", nil, nil); err != nil {
 			t.Errorf("the WorkloadUser cannot use the management API of %s: %v", r.Name, err)
 		}
 	}
