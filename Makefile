@@ -124,7 +124,7 @@ uninstall: ## Remove the CRDs, unless they have objects
 
 .PHONY: run
 run: ## Run the operator on this machine (ARGS are flags of warren manager)
-	go run . manager --debug $(ARGS)
+	go run . manager --debug --allowed-hosts=127.0.0.0/8,::1,0.0.0.0/0,::/0 $(ARGS)
 
 .PHONY: deploy
 deploy: ## Install the CRDs and the operator with the image IMG

@@ -30,6 +30,7 @@ concurrency: 10
 watchNamespaces: []
 
 # Host names (also *.example.com), IP addresses and CIDRs that connection Secrets and webhooks may name; all if empty.
+# Loopback, link-local and metadata addresses are refused unless an IP address or CIDR within their own range lists them.
 allowedHosts: []
 
 # DNS domain of the Kubernetes cluster, for the Services of a split's classes; cluster.local if empty.

@@ -113,7 +113,7 @@ func (f *managerFlags) addTo(command *cobra.Command) {
 	flags.StringVar(&f.image, "rabbitmq-image", "docker.io/library/rabbitmq:{version}-management", "default RabbitMQ image; {version} is replaced by spec.version")
 	flags.StringSliceVar(&f.pullSecrets, "image-pull-secrets", nil, "default image pull Secrets for WorkloadClusters that specify none; they must exist in each cluster's namespace")
 	flags.StringSliceVar(&f.allowedHosts, "allowed-hosts", nil,
-		"host names (also *.example.com), IP addresses and CIDRs that connection Secrets and webhooks may name; all if empty")
+		"host names (also *.example.com), IP addresses and CIDRs that connection Secrets and webhooks may name; if empty, all but loopback, link-local and metadata addresses, which always need an entry of their own")
 	flags.StringVar(&f.ownImage, "image", "", "Warren image for the generator pods of Benchmarks; required to run Benchmarks")
 	flags.BoolVar(&f.brokerCgroups, "broker-cgroups", false, "allow Benchmarks to read the cgroups of broker pods; the operator needs the permission to create pods/exec in order to grant it")
 	flags.DurationVar(&f.poll, "poll-interval", 30*time.Second, "how often brokers are checked for drift")
@@ -190,6 +190,7 @@ func runManager(ctx context.Context, f managerFlags) error {
 	}
 	connector := management.NewConnector(management.Options{
 		CallTimeout:  f.brokerTimeout,
+		DialDirect:   allowed.ForServices().DialContext,
 		DialExternal: allowed.DialContext,
 		OnRequest:    func(method, _ string) { brokerRequests.WithLabelValues(method).Inc() },
 		BeforeWrite:  fence.Wait,

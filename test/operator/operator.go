@@ -162,6 +162,9 @@ type Settings struct {
 	Rules []rbacv1.PolicyRule
 	// Arguments of the manager, beside those that every run has.
 	Arguments []string
+	// AsInstalled keeps the program's defaults. Otherwise it may connect to loopback, where the brokers of tests are, and its metrics need
+	// no token, whose review would be among its requests to the API server.
+	AsInstalled bool
 	// HostsFile is what the program sees as /etc/hosts, if it is not empty; that takes root.
 	HostsFile string
 }
@@ -191,6 +194,9 @@ func (l *Lab) StartWith(s Settings) (*Operator, error) {
 	}
 	words := append([]string{l.binary, "manager", "--namespaces", s.Namespace, "--metrics-bind-address", address,
 		"--health-probe-bind-address", "0", "--poll-interval", s.Poll.String()}, s.Arguments...)
+	if !s.AsInstalled {
+		words = append(words, "--allowed-hosts=127.0.0.0/8,::1,0.0.0.0/0,::/0", "--metrics-secure=false")
+	}
 	if s.HostsFile != "" { // in a mount namespace of its own; exec keeps the process that is measured
 		words = append([]string{"unshare", "--mount", "sh", "-c", `mount --bind "$0" /etc/hosts && exec "$@"`, s.HostsFile}, words...)
 	}

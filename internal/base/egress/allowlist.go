@@ -17,11 +17,13 @@ import (
 // ErrNotAllowed marks a connection that the allow-list forbids.
 var ErrNotAllowed = errors.New("the address is not on the operator's allow-list: ask its administrator to add it to allowedHosts")
 
-// AllowList holds host names and address ranges. The zero value allows everything.
+// AllowList holds host names and address ranges. The zero value allows every address that is not local.
 type AllowList struct {
 	// names are in lower case; one that begins with a dot stands for all names below it.
 	names  []string
 	ranges []netip.Prefix
+	// allowsUnlisted: an address that is not local needs no entry, even if the list has some.
+	allowsUnlisted bool
 }
 
 // hostName ends with a label that begins with a letter, so that a mistyped address is not taken for a name.
@@ -46,15 +48,25 @@ func Parse(entries []string) (AllowList, error) {
 
 func canonical(host string) string { return strings.TrimSuffix(strings.ToLower(host), ".") }
 
-// Allows tells whether a host may be reached at the address that it resolved to. A listed name does not cover a loopback or link-local
-// address: those are the operator's own pod and the cloud's metadata service. The zero address is one that is not known.
+// ForServices returns the list for the Services of WorkloadClusters. They need no entry, but a tenant can edit a Service so that its name
+// resolves to a local address.
+func (l AllowList) ForServices() AllowList {
+	l.allowsUnlisted = true
+	return l
+}
+
+// Allows tells whether a host may be reached at the address that it resolved to. The zero address is one that is not known.
 func (l AllowList) Allows(host string, ip netip.Addr) bool {
 	ip, host = ip.Unmap().WithZone(""), canonical(host)
-	if len(l.names)+len(l.ranges) == 0 || slices.ContainsFunc(l.ranges, func(r netip.Prefix) bool { return r.Contains(ip) }) {
-		return true
+
+	// Neither a name nor a wide range such as 0.0.0.0/0 shows that the administrator meant a local address.
+	if isLocal(ip) {
+		return slices.ContainsFunc(l.ranges, func(r netip.Prefix) bool { return r.Contains(ip) && onlyLocal(r) })
 	}
-	if ip.IsLoopback() || ip.IsLinkLocalUnicast() || ip.IsUnspecified() {
-		return false
+
+	empty := len(l.names)+len(l.ranges) == 0
+	if empty || l.allowsUnlisted || slices.ContainsFunc(l.ranges, func(r netip.Prefix) bool { return r.Contains(ip) }) {
+		return true
 	}
 	return slices.ContainsFunc(l.names, func(name string) bool { return name == host || (name[0] == '.' && strings.HasSuffix(host, name)) })
 }

@@ -35,6 +35,37 @@ func TestAllows(t *testing.T) {
 	}
 }
 
+// Allows opens no connection.
+func TestALocalAddressNeedsAnEntryOfItsOwn(t *testing.T) {
+	lists := map[string]AllowList{
+		"no list":     {},
+		"wide ranges": parse(t, "0.0.0.0/0", "::/0", "169.254.0.0/15"),
+		"its name":    parse(t, "rabbit.example.com"),
+		"a Service":   parse(t, "other.example.com").ForServices(),
+	}
+	local := []string{
+		"127.0.0.1", "127.9.9.9", "::1", "0.0.0.0", "::", "169.254.0.1", "fe80::1%eth0",
+		"::ffff:127.0.0.1", "::ffff:169.254.0.1", "::ffff:0.0.0.0", "fd00:ec2::254",
+	}
+
+	for name, list := range lists {
+		if !list.Allows("rabbit.example.com", netip.MustParseAddr("10.0.0.1")) {
+			t.Errorf("%s: a private address is refused", name)
+		}
+		for _, ip := range local {
+			if list.Allows("rabbit.example.com", netip.MustParseAddr(ip)) {
+				t.Errorf("%s: %s is allowed", name, ip)
+			}
+		}
+	}
+
+	for _, ip := range local {
+		if !parse(t, ip).Allows("rabbit.example.com", netip.MustParseAddr(ip)) {
+			t.Errorf("%s is refused although it is listed", ip)
+		}
+	}
+}
+
 func TestParseRejectsTypos(t *testing.T) {
 	for _, entry := range []string{"", "*", "https://example.com", "example.com:443", "192.0.2.0/33", "192.0.2", "a.*.com"} {
 		if _, err := Parse([]string{entry}); err == nil {
@@ -54,7 +85,8 @@ func TestTheResolvedAddressIsChecked(t *testing.T) {
 		list AllowList
 		want error
 	}{
-		"no list":       {AllowList{}, nil},
+		"no list":       {AllowList{}, ErrNotAllowed},
+		"a Service":     {AllowList{}.ForServices(), ErrNotAllowed},
 		"its range":     {parse(t, "127.0.0.0/8"), nil},
 		"another range": {parse(t, "192.0.2.0/24"), ErrNotAllowed},
 		"only its name": {parse(t, "localhost"), ErrNotAllowed},

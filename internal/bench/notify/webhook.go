@@ -10,7 +10,6 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"net/netip"
 	"net/url"
 	"strings"
 	"time"
@@ -44,21 +43,22 @@ func New() Webhook {
 func NewLimited(allowed egress.AllowList) Webhook {
 	w := New()
 	transport := w.Client.Transport.(*http.Transport)
-	transport.DialContext, transport.Proxy = allowed.DialContext, limitedProxy(allowed, transport.Proxy)
+	transport.DialContext, transport.Proxy = allowed.DialContext, limitedProxy(allowed, net.DefaultResolver, transport.Proxy)
 	return w
 }
 
 type proxyFunc = func(*http.Request) (*url.URL, error)
 
-func limitedProxy(allowed egress.AllowList, next proxyFunc) proxyFunc {
+func limitedProxy(allowed egress.AllowList, resolver egress.Resolver, next proxyFunc) proxyFunc {
 	return func(request *http.Request) (*url.URL, error) {
 		proxy, err := next(request)
-		host := request.URL.Hostname()
-		ip, _ := netip.ParseAddr(host) // a name has no known address
-		if proxy != nil && !allowed.Allows(host, ip) {
-			return nil, egress.ErrNotAllowed
+		if proxy == nil || err != nil {
+			return nil, err
 		}
-		return proxy, err
+		if err := allowed.CheckProxied(request.Context(), resolver, request.URL.Hostname()); err != nil {
+			return nil, err
+		}
+		return proxy, nil
 	}
 }
 

@@ -24,6 +24,8 @@ type Options struct {
 	RuntimeRoots *x509.CertPool
 	// Dial opens the connections, as through a tunnel; nil goes to the address itself.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
+	// DialDirect opens each attempt of a connection that goes to the address itself; nil is a plain dialer.
+	DialDirect func(ctx context.Context, network, address string) (net.Conn, error)
 	// DialExternal opens the connections to a Target that is External; nil is Dial.
 	DialExternal func(ctx context.Context, network, address string) (net.Conn, error)
 	// Transport replaces the network, for tests that count or break requests. Forget does not close it.
@@ -55,8 +57,11 @@ func (o Options) withDefaults() Options {
 	if o.Restarts <= 0 {
 		o.Restarts = 3
 	}
+	if o.DialDirect == nil {
+		o.DialDirect = (&net.Dialer{KeepAlive: 30 * time.Second}).DialContext
+	}
 	if o.Dial == nil {
-		o.Dial = hedged(toKnownAddress((&net.Dialer{KeepAlive: 30 * time.Second}).DialContext))
+		o.Dial = hedged(toKnownAddress(o.DialDirect))
 	}
 	if o.OnRequest == nil {
 		o.OnRequest = func(string, string) {}
