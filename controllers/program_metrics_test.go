@@ -25,7 +25,7 @@ func (l lab) token(t *testing.T, namespace, name string) string {
 	return request.Status.Token
 }
 
-// With --metrics-secure the program tells its metrics to those alone whose token may get them, by HTTPS and without a certificate of anybody.
+// By default the program tells its metrics to those alone whose token may get them, by HTTPS and without a certificate of anybody.
 func TestMetricsAreForThoseWhoMayReadThem(t *testing.T) {
 	t.Parallel()
 	l := sharedLab(t)
@@ -38,7 +38,7 @@ func TestMetricsAreForThoseWhoMayReadThem(t *testing.T) {
 		ObjectMeta: metav1.ObjectMeta{Name: namespace}, RoleRef: rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: namespace},
 		Subjects: []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Namespace: namespace, Name: "reader"}},
 	}))
-	program := l.start(t, operator.Settings{Namespace: namespace, Arguments: []string{"--metrics-secure"}})
+	program := l.start(t, operator.Settings{Namespace: namespace, AsInstalled: true})
 	for _, c := range []struct {
 		who, token string
 		want       int

@@ -83,7 +83,7 @@ metrics:
   # Serve metrics over HTTPS, only to clients with the RBAC permission to get /metrics. Otherwise any pod can read the names
   # and metrics of the RabbitMQ clusters.
   secure:
-    enabled: false
+    enabled: true
     # Secret with tls.crt, tls.key and ca.crt, such as one from cert-manager. If empty, the certificate is self-signed and cannot be verified.
     certificateSecret: ""
   service:

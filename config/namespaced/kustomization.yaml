@@ -1,4 +1,4 @@
-# kubectl apply -k config/namespaced: Warren for its own namespace only, with a Role there and no ClusterRole. Another value of
+# kubectl apply -k config/namespaced: Warren for its own namespace only, with a Role there instead of its ClusterRole. Another value of
 # namespace makes it another namespace. For several namespaces use the chart's watchNamespaces.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
@@ -26,3 +26,9 @@ replacements:
     targets:
       - select: {kind: RoleBinding}
         fieldPaths: [subjects.0.namespace]
+      - select: {kind: ClusterRoleBinding}
+        fieldPaths: [subjects.0.namespace]
+      # Installations in different namespaces must not overwrite each other's binding.
+      - select: {kind: ClusterRoleBinding}
+        fieldPaths: [metadata.name]
+        options: {delimiter: ".", index: 0}

@@ -100,7 +100,7 @@ func managerCommand() *cobra.Command {
 func (f *managerFlags) addTo(command *cobra.Command) {
 	flags := command.Flags()
 	flags.StringVar(&f.metricsAddress, "metrics-bind-address", ":8080", "address of the Prometheus endpoint; 0 disables it")
-	flags.BoolVar(&f.secureMetrics, "metrics-secure", false, "serve metrics over HTTPS, only to authenticated clients with the RBAC permission to get /metrics; the operator needs the permission to create tokenreviews and subjectaccessreviews")
+	flags.BoolVar(&f.secureMetrics, "metrics-secure", true, "serve metrics over HTTPS, only to authenticated clients with the RBAC permission to get /metrics; the operator needs the permission to create tokenreviews and subjectaccessreviews")
 	flags.StringVar(&f.metricsCertificate, "metrics-certificate", "", "directory with tls.crt and tls.key for --metrics-secure, reloaded on change; if empty, a self-signed certificate is generated at each start")
 	flags.StringVar(&f.probeAddress, "health-probe-bind-address", ":8081", "address of /healthz and /readyz")
 	flags.BoolVar(&f.leaderElection, "leader-elect", false, "enable leader election, so that only one replica is active at a time")

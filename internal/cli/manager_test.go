@@ -16,8 +16,8 @@ func TestFlagsOfTheManagerFitTogether(t *testing.T) {
 		"a slow API server":           {[]string{"--lease-duration=60s", "--lease-renew-deadline=40s", "--lease-retry-period=10s"}, ""},
 		"two leaders at a time":       {[]string{"--lease-renew-deadline=15s"}, "two replicas could be active at once"},
 		"no time to try again":        {[]string{"--lease-retry-period=9s"}, "--lease-retry-period 9s"},
-		"a certificate for plaintext": {[]string{"--metrics-certificate=/certificate"}, "--metrics-secure"},
-		"a certificate":               {[]string{"--metrics-secure", "--metrics-certificate=/certificate"}, ""},
+		"a certificate for plaintext": {[]string{"--metrics-secure=false", "--metrics-certificate=/certificate"}, "--metrics-secure"},
+		"a certificate":               {[]string{"--metrics-certificate=/certificate"}, ""},
 		"no such port":                {[]string{"--profiles-port=65536"}, "65536"},
 	}
 	for name, c := range cases {

@@ -6,6 +6,7 @@ import (
 	"bufio"
 	"cmp"
 	"context"
+	"crypto/tls"
 	"fmt"
 	"io"
 	"net"
@@ -170,15 +171,26 @@ func metrics(ctx context.Context) (map[string]float64, error) {
 	if err != nil || len(pods) != 1 {
 		return nil, fmt.Errorf("Warren has %d pods, wanted 1: %w", len(pods), err)
 	}
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://warren/metrics", nil)
+	token, err := metricsToken(ctx)
 	if err != nil {
 		return nil, err
 	}
-	response, err := httpTo(cluster.Namespace, pods[0].Name).Do(request)
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "https://warren/metrics", nil)
+	if err != nil {
+		return nil, err
+	}
+	request.Header.Set("Authorization", "Bearer "+token)
+
+	operator := httpTo(cluster.Namespace, pods[0].Name)
+	operator.Transport.(*http.Transport).TLSClientConfig = &tls.Config{InsecureSkipVerify: true} // the operator signs its certificate itself
+	response, err := operator.Do(request)
 	if err != nil {
 		return nil, err
 	}
 	defer response.Body.Close()
+	if response.StatusCode != http.StatusOK {
+		return nil, fmt.Errorf("the operator's metrics: %s", response.Status)
+	}
 	return parseMetrics(response.Body)
 }
 

@@ -15,6 +15,8 @@ import (
 	"strings"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
 	"github.com/warren-mq/warren/test/cluster"
@@ -32,7 +34,9 @@ type monitor struct {
 }
 
 type monitorEndpoint struct {
-	Port, Path                     string
+	Port, Path, Scheme             string
+	Authorization                  struct{ Credentials struct{ Name, Key string } }
+	TLSConfig                      struct{ InsecureSkipVerify bool }
 	HonorLabels                    bool
 	Params                         map[string][]string
 	Relabelings, MetricRelabelings []relabeling
@@ -53,7 +57,8 @@ func inPrometheusWords(all []relabeling) string {
 }
 
 // scrapeJobs are the jobs that the Prometheus operator would configure for a monitor, except that they discover pods directly.
-func (m monitor) scrapeJobs() (jobs string) {
+func (m monitor) scrapeJobs(t *testing.T) (jobs string) {
+	t.Helper()
 	const meta = "__meta_kubernetes_"
 	word := strings.NewReplacer(".", "_", "/", "_").Replace
 	shared := []relabeling{
@@ -72,11 +77,49 @@ func (m monitor) scrapeJobs() (jobs string) {
 		port := []relabeling{{SourceLabels: []string{meta + "pod_container_port_name"}, Regex: e.Port, Action: "keep"}}
 		params, _ := json.Marshal(e.Params) // it has only strings
 		jobs += fmt.Sprintf("- {job_name: %s-%d, honor_labels: %t, metrics_path: %s, params: %s, relabel_configs: %s, "+
-			"metric_relabel_configs: %s, kubernetes_sd_configs: [{role: pod, kubeconfig_file: %q}]}\n", m.Kind, i, e.HonorLabels,
+			"metric_relabel_configs: %s, kubernetes_sd_configs: [{role: pod, kubeconfig_file: %q}], %s}\n", m.Kind, i, e.HonorLabels,
 			cmp.Or(e.Path, "/metrics"), params, inPrometheusWords(append(append(port, shared...), e.Relabelings...)),
-			inPrometheusWords(e.MetricRelabelings), k.Kubeconfig)
+			inPrometheusWords(e.MetricRelabelings), k.Kubeconfig, e.security(t))
 	}
 	return jobs
+}
+
+// security returns the keys of a job for the endpoint's scheme, certificate check and token.
+func (e monitorEndpoint) security(t *testing.T) string {
+	t.Helper()
+	keys := fmt.Sprintf("scheme: %s, tls_config: {insecure_skip_verify: %t}", cmp.Or(e.Scheme, "http"), e.TLSConfig.InsecureSkipVerify)
+	credentials := e.Authorization.Credentials
+	if credentials.Name == "" {
+		return keys
+	}
+
+	var secret corev1.Secret
+	eventually(t, patience, "Kubernetes issues the ServiceMonitor's token", func(ctx context.Context) (string, error) {
+		err := k.Client.Get(ctx, client.ObjectKey{Namespace: cluster.Namespace, Name: credentials.Name}, &secret)
+		if len(secret.Data[credentials.Key]) == 0 {
+			return "the Secret has no key " + credentials.Key, err
+		}
+		return "", err
+	})
+	file := filepath.Join(t.TempDir(), "token")
+	if err := os.WriteFile(file, secret.Data[credentials.Key], 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return fmt.Sprintf("%s, authorization: {credentials_file: %q}", keys, file)
+}
+
+// applyScraper creates the account of the chart's ServiceMonitor. The installed release has no monitors, whose Kinds are missing here.
+func applyScraper(t *testing.T, helm string) {
+	t.Helper()
+	rendered := output(t.Context(), t, helm, "template", cluster.Release, "charts/warren", "--namespace", cluster.Namespace,
+		"--show-only", "templates/metrics-scraper.yaml", "--set", "metrics.serviceMonitor.create=true")
+	file := filepath.Join(t.TempDir(), "scraper.yaml")
+	if err := os.WriteFile(file, []byte(rendered), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := k.Kubectl(t.Context(), "apply", "--filename", file); err != nil {
+		t.Fatal(err)
+	}
 }
 
 // prometheus is the address of a Prometheus server.
@@ -89,6 +132,7 @@ func startPrometheus(t *testing.T, program string) (server prometheus, rules jso
 	if err != nil {
 		t.Fatal(err)
 	}
+	applyScraper(t, helm)
 	rendered := output(t.Context(), t, helm, "template", cluster.Release, "charts/warren", "--show-only", "templates/metrics.yaml", "--set",
 		"metrics.service.create=true,metrics.serviceMonitor.create=true,metrics.podMonitor.create=true,metrics.alerts.create=true")
 	config := "global: {scrape_interval: 10s, evaluation_interval: 10s}\nrule_files: [rules.json]\nscrape_configs:\n"
@@ -97,7 +141,7 @@ func startPrometheus(t *testing.T, program string) (server prometheus, rules jso
 		if err := yaml.Unmarshal([]byte(document), &m); err != nil {
 			t.Fatal(err)
 		}
-		if config += m.scrapeJobs(); m.Kind == "PrometheusRule" {
+		if config += m.scrapeJobs(t); m.Kind == "PrometheusRule" {
 			rules = m.Spec.Groups
 		}
 	}

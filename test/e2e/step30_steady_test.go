@@ -174,6 +174,7 @@ func warrenWrites(t *testing.T, log audit.Log) (writes []string) {
 		case !request.Writes():
 		case request.Resource == "leases" && request.Namespace == cluster.Namespace:
 			renewals++
+		case request.Resource == "tokenreviews", request.Resource == "subjectaccessreviews": // of this test's scrapes; they store nothing
 		case series.Contains(request): // client-go writes these minutes after their cause
 		default:
 			writes = append(writes, request.String())

@@ -43,6 +43,11 @@ app.kubernetes.io/part-of: warren
 {{- if .Values.metrics.secure.enabled }}{{ .Values.metrics.secure.certificateSecret }}{{ end }}
 {{- end }}
 
+{{- /* The ServiceAccount, and its token Secret, with which the ServiceMonitor scrapes; empty if the chart creates none. */}}
+{{- define "warren.scraper" -}}
+{{- if and .Values.metrics.secure.enabled .Values.metrics.serviceMonitor.create .Values.rbac.create }}{{ include "warren.fullname" . }}-scraper{{ end }}
+{{- end }}
+
 {{/* The rules of the manager: those that it is generated with, and what values add. */}}
 {{- define "warren.rules" -}}
 {{ .Files.Get "files/manager-rules.yaml" | trim }}

@@ -57,11 +57,9 @@ spec:
             - {{ printf "--lease-renew-deadline=%s" .renewDeadline | quote }}
             - {{ printf "--lease-retry-period=%s" .retryPeriod | quote }}
             {{- end }}
-            {{- if .Values.metrics.secure.enabled }}
-            - --metrics-secure
+            - --metrics-secure={{ .Values.metrics.secure.enabled }}
             {{- if include "warren.metricsCertificate" . }}
             - --metrics-certificate=/etc/warren/metrics
-            {{- end }}
             {{- end }}
             {{- with .Values.profilesPort }}
             - {{ printf "--profiles-port=%d" (int .) | quote }}

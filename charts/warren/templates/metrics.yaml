@@ -45,7 +45,12 @@ spec:
       honorLabels: true # keep the namespace label of the RabbitMQ cluster that a metric describes
       {{- if .Values.metrics.secure.enabled }}
       scheme: https
+      {{- with include "warren.scraper" . }}
+      authorization:
+        credentials: {name: {{ . }}, key: token}
+      {{- else }}
       bearerTokenFile: /var/run/secrets/kubernetes.io/serviceaccount/token # Prometheus' own
+      {{- end }}
       tlsConfig:
         {{- if include "warren.metricsCertificate" . }}
         ca: {secret: {name: {{ include "warren.metricsCertificate" . }}, key: ca.crt}}
