@@ -81,7 +81,7 @@ const (
 
 // Each alert fires for what is ill, while it is, and for nothing else.
 func TestAlertsFireWhenTheyShould(t *testing.T) {
-	story := readStory(t, "testdata/alerts.txt")
+	story := queryable(readSeries(t, "testdata/alerts.txt"))
 	engine := promql.NewEngine(promql.EngineOpts{MaxSamples: 1e7, Timeout: time.Minute, EnableNegativeOffset: true, Parser: promQL})
 	for _, a := range alerts(t) {
 		query, err := engine.NewRangeQuery(t.Context(), story, nil, a.Expr, time.Unix(0, 0), time.Unix(wholeStory*60, 0), time.Minute)
@@ -130,8 +130,8 @@ func firing(points []promql.FPoint, wait time.Duration) (first, last int) {
 	return first, last
 }
 
-// readStory reads series in the notation of Prometheus' own tests of rules, a value for each minute.
-func readStory(t *testing.T, file string) storage.Queryable {
+// readSeries reads series in the notation of Prometheus' own tests of rules, a value for each minute.
+func readSeries(t *testing.T, file string) []storage.Series {
 	t.Helper()
 	text, err := os.ReadFile(file)
 	if err != nil {
@@ -151,6 +151,10 @@ func readStory(t *testing.T, file string) storage.Queryable {
 		}
 		all = append(all, seriesOf(t, metric, values))
 	}
+	return all
+}
+
+func queryable(all []storage.Series) storage.Queryable {
 	return &storage.MockQueryable{MockQuerier: &storage.MockQuerier{
 		SelectMockFunction: func(_ bool, _ *storage.SelectHints, matchers ...*labels.Matcher) storage.SeriesSet {
 			return &seriesSet{rest: slices.DeleteFunc(slices.Clone(all), func(s storage.Series) bool { return !labels.Selector(matchers).Matches(s.Labels()) })}

@@ -156,8 +156,9 @@
     description: Brokers keep running, but nothing is reconciled, and Warren's finalizers block deletions. Check the operator's pods and log.
     runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#warrendoesnotwork
 # Alerts on the metrics of RabbitMQ nodes, from podMonitor. RabbitMQ 3.10 to 4.3 export all of them.
+# Another monitor may scrape the same nodes, so each expression first reduces the series of a pod to one.
 - alert: RabbitMQMemoryNearAlarm
-  expr: rabbitmq_process_resident_memory_bytes / rabbitmq_resident_memory_limit_bytes > 0.8
+  expr: max by (namespace, rabbitmq_warren_dev_cluster, pod) (rabbitmq_process_resident_memory_bytes / rabbitmq_resident_memory_limit_bytes) > 0.8
   for: 10m
   labels: {severity: warning}
   annotations:
@@ -165,7 +166,9 @@
     description: At 100% the memory alarm blocks all publishers. Let consumers catch up, reduce connections and channels, or raise resources.limits.memory.
     runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#rabbitmqmemorynearalarm
 - alert: RabbitMQDiskFillsUp
-  expr: predict_linear(rabbitmq_disk_space_available_bytes[6h], 24 * 3600) < rabbitmq_disk_space_available_limit_bytes
+  expr: >-
+    max by (namespace, rabbitmq_warren_dev_cluster, pod)
+    (predict_linear(rabbitmq_disk_space_available_bytes[6h], 24 * 3600) < rabbitmq_disk_space_available_limit_bytes)
   for: 1h
   labels: {severity: warning}
   annotations:
@@ -173,7 +176,7 @@
     description: At the rate of the last six hours, the disk alarm will block all publishers. Check for growing queues and streams without retention, or raise storage.size.
     runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#rabbitmqdiskfillsup
 - alert: RabbitMQFileDescriptorsNearLimit
-  expr: rabbitmq_process_open_fds / rabbitmq_process_max_fds > 0.8
+  expr: max by (namespace, rabbitmq_warren_dev_cluster, pod) (rabbitmq_process_open_fds / rabbitmq_process_max_fds) > 0.8
   for: 10m
   labels: {severity: warning}
   annotations:
@@ -182,31 +185,37 @@
     runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#rabbitmqfiledescriptorsnearlimit
 - alert: RabbitMQConnectionsAreShort
   expr: >-
-    sum by (namespace, rabbitmq_warren_dev_cluster) (rate(rabbitmq_connections_opened_total[5m])) > 5
-    and sum by (namespace, rabbitmq_warren_dev_cluster) (rate(rabbitmq_connections_opened_total[5m])) * 60
-    > sum by (namespace, rabbitmq_warren_dev_cluster) (rabbitmq_connections)
+    sum by (namespace, rabbitmq_warren_dev_cluster) (max by (namespace, rabbitmq_warren_dev_cluster, pod) (rate(rabbitmq_connections_opened_total[5m]))) > 5
+    and sum by (namespace, rabbitmq_warren_dev_cluster) (max by (namespace, rabbitmq_warren_dev_cluster, pod) (rate(rabbitmq_connections_opened_total[5m]))) * 60
+    > sum by (namespace, rabbitmq_warren_dev_cluster) (max by (namespace, rabbitmq_warren_dev_cluster, pod) (rabbitmq_connections))
   for: 15m
   labels: {severity: warning}
   annotations:
     summary: Clients open {{ $value | humanize }} connections a second to RabbitMQ {{ $labels.namespace }}/{{ $labels.rabbitmq_warren_dev_cluster }}
     description: The average connection lasts less than a minute, which wastes broker CPU. Make clients reuse connections, and check for clients that fail and retry.
     runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#rabbitmqconnectionsareshort
+# A node has fewer connected peers than its StatefulSet has other nodes that answer. The pod's name gives the StatefulSet, because a monitor
+# without podTargetLabels adds no label for the cluster.
 - alert: RabbitMQNodesAreNotConnected
   expr: >-
-    count by (namespace, rabbitmq_warren_dev_cluster) (rabbitmq_erlang_uptime_seconds)
-    * (count by (namespace, rabbitmq_warren_dev_cluster) (rabbitmq_erlang_uptime_seconds) - 1)
-    > (count by (namespace, rabbitmq_warren_dev_cluster) (erlang_vm_dist_node_state{peer=~"rabbit@.+"} == 3)
-    or count by (namespace, rabbitmq_warren_dev_cluster) (rabbitmq_erlang_uptime_seconds) * 0)
+    count by (namespace, rabbitmq_warren_dev_cluster, statefulset) (label_replace(
+    group by (namespace, rabbitmq_warren_dev_cluster, pod) (rabbitmq_erlang_uptime_seconds),
+    "statefulset", "$1", "pod", "(.+)-[0-9]+")) - 1
+    > min by (namespace, rabbitmq_warren_dev_cluster, statefulset) (label_replace(
+    count by (namespace, rabbitmq_warren_dev_cluster, pod)
+    (group by (namespace, rabbitmq_warren_dev_cluster, pod, peer) (erlang_vm_dist_node_state{peer=~"rabbit@.+"} == 3))
+    or group by (namespace, rabbitmq_warren_dev_cluster, pod) (rabbitmq_erlang_uptime_seconds) * 0,
+    "statefulset", "$1", "pod", "(.+)-[0-9]+"))
   for: 10m
   labels: {severity: critical}
   annotations:
-    summary: Nodes of RabbitMQ {{ $labels.namespace }}/{{ $labels.rabbitmq_warren_dev_cluster }} are not connected to each other
+    summary: Nodes of RabbitMQ {{ $labels.namespace }}/{{ or $labels.rabbitmq_warren_dev_cluster $labels.statefulset }} are not connected to each other
     description: The network is partitioned, or a node has formed a separate cluster. Check the WorkloadCluster's conditions, NetworkPolicies and the Kubernetes nodes.
     runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#rabbitmqnodesarenotconnected
 - alert: RabbitMQMessagesGoNowhere
   expr: >-
-    sum by (namespace, rabbitmq_warren_dev_cluster) (rate(rabbitmq_global_messages_unroutable_dropped_total[5m])
-    + rate(rabbitmq_global_messages_unroutable_returned_total[5m])) > 0
+    sum by (namespace, rabbitmq_warren_dev_cluster) (max by (namespace, rabbitmq_warren_dev_cluster, pod, protocol)
+    (rate(rabbitmq_global_messages_unroutable_dropped_total[5m]) + rate(rabbitmq_global_messages_unroutable_returned_total[5m]))) > 0
   for: 5m
   labels: {severity: warning}
   annotations:
@@ -214,7 +223,7 @@
     description: They are dropped or returned, because a binding or queue is missing or a routing key is wrong. Correct it, or add an alternate exchange.
     runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#rabbitmqmessagesgonowhere
 - alert: RabbitMQNodeRestarts
-  expr: resets(rabbitmq_erlang_uptime_seconds[30m]) > 0
+  expr: max by (namespace, rabbitmq_warren_dev_cluster, pod) (resets(rabbitmq_erlang_uptime_seconds[30m])) > 0
   labels: {severity: warning}
   annotations:
     summary: RabbitMQ in the pod {{ $labels.namespace }}/{{ $labels.pod }} has restarted
@@ -222,7 +231,9 @@
     runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#rabbitmqnoderestarts
 # Alerts on per-queue metrics, from podMonitor.queues.
 - alert: RabbitMQQueueGrows
-  expr: min_over_time(rabbitmq_detailed_queue_messages[10m]) > max_over_time(rabbitmq_detailed_queue_messages[10m] offset 30m)
+  expr: >-
+    max by (namespace, rabbitmq_warren_dev_cluster, pod, vhost, queue)
+    (min_over_time(rabbitmq_detailed_queue_messages[10m]) > max_over_time(rabbitmq_detailed_queue_messages[10m] offset 30m))
   for: 1h
   labels: {severity: warning}
   annotations:
@@ -230,7 +241,9 @@
     description: Publishers have outpaced consumers for over an hour; the queue has {{ $value | humanize }} messages in the vhost {{ $labels.vhost }}. Add consumers, or find out why they are slow.
     runbook_url: https://github.com/warren-mq/warren/blob/main/docs/operations/runbooks.md#rabbitmqqueuegrows
 - alert: RabbitMQQueueHasNoConsumer
-  expr: rabbitmq_detailed_queue_messages_ready > 0 and rabbitmq_detailed_queue_consumers == 0
+  expr: >-
+    max by (namespace, rabbitmq_warren_dev_cluster, pod, vhost, queue)
+    (rabbitmq_detailed_queue_messages_ready > 0 and rabbitmq_detailed_queue_consumers == 0)
   for: 30m
   labels: {severity: warning}
   annotations:
