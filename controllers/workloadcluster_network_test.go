@@ -37,6 +37,13 @@ func TestWorkloadClusterNetworkSchema(t *testing.T) {
 		{"from without allow", func(c *v1alpha1.WorkloadCluster) {
 			c.Spec.Network.Policy.Clients = v1alpha1.NetworkAccess{From: []v1alpha1.NetworkPeer{{PodSelector: all}}}
 		}, "from requires allow: Listed"},
+		{"another scraper", func(c *v1alpha1.WorkloadCluster) {
+			c.Spec.Network.Policy.Monitoring.From = []v1alpha1.NetworkPeer{{IPBlock: range10}}
+		}, ""},
+		{"a scraper beside everyone", func(c *v1alpha1.WorkloadCluster) {
+			c.Spec.Network.Policy.Monitoring = v1alpha1.MonitoringAccess{Allow: v1alpha1.AllowEveryone, From: []v1alpha1.NetworkPeer{{IPBlock: range10}}}
+		}, "from requires allow: Listed or Namespace"},
+		{"clients of the namespace", func(c *v1alpha1.WorkloadCluster) { c.Spec.Network.Policy.Clients.Allow = v1alpha1.AllowNamespace }, "clients.allow"},
 		{"a peer that is nobody", func(c *v1alpha1.WorkloadCluster) {
 			c.Spec.Network.Policy.Clients = listed(v1alpha1.NetworkPeer{})
 		}, "set either ipBlock"},
@@ -97,14 +104,17 @@ func TestNetworkPolicyFollowsTheSpec(t *testing.T) {
 	policy, set := &networkingv1.NetworkPolicy{}, &appsv1.StatefulSet{}
 	must(t, get(t, c.Namespace, c.Name, policy))
 	must(t, get(t, c.Namespace, c.Name, set))
-	if n := len(policy.Spec.Ingress); n != 2 {
+	if n := len(policy.Spec.Ingress); n != 3 {
 		t.Errorf("%d rules: %+v", n, policy.Spec.Ingress)
+	}
+	if allow := c.Spec.Network.Policy.Monitoring.Allow; allow != v1alpha1.AllowNamespace {
+		t.Errorf("monitoring.allow is %s by default", allow)
 	}
 	generation := set.Generation
 	edit(t, c, func() { c.Spec.Network.Policy.Management = listed() })
 	eventually(t, "there is a rule for management", func() error {
 		must(t, get(t, c.Namespace, c.Name, policy))
-		if len(policy.Spec.Ingress) != 3 {
+		if len(policy.Spec.Ingress) != 4 {
 			return fmt.Errorf("%+v", policy.Spec.Ingress)
 		}
 		return nil

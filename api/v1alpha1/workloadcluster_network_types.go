@@ -36,7 +36,8 @@ type NetworkPolicySpec struct {
 	// +optional
 	Mode NetworkPolicyMode `json:"mode,omitempty"`
 
-	// Clients controls access to AMQP and to plugin protocols such as MQTT, STOMP and streams.
+	// Clients controls access to AMQP and to plugin protocols such as MQTT, STOMP and streams. The shovels and federation links of
+	// ClusterSplits and QueueMigrations between WorkloadClusters always have access.
 	// +kubebuilder:default={}
 	// +optional
 	Clients NetworkAccess `json:"clients,omitzero"`
@@ -46,10 +47,10 @@ type NetworkPolicySpec struct {
 	// +optional
 	Management NetworkAccess `json:"management,omitzero"`
 
-	// Monitoring controls access to the Prometheus endpoint. The operator always has access.
+	// Monitoring controls access to the Prometheus endpoint, which shows the names of vhosts and queues without a login. The operator always has access.
 	// +kubebuilder:default={}
 	// +optional
-	Monitoring NetworkAccess `json:"monitoring,omitzero"`
+	Monitoring MonitoringAccess `json:"monitoring,omitzero"`
 
 	// FurtherPorts lists additional ports that are open to everyone, such as those opened by advancedConfig or by plugins in a custom image.
 	// Ports of containers in pod.containers need not be listed.
@@ -76,6 +77,7 @@ const (
 // +kubebuilder:validation:XValidation:rule="!has(self.from) || has(self.allow) && self.allow == 'Listed'",message="from requires allow: Listed"
 type NetworkAccess struct {
 	// Allow is Everyone, or Listed to allow only the peers in from.
+	// +kubebuilder:validation:Enum=Everyone;Listed
 	// +kubebuilder:default=Everyone
 	// +optional
 	Allow NetworkAudience `json:"allow,omitempty"`
@@ -87,14 +89,33 @@ type NetworkAccess struct {
 	From []NetworkPeer `json:"from,omitempty"`
 }
 
+// MonitoringAccess specifies who can connect to the Prometheus endpoint.
+//
+// +kubebuilder:validation:XValidation:rule="!has(self.from) || has(self.allow) && self.allow != 'Everyone'",message="from requires allow: Listed or Namespace"
+type MonitoringAccess struct {
+	// Allow is Namespace, Listed or Everyone. Namespace allows the pods of the cluster's namespace, the Prometheus that the operator is
+	// configured with (metrics.prometheus in the chart), and the peers in from. Listed allows only the peers in from.
+	// +kubebuilder:validation:Enum=Everyone;Listed;Namespace
+	// +kubebuilder:default=Namespace
+	// +optional
+	Allow NetworkAudience `json:"allow,omitempty"`
+
+	// From lists the peers allowed to connect, besides the operator and Benchmark pods.
+	// +kubebuilder:validation:MaxItems=32
+	// +listType=atomic
+	// +optional
+	From []NetworkPeer `json:"from,omitempty"`
+}
+
 // NetworkAudience specifies who can connect to a port.
-// +kubebuilder:validation:Enum=Everyone;Listed
 type NetworkAudience string
 
 // The audiences.
 const (
 	AllowEveryone NetworkAudience = "Everyone"
 	AllowListed   NetworkAudience = "Listed"
+	// AllowNamespace is only for the Prometheus endpoint.
+	AllowNamespace NetworkAudience = "Namespace"
 )
 
 // NetworkPeer selects pods or IP addresses, as in a Kubernetes NetworkPolicy.

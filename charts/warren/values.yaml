@@ -95,6 +95,12 @@ metrics:
     create: false
     interval: 30s
     labels: {}
+  # The Prometheus that scrapes RabbitMQ nodes. By default, a cluster's NetworkPolicy admits no other scraper from another namespace.
+  prometheus:
+    # Required with podMonitor.create.
+    namespace: ""
+    # Labels that select its pods; all pods of the namespace if empty.
+    podLabels: {}
   # Scrape all RabbitMQ nodes. Requires the Prometheus Operator.
   podMonitor:
     create: false

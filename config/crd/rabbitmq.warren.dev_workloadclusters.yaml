@@ -928,7 +928,9 @@ spec:
                       clients:
                         default: {}
                         description: Clients controls access to AMQP and to plugin
-                          protocols such as MQTT, STOMP and streams.
+                          protocols such as MQTT, STOMP and streams. The shovels and
+                          federation links of ClusterSplits and QueueMigrations between
+                          WorkloadClusters always have access.
                         properties:
                           allow:
                             default: Everyone
@@ -1281,19 +1283,25 @@ spec:
                       monitoring:
                         default: {}
                         description: Monitoring controls access to the Prometheus
-                          endpoint. The operator always has access.
+                          endpoint, which shows the names of vhosts and queues without
+                          a login. The operator always has access.
                         properties:
                           allow:
-                            default: Everyone
-                            description: 'Allow is Everyone, or Listed to allow only
-                              the peers in from. Default: Everyone.'
+                            default: Namespace
+                            description: 'Allow is Namespace, Listed or Everyone.
+                              Namespace allows the pods of the cluster''s namespace,
+                              the Prometheus that the operator is configured with
+                              (metrics.prometheus in the chart), and the peers in
+                              from. Listed allows only the peers in from. Default:
+                              Namespace.'
                             enum:
                             - Everyone
                             - Listed
+                            - Namespace
                             type: string
                           from:
-                            description: From lists the peers allowed to connect.
-                              If empty, only the operator and Benchmark pods can connect.
+                            description: From lists the peers allowed to connect,
+                              besides the operator and Benchmark pods.
                             items:
                               description: NetworkPeer selects pods or IP addresses,
                                 as in a Kubernetes NetworkPolicy.
@@ -1441,9 +1449,9 @@ spec:
                             x-kubernetes-list-type: atomic
                         type: object
                         x-kubernetes-validations:
-                        - message: 'from requires allow: Listed'
+                        - message: 'from requires allow: Listed or Namespace'
                           rule: '!has(self.from) || has(self.allow) && self.allow
-                            == ''Listed'''
+                            != ''Everyone'''
                     type: object
                 type: object
               paused:

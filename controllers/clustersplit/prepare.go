@@ -60,7 +60,7 @@ func (r *Reconciler) prepareTarget(ctx context.Context, s *v1alpha1.ClusterSplit
 			continue
 		}
 		if c = target.Named(s.Namespace, split.RefOf(class), clusters).Cluster; c == nil && class.Target.Template != nil {
-			return r.make(ctx, s, class, plan)
+			return r.make(ctx, s, class, plan, originOf(s, plan, class.Name, clusters))
 		}
 		break
 	}
@@ -159,7 +159,9 @@ func (r *Reconciler) give(ctx context.Context, s *v1alpha1.ClusterSplit, i *impo
 }
 
 // make the WorkloadCluster that a template describes. It belongs to nobody, since it will hold queues.
-func (r *Reconciler) make(ctx context.Context, s *v1alpha1.ClusterSplit, class v1alpha1.SplitClass, plan *split.Plan) (waits string, err error) {
+func (r *Reconciler) make(ctx context.Context, s *v1alpha1.ClusterSplit, class v1alpha1.SplitClass, plan *split.Plan,
+	origin *v1alpha1.WorkloadCluster,
+) (waits string, err error) {
 	if plan.Relays != nil {
 		s = relay.Current(s, plan)
 	}
@@ -177,7 +179,7 @@ func (r *Reconciler) make(ctx context.Context, s *v1alpha1.ClusterSplit, class v
 	if err := targets.RecordNeeds(c, class, plan); err != nil {
 		return "", err
 	}
-	if err := targets.RecordTemplate(c, class); err != nil {
+	if err := targets.RecordTemplate(c, class, origin); err != nil {
 		return "", err
 	}
 	if err := r.Writer.Create(ctx, c); err != nil {

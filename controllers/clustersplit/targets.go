@@ -50,7 +50,12 @@ func (r *Reconciler) syncTargets(ctx context.Context, st *state) error {
 
 		createdHere := at.Cluster.Labels[v1alpha1.LabelSplit] == object.LabelValue(s.Name)
 		if class.Target.Template != nil && createdHere {
-			err = r.followTemplate(ctx, s, class, current[at.Key], st.Targets)
+			origin := originOf(s, st.approved, class.Name, clusters)
+			if !awaitsCutover(s, st.approved, class.Name) {
+				st.Targets.noteMoreOpen(at.Cluster, class, origin)
+				origin = nil
+			}
+			err = r.followTemplate(ctx, s, class, current[at.Key], origin, st.Targets)
 			st.Targets.noteFailure(err)
 		}
 	}
@@ -73,14 +78,14 @@ func (r *Reconciler) recordNeeds(ctx context.Context, at target.Target, class v1
 	return next, err
 }
 
-func (r *Reconciler) followTemplate(ctx context.Context, s *v1alpha1.ClusterSplit, class v1alpha1.SplitClass, c *v1alpha1.WorkloadCluster,
+func (r *Reconciler) followTemplate(ctx context.Context, s *v1alpha1.ClusterSplit, class v1alpha1.SplitClass, c, origin *v1alpha1.WorkloadCluster,
 	out *Targets,
 ) (err error) {
 	if stalled := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionStalled); stalled != nil {
 		out.Stalled = append(out.Stalled, fmt.Sprintf("WorkloadCluster %s reports %s: %s", c.Name, stalled.Reason, stalled.Message))
 	}
 
-	if targets.Pending(c, class) {
+	if targets.Pending(c, class, origin) {
 		if s.Spec.Paused {
 			out.Held = append(out.Held, class.Name)
 			return nil
@@ -91,7 +96,7 @@ func (r *Reconciler) followTemplate(ctx context.Context, s *v1alpha1.ClusterSpli
 		}
 	}
 
-	followed, err := targets.Follow(c, class, r.Reader.ClusterSchema)
+	followed, err := targets.Follow(c, class, origin, r.Reader.ClusterSchema)
 	if err != nil {
 		out.noteRejection(class.Name, err)
 		return nil

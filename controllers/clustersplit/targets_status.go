@@ -17,6 +17,8 @@ type Targets struct {
 	Held []string
 	// Kept are the direct edits of targets.
 	Kept []string
+	// MoreOpen are the network rules that admit more than those of the cluster that the class came from.
+	MoreOpen []string
 }
 
 func (t *Targets) noteFailure(err error) {
@@ -36,6 +38,12 @@ func (t *Targets) noteFields(followed targets.Followed) {
 	}
 	if len(followed.Kept) > 0 {
 		t.Kept = append(t.Kept, status.Names(followed.Kept)+cluster)
+	}
+}
+
+func (t *Targets) noteMoreOpen(c *v1alpha1.WorkloadCluster, class v1alpha1.SplitClass, origin *v1alpha1.WorkloadCluster) {
+	if paths := targets.MoreOpen(c, class, origin); len(paths) > 0 {
+		t.MoreOpen = append(t.MoreOpen, fmt.Sprintf("WorkloadCluster %s admits more than %s in %s", c.Name, origin.Name, status.Names(paths)))
 	}
 }
 
@@ -71,6 +79,9 @@ func (t *Targets) verdict() status.Verdict {
 		return status.No(v1alpha1.ReasonPaused, "the edited templates of these classes wait while spec.paused is true: "+status.Names(t.Held))
 	case len(t.Stalled) > 0:
 		return status.No(v1alpha1.ReasonTargetStalled, firstOf(t.Stalled))
+	case len(t.MoreOpen) > 0:
+		return status.Yes(v1alpha1.ReasonAsExpected, inSync+". "+firstOf(t.MoreOpen)+
+			". Applications may already rely on that, so set the rules that you want in the template")
 	case len(t.Kept) > 0:
 		return status.Yes(v1alpha1.ReasonAsExpected, inSync+". These fields differ from their templates, and are kept: "+firstOf(t.Kept))
 	}

@@ -93,6 +93,10 @@ func (r *Reconciler) applyObjects(ctx context.Context, s *state, resolved desire
 	if err != nil {
 		return nil, err
 	}
+	linked, err := linkedClusters(ctx, r.Reader, c)
+	if err != nil {
+		return nil, err
+	}
 	nodes, inTheWay := gate.NodesNow(resizing(s))
 	in := desired.Input{
 		Cluster: c, Capabilities: resolved.Capabilities, Image: resolved.Image, Tuning: s.Tuning, Secrets: secrets, Sourced: resolved.Sourced,
@@ -102,7 +106,9 @@ func (r *Reconciler) applyObjects(ctx context.Context, s *state, resolved desire
 		Authorities: authorities,
 		Refilling:   len(gate.Refilling(s.Volumes)) > 0,
 		Fenced:      s.fenced,
+		Linked:      linked,
 	}
+	in.ScrapedThroughNodes = desired.ScrapedThroughNodes(c, s.Live)
 	s.Kept = kept(s, resolved)
 	in.Kept = s.Kept.Config
 	in = withSnapshots(s, in)

@@ -20,7 +20,9 @@ import (
 	snapshotv1 "github.com/kubernetes-csi/external-snapshotter/client/v8/apis/volumesnapshot/v1"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/client-go/discovery"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
@@ -73,6 +75,7 @@ type managerFlags struct {
 	brokerCgroups                bool
 	podNamespace, podIPs         string
 	podLabels                    map[string]string
+	prometheus                   desired.Pods
 }
 
 // leaseTimes say how soon another replica takes over from one that is gone, and how long one that cannot reach the API server goes on.
@@ -124,6 +127,8 @@ func (f *managerFlags) addTo(command *cobra.Command) {
 		"memory limit of the container in bytes; unless GOMEMLIMIT is set, Go's soft limit becomes 90% of it")
 	flags.StringVar(&f.podNamespace, "pod-namespace", "", "namespace of the operator's pod, which the clusters' NetworkPolicies allow")
 	flags.StringToStringVar(&f.podLabels, "pod-labels", nil, "labels that select the operator's pods in those NetworkPolicies, such as app.kubernetes.io/name=warren")
+	flags.StringVar(&f.prometheus.Namespace, "prometheus-namespace", "", "namespace of the Prometheus that scrapes RabbitMQ nodes, which the clusters' NetworkPolicies allow by default")
+	flags.StringToStringVar(&f.prometheus.Labels, "prometheus-labels", nil, "labels that select the pods of that Prometheus; all pods of its namespace if empty")
 	flags.StringVar(&f.podIPs, "pod-ips", "", "comma-separated IP addresses of the operator's pod; if all are IPv6, new clusters use IPv6 only")
 	flags.IntVar(&f.profilesPort, "profiles-port", 0, "port on the pod's loopback address that serves /debug/pprof; 0 disables it")
 	flags.BoolVar(&f.debug, "debug", false, "enable verbose, human-readable logs")
@@ -146,7 +151,21 @@ func (f managerFlags) validate() error {
 	case f.profilesPort < 0 || f.profilesPort > 65535:
 		return fmt.Errorf("--profiles-port %d is not a valid port", f.profilesPort)
 	}
-	return f.lease.validate()
+	return errors.Join(f.lease.validate(), validatePrometheus(f.prometheus))
+}
+
+// validatePrometheus rejects at the start what the API server would reject in the NetworkPolicy of every cluster.
+func validatePrometheus(pods desired.Pods) error {
+	if pods.Namespace == "" && len(pods.Labels) > 0 {
+		return errors.New("--prometheus-labels requires --prometheus-namespace")
+	}
+	if _, err := labels.ValidatedSelectorFromSet(pods.Labels); err != nil {
+		return fmt.Errorf("--prometheus-labels: %w", err)
+	}
+	if pods.Namespace != "" && len(validation.IsDNS1123Label(pods.Namespace)) > 0 {
+		return fmt.Errorf("--prometheus-namespace %q is not the name of a namespace", pods.Namespace)
+	}
+	return nil
 }
 
 func (l leaseTimes) validate() error {
@@ -265,7 +284,7 @@ func (f managerFlags) addControllers(ctx context.Context, manager ctrl.Manager, 
 
 // ownPod is what the flags say of the manager's own pod.
 func (f managerFlags) ownPod() (desired.Manager, error) {
-	out := desired.Manager{Namespace: f.podNamespace, Labels: f.podLabels}
+	out := desired.Manager{Namespace: f.podNamespace, Labels: f.podLabels, Prometheus: f.prometheus}
 	for text := range strings.SplitSeq(f.podIPs, ",") {
 		if text == "" {
 			continue

@@ -18,6 +18,10 @@ func TestFlagsOfTheManagerFitTogether(t *testing.T) {
 		"no time to try again":        {[]string{"--lease-retry-period=9s"}, "--lease-retry-period 9s"},
 		"a certificate for plaintext": {[]string{"--metrics-secure=false", "--metrics-certificate=/certificate"}, "--metrics-secure"},
 		"a certificate":               {[]string{"--metrics-certificate=/certificate"}, ""},
+		"Prometheus":                  {[]string{"--prometheus-namespace=monitoring", "--prometheus-labels=app=prometheus"}, ""},
+		"Prometheus anywhere":         {[]string{"--prometheus-labels=app=prometheus"}, "requires --prometheus-namespace"},
+		"a label that is none":        {[]string{"--prometheus-namespace=monitoring", "--prometheus-labels=app=a b"}, "--prometheus-labels"},
+		"a namespace that is none":    {[]string{"--prometheus-namespace=a,b"}, "--prometheus-namespace"},
 		"no such port":                {[]string{"--profiles-port=65536"}, "65536"},
 	}
 	for name, c := range cases {

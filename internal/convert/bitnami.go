@@ -153,7 +153,7 @@ func (c *conversion) bitnamiNetworkPolicy(policy *node) {
 		pods := selector("ingressNSPodMatchLabels")
 		access.From = append(access.From, v1alpha1.NetworkPeer{NamespaceSelector: namespaces, PodSelector: pods})
 	}
-	c.spec.Network.Policy = v1alpha1.NetworkPolicySpec{Clients: access, Management: access, Monitoring: access}
+	c.spec.Network.Policy = v1alpha1.NetworkPolicySpec{Clients: access, Management: access, Monitoring: v1alpha1.MonitoringAccess(access)}
 	c.remark(Action, "old NetworkPolicy", "let Warren's operator and the new pods reach the old cluster's AMQP and management ports")
 }
 

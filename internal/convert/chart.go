@@ -92,7 +92,8 @@ func (c *conversion) commonValues(v, global *node) {
 	c.readEnv(v.get("extraEnvVars"))
 	c.pluginDirectories()
 	c.chartUser(v, global)
-	c.note(Redundant, v.get("metrics.enabled"), "Warren always serves Prometheus metrics, on port 15692")
+	c.note(Redundant, v.get("metrics.enabled"), "Warren always serves Prometheus metrics, on port 15692; "+
+		"spec.network.policy.monitoring admits scrapers of other namespaces")
 	for _, path := range []string{"ingress", "gatewayAPI.httpRoute", "diagnosticMode", "volumePermissions", "serviceBindings",
 		"persistentVolumeClaimRetentionPolicy", "metrics.prometheusRule"} {
 		c.enabled(v.get(path), false)

@@ -89,13 +89,16 @@ func (c *Cluster) loadOnce(ctx context.Context, archive string) error {
 	return nil
 }
 
+// PrometheusNamespace is where the installed chart expects Prometheus.
+const PrometheusNamespace = "e2e-monitoring"
+
 // Install installs the chart of the checkout, or upgrades it, and waits until Warren runs.
 func (c *Cluster) Install(ctx context.Context) error {
 	images, err := c.backend.images(ctx)
 	if err != nil {
 		return err
 	}
-	return c.install(ctx, "charts/warren", images)
+	return c.install(ctx, "charts/warren", images, "metrics.prometheus.namespace="+PrometheusNamespace)
 }
 
 // installReleased installs the chart and the program of the commit Released.
@@ -122,10 +125,13 @@ func (c *Cluster) installReleased(ctx context.Context) error {
 	return c.install(ctx, filepath.Join(root, "charts", "warren"), images)
 }
 
-func (c *Cluster) install(ctx context.Context, chart string, images images) error {
+func (c *Cluster) install(ctx context.Context, chart string, images images, values ...string) error {
 	args := []string{"upgrade", "--install", Release, chart, "--namespace", Namespace, "--create-namespace",
 		"--set", "pollInterval=" + PollInterval.String(), "--set", "benchmark.brokerCgroups=true", "--wait", "--timeout", "3m"}
 	args = append(args, images.values()...)
+	for _, value := range values {
+		args = append(args, "--set", value)
+	}
 	return progress.Step("install Warren with its chart", func() error {
 		_, err := c.helm(ctx, args...)
 		if err == nil || !strings.Contains(err.Error(), "another operation") {

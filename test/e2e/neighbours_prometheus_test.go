@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"net"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -16,7 +17,9 @@ import (
 
 	"github.com/prometheus/prometheus/model/labels"
 	"github.com/prometheus/prometheus/promql/parser"
+	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/test/authority"
@@ -31,6 +34,7 @@ func TestNeighbourPrometheus(t *testing.T) {
 	server, rules := startPrometheus(t, withNeighbour(t, namespace, "prometheus"))
 	source, target := k.Rabbit(namespace, "legacy"), k.Rabbit(namespace, "orders")
 	_, split := startShop(t, topic.Applications{Exchange: "events", All: shopApplications[:1]}, source)
+	admitMachine(t, source)
 	createAll(t, split)
 	approvePlan(t, split)
 	waitSplit(t, split, v1alpha1.ConditionMoved, v1alpha1.ConditionRelaysHealthy)
@@ -67,6 +71,26 @@ func TestNeighbourPrometheus(t *testing.T) {
 	eventually(t, 2*patience, "the alert fires", func(ctx context.Context) (string, error) {
 		return server.empty(ctx, alert+`,alertstate="firing"}`)
 	})
+}
+
+// admitMachine opens the Prometheus port of all brokers in a namespace to this machine. The test's Prometheus is no pod, so the chart's
+// metrics.prometheus cannot select it.
+func admitMachine(t *testing.T, r *cluster.Rabbit) {
+	t.Helper()
+	route, err := net.Dial("udp", net.JoinHostPort(podAddresses(t, r)[0], "15692")) // sends nothing
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer route.Close()
+	machine := route.LocalAddr().(*net.UDPAddr).IP.String()
+
+	policy := &networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Namespace: r.Namespace, Name: "prometheus"}}
+	policy.Spec.PodSelector.MatchLabels = map[string]string{"app.kubernetes.io/component": "rabbitmq"}
+	policy.Spec.Ingress = []networkingv1.NetworkPolicyIngressRule{{
+		From:  []networkingv1.NetworkPolicyPeer{{IPBlock: &networkingv1.IPBlock{CIDR: machine + "/32"}}},
+		Ports: []networkingv1.NetworkPolicyPort{{Port: new(intstr.FromInt32(15692))}},
+	}}
+	createAll(t, policy)
 }
 
 // provokeSeries creates what the remaining metrics describe: a cluster of two nodes with TLS, a rollout that soaks, a masked policy, a

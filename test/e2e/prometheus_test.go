@@ -134,7 +134,8 @@ func startPrometheus(t *testing.T, program string) (server prometheus, rules jso
 	}
 	applyScraper(t, helm)
 	rendered := output(t.Context(), t, helm, "template", cluster.Release, "charts/warren", "--show-only", "templates/metrics.yaml", "--set",
-		"metrics.service.create=true,metrics.serviceMonitor.create=true,metrics.podMonitor.create=true,metrics.alerts.create=true")
+		"metrics.service.create=true,metrics.serviceMonitor.create=true,metrics.podMonitor.create=true,metrics.alerts.create=true,"+
+			"metrics.prometheus.namespace="+cluster.PrometheusNamespace)
 	config := "global: {scrape_interval: 10s, evaluation_interval: 10s}\nrule_files: [rules.json]\nscrape_configs:\n"
 	for document := range strings.SplitSeq(rendered, "\n---\n") {
 		var m monitor

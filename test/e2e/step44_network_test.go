@@ -16,13 +16,15 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/test/cluster"
 )
 
 // Ports of a node, as callers name those that they reach.
 const (
 	noPort       = ""
 	amqpAlone    = "5672"
-	openToAll    = "5672 15672 15692"
+	openToAll    = "5672 15672"
+	withMetrics  = "5672 15672 15692"
 	everyPort    = "4369 5672 15672 15692 25672"
 	portOfCaller = "4369" // callers listen on epmd's
 )
@@ -53,6 +55,7 @@ func reach(t *testing.T, what string, pod *corev1.Pod, want map[caller]string) {
 // TestNetworkPoliciesAreEnforced: on a network that holds policies, the ports between the nodes are for the nodes alone, and who is not listed
 // is kept out, while the cluster works with Warren, its Jobs and its Benchmarks. Who is listed changes without a restart.
 func TestNetworkPoliciesAreEnforced(t *testing.T) {
+	ownNamespace(t, cluster.PrometheusNamespace)
 	eachLine(t, func(t *testing.T, l *line) {
 		before, err := l.rabbit().Pods(t.Context())
 		if err != nil {
@@ -75,14 +78,16 @@ func TestNetworkPoliciesAreEnforced(t *testing.T) {
 				t.Error(err)
 			}
 		})
+		_, scraper := start(cluster.PrometheusNamespace, "prometheus-"+l.cluster)
 		node := caller{l.namespace, before[1].Name, "rabbitmq"}
-		open := map[caller]string{node: everyPort, orders: openToAll, reports: openToAll, beside: openToAll}
-		reach(t, "by default only nodes reach the ports between them", first, open)
+		open := map[caller]string{node: everyPort, orders: openToAll, reports: openToAll, beside: withMetrics, scraper: withMetrics}
+		reach(t, "by default only nodes reach the ports between them, and only the namespace and Prometheus the metrics", first, open)
 
 		defer patch(t, l.namespace, l.cluster, `{"network":null}`) // also when the test ends before it comes to that
 		patch(t, l.namespace, l.cluster, `{"network":{"policy":{"management":{"allow":"Listed"},"monitoring":{"allow":"Listed"},"clients":{"allow":"Listed","from":[{
 			"namespaceSelector":{"matchLabels":{%q:%q}},"podSelector":{"matchLabels":{"app":"orders"}}}]}}}}`, corev1.LabelMetadataName, elsewhere)
-		reach(t, "who is listed reaches AMQP, and nobody else", first, map[caller]string{node: everyPort, orders: amqpAlone, reports: noPort, beside: noPort})
+		reach(t, "who is listed reaches AMQP, and nobody else", first, map[caller]string{node: everyPort, orders: amqpAlone, reports: noPort, beside: noPort,
+			scraper: noPort})
 		l.worksBehindPolicy(t)
 
 		patch(t, l.namespace, l.cluster, `{"network":null}`)

@@ -61,6 +61,12 @@ spec:
             {{- if include "warren.metricsCertificate" . }}
             - --metrics-certificate=/etc/warren/metrics
             {{- end }}
+            {{- with (.Values.metrics.prometheus).namespace }}
+            - {{ printf "--prometheus-namespace=%s" . | quote }}
+            {{- range $key, $value := $.Values.metrics.prometheus.podLabels }}
+            - {{ printf "--prometheus-labels=%s=%s" $key $value | quote }}
+            {{- end }}
+            {{- end }}
             {{- with .Values.profilesPort }}
             - {{ printf "--profiles-port=%d" (int .) | quote }}
             {{- end }}

@@ -90,6 +90,9 @@ rules:
     verbs: [get]
 {{- end }}
 {{- if .Values.metrics.podMonitor.create }}
+{{- if not (.Values.metrics.prometheus).namespace }}
+{{- fail "metrics.podMonitor.create requires metrics.prometheus.namespace: set it to the namespace of your Prometheus, so that the NetworkPolicies of RabbitMQ clusters admit it" }}
+{{- end }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor

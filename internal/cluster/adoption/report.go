@@ -138,6 +138,9 @@ func (f Facts) procedure() (out lines) {
 	}
 	if c.Spec.Network.Policy.Mode != v1alpha1.NetworkPolicyNone {
 		out.add("a NetworkPolicy admits what spec.network.policy specifies, in addition to what your own policies admit")
+		if c.Spec.Network.Policy.Monitoring.Allow != v1alpha1.AllowEveryone {
+			out.add("it closes the Prometheus port to scrapers in other namespaces, unless network.policy.monitoring admits them")
+		}
 	}
 	if c.Name == "rabbitmq" {
 		out.add("the Services stop selecting other pods with the label %s=rabbitmq, such as those of other WorkloadClusters", labelName)

@@ -4,6 +4,7 @@ package desired
 
 import (
 	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/cluster/tuning"
@@ -25,6 +26,10 @@ type Input struct {
 	PullSecrets []string
 	// Manager is who has to reach the nodes whatever the spec says.
 	Manager Manager
+	// Linked are the clusters whose shovels and federation links connect to the nodes.
+	Linked []types.NamespacedName
+	// ScrapedThroughNodes is the result of the function of that name.
+	ScrapedThroughNodes bool
 	// Build tells one build of Warren from another; with "" nothing is remembered of it, and no update waits.
 	Build string
 	// SizeAsMade is the size of the volumes before they grew; nil means what the spec says.

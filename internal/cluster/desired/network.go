@@ -23,6 +23,8 @@ type Manager struct {
 	Labels map[string]string
 	// IPs of the pod, the one of the first family first.
 	IPs []netip.Addr
+	// Prometheus scrapes the nodes of all clusters.
+	Prometheus Pods
 }
 
 // accessOf is who may reach the ports of an audience.
@@ -31,7 +33,7 @@ func accessOf(p v1alpha1.NetworkPolicySpec, a audience) v1alpha1.NetworkAccess {
 	case forManagement:
 		return p.Management
 	case forMonitoring:
-		return p.Monitoring
+		return v1alpha1.NetworkAccess{Allow: cmp.Or(p.Monitoring.Allow, v1alpha1.AllowNamespace), From: p.Monitoring.From}
 	}
 	return p.Clients
 }
@@ -52,11 +54,14 @@ func networkPolicy(in Input) *networkingv1.NetworkPolicy {
 			ports = append(ports, additionalTargets(in)...)
 		}
 		access := accessOf(policy, a)
-		if access.Allow != v1alpha1.AllowListed {
+		if cmp.Or(access.Allow, v1alpha1.AllowEveryone) == v1alpha1.AllowEveryone {
 			open = append(open, ports...)
 			continue
 		}
-		rules = append(rules, networkingv1.NetworkPolicyIngressRule{Ports: sortedPorts(ports), From: peers(in, access.From, a)})
+		rules = append(rules, networkingv1.NetworkPolicyIngressRule{Ports: sortedPorts(ports), From: peers(in, access, a)})
+	}
+	if len(in.Linked) > 0 {
+		rules = append(rules, linkRule(in.Linked))
 	}
 	if len(open) > 0 { // a rule without ports would open all
 		rules = append(rules, networkingv1.NetworkPolicyIngressRule{Ports: sortedPorts(open)})
@@ -73,18 +78,18 @@ func networkPolicy(in Input) *networkingv1.NetworkPolicy {
 }
 
 // peers are those that the spec lists, the pods of Benchmarks, and Warren where it has something to ask.
-func peers(in Input, listed []v1alpha1.NetworkPeer, a audience) []networkingv1.NetworkPolicyPeer {
+func peers(in Input, access v1alpha1.NetworkAccess, a audience) []networkingv1.NetworkPolicyPeer {
 	var out []networkingv1.NetworkPolicyPeer
 	if a != forClients {
-		out = append(out, networkingv1.NetworkPolicyPeer{
-			NamespaceSelector: &metav1.LabelSelector{MatchLabels: map[string]string{corev1.LabelMetadataName: in.Manager.Namespace}},
-			PodSelector:       &metav1.LabelSelector{MatchLabels: in.Manager.Labels},
-		})
+		out = append(out, Pods{Namespace: in.Manager.Namespace, Labels: in.Manager.Labels}.peers()...)
+	}
+	if access.Allow == v1alpha1.AllowNamespace {
+		out = append(out, defaultScrapers(in.Manager)...)
 	}
 	out = append(out, networkingv1.NetworkPolicyPeer{PodSelector: &metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{
 		{Key: v1alpha1.LabelBenchmark, Operator: metav1.LabelSelectorOpExists},
 	}}})
-	for _, p := range listed {
+	for _, p := range access.From {
 		peer := networkingv1.NetworkPolicyPeer{PodSelector: p.PodSelector, NamespaceSelector: p.NamespaceSelector}
 		if p.IPBlock != nil {
 			peer.IPBlock = &networkingv1.IPBlock{CIDR: p.IPBlock.CIDR, Except: p.IPBlock.Except}
@@ -157,7 +162,8 @@ func NetworkFaults(c *v1alpha1.WorkloadCluster, own Manager) []string {
 	if policy.Mode == v1alpha1.NetworkPolicyNone {
 		return nil
 	}
-	audiences := map[string]v1alpha1.NetworkAccess{"clients": policy.Clients, "management": policy.Management, "monitoring": policy.Monitoring}
+	audiences := map[string]v1alpha1.NetworkAccess{"clients": policy.Clients, "management": policy.Management,
+		"monitoring": accessOf(policy, forMonitoring)}
 	for _, name := range slices.Sorted(maps.Keys(audiences)) {
 		access := audiences[name]
 		if access.Allow == v1alpha1.AllowListed && name != "clients" && (own.Namespace == "" || len(own.Labels) == 0) {

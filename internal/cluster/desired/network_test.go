@@ -11,6 +11,7 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	apilabels "k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
@@ -24,7 +25,8 @@ type caller struct {
 }
 
 // warren is the manager that the tests know of.
-var warren = Manager{Namespace: "warren-system", Labels: map[string]string{"app.kubernetes.io/name": "warren"}}
+var warren = Manager{Namespace: "warren-system", Labels: map[string]string{"app.kubernetes.io/name": "warren"},
+	Prometheus: Pods{Namespace: "observability", Labels: map[string]string{"app": "prometheus"}}}
 
 func selects(t *testing.T, s *metav1.LabelSelector, set map[string]string) bool {
 	t.Helper()
@@ -78,6 +80,8 @@ func TestWhoReachesTheNodes(t *testing.T) {
 		"one that looks like it":   {namespace: "elsewhere", labels: map[string]string{"app.kubernetes.io/name": "warren"}},
 		"an application":           {namespace: "shop", labels: map[string]string{"app": "orders"}},
 		"Prometheus":               {namespace: "monitoring", labels: map[string]string{"app": "prometheus"}},
+		"the chart's Prometheus":   {namespace: "observability", labels: map[string]string{"app": "prometheus"}},
+		"a pod beside that":        {namespace: "observability", labels: map[string]string{"app": "grafana"}},
 		"an office outside":        {address: "10.1.2.3"},
 		"a guest in the office":    {address: "10.1.9.9"},
 		"somebody on the internet": {address: "2001:db8::1"},
@@ -96,7 +100,7 @@ func TestWhoReachesTheNodes(t *testing.T) {
 			{IPBlock: &v1alpha1.NetworkAddresses{CIDR: "10.0.0.0/8", Except: []string{"10.1.9.0/24"}}},
 		}}
 		c.Spec.Network.Policy.Management = v1alpha1.NetworkAccess{Allow: v1alpha1.AllowListed}
-		c.Spec.Network.Policy.Monitoring = v1alpha1.NetworkAccess{Allow: v1alpha1.AllowListed, From: []v1alpha1.NetworkPeer{{NamespaceSelector: namespace("monitoring")}}}
+		c.Spec.Network.Policy.Monitoring = v1alpha1.MonitoringAccess{Allow: v1alpha1.AllowListed, From: []v1alpha1.NetworkPeer{{NamespaceSelector: namespace("monitoring")}}}
 	}
 	everyone, nobody := []int32{amqp, management, prometheus, mqtt, exporter}, []int32{exporter}
 	for name, c := range map[string]struct {
@@ -104,7 +108,14 @@ func TestWhoReachesTheNodes(t *testing.T) {
 		want map[string][]int32
 		rest []int32
 	}{
-		"default": {spec, map[string][]int32{"a node of the cluster": all, "a Job of the cluster": all}, everyone},
+		"default": {spec, map[string][]int32{
+			"a node of the cluster": all, "a Job of the cluster": all,
+			"a node of another": everyone, "a Benchmark": everyone, "Warren": everyone, "the chart's Prometheus": everyone,
+		}, []int32{amqp, management, mqtt, exporter}},
+		"open metrics": {func(c *v1alpha1.WorkloadCluster) {
+			spec(c)
+			c.Spec.Network.Policy.Monitoring.Allow = v1alpha1.AllowEveryone
+		}, map[string][]int32{"a node of the cluster": all, "a Job of the cluster": all}, everyone},
 		"listed": {listed, map[string][]int32{
 			"a node of the cluster": all, "a Job of the cluster": all,
 			"a Benchmark":       {amqp, management, prometheus, mqtt, exporter},
@@ -125,6 +136,25 @@ func TestWhoReachesTheNodes(t *testing.T) {
 					t.Errorf("%s: %s reaches port %d: %t", name, who, port, got)
 				}
 			}
+		}
+	}
+}
+
+func TestLinksReachOnlyAMQP(t *testing.T) {
+	in := input(t, read(t, "minimal", func(c *v1alpha1.WorkloadCluster) {
+		c.Spec.Network.Policy.Clients.Allow = v1alpha1.AllowListed
+		c.Spec.Network.Policy.Management.Allow = v1alpha1.AllowListed
+	}))
+	in.Linked = []types.NamespacedName{{Namespace: "shop", Name: "orders"}}
+	policy := find[*networkingv1.NetworkPolicy](t, Build(in), in.Cluster.Name)
+
+	for _, port := range []int32{PortAMQP, PortAMQPS, PortManagement, PortPrometheus, portDistribution} {
+		isAMQP := port == PortAMQP || port == PortAMQPS
+		if got := admits(t, policy, caller{namespace: "shop", labels: SelectorLabels("orders")}, port); got != isAMQP {
+			t.Errorf("the linked cluster reaches port %d: %t", port, got)
+		}
+		if admits(t, policy, caller{namespace: "elsewhere", labels: SelectorLabels("orders")}, port) {
+			t.Errorf("a cluster of the same name in another namespace reaches port %d", port)
 		}
 	}
 }
@@ -186,7 +216,7 @@ func TestNetworkFaults(t *testing.T) {
 		{"nothing said", v1alpha1.NetworkPolicySpec{}, Manager{}, ""},
 		{"clients need no Warren", v1alpha1.NetworkPolicySpec{Clients: list()}, Manager{}, ""},
 		{"Warren would be shut out", v1alpha1.NetworkPolicySpec{Management: list()}, Manager{}, "network.policy.management: the operator cannot identify its own pods"},
-		{"Warren is known", v1alpha1.NetworkPolicySpec{Management: list(), Monitoring: list()}, warren, ""},
+		{"Warren is known", v1alpha1.NetworkPolicySpec{Management: list(), Monitoring: v1alpha1.MonitoringAccess(list())}, warren, ""},
 		{"an operator that does not exist", v1alpha1.NetworkPolicySpec{Clients: list(v1alpha1.NetworkPeer{PodSelector: &metav1.LabelSelector{
 			MatchExpressions: []metav1.LabelSelectorRequirement{{Key: "app", Operator: "Is"}},
 		}})}, warren, "network.policy.clients.from"},

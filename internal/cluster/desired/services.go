@@ -18,6 +18,9 @@ func nodesService(in Input) *corev1.Service {
 	s := service(in, NodesServiceName(in.Cluster.Name), openTo(in.Cluster.Spec, in.ways(), forNodes, forMonitoring))
 	s.Spec.ClusterIP = corev1.ClusterIPNone
 	s.Spec.PublishNotReadyAddresses = true
+	if !in.ScrapedThroughNodes {
+		hideFromScrapers(s)
+	}
 	return s
 }
 

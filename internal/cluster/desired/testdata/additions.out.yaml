@@ -143,7 +143,7 @@ spec:
     port: 25672
     protocol: TCP
     targetPort: 25672
-  - name: prometheus
+  - name: operator
     port: 15692
     protocol: TCP
     targetPort: 15692
@@ -260,14 +260,21 @@ spec:
     - podSelector:
         matchLabels:
           rabbitmq.warren.dev/cluster: edge
+  - from:
+    - podSelector: {}
+    - podSelector:
+        matchExpressions:
+        - key: rabbitmq.warren.dev/benchmark
+          operator: Exists
+    ports:
+    - port: 15692
+      protocol: TCP
   - ports:
     - port: 5672
       protocol: TCP
     - port: 9100
       protocol: TCP
     - port: 15672
-      protocol: TCP
-    - port: 15692
       protocol: TCP
   podSelector:
     matchLabels:

@@ -111,11 +111,11 @@ spec:
     port: 25672
     protocol: TCP
     targetPort: 25672
-  - name: prometheus
+  - name: operator
     port: 15692
     protocol: TCP
     targetPort: 15692
-  - name: prometheus-tls
+  - name: operator-tls
     port: 15691
     protocol: TCP
     targetPort: 15691
@@ -254,6 +254,29 @@ spec:
     - podSelector:
         matchLabels:
           rabbitmq.warren.dev/cluster: runtime
+  - from:
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: warren-system
+      podSelector:
+        matchLabels:
+          app.kubernetes.io/name: warren
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: observability
+      podSelector:
+        matchLabels:
+          app: prometheus
+    - podSelector: {}
+    - podSelector:
+        matchExpressions:
+        - key: rabbitmq.warren.dev/benchmark
+          operator: Exists
+    ports:
+    - port: 15691
+      protocol: TCP
+    - port: 15692
+      protocol: TCP
   - ports:
     - port: 1883
       protocol: TCP
@@ -272,10 +295,6 @@ spec:
     - port: 15675
       protocol: TCP
     - port: 15676
-      protocol: TCP
-    - port: 15691
-      protocol: TCP
-    - port: 15692
       protocol: TCP
   podSelector:
     matchLabels:

@@ -189,7 +189,7 @@ spec:
     port: 25672
     protocol: TCP
     targetPort: 25672
-  - name: prometheus
+  - name: operator
     port: 15692
     protocol: TCP
     targetPort: 15692
@@ -288,12 +288,19 @@ spec:
     - podSelector:
         matchLabels:
           rabbitmq.warren.dev/cluster: legacy
+  - from:
+    - podSelector: {}
+    - podSelector:
+        matchExpressions:
+        - key: rabbitmq.warren.dev/benchmark
+          operator: Exists
+    ports:
+    - port: 15692
+      protocol: TCP
   - ports:
     - port: 5672
       protocol: TCP
     - port: 15672
-      protocol: TCP
-    - port: 15692
       protocol: TCP
   podSelector:
     matchLabels:

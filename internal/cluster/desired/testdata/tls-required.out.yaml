@@ -252,7 +252,7 @@ spec:
     port: 25672
     protocol: TCP
     targetPort: 25672
-  - name: prometheus-tls
+  - name: operator-tls
     port: 15691
     protocol: TCP
     targetPort: 15691
@@ -371,6 +371,17 @@ spec:
     - podSelector:
         matchLabels:
           rabbitmq.warren.dev/cluster: legacy
+  - from:
+    - podSelector: {}
+    - podSelector:
+        matchExpressions:
+        - key: rabbitmq.warren.dev/benchmark
+          operator: Exists
+    ports:
+    - port: 15691
+      protocol: TCP
+    - port: 15692
+      protocol: TCP
   - ports:
     - port: 1883
       protocol: TCP
@@ -395,10 +406,6 @@ spec:
     - port: 15675
       protocol: TCP
     - port: 15676
-      protocol: TCP
-    - port: 15691
-      protocol: TCP
-    - port: 15692
       protocol: TCP
     - port: 61613
       protocol: TCP

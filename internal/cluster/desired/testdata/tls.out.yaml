@@ -163,11 +163,11 @@ spec:
     port: 25672
     protocol: TCP
     targetPort: 25672
-  - name: prometheus
+  - name: operator
     port: 15692
     protocol: TCP
     targetPort: 15692
-  - name: prometheus-tls
+  - name: operator-tls
     port: 15691
     protocol: TCP
     targetPort: 15691
@@ -278,6 +278,17 @@ spec:
     - podSelector:
         matchLabels:
           rabbitmq.warren.dev/cluster: runtime
+  - from:
+    - podSelector: {}
+    - podSelector:
+        matchExpressions:
+        - key: rabbitmq.warren.dev/benchmark
+          operator: Exists
+    ports:
+    - port: 15691
+      protocol: TCP
+    - port: 15692
+      protocol: TCP
   - ports:
     - port: 5671
       protocol: TCP
@@ -286,10 +297,6 @@ spec:
     - port: 15671
       protocol: TCP
     - port: 15672
-      protocol: TCP
-    - port: 15691
-      protocol: TCP
-    - port: 15692
       protocol: TCP
   podSelector:
     matchLabels:

@@ -54,7 +54,7 @@ func (f fixture) cluster(spec string) *v1alpha1.WorkloadCluster {
 }
 
 func (f fixture) follow(c *v1alpha1.WorkloadCluster, template string) Followed {
-	followed, err := Follow(c, f.class(template), f.schema)
+	followed, err := Follow(c, f.class(template), nil, f.schema)
 	must(f.t, err)
 	return followed
 }
@@ -91,7 +91,7 @@ func TestATargetFollowsTheEditsOfItsTemplate(t *testing.T) {
 	} {
 		live := f.cluster(c.live)
 		must(t, RecordNeeds(live, f.class(c.before), plan))
-		must(t, RecordTemplate(live, f.class(c.before)))
+		must(t, RecordTemplate(live, f.class(c.before), nil))
 		live.Annotations[corev1.LastAppliedConfigAnnotation] = c.manifest
 
 		got := f.follow(live, c.after)
@@ -105,7 +105,7 @@ func TestATargetFollowsTheEditsOfItsTemplate(t *testing.T) {
 		if again := f.follow(got.Cluster, c.after); !reflect.DeepEqual(again.Cluster, got.Cluster) {
 			t.Errorf("%s: the next reconcile changes the cluster again", c.name)
 		}
-		if reverted := f.follow(got.Cluster, c.before); Pending(reverted.Cluster, f.class(c.before)) {
+		if reverted := f.follow(got.Cluster, c.before); Pending(reverted.Cluster, f.class(c.before), nil) {
 			t.Errorf("%s: %q still conflict after a revert", c.name, reverted.Conflicts)
 		}
 	}
@@ -126,7 +126,7 @@ func TestAnInvalidTemplateIsRejected(t *testing.T) {
 	f := newFixture(t)
 	live := f.follow(f.cluster(""), "").Cluster
 	for _, template := range []string{"nonsense: 1", config(`{key: nonsense, value: "1"}`)} {
-		if _, err := Follow(live, f.class(template), f.schema); err == nil || !strings.Contains(err.Error(), "nonsense") {
+		if _, err := Follow(live, f.class(template), nil, f.schema); err == nil || !strings.Contains(err.Error(), "nonsense") {
 			t.Errorf("%s: got %v", template, err)
 		}
 	}

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/api/equality"
+
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/cluster/desired"
 	"github.com/warren-mq/warren/internal/kube/stored"
@@ -20,6 +22,8 @@ type applied struct {
 	Spec json.RawMessage `json:"spec"`
 	// Conflicts are the fields whose edit was not applied, by path, with the value that the template had before.
 	Conflicts fields `json:"conflicts,omitempty"`
+	// Network are the rules that the cluster has inherited.
+	Network *rules `json:"network,omitempty"`
 }
 
 // Followed is what a template means for its cluster.
@@ -31,39 +35,49 @@ type Followed struct {
 	Changed, Conflicts, Kept []string
 }
 
-// RecordTemplate annotates a new cluster with the template of its class.
-func RecordTemplate(c *v1alpha1.WorkloadCluster, class v1alpha1.SplitClass) error {
-	return annotate(c, v1alpha1.AnnotationAppliedTemplate, applied{Spec: class.Target.Template.Spec.Raw})
+// RecordTemplate gives a new cluster the network rules of its origin, which may be nil, and annotates it with them and with the template
+// of its class.
+func RecordTemplate(c *v1alpha1.WorkloadCluster, class v1alpha1.SplitClass, origin *v1alpha1.WorkloadCluster) error {
+	template := class.Target.Template.Spec.Raw
+	network := nextRules(c, origin, rules{})
+	network.inheritInto(&c.Spec, template)
+	return annotate(c, v1alpha1.AnnotationAppliedTemplate, applied{Spec: template, Network: &network})
 }
 
 // appliedTo returns the recorded template. A cluster of an earlier release has none, and takes the present one as applied.
 func appliedTo(c *v1alpha1.WorkloadCluster, class v1alpha1.SplitClass) applied {
 	var last applied
 	if json.Unmarshal([]byte(c.Annotations[v1alpha1.AnnotationAppliedTemplate]), &last) != nil || !strings.HasPrefix(string(last.Spec), "{") {
-		return applied{Spec: class.Target.Template.Spec.Raw}
+		last = applied{Spec: class.Target.Template.Spec.Raw}
 	}
+	last.Network = new(recordedRules(c, last.Network))
 	return last
 }
 
-// Pending reports whether the template of a class has an edit that has not reached its cluster.
-func Pending(c *v1alpha1.WorkloadCluster, class v1alpha1.SplitClass) bool {
+// Pending reports whether the template of a class, or a network rule of its origin, has an edit that has not reached its cluster.
+func Pending(c *v1alpha1.WorkloadCluster, class v1alpha1.SplitClass, origin *v1alpha1.WorkloadCluster) bool {
 	last := appliedTo(c, class)
+	if !equality.Semantic.DeepEqual(nextRules(c, origin, *last.Network), *last.Network) {
+		return true
+	}
 
 	var before, now fields
 	err := errors.Join(json.Unmarshal(last.Spec, &before), json.Unmarshal(class.Target.Template.Spec.Raw, &now))
 	return err != nil || len(last.Conflicts) > 0 || !reflect.DeepEqual(before, now)
 }
 
-// Follow applies the edits of a class's template to a copy of its cluster. An error rejects them all.
-func Follow(c *v1alpha1.WorkloadCluster, class v1alpha1.SplitClass, schema stored.Schema) (Followed, error) {
+// Follow applies the edits of a class's template, and of the network rules of its origin, to a copy of its cluster. Without an origin,
+// the cluster keeps the rules that it has inherited. An error rejects all edits.
+func Follow(c *v1alpha1.WorkloadCluster, class v1alpha1.SplitClass, origin *v1alpha1.WorkloadCluster, schema stored.Schema) (Followed, error) {
 	last := appliedTo(c, class)
 	template := class.Target.Template.Spec.Raw
+	network := nextRules(c, origin, *last.Network)
 
-	want, err := templateFields(class.Name, template, schema)
+	want, err := templateFields(class.Name, template, network, schema)
 	if err != nil {
 		return Followed{}, err
 	}
-	base, baseErr := templateFields(class.Name, last.Spec, schema)
+	base, baseErr := templateFields(class.Name, last.Spec, *last.Network, schema)
 	live, liveErr := fieldsOf(c.Spec)
 	needs := desired.NeedsOf(c)
 	added, addedErr := fieldsOf(v1alpha1.WorkloadClusterSpec{Config: needs.Config, Plugins: needs.Plugins})
@@ -87,7 +101,7 @@ func Follow(c *v1alpha1.WorkloadCluster, class v1alpha1.SplitClass, schema store
 		}
 	}
 
-	err = annotate(out.Cluster, v1alpha1.AnnotationAppliedTemplate, applied{Spec: template, Conflicts: m.conflicts})
+	err = annotate(out.Cluster, v1alpha1.AnnotationAppliedTemplate, applied{Spec: template, Conflicts: m.conflicts, Network: &network})
 	return out, err
 }
 
@@ -115,8 +129,8 @@ func withNeeds(c *v1alpha1.WorkloadCluster) *v1alpha1.WorkloadCluster {
 	return c
 }
 
-// templateFields returns a template with its defaults.
-func templateFields(class string, spec []byte, schema stored.Schema) (fields, error) {
+// templateFields returns a template with the inherited network rules, and with its defaults.
+func templateFields(class string, spec []byte, network rules, schema stored.Schema) (fields, error) {
 	template := &v1alpha1.ClusterTemplate{}
 	template.Spec.Raw = spec
 	manifest, err := split.Manifest("", "", v1alpha1.SplitClass{Name: class, Target: v1alpha1.SplitTarget{Template: template}})
@@ -128,5 +142,6 @@ func templateFields(class string, spec []byte, schema stored.Schema) (fields, er
 	if err := schema.Into(manifest, &c); err != nil {
 		return nil, err
 	}
+	network.inheritInto(&c.Spec, spec)
 	return fieldsOf(c.Spec)
 }
