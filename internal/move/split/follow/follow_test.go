@@ -22,7 +22,7 @@ func limited(w *world) {
 
 func TestUnchangedCopiesFollow(t *testing.T) {
 	run(t, map[string]scenario{
-		"a password and tags":     followed(objects{app: user("2", "monitoring")}),
+		"a password and tags":     followed(objects{app: user("2", "management")}),
 		"a deleted user":          followed(objects{app: gone}),
 		"a new user":              followed(objects{late: user("1"), lateAccess: access("x")}),
 		"the last permission":     followed(objects{appAccess: gone}),

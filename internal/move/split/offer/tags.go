@@ -31,11 +31,18 @@ func StandIns(c *v1alpha1.WorkloadCluster, namespace string) []string {
 
 // CopiedTags returns the tags of a user's copy.
 func CopiedTags(tags, standIns []string) []string {
-	if !slices.Contains(tags, broker.Administrator) {
+	// Monitoring shows the vhosts and connections of others, so it needs the same grant for a user as for an administrator.
+	withheld := func(tag string) bool {
+		return tag == broker.Administrator || (tag == tagMonitoring && !slices.Contains(standIns, tagMonitoring))
+	}
+	if !slices.ContainsFunc(tags, withheld) {
 		return tags
 	}
 
-	copied := slices.DeleteFunc(slices.Concat(tags, standIns), func(tag string) bool { return tag == broker.Administrator })
+	copied := append(slices.DeleteFunc(slices.Clone(tags), withheld), tagManagement)
+	if slices.Contains(tags, broker.Administrator) {
+		copied = append(copied, standIns...)
+	}
 	slices.Sort(copied)
 	return slices.Compact(copied)
 }
