@@ -64,10 +64,7 @@ func TestASplitOfManyVHosts(t *testing.T) {
 // addTenants gives the source events and more vhosts, and waits for their plan. No class moves.
 func (r *relayedSplit) addTenants() {
 	source := r.servers["outside"]
-	node := brokertest.Node("rabbit@a")
-	node.EnabledPlugins = append(node.EnabledPlugins, broker.EventPlugin)
-	node.Applications = append(node.Applications, broker.EventPlugin)
-	source.SetNodes(node)
+	source.PublishEventsTo(broker.PrivateEventVHost)
 
 	for i := range broker.ManyVHosts {
 		vhost := fmt.Sprint("tenant-", i)

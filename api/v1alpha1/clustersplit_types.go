@@ -71,8 +71,8 @@ type ClusterSplitSpec struct {
 	MaxMessageSize *resource.Quantity `json:"maxMessageSize,omitempty"`
 
 	// AcceptedDifferences lists differences between the source and the targets that no application depends on, so that they block
-	// neither the plan nor a cutover. The blocker prints each entry, such as name:rabbit.example.org, ca, user:guest or
-	// setting:consumer_timeout. A change needs no new approval.
+	// neither the plan nor a cutover. The blocker prints each entry, such as name:rabbit.example.org, ca, user:guest,
+	// access:reports or setting:consumer_timeout. A change needs no new approval.
 	// +kubebuilder:validation:MaxItems=256
 	// +kubebuilder:validation:items:MinLength=1
 	// +kubebuilder:validation:items:MaxLength=512

@@ -241,6 +241,11 @@ func observeTarget(ctx context.Context, r observe.Reader, namespace string, to t
 	if err != nil {
 		return fail(err)
 	}
+	events, err := b.Events(ctx)
+	if err != nil {
+		return fail(err)
+	}
+	t.Events = &events
 	has, err := b.VHosts(ctx)
 	if err != nil {
 		return fail(err)

@@ -37,15 +37,25 @@ func ReadSource(ctx context.Context, b observe.Broker, c *v1alpha1.WorkloadClust
 
 	out.Offer = &offer.Offer{Capabilities: out.Capabilities, Plugins: out.Plugins, Config: map[string]offer.Setting{}}
 	learnSettings(&out)
-	if out.Reader == "" {
-		out.Offer.Logins, err = readLogins(ctx, b)
+	if out.Reader != "" {
+		return out, nil
 	}
+	if out.Events, err = b.Events(ctx); err != nil {
+		return out, err
+	}
+	out.Offer.Logins, err = readLogins(ctx, b)
 	return out, err
+}
+
+// vhostsOfApplications lists the vhosts of a broker, except the one for its events.
+func vhostsOfApplications(ctx context.Context, api broker.Client) ([]string, error) {
+	names, err := api.VHosts(ctx)
+	return slices.DeleteFunc(names, func(name string) bool { return name == broker.PrivateEventVHost }), err
 }
 
 // readVHosts reads the content of every vhost that the user has access to, and notes the others.
 func readVHosts(ctx context.Context, b observe.Broker, notOlderThan time.Time, progress func(vhost, of int), out *split.Source) error {
-	names, err := b.VHosts(ctx)
+	names, err := vhostsOfApplications(ctx, b.Client)
 	if err != nil {
 		return err
 	}

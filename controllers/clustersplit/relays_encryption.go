@@ -44,6 +44,9 @@ func (r *Reconciler) observeEncryption(ctx context.Context, s *v1alpha1.ClusterS
 // pairs returns the samples of all members. needed are the pairs for which a decision wants to create a link.
 func (m members) pairs(needed map[encryption.Pair]bool) (all []encryption.Sample) {
 	for _, runner := range m {
+		if runner.seen.Discloses != "" { // a trial is a link with a password too
+			continue
+		}
 		for _, sample := range runner.pairs {
 			sample.Needed = needed[sample.Pair]
 			all = append(all, sample)

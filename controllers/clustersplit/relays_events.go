@@ -43,9 +43,11 @@ type followers struct {
 }
 
 type follower struct {
-	api    broker.Client
-	vhosts []string
-	until  time.Time
+	api broker.Client
+	// eventVHost has the queue of events, and vhosts are those of the split.
+	eventVHost string
+	vhosts     []string
+	until      time.Time
 	// clustered: the cluster has several nodes.
 	clustered bool
 	// pause is how long the last reconcile read the clusters. Events start reconciles at least twice that apart, so that
@@ -60,6 +62,19 @@ func (f *followers) Start(ctx context.Context, queue workqueue.TypedRateLimiting
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.ctx, f.queue, f.all = ctx, queue, map[string]*follower{}
+	return nil
+}
+
+// readEvents reads where the split can follow the events of a member, and whether they would disclose the password of a link.
+func (m *member) readEvents(ctx context.Context, s *v1alpha1.ClusterSplit) error {
+	events, err := m.Events(ctx)
+	if err != nil {
+		return err
+	}
+
+	m.eventVHost = events.VHostFor(relay.EventQueue(s, m.seen.Key))
+	m.seen.Events = m.eventVHost != ""
+	m.seen.Discloses = events.Refusal(m.seen.Name)
 	return nil
 }
 
@@ -89,7 +104,8 @@ func (r *Reconciler) follow(s *v1alpha1.ClusterSplit, all members, vhosts []stri
 		if f.all[name] == nil {
 			go f.run(name, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(s)})
 		}
-		f.all[name] = &follower{api: m.Client, vhosts: vhosts, until: until, pause: pause, copyIn: copyIn, clustered: len(m.seen.Nodes) > 1}
+		f.all[name] = &follower{api: m.Client, eventVHost: m.eventVHost, vhosts: vhosts, until: until, pause: pause, copyIn: copyIn,
+			clustered: len(m.seen.Nodes) > 1}
 	}
 }
 
@@ -110,7 +126,7 @@ func (f *followers) run(name string, request reconcile.Request) {
 	failed := false
 
 	for is := f.current(name); is != nil; is = f.current(name) {
-		declared, err := events.fetch(ctx, is.api, is.clustered)
+		declared, err := events.fetch(ctx, is.api, is.eventVHost, is.clustered)
 		if err != nil && !failed && ctx.Err() == nil {
 			log.Error(err, "cannot follow the events of a cluster; changes are found by polling")
 		}
@@ -161,16 +177,16 @@ type subscription struct {
 }
 
 // fetch returns the new events, and keeps the queue in existence.
-func (s *subscription) fetch(ctx context.Context, api broker.Client, clustered bool) ([]broker.Declaration, error) {
-	declared, err := api.Declarations(ctx, s.queue)
+func (s *subscription) fetch(ctx context.Context, api broker.Client, vhost string, clustered bool) ([]broker.Declaration, error) {
+	declared, err := api.Declarations(ctx, vhost, s.queue)
 
 	switch {
 	case broker.UnlessGone(err) != nil:
 		return nil, err
 	case err != nil || s.renewed.IsZero(): // the queue of an earlier release has fewer bindings
-		err = subscribe(ctx, api, s.queue, clustered)
+		err = subscribe(ctx, api, vhost, s.queue, clustered)
 	case time.Since(s.renewed) >= renewInterval:
-		_, err = api.HoldsNothing(ctx, broker.EventVHost, s.queue)
+		_, err = api.HoldsNothing(ctx, vhost, s.queue)
 	default:
 		return declared, nil
 	}

@@ -32,6 +32,8 @@ type member struct {
 	can  broker.Capabilities
 	// unknownPlugins: a node does not report them, as in its first seconds. The shovels and upstreams of the cluster then show them.
 	unknownPlugins bool
+	// eventVHost is where the split can follow its events; "" if it cannot.
+	eventVHost string
 	// trusts is how its nodes verify the other members, by key.
 	trusts map[string]link.Trust
 	// pairs are what those follow from.
@@ -105,7 +107,9 @@ func (r *Reconciler) read(ctx context.Context, s *v1alpha1.ClusterSplit, plan *s
 	}
 	var has split.Target
 	split.Room(&has, facts.Nodes)
-	m.seen.Events = slices.Contains(has.Plugins, broker.EventPlugin)
+	if err := m.readEvents(ctx, s); err != nil {
+		return err
+	}
 	m.seen.Shovelling = m.seen.Key != relay.Source || split.HasAll(has.Plugins, split.ShovelPlugins)
 	m.seen.Federation, m.seen.VHosts = split.HasAll(has.Plugins, split.FederationPlugins), map[string]*relay.VHost{}
 	m.seen.Plugins, m.unknownPlugins, m.can = has.Plugins, has.Plugins == nil, facts.Capabilities

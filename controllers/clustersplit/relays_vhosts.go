@@ -24,7 +24,7 @@ import (
 
 // listVHosts reads which vhosts a member has. The ID of its database is read afterwards, so that it explains a listing that lacks some.
 func (m *member) listVHosts(ctx context.Context, retiring map[string]bool) ([]string, error) {
-	names, err := m.VHosts(ctx)
+	names, err := vhostsOfApplications(ctx, m.Client)
 	m.seen.AllVHosts = names
 	if err != nil || !retiring[relay.Source] || retiring[m.seen.Key] {
 		return names, err

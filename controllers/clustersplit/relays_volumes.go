@@ -87,7 +87,7 @@ func checkJoined(c *v1alpha1.WorkloadCluster, nodes []broker.Node, refilling []s
 }
 
 // subscribe declares the queue of events, but not on a node that has yet to join the others, for the reason given at checkJoined.
-func subscribe(ctx context.Context, api broker.Client, queue string, clustered bool) error {
+func subscribe(ctx context.Context, api broker.Client, vhost, queue string, clustered bool) error {
 	if clustered {
 		nodes, err := api.Nodes(ctx)
 		if err != nil {
@@ -97,7 +97,7 @@ func subscribe(ctx context.Context, api broker.Client, queue string, clustered b
 			return fmt.Errorf("node %s lists none of the other nodes", nodes[0].Name)
 		}
 	}
-	return broker.SendAll(ctx, api, broker.SubscribeToDeclarations(queue))
+	return broker.SendAll(ctx, api, broker.SubscribeToDeclarations(vhost, queue))
 }
 
 // deletionBegins lets through an object that is being deleted or is gone.

@@ -166,6 +166,7 @@ func (m members) between(runner, peer string) reconciler.LinkEnds {
 	out := reconciler.LinkEnds{Runner: reached(runner), Peer: reached(peer)}
 	if out.Runner.Client != nil {
 		out.Can, out.Trust = m.at(runner).can, m.at(runner).trusts[peer]
+		out.Discloses = m.at(runner).seen.Discloses
 	}
 	return out
 }

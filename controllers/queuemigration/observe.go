@@ -153,6 +153,11 @@ func observeMigration(ctx context.Context, r observe.Reader, m *v1alpha1.QueueMi
 		if c := target.At.Cluster; c != nil {
 			in.MessageSize = split.MessageLimitOf(c).Bytes(in.Target.Capabilities)
 		}
+		events, err := target.Events(ctx)
+		if err != nil {
+			return in, err
+		}
+		in.Discloses = events.Refusal(target.Where.Name)
 		if in.TLS, err = reconciler.TLSOffer(ctx, r, m.Namespace, source, target); err != nil {
 			return in, err
 		}

@@ -18,7 +18,8 @@ func (r *Reconciler) stage(source, target reconciler.End, in migration.Input) re
 		Prefix: migration.Scratch(in.Object), Now: r.Now,
 		Seen: map[string][]*topology.Vhost{migration.SourceKey: {in.Source}, migration.TargetKey: {in.Target}},
 		Ends: func(runner, peer string) reconciler.LinkEnds {
-			return reconciler.LinkEnds{Runner: ends[runner], Peer: ends[peer], Can: in.Target.Capabilities, Trust: in.Trust}
+			return reconciler.LinkEnds{Runner: ends[runner], Peer: ends[peer], Can: in.Target.Capabilities, Trust: in.Trust,
+				Discloses: in.Discloses}
 		},
 	}
 }

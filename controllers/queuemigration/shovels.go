@@ -18,7 +18,7 @@ func (r *Reconciler) obey(ctx context.Context, m *v1alpha1.QueueMigration, o mig
 	source, target reconciler.End, in migration.Input,
 ) error {
 	ctx = writelog.WithReason(ctx, o.Why)
-	ends := reconciler.LinkEnds{Runner: target, Peer: source, Can: in.Target.Capabilities, Trust: in.Trust}
+	ends := reconciler.LinkEnds{Runner: target, Peer: source, Can: in.Target.Capabilities, Trust: in.Trust, Discloses: in.Discloses}
 	if o.Verb == migration.DeleteShovel {
 		return ends.Remove(ctx, o.Link(m))
 	}

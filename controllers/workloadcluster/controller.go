@@ -69,6 +69,7 @@ var steps = []struct {
 	{(*Reconciler).dataVersions, "recording the RabbitMQ version of a volume"},
 	{(*Reconciler).featureFlags, "all nodes support the feature flag"},
 	{(*Reconciler).permissions, "the vhost was imported at boot"},
+	{(*Reconciler).events, "only the administrator may read the events"},
 	{(*Reconciler).deliveryLimits, "quorum queues keep their unlimited deliveries"},
 	{(*Reconciler).defaults, "spec.defaults"},
 	{(*Reconciler).limits, "spec.limits"},

@@ -129,7 +129,8 @@ func (r *Reconciler) applyObjects(ctx context.Context, s *state, resolved desire
 	if problem := planProblem(plan); problem != nil {
 		return problem, nil
 	}
-	edits := slices.Concat(desired.TakeOver(c, s.StatefulSet), s.Update.Remember, desired.UnlabelBackups(c, s.Backups))
+	edits := slices.Concat(desired.TakeOver(c, s.StatefulSet), s.Update.Remember, s.Update.KeepEventsPrivate(c, s.Live),
+		desired.UnlabelBackups(c, s.Backups))
 	if err := r.Writer.Edits(ctx, edits); err != nil {
 		return nil, err
 	}

@@ -17,10 +17,16 @@ type LinkEnds struct {
 	// Can is what the runner supports, and Trust how it verifies the peer.
 	Can   broker.Capabilities
 	Trust link.Trust
+	// Discloses is why the events of the runner would disclose a password; "" if they would not. No link with one is created then.
+	Discloses string
 }
 
 // Create creates or restarts a link. The password of its user is new each time, and is not stored.
 func (e LinkEnds) Create(ctx context.Context, l link.Link) error {
+	if e.Discloses != "" && l.Direction != link.Local {
+		return errors.New(e.Discloses)
+	}
+
 	password := rand.Text()
 	for _, w := range l.Creation() {
 		if err := e.write(ctx, l, w, password); err != nil {
@@ -32,6 +38,10 @@ func (e LinkEnds) Create(ctx context.Context, l link.Link) error {
 
 // Federate creates the upstream of an exchange named into, with a user of its own whose password is not stored. It sets the URIs.
 func (e LinkEnds) Federate(ctx context.Context, upstream broker.Upstream, into string) error {
+	if e.Discloses != "" {
+		return errors.New(e.Discloses)
+	}
+
 	user, where := broker.User{Name: upstream.Name, Password: rand.Text()}, e.Peer.Where
 	where.VHost = upstream.VHost
 

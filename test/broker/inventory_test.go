@@ -100,11 +100,11 @@ func testDeclarations(t *testing.T, s *subject) {
 	client := s.client(t, func(o *management.Options) { o.OnRequest = func(string, string) { requests++ } })
 	expect := func(want int) {
 		t.Helper()
-		if events, err := client.Declarations(ctx, queue); err != nil || len(events) != want {
+		if events, err := client.Declarations(ctx, "/", queue); err != nil || len(events) != want {
 			t.Errorf("got %v, %v; want %d events", events, err, want)
 		}
 	}
-	must(t, broker.Send(ctx, client, broker.SubscribeToDeclarations(queue)[0]))
+	must(t, broker.Send(ctx, client, broker.SubscribeToDeclarations("/", queue)[0]))
 
 	requests = 0
 	for range polls {
@@ -121,8 +121,8 @@ func testDeclarations(t *testing.T, s *subject) {
 	}
 	expect(1)
 
-	must(t, client.DeleteQueue(ctx, broker.EventVHost, queue))
-	_, err := client.Declarations(ctx, queue)
+	must(t, client.DeleteQueue(ctx, "/", queue))
+	_, err := client.Declarations(ctx, "/", queue)
 	s.wantKind(t, err, broker.NotFound)
 	if leaks := s.leaks(t) - leakedBefore; leaks > 0 {
 		t.Errorf("the broker has logged %d passwords", leaks)

@@ -39,7 +39,7 @@ func testMissingObjects(t *testing.T, s *subject) {
 	before := s.leaks(t)
 	_, err := client.HoldsNothing(t.Context(), vhost, "absent")
 	s.wantKind(t, err, broker.NotFound)
-	_, err = client.Declarations(t.Context(), "absent")
+	_, err = client.Declarations(t.Context(), vhost, "absent")
 	s.wantKind(t, err, broker.NotFound)
 	_, err = client.Tell(t.Context(), vhost, "absent", "text")
 	s.wantKind(t, err, broker.NotFound)

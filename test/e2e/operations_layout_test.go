@@ -103,7 +103,8 @@ func (d *dayTwo) rebalance(t *testing.T) {
 func (d *dayTwo) replaceCluster(t *testing.T) {
 	next := k.Rabbit(dayTwoNamespace, "reports-next")
 	d.apply(t, "WorkloadCluster/"+next.Name, smallCluster("4.1", 1), relayPlugins,
-		fmt.Sprintf(`config: [{key: %s, value: "true"}, {key: max_message_size, value: "134217728"}]`, broker.RelaxedRedeclarationKey))
+		fmt.Sprintf(`config: [{key: %s, value: "true"}, {key: max_message_size, value: "134217728"}, %s]`, broker.RelaxedRedeclarationKey,
+			eventsLine))
 	awaitNodes(t, next)
 
 	d.class("reports").Target = existing(next)

@@ -69,7 +69,7 @@ func startDayTwo(t *testing.T) *dayTwo {
 	defer d.dumpOnFailure(t)
 
 	d.apply(t, "WorkloadCluster/control", smallCluster("3.13", 1), `workloadClass: control`)
-	d.apply(t, "WorkloadCluster/source", smallCluster("3.13", 1), relayPlugins)
+	d.apply(t, "WorkloadCluster/source", smallCluster("3.13", 1), relayPlugins, "config: ["+eventsLine+"]")
 	eventually(t, rollsWithin, "the source and the control are Ready", notReady("WorkloadCluster"))
 
 	queues := d.populate(t)
@@ -87,6 +87,8 @@ func startDayTwo(t *testing.T) *dayTwo {
 
 const relayPlugins = `plugins: [rabbitmq_shovel, rabbitmq_shovel_management, rabbitmq_federation, rabbitmq_federation_management,
   rabbitmq_event_exchange]`
+
+const eventsLine = `{key: event_exchange.vhost, value: warren-events}`
 
 func smallCluster(version string, nodes int) string {
 	return fmt.Sprintf(`{"workloadClass": "shop", "version": %q, "replicas": %d,

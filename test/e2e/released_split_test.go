@@ -56,6 +56,7 @@ func upgradeUnderSettledSplit(t *testing.T, upgrade func()) {
 	hash, pods, password := split.Spec.ApprovedPlan, brokerPods(t, all...), passwordOf(t, user)
 	stored, silence := storedObjects(t, namespace, "wlc,wlu,csplit", 5), listener.listensTo(orders)
 	wantNewPasswords := notePasswords(t, all...)
+	wantNothingHeard := eavesdrop(t, billing)
 
 	upgrade()
 	for _, object := range stored {
@@ -83,6 +84,8 @@ func upgradeUnderSettledSplit(t *testing.T, upgrade func()) {
 		waitCluster(t, namespace, r.Name)
 	}
 	wantSamePods(t, pods, all...)
+	wantNothingHeard()
+	wantPrivateEventsAfterACrash(t, billing)
 }
 
 // startShop creates the source with the applications' queues, and their user. It returns the split, which is still to be created.

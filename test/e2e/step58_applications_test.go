@@ -120,6 +120,7 @@ func wholeClusters(t *testing.T, namespace string) (source, first, second *clust
 		"rabbitmq_shovel", "rabbitmq_shovel_management"}
 	legacy := single(namespace, "legacy", "3.10")
 	legacy.Spec.Plugins = plugins
+	legacy.Spec.Config = []v1alpha1.ConfigLine{privateEvents}
 	createAll(t, legacy)
 	for _, name := range []string{"first", "second"} {
 		c := single(namespace, name, "4.3")
@@ -128,6 +129,7 @@ func wholeClusters(t *testing.T, namespace string) (source, first, second *clust
 			{Key: "quorum_queue.property_equivalence.relaxed_checks_on_redeclaration", Value: "true"},
 			{Key: "deprecated_features.permit.transient_nonexcl_queues", Value: "true"},
 			{Key: "max_message_size", Value: "134217728"},
+			privateEvents,
 		}
 		createAll(t, c)
 	}

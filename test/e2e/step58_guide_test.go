@@ -56,6 +56,7 @@ func TestTheGuideSplitsACluster(t *testing.T) {
 	g.run(g.next("Moved"), "1h", "10m")
 	for _, a := range []stockApplication{springOrders, nodeNotify} {
 		s.consumesOnly(a, k.Rabbit(namespace, a.class), s.source)
+		wantPrivateEvents(t, k.Rabbit(namespace, a.class))
 	}
 
 	outcome := g.run(allowFindings(g.next("kubectl warren advise")))

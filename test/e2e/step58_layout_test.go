@@ -166,7 +166,8 @@ func templateWith(version string) v1alpha1.SplitTarget {
 func relayTarget(namespace, name, version string) *v1alpha1.WorkloadCluster {
 	c := single(namespace, name, version)
 	c.Spec.Plugins = slices.Concat(split.ShovelPlugins, split.FederationPlugins, []string{broker.EventPlugin})
-	c.Spec.Config = []v1alpha1.ConfigLine{{Key: broker.RelaxedRedeclarationKey, Value: "true"}, {Key: "max_message_size", Value: "134217728"}}
+	c.Spec.Config = []v1alpha1.ConfigLine{{Key: broker.RelaxedRedeclarationKey, Value: "true"}, {Key: "max_message_size", Value: "134217728"},
+		privateEvents}
 	return c
 }
 

@@ -43,7 +43,7 @@ func TestRelaysFollowEvents(t *testing.T) {
 	slices.Sort(delays)
 	t.Logf("a new binding was on the other cluster after %s (P50), %s (P99)", delays[len(delays)/2], delays[len(delays)*99/100])
 	until(t, "the operator has taken all events", func() bool {
-		q, err := admin(t, m.brokers[source]).Queue(t.Context(), broker.EventVHost, relay.EventQueue(m.object, relay.Source))
+		q, err := admin(t, m.brokers[source]).Queue(t.Context(), "/", relay.EventQueue(m.object, relay.Source))
 		return err == nil && link.Empty(&q)
 	})
 	for _, v := range []*tenant{from, to} {

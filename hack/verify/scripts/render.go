@@ -33,7 +33,7 @@ func actions() []desired.Action {
 		desired.SetLogin(a, "admin", "1"), desired.Forget(a, b), desired.Leave(a, b), desired.Join(a, b),
 		desired.MoveReplicas(a, replicas), desired.MoveMembers(a, replicas), desired.HandOver(b, replicas), desired.Refill(a, "1"),
 		desired.Lead(a, []desired.Leader{{VHost: "/", Queue: "it's", Node: a}, {VHost: "v", Queue: "q", Node: b}}),
-		desired.SetSchedulers(nodes, 2), desired.CompareSchedulers(nodes, 2, 4, "first"),
+		desired.MoveEvents(nodes), desired.SetSchedulers(nodes, 2), desired.CompareSchedulers(nodes, 2, 4, "first"),
 		desired.EnablePlugins(nodes[:1], desired.Configuration{}),
 		desired.SyncVolumes(nodes, "id"), desired.ElectLeaders(&v1alpha1.WorkloadCluster{}), desired.Unlink(&v1alpha1.WorkloadCluster{}),
 		desired.AwaitUpgradedQueues(&v1alpha1.WorkloadCluster{}),

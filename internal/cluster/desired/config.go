@@ -134,6 +134,9 @@ func sizeHint(in Input) string {
 	if first := NodeName(in.Cluster.Namespace, in.Cluster.Name, PodAt(in.Cluster, 0)); !in.Capabilities.PeerDiscoveryNeedsAPI && in.Seed != "" && in.Seed != first {
 		lines = append(lines, broker.ConfigLine{Key: keySeedNode, Value: in.Seed})
 	}
+	if privateEventsByDefault(in.Cluster) {
+		lines = append(lines, privateEventsLine)
+	}
 	return render(lines)
 }
 

@@ -27,6 +27,8 @@ func (p *pass) act() {
 		}
 		fetches := (step == Flipped || step == HandsOver) && p.source[name] != nil // it would make the old queue anew
 		switch {
+		case fetches && p.in.Discloses != "":
+			// A shovel that runs stays as it is, and the messages of other queues wait on the source.
 		case fetches && p.shovels() && p.target[name] != nil: // without its queue the target would confirm and drop
 			if order := p.tend(name, shovel); order != nil {
 				p.out.Shovels = append(p.out.Shovels, *order)

@@ -44,6 +44,8 @@ type Input struct {
 	TLS encryption.Offer
 	// Trust of the target in the source, with strategy Shovel.
 	Trust link.Trust
+	// Discloses is why the events of the target would disclose the password of a shovel; "" if they would not.
+	Discloses string
 	// Backup names one that is taking snapshots of the source or the target; "" if none is.
 	Backup string
 	// Taken are queues that another migration has, with the reason.
@@ -386,6 +388,8 @@ func (p *pass) notNow() string {
 		return "the source has a " + p.in.Source.Alarms[0]
 	case len(p.in.Target.Alarms) > 0:
 		return "the target has a " + p.in.Target.Alarms[0]
+	case p.in.Discloses != "":
+		return p.in.Discloses
 	case p.in.Trust.Missing != "":
 		return p.in.Trust.Missing
 	case p.in.Backup != "":
@@ -533,6 +537,8 @@ func (p *pass) noise(name string, old *broker.Queue) string {
 	switch {
 	case !known || old.Messages == nil:
 		return p.in.SourceName + " to report whether " + name + " receives messages: statistics are disabled"
+	case *old.Messages > 0 && p.in.Discloses != "" && !p.in.Shovels[p.shovelOf(name)].Runs():
+		return "a fix: " + p.in.Discloses
 	case *old.Messages > 0 && p.in.Shovels[p.shovelOf(name)].State == broker.ShovelStarting:
 		return fmt.Sprintf("the shovel to connect to %s, which holds %d messages of %s: check the log of the target's nodes for the cause", p.in.SourceName, *old.Messages, name)
 	case *old.Messages > 0 && p.in.Trust.Missing != "" && !p.in.Shovels[p.shovelOf(name)].Runs():

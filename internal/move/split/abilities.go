@@ -51,10 +51,13 @@ func Limit(definition map[string]any) string {
 // usesLinks reports whether the plan moves messages with shovels.
 func (p *planner) usesLinks() bool { return p.plan.Relays != nil || p.in.Options.Shovel }
 
+// executing reports whether the split executes what is planned already, so that a blocker would stop it halfway.
+func (p *planner) executing() bool { return (p.in.Relayed || len(p.in.Begun) > 0) && !p.newEdit() }
+
 // abilities blocks a plan that a cluster is known to be unable to execute. A split that is under way reports these faults in its status.
 func (p *planner) abilities() {
 	source := &p.in.Source
-	if (p.in.Relayed || len(p.in.Begun) > 0) && !p.newEdit() {
+	if p.executing() {
 		return
 	}
 	if source.StatisticsOff {

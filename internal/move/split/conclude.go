@@ -43,6 +43,8 @@ func (p *planner) conclude() {
 	p.protocols()
 	p.compareOffers()
 	p.abilities()
+	p.judgeEvents()
+	p.judgeAccess()
 	p.exportFindings()
 	if !plan.Live {
 		p.find(FromExport, plan.Source)

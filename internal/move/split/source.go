@@ -4,6 +4,7 @@ package split
 
 import (
 	"github.com/warren-mq/warren/internal/move/flow"
+	"github.com/warren-mq/warren/internal/move/link"
 	"github.com/warren-mq/warren/internal/move/split/offer"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
@@ -11,9 +12,9 @@ import (
 
 // Input is all that a plan is made of.
 type Input struct {
-	// Name of the ClusterSplit.
-	Name   string
-	Source Source
+	// Namespace and Name of the ClusterSplit.
+	Namespace, Name string
+	Source          Source
 	// Classes in their order: a queue belongs to the first that matches.
 	Classes []Class
 	// Targets that the classes name, by key.
@@ -82,6 +83,8 @@ type Source struct {
 	Clients   *broker.Clients
 	// Offer is nil for an export.
 	Offer *offer.Offer
+	// Events are those of a cluster without the plugin if they were not read.
+	Events link.Events
 	// Traffic is nil if it was not sampled.
 	Traffic *flow.Model
 }
@@ -152,6 +155,8 @@ type Target struct {
 	Denied []string
 	// Offer is nil if its spec is unknown.
 	Offer *offer.Offer
+	// Events is nil unless it was read from the running cluster.
+	Events *link.Events
 	// MessageLimit is nil if its spec is unknown.
 	MessageLimit *MessageLimit
 	// Limits by its spec, and as it reports them.

@@ -24,7 +24,7 @@ const (
 
 // Read says what a spec in a namespace asks for. Source and targets are to be filled in.
 func Read(spec v1alpha1.ClusterSplitSpec, namespace string) Input {
-	in := Input{Targets: map[string]Target{}}
+	in := Input{Namespace: namespace, Targets: map[string]Target{}}
 	for _, c := range spec.Classes {
 		class := Class{Name: c.Name, VHosts: c.VHosts, Patterns: c.Queues, Target: KeyOf(RefOf(c), namespace), QueueType: broker.Quorum}
 		if c.QueueType == v1alpha1.SplitToClassic {

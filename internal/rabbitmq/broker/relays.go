@@ -47,7 +47,9 @@ type Linker interface {
 	DropExchange(ctx context.Context, vhost, name string) error
 	// Declarations empties the queue of SubscribeToDeclarations. Without that queue, it returns an error of kind NotFound.
 	// An empty queue costs one request, which need not renew its lease.
-	Declarations(ctx context.Context, queue string) ([]Declaration, error)
+	Declarations(ctx context.Context, vhost, queue string) ([]Declaration, error)
+	// EventOutlets returns the vhosts that have EventExchange. An administrator sees all of them, also without permissions there.
+	EventOutlets(ctx context.Context) ([]EventOutlet, error)
 	// Upstreams returns the federation upstreams of a vhost, by name. It needs the plugin rabbitmq_federation.
 	Upstreams(ctx context.Context, vhost string) (map[string]Remote, error)
 	// PutUpstream creates or replaces an upstream whose messages make one hop, and wait for an hour while its link is down.

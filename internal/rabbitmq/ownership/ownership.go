@@ -6,6 +6,7 @@ package ownership
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
@@ -114,8 +115,16 @@ func OfUser(name string, tags []string) Owner {
 	return OfName(name)
 }
 
+// IsUserOfNamespace reports whether the tags are those of the user of a WorkloadUser in a namespace.
+func IsUserOfNamespace(tags []string, namespace string) bool {
+	return slices.ContainsFunc(tags, func(tag string) bool { return strings.HasPrefix(tag, UserTagPrefix+namespace+"/") })
+}
+
 // OfVHost returns the owner of a vhost.
 func OfVHost(name string) Owner {
+	if name == broker.PrivateEventVHost {
+		return Split
+	}
 	if strings.HasPrefix(name, BenchmarkTag+"-") {
 		return Benchmark
 	}

@@ -57,6 +57,7 @@ type brokerSnapshot struct {
 	// stoppedVHosts are by node.
 	stoppedVHosts Cell[map[string][]string]
 	inventory     Cell[prefetch]
+	eventOutlets  Cell[[]broker.EventOutlet]
 	// unshared is held during a listing of QueuesNamed.
 	unshared *semaphore.Weighted
 

@@ -75,7 +75,7 @@ spec:
                 description: AcceptedDifferences lists differences between the source
                   and the targets that no application depends on, so that they block
                   neither the plan nor a cutover. The blocker prints each entry, such
-                  as name:rabbit.example.org, ca, user:guest or setting:consumer_timeout.
+                  as name:rabbit.example.org, ca, user:guest, access:reports or setting:consumer_timeout.
                   A change needs no new approval.
                 items:
                   maxLength: 512

@@ -99,6 +99,12 @@ func namesakeFault(c Client, login, there broker.Login) (Weight, string) {
 	return Unverified, ""
 }
 
+// PermissionIn returns what a user may do in a vhost; the zero value for nothing.
+func PermissionIn(login broker.Login, vhost string) broker.Permission {
+	permission, _ := permissionIn(login, vhost)
+	return permission
+}
+
 func permissionIn(login broker.Login, vhost string) (broker.Permission, bool) {
 	at := slices.IndexFunc(login.Permissions, func(p broker.Permission) bool { return p.VHost == vhost })
 	if at < 0 {

@@ -79,6 +79,7 @@ const laterSteps = `
 #          - {key: %[7]s, value: "true"}
 #          - {key: %[8]s, value: "true"}
 #          - {key: max_message_size, value: "%[9]d"}
+#          - {key: %[10]s, value: %[11]s}
 # 2. Replace these fields of the class, apply this file, and approve the new plan:
 #      queueType: Quorum # Classic only upgrades, but RabbitMQ 4 has no mirrors
 #      target: {clusterRef: {name: %[3]s}}
@@ -100,5 +101,5 @@ func (s Suggestion) later() string {
 
 	return fmt.Sprintf(laterSteps, broker.NewestLine, v1alpha1.GroupVersion, class+"-next", plain(class), s.Targets.Nodes,
 		strings.Join(slices.Compact(plugins), ", "), broker.RelaxedRedeclarationKey, broker.PermitKey("transient_nonexcl_queues"),
-		s.Targets.messageSize)
+		s.Targets.messageSize, broker.KeyEventVHost, broker.PrivateEventVHost)
 }

@@ -237,11 +237,12 @@ func (s *Server) postGet(r exchange) (reply, *refusal) {
 func (s *Server) ReportDeclaration(queue, vhost string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	q := s.vhosts[broker.EventVHost].queues[queue]
-	if q == nil {
+	events := s.vhosts[broker.PrivateEventVHost]
+	if events == nil || events.queues[queue] == nil {
 		return false
 	}
 
+	q := events.queues[queue]
 	q.events = append(q.events, map[string]any{"properties": map[string]any{"headers": map[string]string{"vhost": vhost}}})
 	q.ready++
 	return true

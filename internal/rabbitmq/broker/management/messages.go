@@ -69,9 +69,9 @@ func (c *client) HoldsNothing(ctx context.Context, vhost, queue string) (bool, e
 }
 
 // Declarations implements broker.Linker.
-func (c *client) Declarations(ctx context.Context, queue string) ([]broker.Declaration, error) {
+func (c *client) Declarations(ctx context.Context, vhost, queue string) ([]broker.Declaration, error) {
 	op := fmt.Sprintf("read the events in queue %q", queue)
-	place := at("queues").named(broker.EventVHost, queue)
+	place := at("queues").named(vhost, queue)
 	if empty, err := c.knownEmpty(ctx, op, place); err != nil || empty {
 		return nil, err
 	}

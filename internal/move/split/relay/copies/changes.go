@@ -188,7 +188,10 @@ func (g *graph) readBindings() {
 	}
 	for id, b := range listed {
 		lasting := b.ToExchange || g.vhost.Queue(b.Destination) != nil
-		if lasting && snapshot.OfApplication(b) {
+
+		// Each cluster has its own events, in a vhost of its choice. A copy would show them to whoever can bind on another cluster.
+		ofOneCluster := b.Source == broker.EventExchange
+		if lasting && !ofOneCluster && snapshot.OfApplication(b) {
 			g.bindings = append(g.bindings, &binding{Binding: b, id: id})
 		}
 	}

@@ -73,7 +73,7 @@ func (w scriptWriter) rehearse(last *rehearsal.State, included func(*snapshot.Qu
 
 	for _, trial := range w.script.Trials {
 		runner, peer := trial.Ends()
-		if why := w.snap.Cluster(runner.Cluster).Untrusted[peer.Cluster]; why != "" {
+		if why := w.snap.Cluster(runner.Cluster).RefusesLinkTo(peer.Cluster); why != "" {
 			return Rehearsal{WaitsFor: "a fix: " + why, Failure: verdict.Failure}
 		}
 	}

@@ -85,19 +85,20 @@ func (r *Result) mend(o observation, out *effects.List) {
 		health.Created(now)
 	} else if o.intact {
 		r.noteOutdated(o)
+		r.reportDisclosure(o, out)
 	}
 	r.Memory.Health[o.subject.Name] = health
 
 	o.report(health, now, out)
 }
 
-// untrusted is why the runner of a link cannot verify its peer; "" if it can.
-func (o observation) untrusted() string {
+// refusal is why the runner of a link must not get it now; "" if it may.
+func (o observation) refusal() string {
 	runner, peer := o.subject.Ends()
-	return o.vhost.Site(runner).Untrusted[peer]
+	return o.vhost.Site(runner).RefusesLinkTo(peer)
 }
 
-func (o observation) possible() bool { return o.creatable && o.untrusted() == "" }
+func (o observation) possible() bool { return o.creatable && o.refusal() == "" }
 
 func (o observation) report(health link.Health, now time.Time, out *effects.List) {
 	symptom := o.symptom(health, now)
@@ -133,7 +134,7 @@ func (o observation) symptom(health link.Health, now time.Time) string {
 
 // cause is the most exact explanation of a symptom.
 func (o observation) cause(health link.Health, now time.Time) string {
-	if why := o.untrusted(); why != "" {
+	if why := o.refusal(); why != "" && !o.Shovel.Runs() {
 		return why
 	}
 	if o.obstacle != "" && o.Shovel.Runs() && !health.Flapping(now) {

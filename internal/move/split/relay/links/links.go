@@ -55,6 +55,8 @@ type Result struct {
 	// declared counts the links that are complete and need no restart. outdated are those of them that are to be replaced.
 	declared int
 	outdated []snapshot.Link
+	// disclosing are the keys of the clusters whose events have been reported.
+	disclosing map[string]bool
 }
 
 type classOnCluster struct {
@@ -87,6 +89,7 @@ func New(snap *snapshot.Snapshot, previous Memory, in Input) *Result {
 		kept:         map[split.Object]bool{},
 		keptOutboxes: map[snapshot.Place]bool{},
 		unlinked:     map[classOnCluster]bool{},
+		disclosing:   map[string]bool{},
 	}
 }
 

@@ -78,8 +78,8 @@ func (r *Result) deliverPortion(l snapshot.Link, q *snapshot.Queue, fit int64, o
 			out.Problem("the link of %s from %s does not finish its delivery: check the log of %s", q, from.Name, runner.Name)
 		}
 
-	case observed.untrusted() != "":
-		out.Fail("%s is down: %s", observed.title, observed.untrusted())
+	case observed.refusal() != "":
+		out.Fail("%s is down: %s", observed.title, observed.refusal())
 
 	case fit > 0 && !observed.creatable:
 		// Until the relay has its policies, a delivery limit could drop the messages that an ending shovel returns.

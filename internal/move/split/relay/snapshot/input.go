@@ -54,6 +54,8 @@ type Cluster struct {
 	Untrusted map[string]string
 	// ProvenTLS are the keys of the clusters to which its links are known to be able to connect with TLS.
 	ProvenTLS map[string]bool
+	// Discloses is why its events would disclose the password of a link that it runs; "" if they would not.
+	Discloses string
 	VHosts    map[string]*Reading
 	// AllVHosts are the names of its vhosts, also of those that have stopped or are not in the split.
 	AllVHosts []string
