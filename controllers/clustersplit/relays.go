@@ -179,6 +179,7 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 	recordErr := r.rememberRelays(ctx, s, previous, &out.Decision)
 	holdErr := beginHolds(ctx, s, all, out.Decision)
 	followErr := r.followOriginals(ctx, s, approved.Plan, all, began, out)
+	usersErr := r.deleteOrphanedUsers(ctx, s, all)
 	brokersErr := r.applyRelays(ctx, s, all, out.Decision)
 	releaseErr := endHolds(ctx, s, all, out.Decision)
 	rehearsalErr := r.rehearse(ctx, s, all, out)
@@ -187,7 +188,7 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 
 	// The status names one failure, by preference that of a broker.
 	brokersErr = cmp.Or(holdErr, brokersErr, releaseErr)
-	if failure := cmp.Or(brokersErr, servicesErr, recordErr, followErr, retried.failure, rehearsalErr, vhostsErr); failure != nil {
+	if failure := cmp.Or(brokersErr, servicesErr, recordErr, followErr, retried.failure, usersErr, rehearsalErr, vhostsErr); failure != nil {
 		out.Failure = failure.Error()
 	}
 	checkLimits(ctx, all, retiring, out)

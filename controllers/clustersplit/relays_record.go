@@ -27,6 +27,8 @@ type remembered struct {
 	encryption encryption.Memory
 	// stored is what the ConfigMap of the record holds.
 	stored []byte
+	// usersChecked: the users of links were compared with the links since the last outage.
+	usersChecked bool
 }
 
 // rehearsing reports whether a rehearsal or a trial of TLS is running.
