@@ -126,7 +126,7 @@ func undelivered(t rehearsal.Trial, shovel broker.ShovelRun) error {
 	runner, peer := t.Ends()
 	advice := "check the log of " + runner.Name
 	if runner.Cluster != peer.Cluster {
-		advice += ", that its nodes can connect to " + peer.Name + ", and that they trust its certificate if it requires TLS"
+		advice += ", that its nodes can connect to " + peer.Name + ", and that they trust its certificate if it serves TLS"
 	}
 	if shovel.State != "" {
 		reported := strings.TrimSuffix(string(shovel.State)+": "+shovel.Reason, ": ")
