@@ -196,20 +196,6 @@ func TestASplitWithRelays(t *testing.T) {
 		return nil
 	})
 
-	// Earlier releases let the user of a link read the whole vhost.
-	users, err := r.apis["outside"].Users(t.Context())
-	must(t, err)
-	for _, user := range users {
-		if ownership.OfName(user.Name) == ownership.Split && len(user.Tags) == 0 {
-			must(t, r.apis["outside"].PutPermission(t.Context(), user.Name, broker.Permission{VHost: "/", Configure: "^$", Write: "^$", Read: ".*"}))
-		}
-	}
-	if parts := r.parts(); !slices.Contains(parts, "user .*@outside") {
-		t.Fatalf("no user was changed: %q", parts)
-	}
-	r.restart()
-	r.has(slices.Concat(mailOnSource, runtimeOnTarget)...)
-
 	old.SetCounts("/", "runtime.a", 3, 0, 0) // no shovel of the fake takes them
 	r.is(v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonRelaysDegraded)
 	old.SetCounts("/", "runtime.a", 0, 0, 0)

@@ -63,7 +63,7 @@ func (loneNode) Nodes(context.Context) ([]broker.Node, error) {
 }
 
 func TestANodeThatHasYetToJoinGetsNoEventQueue(t *testing.T) {
-	if subscribe(t.Context(), loneNode{}, "events", true) == nil {
+	if subscribe(t.Context(), loneNode{}, "/", "events", true) == nil {
 		t.Error("it has got the queue")
 	}
 }
