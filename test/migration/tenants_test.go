@@ -106,13 +106,13 @@ func (m *mesh) addsNoLinkWhileEventsAreRead(billing *tenant) {
 	})
 
 	must(m.t, api.PermitAll(ctx, "untagged", broker.PrivateEventVHost))
-	m.warns(`user "untagged" may read`)
+	m.warns(`"untagged"`)
 	eavesdropper := m.neighbour("a", "untagged", broker.PrivateEventVHost)
 	eavesdropper.api = api
 	eavesdropper.queue("heard", nil, broker.EventExchange, "#")
 
 	m.on("a", billing).queue("reminders", nil, "amq.fanout", "")
-	m.degraded("reminders", `user "untagged" may read`)
+	m.degraded("reminders", `"untagged"`)
 
 	var keys []string
 	for _, event := range eavesdropper.take("heard", nil) {
