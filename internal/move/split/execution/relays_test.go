@@ -126,7 +126,7 @@ func TestServiceFaults(t *testing.T) {
 }
 
 func TestAnApprovedPlanFollowsTheVHostsWithoutQueues(t *testing.T) {
-	approved, now := &split.Plan{Hash: "1", WithoutQueues: []string{"deleted", "kept", "lost"}}, &split.Plan{WithoutQueues: []string{"new:1"}}
+	approved, now := &split.Plan{Hash: "1", WithoutQueues: []string{"deleted", "kept", "lost"}}, &split.Plan{WithoutQueues: []string{"new"}}
 	source := definitions.Document{Exchanges: []broker.Exchange{{VHost: "kept"}, {VHost: "new"}}}
 	mayLeave := func(vhost string) bool { return vhost != "lost" }
 	for prepared, want := range map[bool]string{false: "kept lost", true: "kept lost new"} {
