@@ -4,6 +4,7 @@ package controllers_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -26,7 +27,7 @@ func admitsOnAMQP(t *testing.T, c *v1alpha1.WorkloadCluster, labels ...string) {
 
 		peers := ""
 		for _, rule := range policy.Spec.Ingress {
-			if !strings.Contains(rule.String(), "Port:{0 5672 }") {
+			if !slices.ContainsFunc(rule.Ports, func(p networkingv1.NetworkPolicyPort) bool { return p.Port.IntValue() == 5672 }) {
 				continue
 			}
 			if len(rule.From) == 0 {
@@ -75,6 +76,11 @@ func TestATargetIsNoMoreOpenThanItsSourceAndTheirLinksAreAdmitted(t *testing.T) 
 	}
 
 	// An application that joins before the cutover has to reach the target afterwards.
+	edit(t, s, func() { s.Spec.Classes[0].RollBack = true })
+	server := brokertest.New(t, brokertest.V4)
+	brokers.set(namespace, target.Name, server)
+	playKubelet(t, target, server)
+	withShovel(t, server)
 	edit(t, source, func() { source.Spec.Network.Policy.Clients = listed(application("shop"), application("billing")) })
 	admitsOnAMQP(t, target, "app=shop", "app=billing")
 }
