@@ -7,6 +7,16 @@ import (
 	"slices"
 )
 
+// VHostLimit returns a limit of a vhost, and whether that has one.
+func (s *Server) VHostLimit(vhost, name string) (value int, limited bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if v := s.vhosts[vhost]; v != nil {
+		value, limited = v.limits[name]
+	}
+	return value, limited
+}
+
 func (s *Server) listVHostLimits(exchange) (reply, *refusal) {
 	replies := []map[string]any{}
 	for _, name := range slices.Sorted(maps.Keys(s.vhosts)) {

@@ -157,5 +157,5 @@ func (s *Server) deleteUser(r exchange) (reply, *refusal) {
 func (s *Server) MayEnter(user, vhost string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.users[user] != nil && s.users[user].permitted[vhost]
+	return s.imported.permissions[user+"\x00"+vhost] != nil
 }
