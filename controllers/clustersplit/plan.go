@@ -61,10 +61,12 @@ func (r *Reconciler) amend(ctx context.Context, st *state, plan *split.Plan) err
 func (r *Reconciler) observeApproved(ctx context.Context, st *state) (err error) {
 	s := st.Object
 	if s.Spec.ApprovedPlan != "" || len(s.Status.Classes) > 0 || r.rehearsing(st) {
-		st.approved, err = ApprovedPlan(ctx, r.Reader, s)
+		if st.approved, err = ApprovedPlan(ctx, r.Reader, s); err != nil {
+			return err // the relays go by the plan that was read last
+		}
 	}
 	st.engine, st.relays = execution.EngineOf(s, st.approved, nil), execution.Maintained(st.approved, nil)
-	return err
+	return nil
 }
 
 // plan makes and stores the current plan, and compares it with the approved one.

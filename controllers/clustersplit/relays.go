@@ -12,6 +12,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/base/writelog"
 	"github.com/warren-mq/warren/internal/kube/status"
+	"github.com/warren-mq/warren/internal/kube/target"
 	"github.com/warren-mq/warren/internal/move/routes"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/execution"
@@ -73,10 +74,8 @@ func (r relayEngine) Execute(ctx context.Context, st *state) (*execution.Progres
 			st.due = r.Now() // the routes follow
 		}
 	case len(st.Object.Status.Classes) > 0:
-		st.Relayed = &Relayed{Decision: relay.Decision{Problems: []string{
-			"the approved plan is missing, so the relays are not maintained: approve the current plan, or restore its ConfigMap"}}}
-		holdErr := r.abandonHolds(ctx, st.Object)
-		err = cmp.Or(err, holdErr)
+		st.Relayed = &Relayed{Decision: relay.Decision{Problems: []string{"the approved plan is missing, so the relays are not maintained, " +
+			"and closed vhosts stay closed: approve the current plan, or restore its ConfigMap"}}}
 	default:
 		return progress, err
 	}
@@ -173,24 +172,15 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 	out.Decision = relay.NextWithVHosts(in)
 	out.Warnings = slices.Concat(out.Warnings, retried.denied, retried.unchecked, all.unencrypted())
 	r.beginInterval(in, all, out.Decision)
+	r.rememberRelays(s, previous, out.Decision)
+	followed := r.decideFollowing(ctx, s, approved.Plan, all, began, out)
 
-	// The record announces the writes, so it is stored first. No step is skipped after a failure: the relays need their
-	// maintenance, whatever else fails.
-	recordErr := r.rememberRelays(ctx, s, previous, &out.Decision)
-	holdErr := beginHolds(ctx, s, all, out.Decision)
-	followErr := r.followOriginals(ctx, s, approved.Plan, all, began, out)
-	usersErr := r.deleteOrphanedUsers(ctx, s, all)
-	brokersErr := r.applyRelays(ctx, s, all, out.Decision)
-	releaseErr := endHolds(ctx, s, all, out.Decision)
-	rehearsalErr := r.rehearse(ctx, s, all, out)
-	vhostsErr := r.amendVHosts(ctx, s, approved, all, out.VHosts)
+	writeErr := r.writeRelays(ctx, s, approved, all, followed, out)
 	out.Unswept = out.Unswept || retried.failure != nil // a deletion also waits for the removal of inlet grants
-
-	// The status names one failure, by preference that of a broker.
-	brokersErr = cmp.Or(holdErr, brokersErr, releaseErr)
-	if failure := cmp.Or(brokersErr, servicesErr, recordErr, followErr, retried.failure, usersErr, rehearsalErr, vhostsErr); failure != nil {
+	if failure := cmp.Or(writeErr, servicesErr, retried.failure); failure != nil {
 		out.Failure = failure.Error()
 	}
+
 	checkLimits(ctx, all, retiring, out)
 	r.Metrics.show(s, out.Links, out.Budgets...)
 	r.Metrics.showCrossings(s, out.Findings.Crossings)
@@ -237,9 +227,16 @@ func (r *Reconciler) departed(ctx context.Context, s *v1alpha1.ClusterSplit, pla
 	if len(s.Status.Classes) >= len(plan.Relays.Classes) || (len(s.Status.Classes) > 0 && len(plan.Relays.Moves) > 0) {
 		return nil, nil
 	}
-	source, clusters, _ := Wheres(ctx, r.Reader, s, plan) // no class leads to a source that is gone
+
+	// No class leads to a source that is gone.
+	source, clusters, err := Wheres(ctx, r.Reader, s, plan)
+	var problem *status.Problem
+	if sourceIsGone := errors.As(err, &problem) || errors.Is(err, target.ErrNoSecret); err != nil && !sourceIsGone {
+		return nil, err
+	}
+
 	var live corev1.ConfigMap
-	_, err := r.Reader.Get(ctx, s.Namespace, execution.RoutesName(s), &live)
+	_, err = r.Reader.Get(ctx, s.Namespace, execution.RoutesName(s), &live)
 	out := map[string]bool{}
 	for _, class := range plan.Relays.Classes {
 		from := source

@@ -10,10 +10,9 @@ import (
 
 	"k8s.io/client-go/util/workqueue"
 
-	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/base/writelog"
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/reconciler/writes"
 )
 
 const (
@@ -44,16 +43,15 @@ type closer struct {
 	failure  error
 }
 
-// closeConnections begins to close those of a decision, except on clusters whose writes have failed. It also returns what has
-// interrupted the closing of the previous decision.
-func (r *Reconciler) closeConnections(ctx context.Context, s *v1alpha1.ClusterSplit, all members, byCluster map[string][]string,
-	failed map[string]bool,
-) error {
+// closeConnections returns the write that begins to close those of a decision. It also fails with what has interrupted the closing of
+// the previous decision.
+func (r *Reconciler) closeConnections(w *relayWrites) *writes.Write {
+	s, byCluster := w.split, w.decision.Close
 	between := r.intervalOf(s)
 	previous := cmp.Or(between.closer, &closer{})
 	between.closer = nil
 	if len(byCluster) == 0 {
-		return nil
+		return w.Join()
 	}
 
 	decided := s.DeepCopy()
@@ -66,24 +64,26 @@ func (r *Reconciler) closeConnections(ctx context.Context, s *v1alpha1.ClusterSp
 		pace:     previous.pace,
 	}
 	between.closer = c
-	for _, m := range all {
+	for _, m := range w.members {
 		if m.seen.Unreadable == "" {
 			c.clusters[m.seen.Key] = m.Client
 		}
 	}
-	for key := range byCluster {
-		if failed[key] || c.clusters[key] == nil {
-			return nil
-		}
+
+	keys := slices.Collect(maps.Keys(byCluster))
+	if slices.ContainsFunc(keys, func(key string) bool { return c.clusters[key] == nil }) {
+		return w.Join()
 	}
 
-	ctx = writelog.WithReason(ctx, "the class has another home")
-	if c.left() <= fewConnections {
-		err := c.closeWave(ctx, fewConnections, 1)
-		return cmp.Or(err, previous.failure)
+	begin := func(ctx context.Context) error {
+		if c.left() <= fewConnections {
+			err := c.closeWave(ctx, fewConnections, 1)
+			return cmp.Or(err, previous.failure)
+		}
+		c.start(ctx, waveInterval)
+		return previous.failure
 	}
-	c.start(ctx, waveInterval)
-	return previous.failure
+	return w.add("the class has another home", begin).To(keys...)
 }
 
 // start closes the connections in waves. The context of a reconcile lasts until the operator stops.

@@ -26,21 +26,29 @@ type following struct {
 	hold string
 }
 
-// followOriginals makes the users, permissions, limits and policies of the targets follow the source, and restores lost ones. It runs
-// before the writes of the relays, which replace the markers that show a loss.
-func (r *Reconciler) followOriginals(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, all members, began time.Time,
+// followingDecision is what the users, permissions, limits and policies of the targets need.
+type followingDecision struct {
+	follow.Decision
+	state    *following
+	clusters []*follow.Cluster
+	// unknown is why nothing was decided, and unread why a cluster was left out.
+	unknown, unread error
+}
+
+// decideFollowing finds what has changed on the source, and what a target has lost. It adds its reports to those of the relays.
+func (r *Reconciler) decideFollowing(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, all members, began time.Time,
 	out *Relayed,
-) error {
+) followingDecision {
 	if !s.DeletionTimestamp.IsZero() {
-		return r.releaseFollowing(ctx, s)
+		return followingDecision{}
 	}
 	state, err := r.recallFollowing(ctx, s)
 	if err != nil {
-		return err
+		return followingDecision{unknown: err}
 	}
 	clusters, err := r.followedClusters(ctx, s, plan, all, out.Decision)
 	if err != nil {
-		return err
+		return followingDecision{unknown: err}
 	}
 
 	// Shared readings can only show that nothing has changed. Anything else is decided from new ones.
@@ -72,13 +80,7 @@ func (r *Reconciler) followOriginals(ctx context.Context, s *v1alpha1.ClusterSpl
 	out.Pending = cmp.Or(out.Pending, decision.Pending)
 	out.Problems = append(out.Problems, decision.Problems...)
 	out.Warnings = slices.Concat(differenceWarnings(decision.Differences), unread.warnings, out.Warnings)
-
-	// A revocation does not wait for Kubernetes. With an outdated record, a restarted operator adopts or names what was written.
-	if err := r.storeFollowing(ctx, s, state); err != nil {
-		out.Urgent = append(out.Urgent, "users and policies cannot be restored after a restart of the operator: "+err.Error())
-	}
-	writeErr := r.writeFollowed(ctx, s, all, clusters, decision)
-	return cmp.Or(writeErr, unread.failure)
+	return followingDecision{Decision: decision, state: state, clusters: clusters, unread: unread.failure}
 }
 
 // differenceWarnings leaves most of the status to other warnings.

@@ -10,10 +10,10 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/base/writelog"
 	"github.com/warren-mq/warren/internal/kube/object"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/follow"
+	"github.com/warren-mq/warren/internal/reconciler/writes"
 )
 
 // The Secret with the record of users and policies has this suffix and label, and holds the record under this key.
@@ -64,7 +64,22 @@ func (r *Reconciler) recallFollowing(ctx context.Context, s *v1alpha1.ClusterSpl
 	return state, nil
 }
 
-func (r *Reconciler) storeFollowing(ctx context.Context, s *v1alpha1.ClusterSplit, state *following) error {
+// storeFollowing returns a write that succeeds if a restarted operator would know of every loss that this reading shows.
+func (r *Reconciler) storeFollowing(w *relayWrites, followed followingDecision) *writes.Write {
+	if !w.split.DeletionTimestamp.IsZero() {
+		return w.Add(func(ctx context.Context) error { return r.releaseFollowing(ctx, w.split) })
+	}
+
+	store := func(ctx context.Context) error {
+		if err := r.replaceFollowed(ctx, w.split, followed.state); err != nil {
+			return fmt.Errorf("cannot record the users and policies: %w", err)
+		}
+		return nil
+	}
+	return w.add("recording users and policies", store).Needs(w.Known(followed.unknown))
+}
+
+func (r *Reconciler) replaceFollowed(ctx context.Context, s *v1alpha1.ClusterSplit, state *following) error {
 	live, err := r.findFollowed(ctx, s)
 	switch {
 	case err != nil:
@@ -79,7 +94,7 @@ func (r *Reconciler) storeFollowing(ctx context.Context, s *v1alpha1.ClusterSpli
 	if err != nil {
 		return err
 	}
-	_, err = r.Writer.Objects(writelog.WithReason(ctx, "recording users and policies"), object.Plan{Apply: []map[string]any{intent}})
+	_, err = r.Writer.Objects(ctx, object.Plan{Apply: []map[string]any{intent}})
 	if err == nil {
 		state.stored = state.encoded
 	}

@@ -6,47 +6,57 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/base/writelog"
 	"github.com/warren-mq/warren/internal/move/split/follow"
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/move/split/retries"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+	"github.com/warren-mq/warren/internal/reconciler/writes"
 )
 
-// writeFollowed executes a decision on users and policies, and returns the first failure.
-func (r *Reconciler) writeFollowed(ctx context.Context, s *v1alpha1.ClusterSplit, all members, clusters []*follow.Cluster,
-	decision follow.Decision,
-) error {
-	w := r.newWrites()
-	w.until = r.Now().Add(writeFor / 2) // the relays have yet to write
+// writeFollowed keeps the order of each cluster's writes, and returns the last. They come after the record, but do not need it: a
+// revocation does not wait for Kubernetes, and with an outdated record, a restarted operator adopts or names what was written.
+func (w *relayWrites) writeFollowed(followed followingDecision, recorded *writes.Write) map[string]*writes.Write {
+	w.Known(followed.unread)
 
-	for _, c := range clusters {
-		m := all.at(c.Key)
-		for _, vhost := range decision.VHosts[c.Key] {
-			w.do(func() error { return m.addVHosts(ctx, s, []string{vhost}) }, c.Key)
+	ended := map[string]*writes.Write{}
+	for _, c := range followed.clusters {
+		m := w.members.at(c.Key)
+		ended[c.Key] = recorded
+
+		// The relays get their turn whatever happens here, so these writes have half of the time, and a failure stops only them.
+		add := func(reason string, send func(context.Context) error) *writes.Write {
+			ended[c.Key] = w.add(reason, send).To("the users of " + c.Key).Within(writeFor / 2).After(ended[c.Key])
+			return ended[c.Key]
 		}
 
-		var skipped follow.Skipped
-		for _, write := range decision.Writes[c.Key] {
-			if skipped.Has(write) {
-				continue
-			}
+		for _, vhost := range followed.VHosts[c.Key] {
+			add("the cluster has lost the vhost", func(ctx context.Context) error { return m.addVHosts(ctx, w.split, []string{vhost}) })
+		}
 
-			send := func() error {
-				return sendFollowed(writelog.WithReason(ctx, write.Why), m.Client, write, c.Logins[write.User])
+		var added []*writes.Write
+		decided := followed.Writes[c.Key]
+		for i, needs := range follow.Prerequisites(decided) {
+			write := add(decided[i].Why, func(ctx context.Context) error { return m.sendFollowed(ctx, w.split, decided[i], c.Logins) })
+			for _, earlier := range needs {
+				write.Needs(added[earlier])
 			}
-			succeeded := w.do(send, c.Key)
-			skipped.After(write, succeeded)
-			m.WroteUser(relay.Owner(s))
-			m.WroteUser(write.User)
+			added = append(added, write)
 		}
 	}
-	return w.failure
+	return ended
 }
 
-// sendFollowed executes one write. login is what the cluster has of its user.
-func sendFollowed(ctx context.Context, api broker.Client, write follow.Write, login broker.Login) error {
+// sendFollowed also outdates the shared readings of the user, because a write that has failed may have taken effect.
+func (m *member) sendFollowed(ctx context.Context, s *v1alpha1.ClusterSplit, write follow.Write, logins map[string]broker.Login) error {
+	err := writeFollowedObject(ctx, m.Client, write, logins[write.User])
+	m.WroteUser(relay.Owner(s))
+	m.WroteUser(write.User)
+	return err
+}
+
+// writeFollowedObject executes one write. login is what the cluster has of its user.
+func writeFollowedObject(ctx context.Context, api broker.Client, write follow.Write, login broker.Login) error {
 	if write.Kind == follow.User {
 		return withoutQuote(write.Key, sendUser(ctx, api, write, login))
 	}

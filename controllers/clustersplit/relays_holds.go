@@ -1,7 +1,6 @@
 package clustersplit
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -16,58 +15,74 @@ import (
 	"github.com/warren-mq/warren/internal/move/split/execution"
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/reconciler/writes"
 )
 
 // A hold sets the connection limit of a vhost to 0, which leaves the management API and established links working. As in a
 // QueueMigration, an exchange called the gate names who has closed the vhost, and keeps the previous limit.
 
-// beginHolds comes before all other writes, because messages are dropped until then. It returns the first failure.
-func beginHolds(ctx context.Context, s *v1alpha1.ClusterSplit, all members, d relay.Decision) (failure error) {
-	for _, m := range all {
-		err := closeVHosts(ctx, m, relay.Owner(s), d.Holds.Close[m.seen.Key])
-		failure = cmp.Or(failure, err)
+const whyHeld = "messages for lost queues would be confirmed and dropped"
+
+// beginHolds returns the writes that close the vhosts. Each is tried whatever becomes of the others.
+func (w *relayWrites) beginHolds(ctx context.Context) bySite {
+	closed := bySite{}
+	for _, m := range w.members {
+		vhosts := w.decision.Holds.Close[m.seen.Key]
+		if len(vhosts) == 0 {
+			continue
+		}
+
+		limits, err := m.VHostLimits(ctx)
+		limitsKnown := w.Known(err)
+		disconnection := w.add(whyHeld, func(ctx context.Context) error {
+			// The clients of a vhost that is still open would only reconnect.
+			stillOpen := func(vhost string) bool { return !closed[site{m.seen.Key, vhost}].Succeeded() }
+			return disconnectApplications(ctx, m.Client, slices.DeleteFunc(slices.Clone(vhosts), stillOpen))
+		})
+
+		for _, vhost := range vhosts {
+			closure := w.hold(m, vhost, connectionLimit(limits, vhost), limitsKnown)
+			closed[site{m.seen.Key, vhost}] = closure
+			disconnection.After(closure)
+		}
 	}
-	return failure
+	return closed
 }
 
-// endHolds returns the first failure.
-func endHolds(ctx context.Context, s *v1alpha1.ClusterSplit, all members, d relay.Decision) (failure error) {
-	for _, m := range all {
-		err := openVHosts(ctx, m.Client, relay.Owner(s), d.Holds.Open[m.seen.Key])
-		failure = cmp.Or(failure, err)
+// hold returns a write that succeeds if a vhost is closed. limit is the one that it has now.
+func (w *relayWrites) hold(m *member, vhost string, limit *int, limitKnown *writes.Write) *writes.Write {
+	owner := relay.Owner(w.split)
+	gate := migration.ClosedBy(m.seen.VHosts[vhost].Exchanges)
+	if gate != nil && gate.Owner != owner {
+		return w.Join() // a QueueMigration has closed it, and will restore the limit
 	}
-	return failure
+
+	limitKept := limitKnown
+	if gate == nil {
+		declare := func(ctx context.Context) error { return m.PutExchange(ctx, migration.GateOf(vhost, owner, limit)) }
+		limitKept = w.add(whyHeld, declare).Needs(limitKnown)
+	}
+	if limit != nil && *limit == 0 {
+		return limitKept
+	}
+	return w.add(whyHeld, func(ctx context.Context) error { return refuseClients(ctx, m.Client, vhost) }).Needs(limitKept)
 }
 
-func closeVHosts(ctx context.Context, m *member, owner string, vhosts []string) error {
-	if len(vhosts) == 0 {
-		return nil
-	}
-	ctx = writelog.WithReason(ctx, "messages for lost queues would be confirmed and dropped")
+func refuseClients(ctx context.Context, api broker.Client, vhost string) error {
+	return api.PutLimit(ctx, broker.Limit{Of: vhost, Name: broker.MaxConnections})
+}
 
-	limits, err := m.VHostLimits(ctx)
-	if err != nil {
-		return err
-	}
-	for _, vhost := range vhosts {
-		gate := migration.ClosedBy(m.seen.VHosts[vhost].Exchanges)
-		if gate != nil && gate.Owner != owner {
-			continue // a QueueMigration has closed it, and will restore the limit
-		}
-
-		limit := connectionLimit(limits, vhost)
-		if gate == nil {
-			if err := m.PutExchange(ctx, migration.GateOf(vhost, owner, limit)); err != nil {
-				return err
+// endHolds leaves a vhost closed while a write that restores its routes fails, also after the hold has timed out.
+func (w *relayWrites) endHolds(routes map[site][]*writes.Write) (opened []*writes.Write) {
+	for _, m := range w.members {
+		for _, vhost := range w.decision.Holds.Open[m.seen.Key] {
+			open := func(ctx context.Context) error {
+				return openVHosts(ctx, m.Client, relay.Owner(w.split), []string{vhost})
 			}
-		}
-		if limit == nil || *limit != 0 {
-			if err := m.PutLimit(ctx, broker.Limit{Of: vhost, Name: broker.MaxConnections}); err != nil {
-				return err
-			}
+			opened = append(opened, w.Add(open).Needs(routes[site{m.seen.Key, vhost}]...))
 		}
 	}
-	return disconnectApplications(ctx, m.Client, vhosts)
+	return opened
 }
 
 // connectionLimit returns nil if a vhost has none.
@@ -124,7 +139,7 @@ func openVHosts(ctx context.Context, api broker.Client, owner string, vhosts []s
 	return nil
 }
 
-// abandonHolds opens the recorded vhosts of a split whose relays are no longer maintained. A failure must not block its deletion.
+// abandonHolds opens the recorded vhosts of a split that is being deleted. A failure must not block its deletion.
 func (r *Reconciler) abandonHolds(ctx context.Context, s *v1alpha1.ClusterSplit) error {
 	previous, err := r.recallRelays(ctx, s)
 	if err != nil || len(previous.record.Holds) == 0 {

@@ -150,11 +150,12 @@ func (r *Reconciler) copyIn(ctx context.Context, between *interval, vhosts []str
 		return done
 	}
 
-	recordErr := r.rememberRelays(ctx, in.Split, previous, &d)
-	w := r.newWrites()
-	w.sendTopology(ctx, between.members, d)
+	r.rememberRelays(in.Split, previous, d)
+	w := &relayWrites{split: in.Split, members: between.members, decision: &d}
+	w.writeTopology(prerequisites{recorded: r.storeRecord(w)})
+	failure := w.run(ctx, r.Now)
 	for _, vhost := range touched {
 		between.copied[vhost] = r.Now()
 	}
-	return done && recordErr == nil && w.failure == nil
+	return done && failure == nil
 }

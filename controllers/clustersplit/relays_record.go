@@ -9,12 +9,12 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/base/writelog"
 	"github.com/warren-mq/warren/internal/kube/object"
 	"github.com/warren-mq/warren/internal/move/link/encryption"
 	"github.com/warren-mq/warren/internal/move/link/rehearsal"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/relay"
+	"github.com/warren-mq/warren/internal/reconciler/writes"
 )
 
 // remembered is what the relays of a split keep from one reconcile to the next.
@@ -53,42 +53,51 @@ func (r *Reconciler) recallRelays(ctx context.Context, s *v1alpha1.ClusterSplit)
 	return is, nil
 }
 
-// rememberRelays keeps what a decision has learned. If the record cannot be stored, the relays continue with the one in memory,
-// but no cutover begins.
-func (r *Reconciler) rememberRelays(ctx context.Context, s *v1alpha1.ClusterSplit, is remembered, d *relay.Decision) (err error) {
-	is.memory = d.Memory
-	is.record = d.Record
-
-	if d.Record.Len()+len(d.Record.Census)+len(d.Record.Listings) > 0 || is.stored != nil {
-		is.stored, err = r.storeRecord(ctx, s, is)
-		if is.stored == nil {
-			d.Postpone(s)
-		}
-	}
-	r.relays.Set(s.UID, is)
-	return err
+// rememberRelays keeps what a decision has learned. If its record cannot be stored, the next decision builds on this one.
+func (r *Reconciler) rememberRelays(s *v1alpha1.ClusterSplit, previous remembered, d relay.Decision) {
+	previous.memory = d.Memory
+	previous.record = d.Record
+	r.relays.Set(s.UID, previous)
 }
 
-// storeRecord returns what the ConfigMap holds afterwards; nil if that is unknown. A record that is too large leaves it empty, since an old one would mislead.
-func (r *Reconciler) storeRecord(ctx context.Context, s *v1alpha1.ClusterSplit, is remembered) ([]byte, error) {
+// storeRecord returns the write that stores the record of a decision. One that is too large loses its copies, since old ones would mislead.
+func (r *Reconciler) storeRecord(w *relayWrites) *writes.Write {
+	record := w.decision.Record
+	empty := record.Len()+len(record.Census)+len(record.Listings) == 0
+	if n := record.Len(); n > relay.MostRecorded {
+		record.VHosts = nil
+		w.Known(fmt.Errorf("the split has %d exchanges, queues and bindings, and its record holds %d: "+
+			"one that is removed while the operator restarts comes back", n, relay.MostRecorded))
+	}
+
+	return w.add("recording the copies of exchanges, queues and bindings", func(ctx context.Context) (err error) {
+		kept := r.relays.Get(w.split.UID)
+		if empty && kept.stored == nil {
+			return nil
+		}
+
+		kept.stored, err = r.replaceRecord(ctx, w.split, record, kept.stored)
+		r.relays.Set(w.split.UID, kept)
+		return err
+	})
+}
+
+// replaceRecord returns what the ConfigMap holds afterwards; nil if that is unknown.
+func (r *Reconciler) replaceRecord(ctx context.Context, s *v1alpha1.ClusterSplit, record relay.Record, stored []byte) ([]byte, error) {
 	live, err := SplitPages(ctx, r.Reader, s, split.Copies)
 	if err != nil {
 		return nil, err
 	}
-	var tooLarge error
-	if n := is.record.Len(); n > relay.MostRecorded {
-		is.record.VHosts, tooLarge = nil, fmt.Errorf("the split has %d exchanges, queues and bindings, and its record holds %d: "+
-			"one that is removed while the operator restarts comes back", n, relay.MostRecorded)
-	}
-	packed, err := is.record.Encode()
-	if err == nil && (len(live) == 0 || !bytes.Equal(packed, is.stored)) {
+
+	packed, err := record.Encode()
+	if err == nil && (len(live) == 0 || !bytes.Equal(packed, stored)) {
 		page := split.Page(s, split.Copies, 0, split.KeyCopies, packed)
-		err = r.store(writelog.WithReason(ctx, "recording the copies of exchanges, queues and bindings"), s, []object.Object{page}, live)
+		err = r.store(ctx, s, []object.Object{page}, live)
 	}
 	if err != nil {
 		return nil, err
 	}
-	return packed, tooLarge
+	return packed, nil
 }
 
 func (r *Reconciler) forgetRelays(s *v1alpha1.ClusterSplit) {

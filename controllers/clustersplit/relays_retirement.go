@@ -4,12 +4,11 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/warren-mq/warren/internal/base/writelog"
 	"github.com/warren-mq/warren/internal/move/split/relay"
-	"github.com/warren-mq/warren/internal/move/split/relay/retirement"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/limits"
+	"github.com/warren-mq/warren/internal/reconciler/writes"
 )
 
 // observeAdmission reads the connection limits of the clusters that retire, and of a source that may have to open again.
@@ -46,26 +45,30 @@ func deniesLimits(err error) bool {
 }
 
 // closeSource sets the limits of retiring vhosts to 0. A denial is no failure: the status names the vhosts that stay open.
-func closeSource(ctx context.Context, api broker.Client, r retirement.Result) error {
-	ctx = writelog.WithReason(ctx, "without its relays, the vhost would confirm and drop messages")
-	for _, vhost := range r.Close {
-		err := api.PutLimit(ctx, broker.Limit{Of: vhost, Name: broker.MaxConnections})
-		if err != nil && !deniesLimits(err) {
-			return err
+func (w *relayWrites) closeSource(recorded *writes.Write) bySite {
+	closed := bySite{}
+	for _, vhost := range w.decision.Retirement.Close {
+		refuse := func(ctx context.Context) error {
+			if err := refuseClients(ctx, w.members.at(relay.Source).Client, vhost); !deniesLimits(err) {
+				return err
+			}
+			return nil
 		}
+		closed[site{relay.Source, vhost}] = w.add("without its relays, the vhost would confirm and drop messages", refuse).Needs(recorded)
 	}
-	return nil
+	return closed
 }
 
 // reopenSource restores the limits that closeSource has replaced.
-func reopenSource(ctx context.Context, api broker.Client, r retirement.Result) error {
-	ctx = writelog.WithReason(ctx, "the vhost is in use again")
-	for _, vhost := range r.Open {
-		if err := restoreConnectionLimit(ctx, api, vhost, r.Closures[vhost].Previous); err != nil {
-			return err
+func (w *relayWrites) reopenSource(routes map[site][]*writes.Write) (opened []*writes.Write) {
+	for _, vhost := range w.decision.Retirement.Open {
+		previous := w.decision.Retirement.Closures[vhost].Previous
+		restore := func(ctx context.Context) error {
+			return restoreConnectionLimit(ctx, w.members.at(relay.Source).Client, vhost, previous)
 		}
+		opened = append(opened, w.add("the vhost is in use again", restore).Needs(routes[site{relay.Source, vhost}]...))
 	}
-	return nil
+	return opened
 }
 
 // restoreConnectionLimit removes the limit of a vhost if previous is nil.

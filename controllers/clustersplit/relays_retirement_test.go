@@ -20,12 +20,18 @@ func TestTheLimitOfARetiringSource(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	m := &member{seen: &relay.Cluster{VHosts: map[string]*relay.VHost{"/": {}}}}
+	m := &member{seen: &relay.Cluster{VHosts: map[string]*relay.VHost{"/": {}}, Key: relay.Source}}
 	m.Client = api
 	change := retirement.Result{Close: []string{"/"}, Open: []string{"/"}, Closures: map[string]record.Closure{"/": {Previous: new(7)}}}
+	run := func(add func(*relayWrites)) error {
+		w := &relayWrites{members: members{m}, decision: &relay.Decision{Retirement: change}}
+		add(w)
+		return w.run(ctx, time.Now)
+	}
+	closeSource := func(w *relayWrites) { w.closeSource(nil) }
 
 	server.FailNext(1, http.StatusForbidden)
-	if err := closeSource(ctx, api, change); err != nil {
+	if err := run(closeSource); err != nil {
 		t.Errorf("a denied limit is a failure: %v", err)
 	}
 	server.FailNext(1, http.StatusForbidden)
@@ -33,11 +39,11 @@ func TestTheLimitOfARetiringSource(t *testing.T) {
 		t.Errorf("a denied reading gives %+v", got)
 	}
 
-	err = closeSource(ctx, api, change)
+	err = run(closeSource)
 	if err != nil || !m.readAdmission(ctx, true).Refuses("/") {
 		t.Errorf("the vhost is not closed: %v", err)
 	}
-	err = reopenSource(ctx, api, change)
+	err = run(func(w *relayWrites) { w.reopenSource(nil) })
 	if limit := m.readAdmission(ctx, true).Limits["/"]; limit == nil || *limit != 7 {
 		t.Errorf("the limit is not restored: %v", err)
 	}

@@ -4,14 +4,18 @@ import (
 	"context"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/base/writelog"
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/reconciler/writes"
 )
 
-// deleteOrphanedUsers deletes the users that have outlived their links. It has to precede the writes of links, which the reading does
-// not show. Only an outage leaves such users, so it checks once after each, and after the operator has started.
-func (r *Reconciler) deleteOrphanedUsers(ctx context.Context, s *v1alpha1.ClusterSplit, all members) error {
+// deleteOrphanedUsers returns the write that deletes the users which have outlived their links.
+func (r *Reconciler) deleteOrphanedUsers(w *relayWrites) *writes.Write {
+	return w.add("the link of the user no longer exists", func(ctx context.Context) error { return r.checkUsers(ctx, w.split, w.members) })
+}
+
+// checkUsers acts once after each outage, and after the operator has started. Nothing else leaves a user without its link.
+func (r *Reconciler) checkUsers(ctx context.Context, s *v1alpha1.ClusterSplit, all members) error {
 	memory := r.relays.Get(s.UID)
 	defer func() { r.relays.Set(s.UID, memory) }()
 
@@ -27,7 +31,6 @@ func (r *Reconciler) deleteOrphanedUsers(ctx context.Context, s *v1alpha1.Cluste
 		return nil
 	}
 
-	ctx = writelog.WithReason(ctx, "the link of the user no longer exists")
 	for _, m := range all {
 		users, err := m.Users(ctx)
 		if err != nil {

@@ -20,6 +20,7 @@ import (
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
 	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/reconciler/writes"
 )
 
 // listVHosts reads which vhosts a member has. The ID of its database is read afterwards, so that it explains a listing that lacks some.
@@ -68,33 +69,33 @@ func (r *Reconciler) sharedAmong(ctx context.Context, s *v1alpha1.ClusterSplit, 
 	return shared, nil
 }
 
-// amendVHosts brings the approved plan in line with the vhosts that users have added and deleted. The plan is stored last, so the next
-// reconcile repeats whatever fails.
-func (r *Reconciler) amendVHosts(ctx context.Context, s *v1alpha1.ClusterSplit, approved *execution.Course, all members,
-	change vhosts.Result,
-) error {
+// amendVHosts returns the write that brings the approved plan in line with the vhosts that users have added and deleted. It needs those to the
+// clusters, so the next reconcile repeats whatever fails.
+func (r *Reconciler) amendVHosts(w *relayWrites, approved *execution.Course, after *writes.Write) *writes.Write {
+	s, change := w.split, w.decision.VHosts
 	plan := vhosts.Amended(approved.Plan, change.Added, change.Deleted)
 	if plan == approved.Plan {
-		return nil
+		return w.Join()
 	}
+
+	amendment := w.Add(func(ctx context.Context) error {
+		if err := r.storeApproved(ctx, s, plan); err != nil {
+			return err
+		}
+		approved.Plan = plan
+
+		r.Events.Eventf(s, nil, corev1.EventTypeNormal, "VHostsChanged", "Amend", "%s",
+			reconciler.Note(fmt.Sprintf("the vhosts of the split have changed: %q added, %q deleted", change.Added, change.Deleted)))
+		return nil
+	})
 
 	for _, c := range change.Members {
-		if err := all.at(c.Key).addVHosts(ctx, s, change.Added); err != nil {
-			return err
-		}
-		if err := all.at(c.Key).dropLinkUsers(ctx, s, change.Deleted); err != nil {
-			return err
-		}
+		m := w.members.at(c.Key)
+		added := w.Add(func(ctx context.Context) error { return m.addVHosts(ctx, s, change.Added) })
+		dropped := w.Add(func(ctx context.Context) error { return m.dropLinkUsers(ctx, s, change.Deleted) })
+		amendment.Needs(added.After(after), dropped.After(after))
 	}
-
-	if err := r.storeApproved(ctx, s, plan); err != nil {
-		return err
-	}
-	approved.Plan = plan
-
-	r.Events.Eventf(s, nil, corev1.EventTypeNormal, "VHostsChanged", "Amend", "%s",
-		reconciler.Note(fmt.Sprintf("the vhosts of the split have changed: %q added, %q deleted", change.Added, change.Deleted)))
-	return nil
+	return amendment
 }
 
 // addVHosts creates the vhosts that a member lacks, and prepares all of them for relays.

@@ -8,7 +8,6 @@ import (
 	"github.com/warren-mq/warren/internal/move/split/relay/record"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest"
-	"github.com/warren-mq/warren/internal/reconciler"
 )
 
 func TestOnlyAnExecutedRemovalTakesACopyOutOfTheRecord(t *testing.T) {
@@ -37,8 +36,11 @@ func TestOnlyAnExecutedRemovalTakesACopyOutOfTheRecord(t *testing.T) {
 				Actions: map[string][]broker.Action{"a": {{Verb: broker.DropExchange, Exchange: exchange}}},
 			}
 			server.Unavailable(c.unavailable)
-			r := &Reconciler{Options: reconciler.Options{Now: time.Now}}
-			r.newWrites().sendTopology(t.Context(), members{m}, d)
+			w := &relayWrites{members: members{m}, decision: &d}
+			w.writeTopology(prerequisites{})
+			if err := w.run(t.Context(), time.Now); (err != nil) != c.unavailable {
+				t.Errorf("the failure is %v", err)
+			}
 
 			if _, kept := entry.Copies["a"]; kept != c.kept {
 				t.Errorf("the copies are %+v", entry.Copies)

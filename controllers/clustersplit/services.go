@@ -142,8 +142,8 @@ func targetHost(key string) string {
 	return desired.ClientHost(ref.Namespace, ref.Name)
 }
 
-// switchServices points the Service of each class at the cluster that its status announces, and returns where they lead. source is nil
-// if its address is not known.
+// switchServices points the Service of each class at the cluster that its status announces, and returns where they lead. A class whose
+// Service cannot be read has no entry. source is nil if its address is not known.
 func (r *Reconciler) switchServices(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, source []string,
 ) (leads map[string]v1alpha1.SplitHome, failures error) {
 	leads = map[string]v1alpha1.SplitHome{}
@@ -152,6 +152,10 @@ func (r *Reconciler) switchServices(ctx context.Context, s *v1alpha1.ClusterSpli
 			continue
 		}
 		live, err := find[corev1.Service](ctx, r.Reader, s, execution.ServiceName(s, class.Name))
+		if err != nil {
+			failures = errors.Join(failures, err)
+			continue
+		}
 		aliases := map[v1alpha1.SplitHome]string{v1alpha1.HomeTarget: r.alias(s, targetHost(class.Target))}
 		move := plan.Relays.MoveOf(class.Name)
 		if move.From != relay.Source {
@@ -163,7 +167,7 @@ func (r *Reconciler) switchServices(ctx context.Context, s *v1alpha1.ClusterSpli
 		if live != nil && live.Spec.ExternalName == aliases[v1alpha1.HomeTarget] && move.From != class.Target {
 			leads[class.Name] = v1alpha1.HomeTarget
 		}
-		if is := relay.Recorded(s, class.Name); err == nil && is != nil && aliases[relay.Announced(*is)] != "" {
+		if is := relay.Recorded(s, class.Name); is != nil && aliases[relay.Announced(*is)] != "" {
 			if err = r.point(ctx, s, class.Name, live, aliases[relay.Announced(*is)]); err == nil {
 				leads[class.Name] = relay.Announced(*is)
 			}

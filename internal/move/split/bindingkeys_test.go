@@ -10,7 +10,9 @@ import (
 func TestABindingThatATargetRejectsBlocksThePlan(t *testing.T) {
 	const key = "#.a.#.b.#"
 	bound := func(source, destination string) func(*Input) {
-		return func(in *Input) { in.Source.Has.Bindings = append(in.Source.Has.Bindings, bind(source, destination, key)) }
+		return func(in *Input) {
+			in.Source.Has.Bindings = append(in.Source.Has.Bindings, bind(source, destination, key))
+		}
 	}
 	relays := func(in *Input) { in.Options.Relays = RelaysAlways }
 	export := func(in *Input) { in.Source.Live = false }

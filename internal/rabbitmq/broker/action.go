@@ -1,8 +1,10 @@
 package broker
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
 )
 
 // ActionVerb is what to do with one object of the broker.
@@ -56,6 +58,21 @@ type Action struct {
 	Drift bool
 	// Absent is true when the broker has no such object.
 	Absent bool
+}
+
+// VHost is that of the object.
+func (a Action) VHost() string {
+	return cmp.Or(a.Binding.VHost, a.Exchange.VHost, a.Queue.VHost, a.Policy.VHost)
+}
+
+// AddsRoute reports whether the action creates an exchange, a queue or a binding.
+func (a Action) AddsRoute() bool {
+	return slices.Contains([]ActionVerb{DeclareExchange, DeclareQueue, Bind}, a.Verb)
+}
+
+// RemovesRoute reports whether the action deletes an exchange, a queue or a binding.
+func (a Action) RemovesRoute() bool {
+	return slices.Contains([]ActionVerb{DeleteExchange, DropExchange, DeleteQueue, DropQueue, Unbind}, a.Verb)
 }
 
 // Send executes one action.

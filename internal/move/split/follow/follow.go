@@ -72,8 +72,7 @@ type Write struct {
 type Decision struct {
 	// Record announces the writes, so it is stored first.
 	Record Record
-	// VHosts to create, and Writes, by the key of their cluster. A write relies on the earlier ones to its user, or to the policies of
-	// its vhost.
+	// VHosts to create, and Writes, by the key of their cluster. Prerequisites has what each write relies on.
 	VHosts map[string][]string
 	Writes map[string][]Write
 

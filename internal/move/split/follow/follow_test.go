@@ -218,9 +218,7 @@ func TestAnExemptionIsWrittenBeforeItsLimit(t *testing.T) {
 	if len(writes) != 2 || writes[0].Key != second {
 		t.Fatalf("writes: %+v", writes)
 	}
-	var skipped follow.Skipped
-	skipped.After(writes[0], false)
-	if !skipped.Has(writes[1]) {
+	if len(follow.Prerequisites(writes)[1]) == 0 {
 		t.Error("the limit is written although its exemption has failed")
 	}
 }

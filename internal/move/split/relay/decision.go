@@ -63,9 +63,9 @@ type Memory struct {
 	findings    findings.Result
 }
 
-// Decision is what to do, in this order, and what to report.
+// Decision is what to do, and what to report.
 type Decision struct {
-	// Record has to be stored before anything is written.
+	// Record announces the writes.
 	Record Record
 	// Holds are the vhosts that refuse clients until their lost queues are back.
 	Holds holds.Result

@@ -1,7 +1,6 @@
 package relay
 
 import (
-	"cmp"
 	"maps"
 	"reflect"
 	"slices"
@@ -91,7 +90,7 @@ func inVHost(byCluster map[string][]broker.Action, vhost string) map[string][]br
 	out := map[string][]broker.Action{}
 	for cluster, actions := range byCluster {
 		for _, a := range actions {
-			if cmp.Or(a.Binding.VHost, a.Exchange.VHost, a.Queue.VHost, a.Policy.VHost) == vhost {
+			if a.VHost() == vhost {
 				out[cluster] = append(out[cluster], a)
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // IsHome reports whether a split maintains its relays, and has moved a class to the WorkloadCluster with this key.
@@ -20,4 +21,13 @@ func IsHome(s *v1alpha1.ClusterSplit, key string) bool {
 func Marker(s *v1alpha1.ClusterSplit, key string) string {
 	durable, _ := snapshot.Names{Owner: Owner(s)}.Markers(key)
 	return durable.Name
+}
+
+// DeclaresMarker reports whether an action declares one of the marker exchanges of a cluster.
+func DeclaresMarker(s *v1alpha1.ClusterSplit, key string, a broker.Action) bool {
+	if a.Verb != broker.DeclareExchange {
+		return false
+	}
+	durable, transient := snapshot.Names{Owner: Owner(s)}.Markers(key)
+	return a.Exchange.Name == durable.Name || a.Exchange.Name == transient.Name
 }

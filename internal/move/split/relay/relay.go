@@ -64,7 +64,7 @@ func Next(in Input) Decision {
 	p.copies = copies.Read(snap, memory.copies, p.leases, out)
 	p.holds = holds.Decide(snap, p.copies, out)
 	p.traffic = traffic.Watch(snap, memory.traffic, p.copies.Outdated)
-	p.retirement = retirement.Decide(snap, p.traffic, out)
+	p.retirement = retirement.Decide(snap, p.copies, p.traffic, out)
 	reportUnreadable(snap, out)
 	for _, v := range snap.VHosts {
 		reportUnrelayed(v, out)

@@ -71,6 +71,11 @@ func (r *Result) Lost(s *snapshot.Site) []string {
 	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return r.leases.Expires(s.Parent.Queue(name)) })
 }
 
+// RoutesForCertain is Routes for a site that has been without its copies. Only another cluster can show what it lacks.
+func (r *Result) RoutesForCertain(s *snapshot.Site) bool {
+	return len(s.Parent.Observed()) > 1 && r.Routes(s)
+}
+
 // Routes reports whether the reading of a site has all queues and bindings that it is to have.
 func (r *Result) Routes(s *snapshot.Site) bool {
 	needed := func(q *snapshot.Queue) bool { return q.BelongsOn(s) && r.entry(q).Wanted() && !r.leases.Dormant(q) }

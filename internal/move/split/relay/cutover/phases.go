@@ -41,7 +41,7 @@ func (d *decider) advance(c *snapshot.Class, recorded v1alpha1.SplitClassStatus,
 	}
 
 	// DNS caches expire from when the Service changes, so the time of the phase counts from then.
-	if c.Service && c.Switching() && d.in.Services[c.Name] == c.Home {
+	if c.Service && c.Switching() && d.in.Services[c.Name] != c.Other(c.Home) {
 		recorded.Since = entered.Since
 	}
 	recorded.WaitsFor = next.waitsFor

@@ -5,7 +5,6 @@ package effects
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/warren-mq/warren/internal/move/link/encryption"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
@@ -43,16 +42,13 @@ func (l *List) NeedLink(runner, peer string) {
 	l.Unlinked[encryption.Pair{Runner: runner, Peer: peer}] = true
 }
 
-var removals = []broker.ActionVerb{broker.DeletePolicy, broker.DeleteOperatorPolicy, broker.DeleteQueue, broker.DeleteExchange,
-	broker.Unbind, broker.DropExchange, broker.DropQueue}
-
 // Write adds writes to a site, and waits for them.
 func (l *List) Write(s *snapshot.Site, actions ...broker.Action) {
 	for _, action := range actions {
 		l.Actions[s.Key] = append(l.Actions[s.Key], action)
 
 		kind := "write"
-		if slices.Contains(removals, action.Verb) {
+		if action.RemovesRoute() || action.Verb == broker.DeletePolicy || action.Verb == broker.DeleteOperatorPolicy {
 			kind = "removal"
 		}
 		l.Wait("the %s of %s on %s", kind, broker.Subject(action), s.Name)

@@ -75,7 +75,7 @@ func (r *Result) decide(s site, out *effects.List) {
 	hold := s.nextHold(previous)
 	r.record(s, hold)
 
-	if hold.Stage != 0 && s.snap.Age(hold.Since) < longestStage {
+	if hold.Stage != 0 && !s.overdue(hold) {
 		r.Close[s.Key] = append(r.Close[s.Key], s.Parent.Name)
 		s.reportHold(hold, out)
 		return
@@ -89,17 +89,11 @@ func (r *Result) decide(s site, out *effects.List) {
 	}
 }
 
-// keepUnread keeps the hold of a site that cannot be read. It still times out if the cluster responds at all, as its plugins show.
+// keepUnread keeps the hold of a site that cannot be read, however long that lasts. Its queues may be gone.
 func (r *Result) keepUnread(s site, hold record.Hold, out *effects.List) {
-	if s.Gone || hold.Stage == 0 {
-		return
-	}
-
-	r.record(s, hold)
-	if s.snap.Age(hold.Since) < longestStage {
+	if !s.Gone && hold.Stage != 0 {
+		r.record(s, hold)
 		s.reportHold(hold, out)
-	} else if s.Plugins != nil {
-		r.Open[s.Key] = append(r.Open[s.Key], s.Parent.Name)
 	}
 }
 
@@ -114,6 +108,13 @@ func (r *Result) record(s site, hold record.Hold) {
 		r.Holds[s.Key] = map[string]record.Hold{}
 	}
 	r.Holds[s.Key][s.Parent.Name] = hold
+}
+
+// overdue reports whether a hold has timed out. A restore does not while it waits for a cluster that has the lost queues.
+func (s site) overdue(hold record.Hold) bool {
+	unread := func(other *snapshot.Site) bool { return !other.Readable() && !other.Gone && !other.Retired }
+	awaitsReading := hold.Stage == record.Restoring && slices.ContainsFunc(s.Parent.Sites, unread)
+	return s.snap.Age(hold.Since) >= longestStage && !awaitsReading
 }
 
 // nextHold returns the zero value if the site needs none. Only a later stage or another loss renews a hold.

@@ -90,7 +90,7 @@ func TestWhenAVHostRefusesClients(t *testing.T) {
 		"only quorum queues":           {steps{quorum, announce}, "--", ""},
 		"a node that stays away":       {steps{stop, replace, linger, (*relaytest.World).Restart}, "-x--", "stop the publishers"},
 		"a pod that is deleted late":   {steps{announce, linger, stop}, "x-x", "clear_vhost_limits"},
-		"a reading that keeps failing": {steps{announce, failReading, linger}, "xx-", ""},
+		"a reading that keeps failing": {steps{announce, failReading, linger}, "xxx", "clear_vhost_limits"},
 		"a loss after a stuck restore": {steps{stop, replace, rejoin, stuck, announce}, "-xx-x", ""},
 		"a deleted split":              {steps{announce, deleted}, "x-", ""},
 		"a lost record":                {steps{announce, unrecorded, replace}, "xx-", ""},

@@ -8,6 +8,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/move/link"
 	"github.com/warren-mq/warren/internal/move/migration"
+	"github.com/warren-mq/warren/internal/move/split/relay/copies"
 	"github.com/warren-mq/warren/internal/move/split/relay/effects"
 	"github.com/warren-mq/warren/internal/move/split/relay/record"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
@@ -36,10 +37,10 @@ func (r *Result) Closed(s *snapshot.Site) bool { return r.closed[s.Place("")] }
 func (r *Result) KeepsRelays(s *snapshot.Site) bool { return r.waiting[s.Place("")] }
 
 // Decide returns the vhosts to close and to open.
-func Decide(snap *snapshot.Snapshot, use *traffic.Result, out *effects.List) Result {
+func Decide(snap *snapshot.Snapshot, copied *copies.Result, use *traffic.Result, out *effects.List) Result {
 	r := Result{Warnings: warnings(snap), closed: map[snapshot.Place]bool{}, waiting: map[snapshot.Place]bool{}}
 	for _, v := range snap.VHosts {
-		s := site{Site: v.Site(snapshot.Source), snap: snap, idle: use.Idle(snapshot.Source)}
+		s := site{Site: v.Site(snapshot.Source), snap: snap, copies: copied, idle: use.Idle(snapshot.Source)}
 		if closure, begun := snap.Record.Closures[v.Name]; begun {
 			r.advance(s, closure, out)
 		} else {
@@ -118,8 +119,12 @@ func (r *Result) reopen(s site, closure record.Closure, out *effects.List) {
 	}
 
 	r.record(s, record.Closure{Previous: closure.Previous, Began: s.now()})
-	r.Open = append(r.Open, s.Parent.Name)
 	out.Wait("vhost %q of %s to take clients again", s.Parent.Name, s.Name)
+
+	// A retired vhost gets no relay back, and opens only so that a link can fetch a message that has arrived late.
+	if s.Retired || s.copies.RoutesForCertain(s.Site) {
+		r.Open = append(r.Open, s.Parent.Name)
+	}
 }
 
 func (r *Result) awaitClosure(s site, out *effects.List) {

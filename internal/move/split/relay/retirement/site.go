@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/relay/copies"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
@@ -14,7 +15,8 @@ import (
 // site is what decides the closure of one vhost of the source.
 type site struct {
 	*snapshot.Site
-	snap *snapshot.Snapshot
+	snap   *snapshot.Snapshot
+	copies *copies.Result
 	// idle: all vhosts of the source were read, and their relays are unused.
 	idle bool
 }
