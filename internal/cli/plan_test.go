@@ -81,7 +81,7 @@ func TestPlanOffline(t *testing.T) {
 			t.Error("the plan has a user's password hash")
 		}
 	}
-	f.output, f.definitions = "table", "-"
+	f.output, f.definitions = "text", "-"
 	out.Reset()
 	err = runPlan(t.Context(), planStreams{strings.NewReader(anExport), &out, io.Discard}, f, time.Now())
 	if err != nil || !strings.HasPrefix(out.String(), "Plan "+p.Hash+" for ") {

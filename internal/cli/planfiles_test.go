@@ -158,7 +158,7 @@ func TestPlanLeavesSignalsToTheOperatingSystem(t *testing.T) {
 
 func TestPlanEscapesControlCharacters(t *testing.T) {
 	export := strings.Replace(twoQueues, "a.2", `b\u001b[2J\r\n\u0007\u009b`, 1)
-	for _, format := range []string{"table", "json"} {
+	for _, format := range []string{"text", "json"} {
 		r := plannedFiles(t, export, oneClass, "-o", format)
 		if strings.ContainsAny(r.out, "\x1b\r\a\u009b") || !strings.Contains(r.out, `[2J\r\n`) {
 			t.Errorf("%s: %q", format, r.out)

@@ -16,11 +16,11 @@ const (
 	YAML = "yaml"
 )
 
-// Parse returns the format that a value names. "table" is another word for Text, and more are the command's own formats.
+// Parse returns the format that a value names. The default is Text, and more are the command's own formats.
 func Parse(value string, more ...string) (string, error) {
 	all := append([]string{Text, JSON, YAML}, more...)
 	switch {
-	case value == "" || value == "table":
+	case value == "":
 		return Text, nil
 	case slices.Contains(all, value):
 		return value, nil
