@@ -46,9 +46,6 @@ func read(source io.Reader, limit MaxBytes) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if bytes.IndexByte(text, 0) >= 0 {
-		return nil, errors.New("it is not a text file in UTF-8 or UTF-16, plain or compressed with gzip")
-	}
 	// encoding/json would replace invalid bytes, and so change names without notice.
 	for offset := 0; offset < len(text); {
 		r, size := utf8.DecodeRune(text[offset:])

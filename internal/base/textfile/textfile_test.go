@@ -36,8 +36,6 @@ func TestEveryEncodingGivesTheSameText(t *testing.T) {
 	for name, raw := range map[string][]byte{
 		"UTF-8":             []byte(text),
 		"UTF-8 with BOM":    []byte("\ufeff" + text),
-		"UTF-16LE":          wide(binary.LittleEndian, text),
-		"UTF-16BE":          wide(binary.BigEndian, text),
 		"UTF-16LE with BOM": wide(binary.LittleEndian, "\ufeff"+text),
 		"UTF-16BE with BOM": wide(binary.BigEndian, "\ufeff"+text),
 	} {
@@ -49,6 +47,13 @@ func TestEveryEncodingGivesTheSameText(t *testing.T) {
 	}
 }
 
+func TestPlainUTF8IsNotCopied(t *testing.T) {
+	raw := []byte("a: größe")
+	if text, err := Decode(raw, MaxBytes(1<<20)); err != nil || &text[0] != &raw[0] {
+		t.Errorf("got a copy: %q, %v", text, err)
+	}
+}
+
 func TestReadRejects(t *testing.T) {
 	long := bytes.Repeat([]byte(" "), 1<<20+1)
 	for want, raw := range map[string][]byte{
@@ -57,6 +62,8 @@ func TestReadRejects(t *testing.T) {
 		"cannot be unpacked: unexpected EOF":            gzipped(t, []byte("a: b"))[:20],
 		"line 2, column 6 is not valid UTF-8":           []byte("a: b\nc: gr\xf6\xdfe"),
 		"not a text file":                               []byte("PK\x03\x04\x00\x00"),
+		"UTF-16 without a byte order mark":              wide(binary.LittleEndian, "a: b"),
+		"line 1, column 6 is not valid UTF-8":           []byte("\ufeffc: gr\xf6\xdfe"),
 	} {
 		if _, err := Read("-", bytes.NewReader(raw), 1<<20); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
@@ -113,6 +120,8 @@ func TestManifests(t *testing.T) {
 		{"flow style", "{kind: A}\n---\n{kind: B}", "document 1=A document 2=B"},
 		{"only comments", "# nothing\n", ""},
 		{"invalid YAML", "kind: A\n---\nkind: B\n\tx: 1\n", "invalid YAML: line 4: found a tab character that violates indentation"},
+		{"a directive", "%YAML 1.1\n---\nkind: A\n--- {kind: B}\n", "document 1=A document 2=B"},
+		{"an indented first line", "  kind: A\nb: 1\n", "invalid YAML: line 1: did not find expected <document start>"},
 		{"invalid JSON", "{\"kind\": \"A\"\n \"b\": 1}", "invalid JSON at line 2, column 2"},
 		{"no object", "kind: A\n---\n- 1\n", "document 2 is not a Kubernetes object with apiVersion and kind"},
 	} {
