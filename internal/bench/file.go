@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"math"
 	"reflect"
@@ -12,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 
+	yamlstream "go.yaml.in/yaml/v2"
 	"sigs.k8s.io/yaml"
 )
 
@@ -93,8 +95,8 @@ func (s *Scenario) setOptionalDefaults() {
 
 // decodeTree reads YAML or JSON into maps, slices, strings, json.Number and booleans.
 func decodeTree(text []byte) (any, error) {
-	if documents(text) > 1 {
-		return nil, Faults{{Message: "the file has several YAML documents (separated by ---): use one file per scenario"}}
+	if err := checkOneDocument(text); err != nil {
+		return nil, Faults{{Message: err.Error()}}
 	}
 	asJSON, err := yaml.YAMLToJSONStrict(text)
 	if infinite := new(json.UnsupportedValueError); errors.As(err, &infinite) {
@@ -112,22 +114,23 @@ func decodeTree(text []byte) (any, error) {
 	return tree, nil
 }
 
-// documents of YAML that have content: readers take the first and say nothing of the others. A line that begins with --- cannot
-// be part of anything else.
-func documents(text []byte) (n int) {
-	content := false
-	for line := range bytes.Lines(text) {
-		line = bytes.TrimRight(line, " \t\r\n")
-		if rest, marker := bytes.CutPrefix(line, []byte("---")); marker && (len(rest) == 0 || rest[0] == ' ' || rest[0] == '\t') {
-			content, line = false, bytes.TrimSpace(rest)
+// checkOneDocument parses the whole text, because the conversion to JSON silently ignores what follows the first document.
+func checkOneDocument(text []byte) error {
+	decoder := yamlstream.NewDecoder(bytes.NewReader(text))
+	for found := false; ; {
+		var document any
+		switch err := decoder.Decode(&document); {
+		case errors.Is(err, io.EOF):
+			return nil
+		case err != nil:
+			return err
+		case document == nil: // only comments
+		case found:
+			return errors.New("the file has several YAML documents (separated by ---): use one file per scenario")
+		default:
+			found = true
 		}
-		if trimmed := bytes.TrimSpace(line); content || len(trimmed) == 0 || trimmed[0] == '#' || string(line) == "..." || line[0] == '%' {
-			continue
-		}
-		content = true
-		n++
 	}
-	return n
 }
 
 // enums are the values that string types can have, for the decoder and the schema.

@@ -138,6 +138,7 @@ func TestFaults(t *testing.T) {
 		{"name: A\n---\n# nothing more\n", ``, false},
 		{"name: A\n---\nname: B\n", `the file has several YAML documents (separated by ---): use one file per scenario`, decoderOnly},
 		{"--- {name: A}\n--- {name: B}\n", `the file has several YAML documents (separated by ---): use one file per scenario`, decoderOnly},
+		{"  name: A\nruns: 2\n", `yaml: line 1: did not find expected <document start>`, decoderOnly},
 		{`{name: A, load: {mode: Open, rate: .nan}}`, `numbers must be finite, not NaN`, false},
 		{`{name: A, caps: {rate: .inf}}`, `numbers must be finite, not +Inf`, false},
 		{`{name: A, publisher: {count: 1}}`, `publisher: is not a field; did you mean publishers?`, false},

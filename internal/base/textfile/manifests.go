@@ -100,6 +100,8 @@ func jsonDocuments(text []byte) (all [][]byte, err error) {
 	}
 }
 
+// yamlDocuments uses the parser's own stream. The one of apimachinery splits at lines of dashes instead: it silently drops the rest of
+// a document whose first line is indented, and counts the lines of each document from 1.
 func yamlDocuments(text []byte) (all [][]byte, err error) {
 	for decoder := yamlstream.NewDecoder(bytes.NewReader(text)); ; {
 		var value any
