@@ -1,64 +1,54 @@
 package load
 
 import (
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/prometheus/procfs"
 
 	"github.com/warren-mq/warren/internal/bench"
 )
 
 // cgroups are the folders of one process's control groups, of either version.
 type cgroups struct {
-	root             string // what the folders are below
-	unified          bool   // version 2: one folder for all
-	cpu, memory, dir string // cpu also has cpuacct; dir is the one of blkio in version 1
-	cpuacct          string
+	root    string // what the folders are below
+	unified bool   // version 2: one folder for all
+	cpu     string // of version 1, only this controller is read
 }
 
 const cgroupRoot = "/sys/fs/cgroup"
 
 // cgroupsOf finds the control groups of a process by /proc. Folders that cannot be found are those of the root.
 func cgroupsOf(pid int) cgroups {
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", pid))
-	if err != nil {
-		return cgroups{root: cgroupRoot, cpu: cgroupRoot, memory: cgroupRoot, dir: cgroupRoot, cpuacct: cgroupRoot}
+	var memberships []procfs.Cgroup
+	process, err := procfs.NewProc(pid)
+	if err == nil {
+		memberships, err = process.Cgroups()
 	}
-	return parseCgroups(cgroupRoot, string(text))
+	if err != nil {
+		return cgroups{root: cgroupRoot, cpu: cgroupRoot}
+	}
+	return locateCgroups(cgroupRoot, memberships)
 }
 
-func parseCgroups(root, text string) cgroups {
-	g := cgroups{root: root}
-	for line := range strings.Lines(text) {
-		parts := strings.SplitN(strings.TrimSpace(line), ":", 3)
-		if len(parts) != 3 {
-			continue
-		}
-		for controller := range strings.SplitSeq(parts[1], ",") {
-			at := firstThere(filepath.Join(root, parts[1], parts[2]), filepath.Join(root, controller, parts[2]), filepath.Join(root, controller))
-			switch controller {
-			case "cpu":
-				g.cpu = at
-			case "cpuacct":
-				g.cpuacct = at
-			case "memory":
-				g.memory = at
-			case "blkio":
-				g.dir = at
-			case "":
-				if g.cpu == "" {
-					g.unified = true
-					at = filepath.Join(root, parts[2])
-					g.cpu, g.memory, g.dir, g.cpuacct = at, at, at, at
-				}
-			}
+func locateCgroups(root string, memberships []procfs.Cgroup) cgroups {
+	for _, m := range memberships {
+		if slices.Contains(m.Controllers, "cpu") {
+			together := filepath.Join(root, strings.Join(m.Controllers, ","), m.Path)
+			return cgroups{root: root, cpu: firstThere(together, filepath.Join(root, "cpu", m.Path), filepath.Join(root, "cpu"))}
 		}
 	}
-	return g
+	for _, m := range memberships {
+		if len(m.Controllers) == 0 {
+			return cgroups{root: root, unified: true, cpu: filepath.Join(root, m.Path)}
+		}
+	}
+	return cgroups{root: root}
 }
 
 // firstThere is the first folder that is there, else the last one. In a container of version 1 the kernel names a group by the
@@ -88,7 +78,7 @@ func (p Probe) Read() (bench.Sample, error) {
 	s := bench.Sample{Node: p.Node}
 	found := false
 	if p.Cgroup != "" {
-		found = readCgroup(&s, cgroups{root: cgroupRoot, unified: true, cpu: p.Cgroup, memory: p.Cgroup, dir: p.Cgroup})
+		found = readCgroup(&s, cgroups{root: cgroupRoot, unified: true, cpu: p.Cgroup})
 	}
 	if p.PID != 0 {
 		own := cgroupsOf(p.PID)
@@ -116,23 +106,14 @@ func readLimits(s *bench.Sample, own cgroups) {
 		s.CPULimitCores = new(min(*s.CPULimitCores, quota))
 	}
 	if !own.unified && own.cpu != cgroupsOf(os.Getpid()).cpu {
-		throttlingV1(s, keyed(filepath.Join(own.cpu, "cpu.stat")))
+		throttlingV1(s, pairs(readText(own.cpu, "cpu.stat")))
 	}
 }
 
 // readCgroup reads version 2. It tells whether there was a figure.
 func readCgroup(s *bench.Sample, g cgroups) bool {
-	found := cgroupFigures(s, func(name string) string {
-		dir := g.cpu
-		switch {
-		case strings.HasPrefix(name, "memory."):
-			dir = g.memory
-		case strings.HasPrefix(name, "io."):
-			dir = g.dir
-		}
-		return readText(dir, name)
-	})
-	s.MemoryUsedBytes = plain(readText(g.memory, "memory.current"))
+	found := cgroupFigures(s, func(name string) string { return readText(g.cpu, name) })
+	s.MemoryUsedBytes = plain(readText(g.cpu, "memory.current"))
 	limit := float64(runtime.NumCPU())
 	if quota, ok := cpuQuota(g); ok {
 		limit = min(limit, quota)
@@ -273,15 +254,6 @@ func quotaOf(most, quota, period string) (float64, bool) {
 	return *q / *p, true
 }
 
-// keyed reads a file of lines "key number".
-func keyed(file string) map[string]float64 {
-	text, err := os.ReadFile(file)
-	if err != nil {
-		return map[string]float64{}
-	}
-	return pairs(string(text))
-}
-
 // pairs are lines "key number".
 func pairs(text string) map[string]float64 {
 	values := map[string]float64{}
@@ -338,27 +310,20 @@ const clockTick = 0.01
 
 // readProcesses sums CPU time, memory and disk over a process and its descendants.
 func readProcesses(s *bench.Sample, root int) bool {
-	members, err := descendants(root)
-	if err != nil {
+	members := descendants(root)
+	if len(members) == 0 {
 		return false
 	}
 	var cpu, memory, read, written float64
 	io := false
-	for pid := range members {
-		dir := fmt.Sprintf("/proc/%d", pid)
-		if fields, err := statFields(dir); err == nil {
-			for _, at := range []int{11, 12, 13, 14} { // utime, stime and those of ended children, counted after the name
-				value, _ := strconv.ParseFloat(fields[at], 64)
-				cpu += value * clockTick
-			}
+	for _, process := range members {
+		cpu += process.stat.CPUTime() + float64(process.stat.CUTime+process.stat.CSTime)*clockTick // with its ended children
+		if statm, err := process.Statm(); err == nil {
+			memory += float64(statm.ResidentBytes())
 		}
-		if fields := strings.Fields(readText(dir, "statm")); len(fields) > 1 {
-			pages, _ := strconv.ParseFloat(fields[1], 64)
-			memory += pages * float64(os.Getpagesize())
-		}
-		if counters := colons(filepath.Join(dir, "io")); len(counters) > 0 {
+		if counters, err := process.IO(); err == nil {
 			io = true
-			read, written = read+counters["read_bytes"], written+counters["write_bytes"]
+			read, written = read+float64(counters.ReadBytes), written+float64(counters.WriteBytes)
 		}
 	}
 	limit := float64(runtime.NumCPU())
@@ -369,65 +334,33 @@ func readProcesses(s *bench.Sample, root int) bool {
 	return true
 }
 
-// descendants of a process, with itself.
-func descendants(root int) (map[int]bool, error) {
-	entries, err := os.ReadDir("/proc")
-	if err != nil {
-		return nil, err
-	}
-	children := map[int][]int{}
-	alive := false
-	for _, entry := range entries {
-		pid, err := strconv.Atoi(entry.Name())
-		if err != nil {
-			continue
-		}
-		fields, err := statFields(filepath.Join("/proc", entry.Name()))
-		if err != nil {
-			continue
-		}
-		parent, _ := strconv.Atoi(fields[1])
-		children[parent] = append(children[parent], pid)
-		alive = alive || pid == root
-	}
-	if !alive {
-		return nil, errors.New("the process has exited")
-	}
-	found := map[int]bool{}
-	for todo := []int{root}; len(todo) > 0; {
-		pid := todo[0]
-		todo = append(todo[1:], children[pid]...)
-		found[pid] = true
-	}
-	return found, nil
+type process struct {
+	procfs.Proc
+	stat procfs.ProcStat
 }
 
-// statFields are those of /proc/PID/stat after the name, which may hold spaces: the first is the state.
-func statFields(dir string) ([]string, error) {
-	text, err := os.ReadFile(filepath.Join(dir, "stat"))
+// descendants of a process, with itself; none if it has exited.
+func descendants(root int) []process {
+	all, err := procfs.AllProcs()
 	if err != nil {
-		return nil, err
+		return nil
 	}
-	fields := strings.Fields(string(text[strings.LastIndexByte(string(text), ')')+1:]))
-	if len(fields) < 15 {
-		return nil, errors.New("not a stat file")
-	}
-	return fields, nil
-}
-
-func colons(file string) map[string]float64 {
-	values := map[string]float64{}
-	text, err := os.ReadFile(file)
-	if err != nil {
-		return values
-	}
-	for line := range strings.Lines(string(text)) {
-		key, number, _ := strings.Cut(line, ":")
-		if value, err := strconv.ParseFloat(strings.TrimSpace(number), 64); err == nil {
-			values[key] = value
+	var found []process
+	children := map[int][]process{}
+	for _, p := range all {
+		stat, err := p.Stat()
+		switch {
+		case err != nil: // it has exited since
+		case p.PID == root:
+			found = append(found, process{p, stat})
+		default:
+			children[stat.PPID] = append(children[stat.PPID], process{p, stat})
 		}
 	}
-	return values
+	for i := 0; i < len(found); i++ {
+		found = append(found, children[found[i].PID]...)
+	}
+	return found
 }
 
 // networkBytes sums those of /proc/net/dev over devices but loopback, or over all when there is no other traffic: a broker on

@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"runtime"
 	"runtime/metrics"
-	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -93,7 +92,7 @@ func schedulingDelay(before, after selfReading) *bench.Histogram {
 
 // ownThrottling is for how long this process's control group was kept from running, in seconds; nil when it does not say.
 func ownThrottling() *float64 {
-	stat := keyed(filepath.Join(cgroupsOf(os.Getpid()).cpu, "cpu.stat"))
+	stat := pairs(readText(cgroupsOf(os.Getpid()).cpu, "cpu.stat"))
 	if seconds := scaled(stat, "throttled_usec", 1e-6); seconds != nil {
 		return seconds
 	}
@@ -128,29 +127,11 @@ func cpuLimit() float64 {
 func cpuQuota(groups cgroups) (float64, bool) {
 	least, found := math.Inf(1), false
 	for dir := groups.cpu; strings.HasPrefix(dir, groups.root); dir = filepath.Dir(dir) {
-		if quota, ok := quotaAt(dir); ok {
+		if quota, ok := quotaOf(readText(dir, "cpu.max"), readText(dir, "cpu.cfs_quota_us"), readText(dir, "cpu.cfs_period_us")); ok {
 			least, found = min(least, quota), true
 		}
 	}
 	return least, found
-}
-
-func quotaAt(dir string) (float64, bool) {
-	var quota, period string
-	if text, err := os.ReadFile(filepath.Join(dir, "cpu.max")); err == nil {
-		fields := strings.Fields(string(text))
-		if len(fields) == 2 {
-			quota, period = fields[0], fields[1]
-		}
-	} else {
-		quota, period = readText(dir, "cpu.cfs_quota_us"), readText(dir, "cpu.cfs_period_us")
-	}
-	q, err1 := strconv.ParseFloat(quota, 64)
-	p, err2 := strconv.ParseFloat(period, 64)
-	if err1 != nil || err2 != nil || q <= 0 || p <= 0 {
-		return 0, false
-	}
-	return q / p, true
 }
 
 func readText(dir, name string) string {

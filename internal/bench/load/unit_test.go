@@ -7,13 +7,16 @@ import (
 	"io"
 	"net"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
 	"testing"
 	"time"
 
+	"github.com/prometheus/procfs"
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/warren-mq/warren/internal/bench"
@@ -70,7 +73,7 @@ func TestControlGroups(t *testing.T) {
 	put("pod/box/io.stat", "8:0 rbytes=1 wbytes=20 rios=3 wios=4 dbytes=0 dios=0\n8:16 rbytes=10 wbytes=200 rios=3 wios=5\n")
 	put("pod/box/io.pressure", "some avg10=0.00 avg60=0.00 avg300=0.00 total=2000000\nfull avg10=0.00 avg60=0.00 avg300=0.00 total=5\n")
 	put("pod/box/cpu.pressure", "some avg10=0.00 avg60=0.00 avg300=0.00 total=3000000\n")
-	groups := parseCgroups(root, "0::/pod/box\n")
+	groups := locateCgroups(root, []procfs.Cgroup{{Path: "/pod/box"}})
 	var s bench.Sample
 	if !groups.unified || !readCgroup(&s, groups) {
 		t.Fatalf("got %+v", groups)
@@ -93,7 +96,9 @@ func TestControlGroups(t *testing.T) {
 	put("cpu/one/cpu.cfs_quota_us", "50000\n")
 	put("cpu/one/cpu.cfs_period_us", "100000\n")
 	put("cpu/one/cpu.stat", "nr_periods 40\nnr_throttled 3\nthrottled_time 250000000\n")
-	old := parseCgroups(root, "3:cpu:/one\n2:memory:/two\n0::/\n")
+	old := locateCgroups(root, []procfs.Cgroup{
+		{Controllers: []string{"cpu"}, Path: "/one"}, {Controllers: []string{"memory"}, Path: "/two"}, {Path: "/"},
+	})
 	if quota, ok := cpuQuota(old); !ok || quota != 0.5 {
 		t.Errorf("version 1: %v, %v", quota, ok)
 	}
@@ -106,9 +111,12 @@ func TestControlGroups(t *testing.T) {
 
 // In a container its own group is the root of all that it sees.
 func TestControlGroupsInAContainer(t *testing.T) {
-	for version, c := range map[string]struct{ groups, folder, file, text string }{
-		"2": {"0::/\n", "", "cpu.max", "150000 100000\n"},
-		"1": {"3:cpu,cpuacct:/kubepods/pod1/box\n", "cpu", "cpu.cfs_quota_us", "150000\n"},
+	for version, c := range map[string]struct {
+		group              procfs.Cgroup
+		folder, file, text string
+	}{
+		"2": {procfs.Cgroup{Path: "/"}, "", "cpu.max", "150000 100000\n"},
+		"1": {procfs.Cgroup{Controllers: []string{"cpu", "cpuacct"}, Path: "/kubepods/pod1/box"}, "cpu", "cpu.cfs_quota_us", "150000\n"},
 	} {
 		root := t.TempDir()
 		folder := filepath.Join(root, c.folder)
@@ -120,7 +128,7 @@ func TestControlGroupsInAContainer(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		groups := parseCgroups(root, c.groups)
+		groups := locateCgroups(root, []procfs.Cgroup{c.group})
 		if quota, ok := cpuQuota(groups); !ok || quota != 1.5 || groups.cpu != folder {
 			t.Errorf("version %s: %v, %v, by %s", version, quota, ok, groups.cpu)
 		}
@@ -137,6 +145,22 @@ func TestOwnProcessIsMeasured(t *testing.T) {
 	}
 	if _, err := (Probe{Node: "n", PID: 1 << 30}).Read(); err == nil {
 		t.Error("a process that is not there was read")
+	}
+}
+
+func TestChildrenCountWithTheirProcess(t *testing.T) {
+	child := exec.Command("sleep", "60")
+	if err := child.Start(); err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _, _ = child.Process.Kill(), child.Wait() }()
+
+	isChild := func(p process) bool { return p.PID == child.Process.Pid }
+	if !slices.ContainsFunc(descendants(os.Getpid()), isChild) {
+		t.Error("the child is not among the descendants")
+	}
+	if alone := descendants(child.Process.Pid); len(alone) != 1 || !isChild(alone[0]) {
+		t.Errorf("the descendants of the child are %v", alone)
 	}
 }
 
