@@ -16,6 +16,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/base/printable"
@@ -151,7 +152,7 @@ func (a access) follow(ctx context.Context, out io.Writer, pods []corev1.Pod, f 
 // followOne goes on with the log of the next container, and the next pod of that name, when one has ended.
 func (a access) followOne(ctx context.Context, pod corev1.Pod, options *corev1.PodLogOptions, each func(line)) error {
 	var last time.Time
-	for {
+	err := wait.PollUntilContextCancel(ctx, time.Second, true, func(ctx context.Context) (bool, error) {
 		said := last // SinceTime is in whole seconds, so that some lines come again
 		err := a.read(ctx, pod, options, func(l line) {
 			if l.at.IsZero() || l.at.After(said) {
@@ -160,16 +161,16 @@ func (a access) followOne(ctx context.Context, pod corev1.Pod, options *corev1.P
 			}
 		})
 		if apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err) {
-			return err
+			return false, err
 		}
 		if !last.IsZero() {
 			since := metav1.NewTime(last)
 			options.TailLines, options.SinceSeconds, options.SinceTime = nil, nil, &since
 		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-time.After(time.Second): // the pod is on its way
-		}
+		return false, nil // the pod is on its way
+	})
+	if wait.Interrupted(err) {
+		return nil
 	}
+	return err
 }

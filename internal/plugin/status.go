@@ -13,6 +13,7 @@ import (
 	"golang.org/x/term"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
@@ -41,22 +42,22 @@ func (s session) statusCommand() *cobra.Command {
 				return err
 			}
 			a, err := s.open()
-			for err == nil {
+			if err != nil {
+				return err
+			}
+			err = wait.PollUntilContextCancel(command.Context(), watchEvery, true, func(ctx context.Context) (bool, error) {
 				var text bytes.Buffer
 				if watch {
 					text.WriteString(pageBreak(command.OutOrStdout()))
 				}
-				if err = a.status(command.Context(), &text, args[0], format, s.Now()); err == nil {
-					_, err = text.WriteTo(command.OutOrStdout())
+				if err := a.status(ctx, &text, args[0], format, s.Now()); err != nil {
+					return false, err
 				}
-				if err != nil || !watch {
-					break
-				}
-				select {
-				case <-command.Context().Done():
-					return nil
-				case <-time.After(watchEvery):
-				}
+				_, err := text.WriteTo(command.OutOrStdout())
+				return !watch, err
+			})
+			if watch && command.Context().Err() != nil { // the user has ended the watch
+				return nil
 			}
 			return err
 		},

@@ -14,6 +14,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/internal/bench"
@@ -51,17 +52,15 @@ const (
 
 // until looks every moment until done says so, with an error when the context ends.
 func until(ctx context.Context, done func() (bool, error)) error {
-	for {
-		ended, err := done()
-		if ended {
-			return nil
-		}
-		select {
-		case <-time.After(lookEvery):
-		case <-ctx.Done():
-			return errors.Join(context.Cause(ctx), err)
-		}
+	var last error
+	err := wait.PollUntilContextCancel(ctx, lookEvery, true, func(context.Context) (ended bool, _ error) {
+		ended, last = done()
+		return ended, nil
+	})
+	if err != nil {
+		return errors.Join(context.Cause(ctx), last)
 	}
+	return nil
 }
 
 // read a ConfigMap as it is now.
@@ -273,18 +272,13 @@ func (m *mailbox) abandoned(ctx context.Context) bool {
 func (m *mailbox) write(ctx context.Context, name string, data map[string]string, binary map[string][]byte) error {
 	ctx, cancel := context.WithTimeout(ctx, handBackLimit)
 	defer cancel()
-	for {
-		err := m.writer.HandBack(ctx, m.plan.Namespace, name, data, binary)
-		if err == nil {
-			return nil
-		}
-		if apierrors.IsNotFound(err) {
-			return fmt.Errorf("write results: %w", err) // the run is nobody's any more
-		}
-		select {
-		case <-time.After(time.Second):
-		case <-ctx.Done():
-			return fmt.Errorf("write results to ConfigMap %s: %w", name, err)
-		}
+	var err error
+	_ = wait.PollUntilContextCancel(ctx, time.Second, true, func(ctx context.Context) (bool, error) {
+		err = m.writer.HandBack(ctx, m.plan.Namespace, name, data, binary)
+		return err == nil || apierrors.IsNotFound(err), nil // without its ConfigMap, the run is nobody's any more
+	})
+	if err != nil {
+		return fmt.Errorf("write results to ConfigMap %s: %w", name, err)
 	}
+	return nil
 }

@@ -13,6 +13,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/wait"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -154,19 +155,13 @@ func lead(ctx context.Context, o Options, at Broker, m *mailbox, w *load.Worker)
 // knows its address.
 const reachTime = 30 * time.Second
 
-func reach(ctx context.Context, api load.API) (broker.Overview, error) {
-	deadline := time.Now().Add(reachTime)
-	for {
-		overview, err := api.Overview(ctx)
-		if broker.KindOf(err) != broker.Unavailable || time.Now().After(deadline) {
-			return overview, err
-		}
-		select {
-		case <-time.After(time.Second):
-		case <-ctx.Done():
-			return overview, err
-		}
-	}
+func reach(ctx context.Context, api load.API) (overview broker.Overview, err error) {
+	// The time limit ends the waiting, but no request: the last error has to be the broker's.
+	_ = wait.PollUntilContextTimeout(ctx, time.Second, reachTime, true, func(context.Context) (bool, error) {
+		overview, err = api.Overview(ctx)
+		return broker.KindOf(err) != broker.Unavailable, nil
+	})
+	return overview, err
 }
 
 // toldOf are the sources of what the broker does not know of its machines: by their control groups, and by the plan.

@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/wait"
+
 	"github.com/warren-mq/warren/client"
 	"github.com/warren-mq/warren/internal/bench"
 )
@@ -120,18 +122,17 @@ func (f *fleet) subscribe(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, handshakeLimit)
 	defer cancel()
 	for _, b := range f.borrowed {
-		for {
+		var why error
+		err := wait.PollUntilContextCancel(ctx, 5*time.Millisecond, true, func(context.Context) (bool, error) {
 			at := b.library.Stats().Clusters
-			if len(at) > 0 && at[0].Connected {
-				break
+			if len(at) == 0 {
+				return false, nil
 			}
-			if !pause(ctx, 5*time.Millisecond) {
-				var why error
-				if len(at) > 0 {
-					why = at[0].Err
-				}
-				return fmt.Errorf("consumer %d of the client library did not subscribe in %s: %w", b.id, handshakeLimit, errors.Join(why, ctx.Err()))
-			}
+			why = at[0].Err
+			return at[0].Connected, nil
+		})
+		if err != nil {
+			return fmt.Errorf("consumer %d of the client library did not subscribe in %s: %w", b.id, handshakeLimit, errors.Join(why, err))
 		}
 		f.opened.Add(1)
 	}

@@ -7,6 +7,8 @@ import (
 	"syscall"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/wait"
+
 	"github.com/warren-mq/warren/internal/bench"
 )
 
@@ -28,10 +30,10 @@ const statisticsSettle = 12 * time.Second
 // Safe refuses a cluster that must not be put under load.
 func Safe(ctx context.Context, api API, scenarios []bench.Scenario, production bool) error {
 	deadline := time.Now().Add(statisticsSettle)
-	for {
+	return wait.PollUntilContextCancel(ctx, 2*time.Second, true, func(ctx context.Context) (bool, error) {
 		dangers, err := Dangers(ctx, api, scenarios)
 		if err != nil {
-			return err
+			return false, err
 		}
 		var reasons []string
 		waits := true
@@ -42,17 +44,13 @@ func Safe(ctx context.Context, api API, scenarios []bench.Scenario, production b
 			waits = waits && d.Production
 		}
 		if len(reasons) == 0 {
-			return nil
+			return true, nil
 		}
 		if !waits || time.Now().After(deadline) {
-			return UnsafeError{reasons: reasons, mayAllow: waits}
+			return false, UnsafeError{reasons: reasons, mayAllow: waits}
 		}
-		select {
-		case <-time.After(2 * time.Second):
-		case <-ctx.Done():
-			return ctx.Err()
-		}
-	}
+		return false, nil
+	})
 }
 
 // UnsafeError says why a cluster must not be put under load.
