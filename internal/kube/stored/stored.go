@@ -2,13 +2,20 @@
 package stored
 
 import (
+	"encoding/json"
 	"fmt"
+	"reflect"
 	"slices"
+	"sync"
 
+	"k8s.io/apiextensions-apiserver/pkg/apis/apiextensions"
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema"
+	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema/defaulting"
 	"sigs.k8s.io/yaml"
 )
 
-// Schema of a Kind.
+// Schema of a Kind. It must not be changed.
 type Schema map[string]any
 
 // SchemaOf reads the schema of a CustomResourceDefinition with one version.
@@ -31,13 +38,53 @@ func SchemaOf(definition []byte) (Schema, error) {
 	return d.Spec.Versions[0].Schema.OpenAPIV3Schema, nil
 }
 
+// Compiled is a schema in the forms that the API server's libraries take.
+type Compiled struct {
+	Props      *apiextensions.JSONSchemaProps
+	Structural *schema.Structural
+}
+
+// compiled has the results of Compile by the identity of their schema. Compiling takes thirty times as long as reading a manifest,
+// and each reconcile of a split reads the templates of all its classes.
+var compiled sync.Map
+
+// Compile converts the schema, once.
+func (s Schema) Compile() (Compiled, error) {
+	identity := reflect.ValueOf(s).UnsafePointer()
+	if known, found := compiled.Load(identity); found {
+		return known.(Compiled), nil
+	}
+
+	text, err := json.Marshal(s)
+	if err != nil {
+		return Compiled{}, err
+	}
+	var versioned apiextensionsv1.JSONSchemaProps
+	if err := json.Unmarshal(text, &versioned); err != nil {
+		return Compiled{}, err
+	}
+	c := Compiled{Props: &apiextensions.JSONSchemaProps{}}
+	if err := apiextensionsv1.Convert_v1_JSONSchemaProps_To_apiextensions_JSONSchemaProps(&versioned, c.Props, nil); err != nil {
+		return Compiled{}, err
+	}
+	if c.Structural, err = schema.NewStructural(c.Props); err != nil {
+		return Compiled{}, err
+	}
+	compiled.Store(identity, c)
+	return c, nil
+}
+
 // Into reads a manifest into object, with the defaults of the schema. A field that the Go type does not have is an error.
 func (s Schema) Into(manifest []byte, object any) error {
+	c, err := s.Compile()
+	if err != nil {
+		return err
+	}
 	var value any
 	if err := yaml.Unmarshal(manifest, &value); err != nil {
 		return err
 	}
-	setDefaults(value, s)
+	defaulting.Default(value, c.Structural)
 	full, err := yaml.Marshal(value)
 	if err != nil {
 		return err
@@ -69,42 +116,4 @@ func (s Schema) Beyond(other Schema) []string {
 	}
 	slices.Sort(out)
 	return out
-}
-
-// setDefaults sets what is absent, parents before children, as structural schemas do.
-func setDefaults(value any, schema map[string]any) {
-	switch v := value.(type) {
-	case map[string]any:
-		properties, _ := schema["properties"].(map[string]any)
-		for name, property := range properties {
-			p, _ := property.(map[string]any)
-			if byDefault, has := p["default"]; has && v[name] == nil {
-				v[name] = clone(byDefault)
-			}
-			setDefaults(v[name], p)
-		}
-	case []any:
-		items, _ := schema["items"].(map[string]any)
-		for _, item := range v {
-			setDefaults(item, items)
-		}
-	}
-}
-
-func clone(value any) any {
-	switch v := value.(type) {
-	case map[string]any:
-		out := make(map[string]any, len(v))
-		for key, item := range v {
-			out[key] = clone(item)
-		}
-		return out
-	case []any:
-		out := make([]any, len(v))
-		for i := range v {
-			out[i] = clone(v[i])
-		}
-		return out
-	}
-	return value
 }

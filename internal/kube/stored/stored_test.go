@@ -1,11 +1,32 @@
 package stored
 
 import (
+	"encoding/json"
 	"slices"
 	"testing"
 
 	"sigs.k8s.io/yaml"
 )
+
+func TestIntoSetsDefaults(t *testing.T) {
+	const properties = `
+properties:
+  absent: {default: {}, properties: {child: {default: 1}}}
+  empty: {default: a}
+  set: {default: true}
+  list: {items: {properties: {b: {default: 2}}}}
+  map: {additionalProperties: {properties: {c: {default: 3}}}}`
+	var s Schema
+	if err := yaml.Unmarshal([]byte(properties), &s); err != nil {
+		t.Fatal(err)
+	}
+	var got json.RawMessage
+	err := s.Into([]byte("{empty: null, set: false, list: [{}], map: {key: {}}}"), &got)
+	const want = `{"absent":{"child":1},"empty":"a","list":[{"b":2}],"map":{"key":{"c":3}},"set":false}`
+	if err != nil || string(got) != want {
+		t.Errorf("got %s, %v", got, err)
+	}
+}
 
 func TestBeyond(t *testing.T) {
 	const ours = `

@@ -1,5 +1,4 @@
-// Package validation checks a manifest against its CustomResourceDefinition with the API server's own validators. It is apart from
-// package stored so that only commands link them.
+// Package validation checks a manifest against its CustomResourceDefinition with the API server's own validators.
 package validation
 
 import (
@@ -11,8 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/apiextensions-apiserver/pkg/apis/apiextensions"
-	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema"
 	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema/cel"
 	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema/defaulting"
@@ -40,24 +37,13 @@ type Validator struct {
 
 // New compiles a schema and its CEL rules.
 func New(s stored.Schema) (*Validator, error) {
-	text, err := json.Marshal(s)
+	compiled, err := s.Compile()
 	if err != nil {
 		return nil, err
 	}
-	var versioned apiextensionsv1.JSONSchemaProps
-	if err := json.Unmarshal(text, &versioned); err != nil {
-		return nil, err
-	}
-	var props apiextensions.JSONSchemaProps
-	if err := apiextensionsv1.Convert_v1_JSONSchemaProps_To_apiextensions_JSONSchemaProps(&versioned, &props, nil); err != nil {
-		return nil, err
-	}
-	v := &Validator{}
-	if v.structural, err = schema.NewStructural(&props); err != nil {
-		return nil, err
-	}
+	v := &Validator{structural: compiled.Structural}
 	v.rules = cel.NewValidator(v.structural, true, celconfig.PerCallLimit)
-	v.openAPI, _, err = openapi.NewSchemaValidator(&props)
+	v.openAPI, _, err = openapi.NewSchemaValidator(compiled.Props)
 	return v, err
 }
 
