@@ -100,7 +100,7 @@ func TestWhateverTheSchemasAdmitDecodes(t *testing.T) {
 		schema, err := stored.SchemaOf(text)
 		must(t, err)
 		kind := definition.Spec.Names.Kind
-		collectLeaves(t, kind, schema, kube.Scheme().KnownTypes(v1alpha1.GroupVersion)[kind], found)
+		collectLeaves(t, kind, schema.Tree, kube.Scheme().KnownTypes(v1alpha1.GroupVersion)[kind], found)
 	}
 	leaves, properties := slices.Collect(maps.Values(found)), map[string]any{}
 	for i, leaf := range leaves {

@@ -196,7 +196,7 @@ func decodeManifest(ctx context.Context, validator func() (*validation.Validator
 func schemaOf(plural string) (stored.Schema, error) {
 	definition, err := fs.ReadFile(kinds, "config/crd/rabbitmq.warren.dev_"+plural+".yaml")
 	if err != nil {
-		return nil, err
+		return stored.Schema{}, err
 	}
 	return stored.SchemaOf(bytes.TrimSpace(definition))
 }

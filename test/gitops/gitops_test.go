@@ -56,7 +56,7 @@ func TestNoNewObjectIsHealthy(t *testing.T) {
 		must(t, schema.Into([]byte("{apiVersion: rabbitmq.warren.dev/v1alpha1, kind: "+definition.Spec.Names.Kind+", metadata: {generation: 1}, spec: {}}"), &object))
 		expect(t, object.Object, gitops.Progressing, "Waiting for the operator")
 		for _, field := range []string{"observedGeneration", "conditions"} {
-			if _, found, _ := unstructured.NestedMap(schema, "properties", "status", "properties", field); !found {
+			if _, found, _ := unstructured.NestedMap(schema.Tree, "properties", "status", "properties", field); !found {
 				t.Errorf("%s has no status.%s", object.GetKind(), field)
 			}
 		}

@@ -30,11 +30,11 @@ func schemaOf(crd string) (stored.Schema, error) {
 	}
 	text, err := os.ReadFile(crd)
 	if err != nil {
-		return nil, err
+		return stored.Schema{}, err
 	}
 	schema, err := stored.SchemaOf(text)
 	if err != nil {
-		return nil, err
+		return stored.Schema{}, err
 	}
 	schemas.Store(crd, schema)
 	return schema, nil

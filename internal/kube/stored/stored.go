@@ -4,7 +4,6 @@ package stored
 import (
 	"encoding/json"
 	"fmt"
-	"reflect"
 	"slices"
 	"sync"
 
@@ -15,8 +14,21 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// Schema of a Kind. It must not be changed.
-type Schema map[string]any
+// Schema of a Kind.
+type Schema struct {
+	// Tree is the schema as it was decoded.
+	Tree map[string]any
+	// Compile converts the schema, once. That takes thirty times as long as reading a manifest, and most schemas are only compared.
+	Compile func() (Compiled, error)
+}
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (s *Schema) UnmarshalJSON(text []byte) error {
+	var tree map[string]any
+	err := json.Unmarshal(text, &tree)
+	*s = Schema{Tree: tree, Compile: sync.OnceValues(func() (Compiled, error) { return compile(tree) })}
+	return err
+}
 
 // SchemaOf reads the schema of a CustomResourceDefinition with one version.
 func SchemaOf(definition []byte) (Schema, error) {
@@ -24,16 +36,16 @@ func SchemaOf(definition []byte) (Schema, error) {
 		Spec struct {
 			Versions []struct {
 				Schema struct {
-					OpenAPIV3Schema map[string]any `json:"openAPIV3Schema"`
+					OpenAPIV3Schema Schema `json:"openAPIV3Schema"`
 				} `json:"schema"`
 			} `json:"versions"`
 		} `json:"spec"`
 	}
 	if err := yaml.Unmarshal(definition, &d); err != nil {
-		return nil, err
+		return Schema{}, err
 	}
 	if n := len(d.Spec.Versions); n != 1 {
-		return nil, fmt.Errorf("the definition has %d versions, want 1", n)
+		return Schema{}, fmt.Errorf("the definition has %d versions, want 1", n)
 	}
 	return d.Spec.Versions[0].Schema.OpenAPIV3Schema, nil
 }
@@ -44,18 +56,8 @@ type Compiled struct {
 	Structural *schema.Structural
 }
 
-// compiled has the results of Compile by the identity of their schema. Compiling takes thirty times as long as reading a manifest,
-// and each reconcile of a split reads the templates of all its classes.
-var compiled sync.Map
-
-// Compile converts the schema, once.
-func (s Schema) Compile() (Compiled, error) {
-	identity := reflect.ValueOf(s).UnsafePointer()
-	if known, found := compiled.Load(identity); found {
-		return known.(Compiled), nil
-	}
-
-	text, err := json.Marshal(s)
+func compile(tree map[string]any) (Compiled, error) {
+	text, err := json.Marshal(tree)
 	if err != nil {
 		return Compiled{}, err
 	}
@@ -70,7 +72,6 @@ func (s Schema) Compile() (Compiled, error) {
 	if c.Structural, err = schema.NewStructural(c.Props); err != nil {
 		return Compiled{}, err
 	}
-	compiled.Store(identity, c)
 	return c, nil
 }
 
@@ -95,8 +96,8 @@ func (s Schema) Into(manifest []byte, object any) error {
 // Beyond are the fields that s has and another schema has not, as "spec.tls", sorted. What is below one of them is not named too.
 func (s Schema) Beyond(other Schema) []string {
 	var out []string
-	properties, _ := s["properties"].(map[string]any)
-	theirs, _ := other["properties"].(map[string]any)
+	properties, _ := s.Tree["properties"].(map[string]any)
+	theirs, _ := other.Tree["properties"].(map[string]any)
 	for name, property := range properties {
 		their, has := theirs[name].(map[string]any)
 		if !has {
@@ -104,14 +105,14 @@ func (s Schema) Beyond(other Schema) []string {
 			continue
 		}
 		p, _ := property.(map[string]any)
-		for _, field := range Schema(p).Beyond(their) {
+		for _, field := range (Schema{Tree: p}).Beyond(Schema{Tree: their}) {
 			out = append(out, name+"."+field)
 		}
 	}
 	for _, of := range []string{"items", "additionalProperties"} {
-		if ours, has := s[of].(map[string]any); has {
-			their, _ := other[of].(map[string]any)
-			out = append(out, Schema(ours).Beyond(their)...)
+		if ours, has := s.Tree[of].(map[string]any); has {
+			their, _ := other.Tree[of].(map[string]any)
+			out = append(out, Schema{Tree: ours}.Beyond(Schema{Tree: their})...)
 		}
 	}
 	slices.Sort(out)
