@@ -1,6 +1,7 @@
 package migration
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"slices"
@@ -17,7 +18,6 @@ func (p *pass) act() {
 	var fetching []string
 	for i, step := range p.ledger {
 		name := p.name(i)
-		shovel, there := p.in.Shovels[p.shovelOf(name)]
 		p.dropStrays(i)
 		if step == Prepares {
 			preparing = append(preparing, p.downstream(i).queues...)
@@ -25,18 +25,8 @@ func (p *pass) act() {
 		if step.InFlight() && step != Closes {
 			moving = append(moving, i)
 		}
-		fetches := (step == Flipped || step == HandsOver) && p.source[name] != nil // it would make the old queue anew
-		switch {
-		case fetches && p.in.Discloses != "":
-			// A shovel that runs stays as it is, and the messages of other queues wait on the source.
-		case fetches && p.shovels() && p.target[name] != nil: // without its queue the target would confirm and drop
-			if order := p.tend(name, shovel); order != nil {
-				p.out.Shovels = append(p.out.Shovels, *order)
-			} else if shovel.Declared {
-				fetching = append(fetching, name)
-			}
-		case !fetches && there:
-			p.out.Shovels = append(p.out.Shovels, ShovelOrder{Verb: DeleteShovel, Name: p.shovelOf(name), Queue: name, Why: "the source queue is empty"})
+		if p.orderShovel(name, step) {
+			fetching = append(fetching, name)
 		}
 	}
 	p.replaceOutdated(fetching)
@@ -47,11 +37,30 @@ func (p *pass) act() {
 	}
 }
 
+// orderShovel adds what the shovel of a queue needs, and reports whether it has one that needs nothing.
+func (p *pass) orderShovel(name string, step Step) (untouched bool) {
+	shovel, there := p.in.Shovels[p.shovelOf(name)]
+	fetches := (step == Flipped || step == HandsOver) && p.source[name] != nil // it would make the old queue anew
+	switch {
+	case fetches && p.cannotLink() != "":
+		// A shovel that runs stays as it is, and the messages of other queues wait on the source.
+	case fetches && p.shovels() && p.target[name] != nil: // without its queue the target would confirm and drop
+		order := p.tend(name, shovel)
+		if order == nil {
+			return shovel.Declared
+		}
+		p.out.Shovels = append(p.out.Shovels, *order)
+	case !fetches && there:
+		p.out.Shovels = append(p.out.Shovels, ShovelOrder{Verb: DeleteShovel, Name: p.shovelOf(name), Queue: name, Why: "the source queue is empty"})
+	}
+	return false
+}
+
+// cannotLink returns why no shovel can be created now; "" if one can.
+func (p *pass) cannotLink() string { return cmp.Or(p.in.Discloses, p.in.Trust.Missing) }
+
 // tend says what a shovel needs; nil for nothing.
 func (p *pass) tend(queue string, s Shovel) *ShovelOrder {
-	if p.in.Trust.Missing != "" {
-		return nil // a new shovel could not connect
-	}
 	heard := p.out.Heard[queue]
 	put := ShovelOrder{Verb: PutShovel, Name: p.shovelOf(queue), Queue: queue, Mirrored: p.mirrored(queue)}
 	failing, again := "", false

@@ -537,12 +537,8 @@ func (p *pass) noise(name string, old *broker.Queue) string {
 	switch {
 	case !known || old.Messages == nil:
 		return p.in.SourceName + " to report whether " + name + " receives messages: statistics are disabled"
-	case *old.Messages > 0 && p.in.Discloses != "" && !p.in.Shovels[p.shovelOf(name)].Runs():
-		return "a fix: " + p.in.Discloses
-	case *old.Messages > 0 && p.in.Shovels[p.shovelOf(name)].State == broker.ShovelStarting:
-		return fmt.Sprintf("the shovel to connect to %s, which holds %d messages of %s: check the log of the target's nodes for the cause", p.in.SourceName, *old.Messages, name)
-	case *old.Messages > 0 && p.in.Trust.Missing != "" && !p.in.Shovels[p.shovelOf(name)].Runs():
-		return "the shovel of " + name + ": " + p.in.Trust.Missing
+	case *old.Messages > 0 && p.shovelObstacle(name, *old.Messages) != "":
+		return p.shovelObstacle(name, *old.Messages)
 	case *old.Messages > 0 && old.Consumers != nil && *old.Consumers == 0:
 		return fmt.Sprintf("consumers of %s on %s, which holds %d messages", name, p.in.SourceName, *old.Messages)
 	case old.Unacknowledged != nil && p.out.Heard[name].hoarded(hoard):
@@ -554,6 +550,23 @@ func (p *pass) noise(name string, old *broker.Queue) string {
 		return fmt.Sprintf("queue %s on %s to be running: its state is %q", name, p.in.SourceName, old.State)
 	}
 	return "publishers of " + name + p.slowStatistics()
+}
+
+// shovelObstacle returns what the shovel of a queue with a backlog waits for; "" if it runs, or nothing is known.
+func (p *pass) shovelObstacle(name string, backlog int64) string {
+	shovel := p.in.Shovels[p.shovelOf(name)]
+	switch {
+	case shovel.Runs():
+		return ""
+	case p.in.Discloses != "":
+		return "a fix: " + p.in.Discloses
+	case shovel.State == broker.ShovelStarting:
+		return fmt.Sprintf("the shovel to connect to %s, which holds %d messages of %s: check the log of the target's nodes for the cause",
+			p.in.SourceName, backlog, name)
+	case p.in.Trust.Missing != "":
+		return "the shovel of " + name + ": " + p.in.Trust.Missing
+	}
+	return ""
 }
 
 // record writes down the ledger, and of each queue in flight since when it has been at its step and what it held.

@@ -4,10 +4,6 @@ import "github.com/warren-mq/warren/internal/move/link"
 
 // replaceOutdated creates some of the outdated shovels again, out of those of some queues that need nothing else.
 func (p *pass) replaceOutdated(queues []string) {
-	if p.in.Trust.Missing != "" {
-		return // a new shovel could not connect
-	}
-
 	replacing := 0
 	for _, heard := range p.out.Heard {
 		if heard.health.Replacing() {
