@@ -3,6 +3,7 @@
 package broker_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
@@ -21,7 +22,7 @@ func TestTheNodeThatStoppedLastDoesNotStartAlone(t *testing.T) {
 		t.Run(version, func(t *testing.T) {
 			nodes := threeNodes(t, version)
 			last, second := nodes[0], nodes[1]
-			watchFromItsStart(t, last)
+			watchFromItsStart(t, last, 10*time.Second)
 			for _, node := range []*brokers.Broker{nodes[2], second, last} {
 				_, err := node.Run("rabbitmqctl", "-q", "stop_app")
 				must(t, err)
@@ -63,10 +64,23 @@ func TestAMnesiaNodeThatFindsItselfAloneKeepsNoClients(t *testing.T) {
 	within(t, time.Minute, func() (bool, string) { return connects(), "a node in a majority takes no clients" })
 }
 
+// RabbitMQ 3.10 can deadlock if another process asks for a feature flag while it boots. A watchdog that looks very often would meet that.
+func TestTheWatchdogDoesNotDisturbAStart(t *testing.T) {
+	node, err := brokers.Start("3.10.8", fmt.Sprint("undisturbed-", os.Getpid()))
+	t.Cleanup(func() { _ = node.Stop() })
+	must(t, err)
+
+	watchFromItsStart(t, node, 100*time.Millisecond)
+	must(t, node.Restart())
+	if got := evaluate(t, node, "is_pid(whereis(warren))."); got != "true" {
+		t.Errorf("whether the watchdog runs: %s", got)
+	}
+}
+
 // watchFromItsStart has a node start as in Warren's pods from now on.
-func watchFromItsStart(t *testing.T, node *brokers.Broker) {
+func watchFromItsStart(t *testing.T, node *brokers.Broker, every time.Duration) {
 	t.Helper()
-	_, err := node.Run("sh", "-ec", desired.Watches(10*time.Second))
+	_, err := node.Run("sh", "-ec", desired.Watches(every))
 	must(t, err)
 	must(t, os.WriteFile(filepath.Join(node.Dir, "etc", "rabbitmq-env.conf"), []byte("SERVER_START_ARGS="+desired.WatchFlag+"\n"), 0o644))
 	must(t, os.WriteFile(filepath.Join(node.Dir, "etc", "conf.d", "20-pause.conf"), []byte("cluster_partition_handling = pause_minority\n"), 0o644))

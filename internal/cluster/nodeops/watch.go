@@ -28,6 +28,7 @@ import (
 // a node that missed its pause has ended before.
 //
 // A Mnesia node that loses its majority while it boots never pauses, because RabbitMQ is not watching yet. It turns its clients away too.
+// Nothing here asks for a feature flag before the node is ready, because that can deadlock the boot (seen on 3.10.8).
 //
 // What collects a node's statistics can crash for good when nodes connect to one another anew (seen on 3.10); the node then says no figures and no
 // alarms until it is restarted. So it is started again. RabbitMQ does not restart the pg scope in which the management API finds the collectors either,

@@ -309,7 +309,7 @@ metadata:
   annotations:
     rabbitmq.warren.dev/image: rabbitmq:4.3-management
     rabbitmq.warren.dev/line: "4.3"
-    rabbitmq.warren.dev/rendering: test/0/15f0652fd006/752cf7f4c2e5
+    rabbitmq.warren.dev/rendering: test/0/15f0652fd006/714d0bb35e62
   labels:
     app.kubernetes.io/component: rabbitmq
     app.kubernetes.io/instance: runtime
@@ -638,6 +638,7 @@ spec:
             end
           end,
           Isolated = fun(Heard) ->
+            ready = rabbit_boot_state:get(),
             Silent = [N || {N, {_, Looks}} <- maps:to_list(Heard), Looks * (Every div 10) >= net_kernel:get_net_ticktime() * 500, lists:member(N, Voters())],
             true = Silent =/= [] orelse not Khepri(),
             Reachable = [node() | nodes()] -- Silent,

@@ -689,6 +689,7 @@ spec:
             end
           end,
           Isolated = fun(Heard) ->
+            ready = rabbit_boot_state:get(),
             Silent = [N || {N, {_, Looks}} <- maps:to_list(Heard), Looks * (Every div 10) >= net_kernel:get_net_ticktime() * 500, lists:member(N, Voters())],
             true = Silent =/= [] orelse not Khepri(),
             Reachable = [node() | nodes()] -- Silent,
