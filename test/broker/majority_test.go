@@ -12,6 +12,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/cluster/nodeops"
 	"github.com/warren-mq/warren/test/brokers"
 )
 
@@ -22,7 +23,7 @@ func TestTheNodeThatStoppedLastDoesNotStartAlone(t *testing.T) {
 		t.Run(version, func(t *testing.T) {
 			nodes := threeNodes(t, version)
 			last, second := nodes[0], nodes[1]
-			watchFromItsStart(t, last, 10*time.Second)
+			watchFromItsStart(t, last)
 			for _, node := range []*brokers.Broker{nodes[2], second, last} {
 				_, err := node.Run("rabbitmqctl", "-q", "stop_app")
 				must(t, err)
@@ -64,23 +65,25 @@ func TestAMnesiaNodeThatFindsItselfAloneKeepsNoClients(t *testing.T) {
 	within(t, time.Minute, func() (bool, string) { return connects(), "a node in a majority takes no clients" })
 }
 
-// RabbitMQ 3.10 can deadlock if another process asks for a feature flag while it boots. A watchdog that looks very often would meet that.
-func TestTheWatchdogDoesNotDisturbAStart(t *testing.T) {
-	node, err := brokers.Start("3.10.8", fmt.Sprint("undisturbed-", os.Getpid()))
+// RabbitMQ 3.10 can deadlock if a second process asks for a feature flag while it boots (rabbitmq-server pull request 8112).
+func TestTheWatchdogAsksForNoFeatureFlagBeforeTheNodeIsReady(t *testing.T) {
+	node, err := brokers.Start("3.10.8", fmt.Sprint("not-ready-", os.Getpid()))
 	t.Cleanup(func() { _ = node.Stop() })
 	must(t, err)
+	_, err = node.Run("rabbitmqctl", "-q", "stop_app")
+	must(t, err)
 
-	watchFromItsStart(t, node, 100*time.Millisecond)
-	must(t, node.Restart())
-	if got := evaluate(t, node, "is_pid(whereis(warren))."); got != "true" {
-		t.Errorf("whether the watchdog runs: %s", got)
+	const question = "{rabbit_feature_flags, is_enabled, 2}"
+	evaluate(t, node, "1 = erlang:trace_pattern("+question+", true, [call_count]), "+nodeops.Watch(100*time.Millisecond))
+	if got := evaluate(t, node, "timer:sleep(1000), erlang:trace_info("+question+", call_count)."); got != "{call_count,0}" {
+		t.Errorf("the watchdog has asked: %s", got)
 	}
 }
 
 // watchFromItsStart has a node start as in Warren's pods from now on.
-func watchFromItsStart(t *testing.T, node *brokers.Broker, every time.Duration) {
+func watchFromItsStart(t *testing.T, node *brokers.Broker) {
 	t.Helper()
-	_, err := node.Run("sh", "-ec", desired.Watches(every))
+	_, err := node.Run("sh", "-ec", desired.Watches(10*time.Second))
 	must(t, err)
 	must(t, os.WriteFile(filepath.Join(node.Dir, "etc", "rabbitmq-env.conf"), []byte("SERVER_START_ARGS="+desired.WatchFlag+"\n"), 0o644))
 	must(t, os.WriteFile(filepath.Join(node.Dir, "etc", "conf.d", "20-pause.conf"), []byte("cluster_partition_handling = pause_minority\n"), 0o644))
