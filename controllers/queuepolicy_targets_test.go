@@ -76,12 +76,12 @@ func TestPoliciesOfOtherNamespacesNeedAGrant(t *testing.T) {
 	})
 	must(t, kube.Create(t.Context(), p))
 	policyIs(t, p, v1alpha1.ConditionReady, metav1.ConditionUnknown, v1alpha1.ReasonClusterNotFound)
-	edit(t, c, func() { c.Spec.PolicyNamespaces = []string{guest} })
+	edit(t, c, func() { c.Spec.Access.PolicyNamespaces = []string{guest} })
 	readyPolicy(t, p)
 	rival := newPolicy(c, "limits")
 	must(t, kube.Create(t.Context(), rival))
 	policyIs(t, rival, v1alpha1.ConditionConflict, metav1.ConditionTrue, v1alpha1.ReasonOtherQueuePolicy)
-	edit(t, c, func() { c.Spec.PolicyNamespaces = nil })
+	edit(t, c, func() { c.Spec.Access.PolicyNamespaces = nil })
 	readyPolicy(t, rival) // E4: the next one takes over
 	policyIs(t, p, v1alpha1.ConditionReady, metav1.ConditionUnknown, v1alpha1.ReasonClusterNotFound)
 	if n := len(server.Policies("/")); n != 1 {

@@ -8,9 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/move/migration"
@@ -59,21 +57,15 @@ func TestAMigrationNeedsItsOwnGrantAndLosesItsShovelsWithIt(t *testing.T) {
 	edit(t, c, func() { c.Spec.Access.MigrationNamespaces = nil })
 	eventually(t, "the shovel and its login are gone", fetches(false))
 	eventually(t, "the migration reports it", rejected)
-	edit(t, c, func() { c.Spec.PolicyNamespaces = []string{tenant} })
-	eventually(t, "the deprecated field grants migrations too", fetches(true))
-	warned(t, c, "DeprecatedField", "spec.access.migrationNamespaces")
+	edit(t, c, func() { c.Spec.Access.MigrationNamespaces = []string{tenant} })
+	eventually(t, "the queue is fetched again", fetches(true))
 }
 
-// warned waits for a Warning event of an object.
-func warned(t *testing.T, object client.Object, reason, text string) {
-	t.Helper()
-	eventually(t, "a warning "+reason, func() error {
-		var events corev1.EventList
-		must(t, kube.List(t.Context(), &events, client.InNamespace(object.GetNamespace()),
-			client.MatchingFields{"involvedObject.uid": string(object.GetUID()), "reason": reason, "type": corev1.EventTypeWarning}))
-		if len(events.Items) == 0 || !strings.Contains(events.Items[0].Message, text) {
-			return fmt.Errorf("events are %v", events.Items)
-		}
-		return nil
-	})
+func TestTheRemovedFieldPolicyNamespacesIsRejected(t *testing.T) {
+	t.Parallel()
+	c := newCluster(newNamespace(t), "shared", "4.3")
+	c.Spec.PolicyNamespaces = []string{"team"}
+	if err := kube.Create(t.Context(), c); err == nil || !strings.Contains(err.Error(), "list the namespaces in spec.access.policyNamespaces") {
+		t.Errorf("the API server answers %v", err)
+	}
 }

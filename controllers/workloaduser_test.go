@@ -243,7 +243,7 @@ func TestAWorkloadUserThatIsPartlyBlocked(t *testing.T) {
 func TestAWorkloadUserFromAnotherNamespace(t *testing.T) {
 	t.Parallel()
 	c, team := oneNodeCluster(newNamespace(t), "runtime"), newNamespace(t)
-	c.Spec.PolicyNamespaces = []string{team} // deprecated: it grants everything but users
+	c.Spec.Access = v1alpha1.AccessSpec{PolicyNamespaces: []string{team}, MigrationNamespaces: []string{team}}
 	server := startCluster(t, c, brokertest.V4)
 	must(t, admin(t, server).PutUser(t.Context(), broker.User{Name: "shop", Password: "theirs"}))
 	u := newWorkloadUser(team, "shop", c, func(u *v1alpha1.WorkloadUser) {

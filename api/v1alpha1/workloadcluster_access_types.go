@@ -1,5 +1,7 @@
 package v1alpha1
 
+import "slices"
+
 // AccessSpec grants other namespaces access to a cluster. Its own namespace needs no grant. A change restarts no pod.
 type AccessSpec struct {
 	// PolicyNamespaces lists the namespaces whose QueuePolicies may name or select this cluster; "*" means all.
@@ -18,7 +20,7 @@ type AccessSpec struct {
 }
 
 // NamespaceList holds names of namespaces, or "*" for all.
-// +kubebuilder:validation:MaxItems=64
+// +kubebuilder:validation:MaxItems=128
 // +kubebuilder:validation:items:MinLength=1
 // +kubebuilder:validation:items:MaxLength=63
 // +listType=set
@@ -35,14 +37,28 @@ func (l NamespaceList) has(namespace string) bool {
 
 // GrantsPolicies tells whether the QueuePolicies of a namespace may use the cluster.
 func (c *WorkloadCluster) GrantsPolicies(namespace string) bool {
-	return c.grantsAll(namespace) || c.Spec.Access.PolicyNamespaces.has(namespace)
+	return c.Namespace == namespace || c.Spec.MigratedAccess().PolicyNamespaces.has(namespace)
 }
 
 // GrantsMigrations tells whether the QueueMigrations and ClusterSplits of a namespace may use the cluster.
 func (c *WorkloadCluster) GrantsMigrations(namespace string) bool {
-	return c.grantsAll(namespace) || c.Spec.Access.MigrationNamespaces.has(namespace)
+	return c.Namespace == namespace || c.Spec.MigratedAccess().MigrationNamespaces.has(namespace)
 }
 
-func (c *WorkloadCluster) grantsAll(namespace string) bool {
-	return c.Namespace == namespace || NamespaceList(c.Spec.PolicyNamespaces).has(namespace)
+// MigratedAccess returns Access with the stored values of PolicyNamespaces, which grant both policies and migrations.
+func (s *WorkloadClusterSpec) MigratedAccess() AccessSpec {
+	access := s.Access
+	access.PolicyNamespaces = access.PolicyNamespaces.with(s.PolicyNamespaces)
+	access.MigrationNamespaces = access.MigrationNamespaces.with(s.PolicyNamespaces)
+	return access
+}
+
+func (l NamespaceList) with(namespaces []string) NamespaceList {
+	all := slices.Clip(l)
+	for _, name := range namespaces {
+		if !slices.Contains(all, name) {
+			all = append(all, name)
+		}
+	}
+	return all
 }

@@ -234,8 +234,9 @@ type WorkloadClusterSpec struct {
 	// +optional
 	Access AccessSpec `json:"access,omitzero"`
 
-	// PolicyNamespaces is deprecated: use access. It grants both access.policyNamespaces and access.migrationNamespaces, so a listed namespace
-	// can move the messages of any queue out of the cluster. "*" means all.
+	// PolicyNamespaces cannot be set: use access. The operator moves stored values to access.policyNamespaces and
+	// access.migrationNamespaces.
+	// +kubebuilder:validation:XValidation:rule="size(self) == 0",message="spec.policyNamespaces was removed: list the namespaces in spec.access.policyNamespaces, and those that move queues also in spec.access.migrationNamespaces"
 	// +kubebuilder:validation:MaxItems=64
 	// +kubebuilder:validation:items:MinLength=1
 	// +kubebuilder:validation:items:MaxLength=63

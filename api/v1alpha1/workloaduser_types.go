@@ -357,7 +357,7 @@ func (s *WorkloadUserStatus) Owns(c *WorkloadCluster) bool {
 	return uid != "" && uid == string(c.UID)
 }
 
-// GrantsUsers reports whether the WorkloadUsers of a namespace may use the cluster. The deprecated spec.policyNamespaces does not count.
+// GrantsUsers reports whether the WorkloadUsers of a namespace may use the cluster.
 func (c *WorkloadCluster) GrantsUsers(namespace string) bool {
 	return c.Namespace == namespace || c.Spec.Access.UserNamespaces.has(namespace)
 }

@@ -29,7 +29,6 @@ func (r *Reconciler) observeSplit(ctx context.Context, st *state) (in split.Inpu
 	s, notOlderThan := st.Object, r.Now().Add(-planPolls*r.PollInterval)
 	in = split.Read(s.Spec, s.Namespace)
 	in.Name = s.Name
-	in.Compares = execution.Compares(s, st.approved)
 	clusters, err := r.Reader.Clusters(ctx, nil)
 	if err != nil {
 		return in, err

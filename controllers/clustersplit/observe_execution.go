@@ -153,9 +153,8 @@ func Wheres(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, pla
 }
 
 // Wanted is all that the queues of a split need on a target: what the plan says, and the users who may do something in their vhosts on the clusters that
-// they come from. It omits those that other Warren objects manage there. compared is that of the plan.
+// they come from. It omits those that other Warren objects manage there.
 func Wanted(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, c *v1alpha1.WorkloadCluster, api broker.Client, sent *split.Sent,
-	compared bool,
 ) (definitions.Document, error) {
 	needs, vhosts := sent.Needs, map[string]bool{}
 	for i := range needs.Queues {
@@ -166,7 +165,7 @@ func Wanted(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, c *
 	}
 	needs.VHosts = nil
 	for _, key := range sent.From {
-		accounts, err := accountsOf(ctx, r, s, key, vhosts, offer.StandIns(c, s.Namespace), compared)
+		accounts, err := accountsOf(ctx, r, s, key, vhosts, offer.StandIns(c, s.Namespace))
 		if err != nil {
 			return needs, err
 		}
@@ -187,7 +186,6 @@ func Wanted(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, c *
 
 // accountsOf reads the users of some vhosts from a member of a split.
 func accountsOf(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit, key string, vhosts map[string]bool, standIns []string,
-	compared bool,
 ) (has definitions.Document, err error) {
 	clusters, err := r.Clusters(ctx, nil)
 	if err != nil {
@@ -199,22 +197,10 @@ func accountsOf(ctx context.Context, r observe.Reader, s *v1alpha1.ClusterSplit,
 		return has, err
 	}
 
-	// An approval under an earlier release did not cover Warren's own login, so that is copied only for an application that uses it.
-	own := from.Target().Username
-	withheld := offer.Withheld(at.Cluster, s.Namespace, own)
-	if !compared {
-		connections, err := from.UserConnections(ctx, own)
-		if broker.UnlessGone(err) != nil {
-			return has, err
-		}
-		if len(connections) == 0 {
-			withheld = own
-		}
-	}
-
 	text, err := from.Client.Definitions(ctx)
 	if err == nil {
 		has, err = observe.ParseExport(ctx, text)
 	}
+	withheld := offer.Withheld(at.Cluster, s.Namespace, from.Target().Username)
 	return split.Accounts(has, vhosts, standIns, withheld), err
 }

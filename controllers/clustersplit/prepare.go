@@ -72,7 +72,7 @@ func (r *Reconciler) prepareTarget(ctx context.Context, s *v1alpha1.ClusterSplit
 		return "", err
 	}
 	sent := &plan.Targets[slices.IndexFunc(plan.Targets, func(t split.Sent) bool { return t.Key == key })]
-	if i.Want, err = Wanted(ctx, r.Reader, s, c, i.API, sent, plan.Compared); err != nil {
+	if i.Want, err = Wanted(ctx, r.Reader, s, c, i.API, sent); err != nil {
 		return "", err
 	}
 	if i.Want, err = r.withoutFollowed(ctx, s, sent, i.Want); err != nil {

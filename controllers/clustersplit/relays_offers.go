@@ -33,7 +33,7 @@ func (r *Reconciler) observeOffers(ctx context.Context, s *v1alpha1.ClusterSplit
 			seen.OfferPending = err.Error()
 			continue
 		}
-		if targets[seen.Key] && plan.Compared {
+		if targets[seen.Key] {
 			seen.OfferPending = execution.Unapplied(m.At.Cluster, seen.Offer.TLS.Chain)
 		}
 

@@ -48,6 +48,7 @@ var steps = []struct {
 }{
 	{(*Reconciler).namespaceDeletion, "the namespace is being deleted"},
 	{(*Reconciler).splitRecord, "the annotations of its split were deleted"},
+	{(*Reconciler).access, "spec.policyNamespaces was replaced by spec.access"},
 	{(*Reconciler).restore, "storage.restoreFrom"},
 	{(*Reconciler).runningBackup, ""},
 	{(*Reconciler).adoption, "spec.adopt"},
@@ -132,13 +133,10 @@ const reportTimeout = 10 * time.Second
 func (r *Reconciler) report(ctx context.Context, s *state) (ctrl.Result, error) {
 	c, changed, next := s.Object, s.changed, ForCluster(*s, r.Now())
 	r.Metrics.show(s, desired.ClaimsOfNodes(s.effective, s.Claims), next)
-	before, edited := c.Status.Conditions, c.Status.ObservedGeneration != c.Generation
+	before := c.Status.Conditions
 	written, err := r.Writer.ClusterStatus(ctx, c, next)
 	if err != nil {
 		return reconciler.AfterWrite(err)
-	}
-	if edited {
-		r.warnOfDeprecations(c)
 	}
 	if len(changed) > 0 {
 		r.Events.Eventf(c, nil, corev1.EventTypeNormal, "Applied", "Apply", "%s", reconciler.Note("applied "+strings.Join(changed, ", ")))
@@ -157,12 +155,6 @@ func (r *Reconciler) report(ctx context.Context, s *state) (ctrl.Result, error) 
 		return ctrl.Result{RequeueAfter: reconciler.Jitter(r.PollInterval)}, nil
 	}
 	return ctrl.Result{RequeueAfter: reconciler.Jitter(min(r.PollInterval, reconciler.UnreadyInterval))}, nil
-}
-
-func (r *Reconciler) warnOfDeprecations(c *v1alpha1.WorkloadCluster) {
-	if len(c.Spec.PolicyNamespaces) > 0 {
-		r.Events.Eventf(c, nil, corev1.EventTypeWarning, "DeprecatedField", "Validate", "%s", PolicyNamespacesWarning)
-	}
 }
 
 // SetupWithManager registers the reconciler.

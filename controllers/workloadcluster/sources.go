@@ -36,10 +36,7 @@ func (r *Reconciler) resolve(ctx context.Context, s *state, volumes desired.Volu
 		return resolved, problem, nil
 	}
 	resolved.Sourced, faults = sources.Read(c.Spec, resolved.Capabilities)
-	var added []string
-	if s.Exposed, added = desired.ExposedPasswords(c, sources, s.StatefulSet, s.Live, s.Identity.HasNodes); len(added) > 0 {
-		faults = append(faults, desired.ExposedMessage(added))
-	}
+	faults = append(faults, desired.ExposureFaults(c.Spec, sources)...)
 	if faults = append(faults, desired.LockoutFaults(c, resolved.Sourced)...); len(faults) > 0 {
 		return resolved, &status.Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: strings.Join(faults, "; ")}, nil
 	}

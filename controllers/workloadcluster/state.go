@@ -119,8 +119,6 @@ type state struct {
 	TLS desired.TLS
 	// ManagementUI is the state of the Ingress or HTTPRoute; nil if there is none and none is wanted.
 	ManagementUI *status.Verdict
-	// Exposed are the settings with passwords that the nodes already take from outside a Secret.
-	Exposed []string
 	// Defaults is what became of spec.defaults; nil when the broker could not be asked.
 	Defaults *Defaults
 	Admin    Admin

@@ -141,10 +141,6 @@ func stepFailure(in state) error {
 	return nil
 }
 
-// PolicyNamespacesWarning is for a cluster that uses the deprecated field.
-const PolicyNamespacesWarning = "spec.policyNamespaces is deprecated, and also lets these namespaces move messages out of this cluster: " +
-	"use spec.access.policyNamespaces and spec.access.migrationNamespaces"
-
 func reconciled(in state, c *v1alpha1.ConfigurationStatus) status.Verdict {
 	switch {
 	case in.Problem != nil:
@@ -155,10 +151,6 @@ func reconciled(in state, c *v1alpha1.ConfigurationStatus) status.Verdict {
 		return status.Yes(v1alpha1.ReasonPaused, "on hold: spec.paused is true, so spec changes are not applied")
 	case in.Update.HeldEdits:
 		return status.No(v1alpha1.ReasonWaitingForApproval, updatePending(in).Message)
-	case len(in.Exposed) > 0:
-		return status.Yes(v1alpha1.ReasonAsExpected, "all objects of the cluster match the spec; "+desired.ExposedMessage(in.Exposed))
-	case len(in.Object.Spec.PolicyNamespaces) > 0:
-		return status.Yes(v1alpha1.ReasonAsExpected, "all objects of the cluster match the spec; "+PolicyNamespacesWarning)
 	}
 	return status.Yes(v1alpha1.ReasonAsExpected, "all objects of the cluster match the spec")
 }

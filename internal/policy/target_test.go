@@ -26,7 +26,7 @@ func cluster(key string, edits ...func(*v1alpha1.WorkloadCluster)) *v1alpha1.Wor
 }
 
 func grant(namespaces ...string) func(*v1alpha1.WorkloadCluster) {
-	return func(c *v1alpha1.WorkloadCluster) { c.Spec.PolicyNamespaces = namespaces }
+	return func(c *v1alpha1.WorkloadCluster) { c.Spec.Access.PolicyNamespaces = namespaces }
 }
 
 func dying(c *v1alpha1.WorkloadCluster) { c.DeletionTimestamp = &metav1.Time{Time: epoch} }

@@ -32,7 +32,7 @@ var GrantsMoved = predicate.Funcs{
 	DeleteFunc: func(event.DeleteEvent) bool { return false },
 	UpdateFunc: func(e event.UpdateEvent) bool {
 		was, is := e.ObjectOld.(*v1alpha1.WorkloadCluster), e.ObjectNew.(*v1alpha1.WorkloadCluster)
-		return !maps.Equal(was.Labels, is.Labels) || !slices.Equal(was.Spec.PolicyNamespaces, is.Spec.PolicyNamespaces) ||
+		return !maps.Equal(was.Labels, is.Labels) ||
 			!slices.Equal(was.Spec.Access.PolicyNamespaces, is.Spec.Access.PolicyNamespaces) ||
 			!slices.Equal(was.Spec.Access.UserNamespaces, is.Spec.Access.UserNamespaces) ||
 			!slices.Equal(was.Spec.Access.MigrationNamespaces, is.Spec.Access.MigrationNamespaces)

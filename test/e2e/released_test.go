@@ -75,6 +75,7 @@ func upgradeUnderMigrations(t *testing.T, upgrade func()) {
 	wantStep(t, running, migration.Flipped)
 	stored := storedObjects(t, source.Namespace, "wlc,qpol,qmig,csplit", 8) // two clusters, three policies, two migrations and a split
 	wantNewPasswords := notePasswords(t, target)
+	patch(t, target.Namespace, target.Name, `{"policyNamespaces": ["team"]}`)
 
 	upgrade()
 	for _, object := range stored {
@@ -89,6 +90,7 @@ func upgradeUnderMigrations(t *testing.T, upgrade func()) {
 	wantHash(t, split, hash)
 	wantStep(t, finished, migration.Moved)
 	guarded.wantRepaired(t)
+	wantMigratedAccess(t, target, "team")
 	wantSamePods(t, pods, source, target)
 
 	for _, r := range []*cluster.Rabbit{source, target} {
@@ -99,6 +101,20 @@ func upgradeUnderMigrations(t *testing.T, upgrade func()) {
 	wantPolicy(t, target, "jobs.running", 1)
 	wantBacklog(t, source, backlog, "jobs.kept")
 	wantBacklog(t, target, backlog, "jobs.finished", "planned.one")
+}
+
+// wantMigratedAccess waits until the namespace that spec.policyNamespaces listed has both grants in spec.access.
+func wantMigratedAccess(t *testing.T, r *cluster.Rabbit, namespace string) {
+	t.Helper()
+	eventually(t, patience, r.Name+" has its grants in spec.access", func(ctx context.Context) (string, error) {
+		var c v1alpha1.WorkloadCluster
+		err := k.Client.Get(ctx, client.ObjectKey{Namespace: r.Namespace, Name: r.Name}, &c)
+		granted := c.GrantsPolicies(namespace) && c.GrantsMigrations(namespace)
+		if !granted || len(c.Spec.PolicyNamespaces) > 0 {
+			return fmt.Sprintf("it has %+v and %q", c.Spec.Access, c.Spec.PolicyNamespaces), err
+		}
+		return "", err
+	})
 }
 
 // approvedSplit creates a paused ClusterSplit of the queues planned.*, and approves its plan.

@@ -41,7 +41,7 @@ func TestSplitIsPlannedFromARunningCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	publish(t, legacy.rabbit(), work, 50)
-	patch(t, runtime.namespace, runtime.cluster, `{"policyNamespaces":[%q]}`, legacy.namespace)
+	patch(t, runtime.namespace, runtime.cluster, `{"access":{"policyNamespaces":[%[1]q],"migrationNamespaces":[%[1]q]}}`, legacy.namespace)
 
 	s := &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Namespace: legacy.namespace, Name: "invoices"}, Spec: v1alpha1.ClusterSplitSpec{
 		MaxMessageSize: new(resource.MustParse("16Mi")),

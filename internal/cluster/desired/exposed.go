@@ -1,36 +1,20 @@
 package desired
 
 import (
-	"slices"
 	"strings"
 
-	appsv1 "k8s.io/api/apps/v1"
-
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/kube/object"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
-// ExposedPasswords names the settings that hold a password outside a Secret, and that released versions accepted. Those that the nodes
-// already have are kept, since rejecting them would block every other change. So are all of a cluster with nodes or volumes whose
-// configuration is unknown, as after a restore.
-func ExposedPasswords(c *v1alpha1.WorkloadCluster, sources Sources, set *appsv1.StatefulSet, live map[object.Key]object.Object, hasNodes bool) (kept, added []string) {
-	names := exposedIn(c.Spec, sources)
+// ExposureFaults rejects the settings that hold a password or a key outside a Secret.
+func ExposureFaults(spec v1alpha1.WorkloadClusterSpec, sources Sources) []string {
+	names := exposedIn(spec, sources)
 	if len(names) == 0 {
-		return nil, nil
+		return nil
 	}
-	there := storedConfig(c, set, live)
-	current, known := there.files(there.current)
-	lines, _ := configText("", current[keyConfig]+current[keySources])
-	has := passwordNames(lines, current[keyAdvanced], current[keySecretAdvanced])
-	for _, name := range names {
-		if slices.Contains(has, name) || !known && hasNodes {
-			kept = append(kept, name)
-		} else {
-			added = append(added, name)
-		}
-	}
-	return kept, added
+	return []string{"a password or key is readable outside a Secret (" + strings.Join(names, ", ") +
+		"): move it to a Secret that configFrom or advancedConfigFrom names"}
 }
 
 func exposedIn(spec v1alpha1.WorkloadClusterSpec, sources Sources) []string {
@@ -50,10 +34,8 @@ func exposedIn(spec v1alpha1.WorkloadClusterSpec, sources Sources) []string {
 			lines = append(lines, read...)
 		}
 	}
-	return passwordNames(lines, advanced...)
-}
 
-func passwordNames(lines []broker.ConfigLine, advanced ...string) (names []string) {
+	var names []string
 	for _, line := range lines {
 		if broker.HoldsPassword(line) {
 			names = append(names, line.Key)
@@ -63,10 +45,4 @@ func passwordNames(lines []broker.ConfigLine, advanced ...string) (names []strin
 		names = append(names, broker.AdvancedPasswords(text)...)
 	}
 	return names
-}
-
-// ExposedMessage is the warning or the rejection for a result of ExposedPasswords.
-func ExposedMessage(names []string) string {
-	return "a password or key is readable outside a Secret (" + strings.Join(names, ", ") +
-		"): move it to a Secret that configFrom or advancedConfigFrom names"
 }

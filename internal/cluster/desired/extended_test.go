@@ -3,7 +3,6 @@ package desired
 import (
 	"bytes"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -176,26 +175,25 @@ func TestThePublicCertificate(t *testing.T) {
 	}
 }
 
-func TestOnlyPasswordsThatTheNodesHaveAreKept(t *testing.T) {
-	k := newKubernetes(t)
-	want := func(sources Sources, hasNodes bool, kept, added []string) {
-		t.Helper()
-		if k, a := ExposedPasswords(k.c, sources, k.set, k.live, hasNodes); !slices.Equal(k, kept) || !slices.Equal(a, added) {
-			t.Errorf("kept %q and added %q, want %q and %q", k, a, kept, added)
+func TestPasswordsOutsideASecretAreRejected(t *testing.T) {
+	inline := v1alpha1.WorkloadClusterSpec{
+		Config:         []v1alpha1.ConfigLine{{Key: "stomp.default_pass", Value: "x"}},
+		AdvancedConfig: `[{rabbitmq_stomp, [{default_user, [{login, "a"}, {passcode, "x"}]}]}].`,
+	}
+	data := map[string]string{"own.conf": "management.oauth_client_secret = x"}
+
+	for name, c := range map[string]struct {
+		spec   v1alpha1.WorkloadClusterSpec
+		source Source
+		want   string
+	}{
+		"the spec":    {spec: inline, want: "(stomp.default_pass, rabbitmq_stomp.default_user.passcode)"},
+		"a ConfigMap": {source: Source{Data: data}, want: "(management.oauth_client_secret)"},
+		"a Secret":    {source: Source{Data: data, Secret: true}},
+	} {
+		got := strings.Join(ExposureFaults(c.spec, Sources{Config: []Source{c.source}}), "; ")
+		if !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
+			t.Errorf("%s: the faults are %q", name, got)
 		}
 	}
-	both := []string{"stomp.default_pass", "rabbitmq_stomp.default_user.passcode"}
-	k.c.Spec.Plugins = []string{"rabbitmq_stomp"}
-	k.c.Spec.Config = []v1alpha1.ConfigLine{{Key: "stomp.default_pass", Value: "x"}}
-	k.c.Spec.AdvancedConfig = `[{rabbitmq_stomp, [{default_user, [{login, "a"}, {passcode, "x"}]}]}].`
-	want(Sources{}, true, nil, both)
-	k.apply(t) // as a released version did
-	want(Sources{}, true, both, nil)
-	source := Source{Data: map[string]string{"own.conf": "management.oauth_client_secret = x"}}
-	want(Sources{Config: []Source{source}}, true, both, []string{"management.oauth_client_secret"})
-	source.Secret = true
-	want(Sources{Config: []Source{source}}, true, both, nil)
-	k.set, k.live = nil, nil
-	want(Sources{}, true, both, nil) // restored onto its volumes
-	want(Sources{}, false, nil, both)
 }

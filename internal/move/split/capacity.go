@@ -101,7 +101,7 @@ func (p *planner) needs(i int) needs {
 		if q.target != i || q.stays() {
 			continue
 		}
-		copies := p.copiesOf(q)
+		copies := copiesOf(q)
 		if q.TargetType == broker.Quorum {
 			if q.Messages != nil {
 				memory = append(memory, replicated{quorumMetadata * float64(*q.Messages), copies})

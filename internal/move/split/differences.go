@@ -111,7 +111,6 @@ func (u *Use) AsClient(vhost string) offer.Client {
 
 // compareOffers reports what the clients of the source would lack on their targets. None of it enters the hash.
 func (p *planner) compareOffers() {
-	p.plan.Compared = p.in.Compares
 	if p.in.Source.Offer == nil {
 		return
 	}
@@ -134,7 +133,7 @@ func (p *planner) compareOffers() {
 		}
 
 		comparison := &offer.Comparison{From: p.in.Source.Offer, To: t.Offer, Service: class.Service, Services: services,
-			OtherLogin: class.HasLogin, Accepted: p.in.Options.AcceptedDifferences, ApprovedEarlier: p.approvedEarlier()}
+			OtherLogin: class.HasLogin, Accepted: p.in.Options.AcceptedDifferences}
 		if t.yetToBeCreated() {
 			comparison.To = p.inheritSettings(class, found)
 		}
@@ -146,8 +145,6 @@ func (p *planner) compareOffers() {
 	}
 	p.plan.Differences = found.all[:min(len(found.all), mostDifferences)]
 }
-
-func (p *planner) approvedEarlier() bool { return p.in.Accepted != nil && !p.in.Compares }
 
 func (v *vhost) connected() []*Use {
 	source := &v.in.Source
@@ -215,8 +212,6 @@ func (p *planner) codeOfGap(gap offer.Gap) Code {
 	case p.in.Accepted != nil && p.plan.Relays != nil:
 		// The cutover holds only the class concerned. A blocker would hold all of them, and stop the copying of users.
 		return CutoverWaits
-	case p.approvedEarlier():
-		return ClientsToCheck
 	}
 	return blockerOf[gap.Topic]
 }

@@ -13,7 +13,6 @@ import (
 // slowWorkerScene has a consumer that relies on the source's consumer_timeout.
 func slowWorkerScene(t *testing.T) *clientScene {
 	s := newClientScene(t)
-	s.Compares = true
 	s.connect(broker.ClientConnection{Name: "encoder"}, "worker.rpc")
 	s.Source.Offer = &offer.Offer{Config: map[string]offer.Setting{"consumer_timeout": {Value: "86400000"}}}
 
@@ -28,18 +27,16 @@ func TestADifferenceHoldsWhatHasNotMovedAndChangesNoHash(t *testing.T) {
 	const want = "encoder (user app at 10.0.0.1) on worker: the target has another consumer_timeout: set consumer_timeout = 86400000 in config"
 
 	for name, c := range map[string]struct {
-		relays            RelayMode
-		approved, earlier bool
-		code              Code
+		relays   RelayMode
+		approved bool
+		code     Code
 	}{
-		"before the approval":           {RelaysAlways, false, false, SettingDiffers},
-		"approved with relays":          {RelaysAlways, true, false, CutoverWaits},
-		"approved without relays":       {RelaysNever, true, false, SettingDiffers},
-		"approved by an earlier Warren": {RelaysNever, true, true, ClientsToCheck},
+		"before the approval":     {RelaysAlways, false, SettingDiffers},
+		"approved with relays":    {RelaysAlways, true, CutoverWaits},
+		"approved without relays": {RelaysNever, true, SettingDiffers},
 	} {
 		s := slowWorkerScene(t)
 		s.Options.Relays = c.relays
-		s.Compares = !c.earlier
 		if c.approved {
 			s.Accepted = map[Object]bool{}
 		}

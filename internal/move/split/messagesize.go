@@ -92,8 +92,8 @@ func (p *planner) messageSizes() {
 // drains reports whether the plan has no shovel that a large message could stop.
 func (p *planner) drains() bool { return p.plan.Relays == nil && !p.in.Options.Shovel }
 
-// underWay reports whether a queue of target number i is approved or has begun to move. A check that earlier releases did not have
-// does not stop such a move.
+// underWay reports whether a queue of target number i is approved or has begun to move. A limit that changes afterwards does not stop
+// such a move.
 func (p *planner) underWay(i int) bool {
 	if p.newEdit() && slices.ContainsFunc(p.plan.Queues, func(q Queue) bool { return q.target == i && !q.stays() }) {
 		return false

@@ -60,7 +60,7 @@ func TestObstaclesBlockBeforeTheApproval(t *testing.T) {
 				t.Errorf("the blockers are %q, want %q", got, c.blockers)
 			}
 
-			// A plan that an earlier release approved keeps its hash, and continues.
+			// An approved plan keeps its hash, and continues.
 			in.Accepted = map[Object]bool{{"/", "runtime.a"}: true, {"/", "worker.a"}: true}
 			if approved := Make(in); !approved.Executable || approved.Hash != plan.Hash {
 				t.Errorf("approved, plan %s has the hash %s and the blockers %q", plan.Hash, approved.Hash, codes(approved, Blocks))

@@ -27,8 +27,6 @@ type Plan struct {
 	LeftOut []string `json:"leftOut,omitempty"`
 	// Differences between what the source and the targets offer their clients: the first 1000.
 	Differences []*Difference `json:"differences,omitempty"`
-	// Compared: the operator has looked for such differences before the approval, which earlier releases did not.
-	Compared bool `json:"clustersCompared,omitempty"`
 	// Relays is nil for a plan without them.
 	Relays *Relays `json:"relays,omitempty"`
 	// Applications is nil for a plan from an export.

@@ -62,15 +62,11 @@ func (v *vhost) judgeReplicas(q *Queue, has *broker.Queue, onTarget map[string]a
 	}
 }
 
-// copiesOf returns on how many nodes of its target a queue takes room. Earlier releases counted no mirrors, and their approvals stay valid.
-func (p *planner) copiesOf(q *Queue) int {
+// copiesOf returns on how many nodes of its target a queue takes room.
+func copiesOf(q *Queue) int {
 	usual := 1
 	if q.TargetType == broker.Quorum {
 		usual = quorumCopies
-	}
-
-	if p.in.Accepted[Object{q.VHost, q.Name}] {
-		return min(usual, cmp.Or(q.replicas, usual))
 	}
 	return cmp.Or(q.replicas, usual)
 }

@@ -36,8 +36,8 @@ func TestMirrorsAreCountedOnTheTarget(t *testing.T) {
 		}
 
 		in.Accepted = map[Object]bool{{"/", "runtime.a"}: true}
-		if got := finding(Make(in), TooSmall); got != "" {
-			t.Errorf("%s: an approved plan is blocked by %s", name, got)
+		if got := Make(in).Targets[0].Capacity[1].Verdict; got != c.disk {
+			t.Errorf("%s: after the approval, the verdict is %s", name, got)
 		}
 	}
 }

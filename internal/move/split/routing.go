@@ -213,12 +213,12 @@ func (v *vhost) unexplained(exchange string) bool {
 
 // deadOnly: the exchange is named for dead letters, and no queue behind it sends on what dies there. Each cluster then has one of its
 // own. An exchange through which messages come back to be tried again has publishers too, and so has one with bindings that no dead
-// letter takes. Earlier releases did not check those bindings, and a plan that they executed stays as it was approved.
+// letter takes.
 func (v *vhost) deadOnly(exchange string) bool {
 	only, known := v.onlyDead[exchange]
 	if !known {
 		only = v.plan.Relays == nil && v.dead[exchange] && exchange != "" && !v.reachOf(exchange, nil).further &&
-			(!v.severalClusters(exchange) || v.in.Accepted != nil || !v.unexplained(exchange))
+			(!v.severalClusters(exchange) || !v.unexplained(exchange))
 		v.onlyDead[exchange] = only
 	}
 	return only

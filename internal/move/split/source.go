@@ -21,13 +21,10 @@ type Input struct {
 	Targets map[string]Target
 	// Begun are queues that are on their way or have moved: nothing is in their way any more.
 	Begun map[Object]bool
-	// Accepted are the queues of a plan that was approved while it was executable. Earlier releases only noted that clients may be
-	// rejected on the target, and such an approval stays valid.
+	// Accepted are the queues of a plan that was approved while it was executable. The clients that connect afterwards do not block it.
 	Accepted map[Object]bool
 	// Reviewed is the stored plan that waits for its approval; nil for none.
 	Reviewed *Plan
-	// Compares is the Compared of the plan.
-	Compares bool
 	// Converted are the queues with x-expires that the last approved plan makes quorum queues.
 	Converted map[Object]bool
 	// Relayed: the split has created relays.

@@ -364,10 +364,10 @@ func TestExchanges(t *testing.T) {
 			has:  delayedEvents(), runtime: "delay events", worker: "events",
 			blocks: "SharedExchange events (runtime, worker)", notes: "DeadLettersMayLeave runtime.wait (to worker.a)",
 		}, {
-			name: "events behind a delay queue, in a plan that an earlier release executes",
+			name: "events behind a delay queue, in an approved plan",
 			has:  delayedEvents(with("x-dead-letter-routing-key", "retry")), runtime: "delay events", worker: "events",
 			change: func(in *Input) { in.Accepted = map[Object]bool{{"/", "runtime.a"}: true} },
-			notes:  "AssumedDeadLettersOnly events (runtime, worker)",
+			blocks: "SharedExchange events (runtime, worker)",
 		}, {
 			name: "retries by the default exchange",
 			has: definitions.Document{

@@ -10,12 +10,6 @@ import (
 	"github.com/warren-mq/warren/internal/move/split/relay"
 )
 
-// Compares reports whether every difference between the clusters holds a split back. It does not while the approval is of a plan from a
-// release that did not compare them. kept is the approved plan; nil for none.
-func Compares(s *v1alpha1.ClusterSplit, kept *split.Plan) bool {
-	return kept == nil || kept.Hash != s.Spec.ApprovedPlan || kept.Compared
-}
-
 // NextEnds returns the keys of the clusters between which classes are switching to their targets, or may begin to.
 func NextEnds(s *v1alpha1.ClusterSplit, plan *split.Plan, mayBegin bool) (origins, targets map[string]bool) {
 	origins = map[string]bool{}

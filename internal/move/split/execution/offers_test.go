@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/move/split"
 )
 
 func TestAFixCountsOnceAllNodesRunIt(t *testing.T) {
@@ -31,15 +30,6 @@ func TestAFixCountsOnceAllNodesRunIt(t *testing.T) {
 
 		if got := Unapplied(cluster, []*x509.Certificate{certificate}); !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
 			t.Errorf("%s: %q", name, got)
-		}
-	}
-}
-
-func TestOnlyAnApprovalFromAnEarlierReleaseIsExempt(t *testing.T) {
-	s := &v1alpha1.ClusterSplit{Spec: v1alpha1.ClusterSplitSpec{ApprovedPlan: "1"}}
-	for kept, want := range map[*split.Plan]bool{nil: true, {Hash: "1"}: false, {Hash: "1", Compared: true}: true, {Hash: "0"}: true} {
-		if Compares(s, kept) != want {
-			t.Errorf("%+v: want %t", kept, want)
 		}
 	}
 }

@@ -82,8 +82,6 @@ type Comparison struct {
 	Accepted []string
 	// Copied: the users have to be on the target by now. Otherwise it is enough that the split will copy them.
 	Copied bool
-	// ApprovedEarlier: the plan was approved under a release without this comparison, so only a rejection holds it back.
-	ApprovedEarlier bool
 
 	// known spares thousands of equal connections the checks of signatures.
 	known map[Client][]Gap
@@ -119,8 +117,6 @@ func (m *Comparison) weightOf(gap Gap) Weight {
 	case closedByRepointing && !m.Service:
 		return Unverified
 	case gap.ofConfig && !m.To.Complete:
-		return Unverified
-	case gap.Weight == Differs && m.ApprovedEarlier:
 		return Unverified
 	}
 	return gap.Weight

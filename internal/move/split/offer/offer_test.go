@@ -102,7 +102,6 @@ func sourceNames(names ...string) step {
 func asGuest(s *scene)        { s.User = "guest" }
 func atTheSwitch(s *scene)    { s.Copied = true }
 func withoutService(s *scene) { s.Service = false }
-func earlier(s *scene)        { s.ApprovedEarlier = true }
 
 func byMQTT(s *scene) {
 	s.Family = "MQTT"
@@ -143,7 +142,6 @@ func TestWhatAClientWouldLack(t *testing.T) {
 		"unreadable users":            {[]step{func(s *scene) { s.From.Logins = nil }}, "users?"},
 		"guest":                       {[]step{asGuest}, "user:guest"},
 		"guest with a new address":    {[]step{asGuest, withoutService}, "user:guest?"},
-		"guest, approved earlier":     {[]step{asGuest, earlier}, "user:guest"},
 		"the administrator's name":    {[]step{administeredWith("other")}, "user:app"},
 		"the administrator's login":   {[]step{administeredWith("secret")}, ""},
 		"another hash":                {[]step{namesake(login("other", ".*"))}, "user:app?"},
@@ -163,7 +161,7 @@ func TestWhatAClientWouldLack(t *testing.T) {
 		"fewer topics":    {[]step{namesake(topicLogin("^eu"))}, "user:app"},
 		"the same topics": {[]step{namesake(topicLogin("^eu")), func(s *scene) { s.From.Logins["app"] = topicLogin("^eu") }}, ""},
 
-		"perhaps a proxy":       {[]step{earlier, func(s *scene) { s.From.TLS.Required = true }}, "tls?"},
+		"perhaps a proxy":       {[]step{func(s *scene) { s.From.TLS.Required = true }}, "tls"},
 		"the same names and CA": {[]step{withTLS}, ""},
 		"no TLS on the target":  {[]step{withTLS, func(s *scene) { s.To.TLS = TLS{} }}, "tls"},
 		"only TLS there":        {[]step{func(s *scene) { s.To.TLS.Required = true }}, "plaintext"},
@@ -180,14 +178,13 @@ func TestWhatAClientWouldLack(t *testing.T) {
 		}}, ""},
 		"a required certificate": {[]step{withTLS, onTarget(keyRequireCertificate + " = true")}, "setting:" + keyRequireCertificate},
 
-		"a shorter timeout":           {[]step{onSource(longTimeout)}, "setting:consumer_timeout"},
-		"a longer timeout":            {[]step{onTarget(longTimeout)}, ""},
-		"a timeout, approved earlier": {[]step{onSource(longTimeout), earlier}, "setting:consumer_timeout?"},
-		"a timeout and a publisher":   {[]step{onSource(longTimeout), func(s *scene) { s.Consumes = false }}, ""},
-		"an unread configuration":     {[]step{onSource(longTimeout), func(s *scene) { s.To.Complete = false }}, "setting:consumer_timeout?"},
-		"another protocol's setting":  {[]step{onSource("mqtt.exchange = iot", "rabbitmq_mqtt")}, ""},
-		"a removed setting":           {[]step{byMQTT, onSource("mqtt.subscription_ttl = 1", "rabbitmq_mqtt")}, "setting:mqtt.subscription_ttl?"},
-		"a negotiated setting":        {[]step{onSource("heartbeat = 5")}, "setting:heartbeat?"},
+		"a shorter timeout":          {[]step{onSource(longTimeout)}, "setting:consumer_timeout"},
+		"a longer timeout":           {[]step{onTarget(longTimeout)}, ""},
+		"a timeout and a publisher":  {[]step{onSource(longTimeout), func(s *scene) { s.Consumes = false }}, ""},
+		"an unread configuration":    {[]step{onSource(longTimeout), func(s *scene) { s.To.Complete = false }}, "setting:consumer_timeout?"},
+		"another protocol's setting": {[]step{onSource("mqtt.exchange = iot", "rabbitmq_mqtt")}, ""},
+		"a removed setting":          {[]step{byMQTT, onSource("mqtt.subscription_ttl = 1", "rabbitmq_mqtt")}, "setting:mqtt.subscription_ttl?"},
+		"a negotiated setting":       {[]step{onSource("heartbeat = 5")}, "setting:heartbeat?"},
 	} {
 		s := newScene(t)
 		for _, arrange := range c.steps {

@@ -2,7 +2,6 @@ package cutover
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/move/split"
@@ -20,7 +19,7 @@ func (d *decider) unservedClient(c *snapshot.Class) string {
 	for _, leaving := range d.departures(c, v1alpha1.HomeTarget) {
 		from := d.snap.Cluster(leaving.old.Key)
 		to := d.snap.Cluster(leaving.next.Key)
-		arriving := d.comparedClients(c, leaving)
+		arriving := leaving.Arriving(c.Service)
 		if len(arriving) == 0 || !leaving.next.Readable() { // unfitHome reports the latter
 			continue
 		}
@@ -47,20 +46,9 @@ func (d *decider) unservedClient(c *snapshot.Class) string {
 	return ""
 }
 
-// comparedClients are those that can hold a class. A switch that an earlier release may have begun does not stop halfway for a client that
-// perhaps stays where it is.
-func (d *decider) comparedClients(c *snapshot.Class, leaving departure) []*split.Use {
-	arriving := leaving.Arriving(c.Service)
-	if d.snap.Plan.Compared || !c.Switching() {
-		return arriving
-	}
-	return slices.DeleteFunc(arriving, func(u *split.Use) bool { return !leaving.Consumes(u) })
-}
-
 func (d *decider) comparison(c *snapshot.Class, from, to *offer.Offer) *offer.Comparison {
 	s := d.snap.Split
-	comparison := &offer.Comparison{From: from, To: to, Service: c.Service, Accepted: s.Spec.AcceptedDifferences, Copied: true,
-		ApprovedEarlier: !d.snap.Plan.Compared}
+	comparison := &offer.Comparison{From: from, To: to, Service: c.Service, Accepted: s.Spec.AcceptedDifferences, Copied: true}
 
 	for _, class := range s.Spec.Classes {
 		comparison.Services = append(comparison.Services, split.ServiceName(s.Name, class.Name))

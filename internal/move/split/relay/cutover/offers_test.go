@@ -49,13 +49,10 @@ func TestAClientThatConnectsDuringTheSwitchKeepsItsConnection(t *testing.T) {
 	w.Reach(v1alpha1.CutoverDraining)
 }
 
-func TestAnIdleClientDoesNotStopTheSwitchOfAnEarlierRelease(t *testing.T) {
+func TestAnIdleClientThatWouldBeRejectedHoldsTheSwitch(t *testing.T) {
 	w := relaytest.New(t, true)
-	w.Plan.Compared = true
 	w.Reach(v1alpha1.CutoverSwitching)
 	connectNewUser(w)
 	w.Expect(relaytest.Switching, relaytest.LinksBefore)
-
-	w.Plan.Compared = false
-	w.Reach(v1alpha1.CutoverDraining)
+	w.Reports("add user:app to spec.acceptedDifferences")
 }

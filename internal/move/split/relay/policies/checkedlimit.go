@@ -11,7 +11,7 @@ import (
 )
 
 // reportCheckedLimits names the queues whose application would not start on a target, because Warren has lifted their delivery limit.
-// A new plan blocks such queues, but one that an earlier release has approved can have them.
+// A plan blocks such queues only until it is approved.
 func (w Writer) reportCheckedLimits(s *snapshot.Site, out *effects.List) {
 	const text = "the NServiceBus endpoint of queue %s may not start with the lifted delivery limit: set delivery-limit to %d in a " +
 		"policy on %s, or to -1 for NServiceBus.RabbitMQ before 10.1.5"
