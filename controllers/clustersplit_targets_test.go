@@ -21,7 +21,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/cluster/desired"
-	"github.com/warren-mq/warren/internal/move/migration"
+	"github.com/warren-mq/warren/internal/move/closure"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest"
 )
@@ -197,7 +197,7 @@ func TestRelaysWaitWhileQueuesAreReplaced(t *testing.T) {
 	approve(t, r.s)
 	r.is(v1alpha1.ConditionRelaysHealthy, metav1.ConditionTrue, v1alpha1.ReasonAsExpected)
 
-	r.servers["runtime"].AddExchange(migration.GateOf("/", "warren-0123456789ab-0123456789abcdef", nil))
+	r.servers["runtime"].AddExchange(closure.Exclusive("warren-0123456789ab-0123456789abcdef", nil).Marker("/"))
 
 	r.is(v1alpha1.ConditionRelaysHealthy, metav1.ConditionFalse, v1alpha1.ReasonRelaysDegraded)
 	splitIs(t, r.s, v1alpha1.ConditionRelaysHealthy, metav1.ConditionFalse, v1alpha1.ReasonRelaysDegraded, "a QueueMigration is replacing")

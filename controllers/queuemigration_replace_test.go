@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/move/migration"
+	"github.com/warren-mq/warren/internal/move/closure"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest"
 )
@@ -96,7 +96,7 @@ func TestAVhostThatWasLeftClosedIsOpened(t *testing.T) {
 	movesTo(t, m, "H", "retry to be empty")
 
 	must(t, api.PutLimit(t.Context(), broker.Limit{Of: "/", Name: broker.MaxConnections}))
-	must(t, api.PutExchange(t.Context(), migration.GateOf("/", string(m.UID), nil)))
+	must(t, api.PutExchange(t.Context(), closure.Exclusive(string(m.UID), nil).Marker("/")))
 	must(t, api.DeleteQueue(t.Context(), "/", "jobs"))
 	eventually(t, "the queue is there, and the vhost open", func() error {
 		q, err := api.Queue(t.Context(), "/", "jobs")

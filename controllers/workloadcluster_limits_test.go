@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/move/migration"
+	"github.com/warren-mq/warren/internal/move/closure"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest"
 )
@@ -60,7 +60,7 @@ func TestLimitsAreKept(t *testing.T) {
 	must(t, api.PutLimit(t.Context(), broker.Limit{Of: "/", Name: broker.MaxConnections, Value: 7}))
 	must(t, api.DeleteLimit(t.Context(), channels))
 	has("drift is put back", connections, theirs, channels)
-	gate := migration.GateOf("/", "somebody", nil)
+	gate := closure.Exclusive("somebody", nil).Marker("/")
 	must(t, admin(t, server).PutExchange(t.Context(), gate))
 	must(t, api.PutLimit(t.Context(), broker.Limit{Of: "/", Name: broker.MaxConnections}))
 	throughout(t, "a vhost in which queues are replaced stays closed", func() error {

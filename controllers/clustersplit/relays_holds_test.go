@@ -15,7 +15,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/cluster/desired"
 	"github.com/warren-mq/warren/internal/kube/apply"
-	"github.com/warren-mq/warren/internal/move/migration"
+	"github.com/warren-mq/warren/internal/move/closure"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/move/split/relay/record"
@@ -57,10 +57,10 @@ func TestADeletedSplitAbandonsItsHolds(t *testing.T) {
 		foreign, unreachable bool
 		want                 int
 	}{
-		"no previous limit":            {want: unlimited},
-		"a previous limit":             {previous: new(500), want: 500},
-		"the gate of a QueueMigration": {foreign: true, want: 0},
-		"an unreachable cluster":       {unreachable: true, want: 0},
+		"no previous limit":          {want: unlimited},
+		"a previous limit":           {previous: new(500), want: 500},
+		"closed by a QueueMigration": {foreign: true, want: 0},
+		"an unreachable cluster":     {unreachable: true, want: 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Namespace: "n", Name: "split"}}
@@ -70,7 +70,7 @@ func TestADeletedSplitAbandonsItsHolds(t *testing.T) {
 			}
 
 			server := brokertest.New(t, brokertest.V4)
-			server.AddExchange(migration.GateOf("/", owner, c.previous))
+			server.AddExchange(closure.Exclusive(owner, c.previous).Marker("/"))
 			api, err := server.Connector().Connect(server.Target("test"))
 			if err == nil {
 				err = api.PutLimit(t.Context(), broker.Limit{Of: "/", Name: broker.MaxConnections})
@@ -88,14 +88,14 @@ func TestADeletedSplitAbandonsItsHolds(t *testing.T) {
 
 			limits, err := api.VHostLimits(t.Context())
 			got := unlimited
-			if limit := connectionLimit(limits, "/"); limit != nil {
+			if limit := closure.LimitIn(limits, "/"); limit != nil {
 				got = *limit
 			}
 			if err != nil || got != c.want {
 				t.Errorf("the limit is %d, want %d: %v", got, c.want, err)
 			}
-			if gate := migration.ClosedBy(server.Exchanges("/")); (gate != nil) != (c.want == 0) {
-				t.Errorf("the gate is %+v", gate)
+			if reasons := closure.Of(server.Exchanges("/")); (reasons != nil) != (c.want == 0) {
+				t.Errorf("the reasons are %+v", reasons)
 			}
 			if warnings := len(r.Events.(*events.FakeRecorder).Events); (warnings > 0) != c.unreachable {
 				t.Errorf("there are %d events", warnings)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 
+	"github.com/warren-mq/warren/internal/move/closure"
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
@@ -33,7 +34,7 @@ func (m *member) readAdmission(ctx context.Context, hasClosures bool) snapshot.A
 	admission := snapshot.Admission{Limits: map[string]*int{}, Pinned: map[string]bool{}}
 	cluster := cmp.Or(m.At.Cluster, m.Behind)
 	for vhost := range m.seen.VHosts {
-		admission.Limits[vhost] = connectionLimit(reported, vhost)
+		admission.Limits[vhost] = closure.LimitIn(reported, vhost)
 		admission.Pinned[vhost] = cluster != nil && limits.ManagesLimit(cluster, broker.Limit{Of: vhost, Name: broker.MaxConnections})
 	}
 	return admission
@@ -49,7 +50,7 @@ func (w *relayWrites) closeSource(recorded *writes.Write) bySite {
 	closed := bySite{}
 	for _, vhost := range w.decision.Retirement.Close {
 		refuse := func(ctx context.Context) error {
-			if err := refuseClients(ctx, w.members.at(relay.Source).Client, vhost); !deniesLimits(err) {
+			if err := w.members.at(relay.Source).vhost(vhost).CloseForGood(ctx); !deniesLimits(err) {
 				return err
 			}
 			return nil
@@ -64,20 +65,9 @@ func (w *relayWrites) reopenSource(routes map[site][]*writes.Write) (opened []*w
 	for _, vhost := range w.decision.Retirement.Open {
 		previous := w.decision.Retirement.Closures[vhost].Previous
 		restore := func(ctx context.Context) error {
-			return restoreConnectionLimit(ctx, w.members.at(relay.Source).Client, vhost, previous)
+			return w.members.at(relay.Source).vhost(vhost).Restore(ctx, previous)
 		}
 		opened = append(opened, w.add("the vhost is in use again", restore).Needs(routes[site{relay.Source, vhost}]...))
 	}
 	return opened
-}
-
-// restoreConnectionLimit removes the limit of a vhost if previous is nil.
-func restoreConnectionLimit(ctx context.Context, api broker.Client, vhost string, previous *int) error {
-	limit := broker.Limit{Of: vhost, Name: broker.MaxConnections}
-	if previous == nil {
-		return broker.UnlessGone(api.DeleteLimit(ctx, limit))
-	}
-
-	limit.Value = *previous
-	return api.PutLimit(ctx, limit)
 }

@@ -57,7 +57,7 @@ func (r *Reconciler) removeAccess(ctx context.Context, s *v1alpha1.ClusterSplit,
 	if err := errors.Join(reconciler.RevokeLinks(ctx, end, ours), reconciler.SweepOne(ctx, end, relay.Scratch(s), plan.VHosts()...)); err != nil {
 		return fmt.Errorf("the cleanup is not complete: %w", err)
 	}
-	if err := openAll(ctx, b.Client, relay.Owner(s)); err != nil {
+	if err := openAll(ctx, b, relay.Owner(s)); err != nil {
 		return err
 	}
 	return revokeRetries(ctx, b.Client, relay.Owner(s))

@@ -62,7 +62,7 @@ func (r *Reconciler) writeRelays(ctx context.Context, s *v1alpha1.ClusterSplit, 
 	w := &relayWrites{split: s, members: all, decision: &out.Decision}
 
 	// Messages are dropped until a vhost is held, so that waits for nothing. The limit of a retiring one is kept only in the record.
-	closed := w.beginHolds(ctx)
+	closed := w.beginHolds()
 	recorded := r.storeRecord(w)
 	maps.Copy(closed, w.closeSource(recorded))
 

@@ -13,9 +13,11 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/base/writelog"
+	"github.com/warren-mq/warren/internal/move/closure"
 	"github.com/warren-mq/warren/internal/move/migration"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/reconciler"
+	"github.com/warren-mq/warren/internal/reconciler/closing"
 )
 
 const (
@@ -33,6 +35,7 @@ type replacing struct {
 	m     *v1alpha1.QueueMigration
 	round migration.Replacement
 	api   broker.Client
+	vhost closing.VHost
 	can   broker.Capabilities
 	// parted is when connections were closed, and removed the queues that were deleted then.
 	parted  time.Time
@@ -47,7 +50,7 @@ type replacing struct {
 // replace queues by quorum queues of the same names, and say for how long nobody was connected. It goes on when Warren is told to end, since the vhost is closed.
 func (r *Reconciler) replace(ctx context.Context, m *v1alpha1.QueueMigration, round migration.Replacement, at reconciler.End, can broker.Capabilities) (time.Duration, error) {
 	ctx = writelog.WithReason(ctx, "converting queues to quorum queues")
-	do := &replacing{Reconciler: r, m: m, round: round, api: at.Client, can: can}
+	do := &replacing{Reconciler: r, m: m, round: round, api: at.Client, vhost: closing.VHost{Broker: at.Broker, Name: m.Spec.VHost}, can: can}
 	stage := migration.Claim
 	if len(round.Queues) == 0 {
 		stage = migration.Restore
@@ -104,12 +107,12 @@ func (do *replacing) tell(paused time.Duration) {
 
 // stage does one, and says whether it went well.
 func (do *replacing) stage(ctx context.Context, s migration.Stage) (well bool, err error) {
-	vhost := do.m.Spec.VHost
 	switch s {
 	case migration.Claim:
-		return do.claim(ctx)
+		do.before, err = do.vhost.Claim(ctx, do.round.Owner)
+		do.claimed = err == nil
 	case migration.Shut:
-		err = do.api.PutLimit(ctx, broker.Limit{Of: vhost, Name: broker.MaxConnections})
+		err = do.vhost.Close(ctx, do.round.Owner)
 		if err == nil && do.round.Strangers {
 			err = wait(ctx, do.round.ConnectionsListedAfter()) // so that the list has all who are connected
 		}
@@ -128,8 +131,6 @@ func (do *replacing) stage(ctx context.Context, s migration.Stage) (well bool, e
 		err = do.whole(ctx)
 	case migration.Open:
 		err = do.open(ctx)
-	case migration.Release:
-		err = broker.UnlessGone(do.api.DeleteUnusedExchange(ctx, vhost, migration.GateOf(vhost, "", nil).Name))
 	}
 	return err == nil, err
 }
@@ -150,31 +151,6 @@ func wait(ctx context.Context, long time.Duration) error {
 	case <-time.After(long):
 		return nil
 	}
-}
-
-// limit of connections of the vhost; nil for none.
-func (do *replacing) limit(ctx context.Context) (*int, error) {
-	limits, err := do.api.Limits(ctx)
-	for _, l := range limits {
-		if !l.OfUser && l.Of == do.m.Spec.VHost && l.Name == broker.MaxConnections {
-			return &l.Value, err
-		}
-	}
-	return nil, err
-}
-
-// claim the gate. The broker refuses when another one has it.
-func (do *replacing) claim(ctx context.Context) (bool, error) {
-	limit, err := do.limit(ctx)
-	if err != nil {
-		return false, err
-	}
-	if limit != nil && *limit == 0 {
-		do.missed = "the vhost has a connection limit of 0 that this QueueMigration did not set"
-		return false, nil
-	}
-	do.before, do.claimed = limit, true
-	return true, do.api.PutExchange(ctx, migration.GateOf(do.m.Spec.VHost, do.round.Owner, limit))
 }
 
 // part closes all connections to the vhost.
@@ -233,11 +209,11 @@ func (do *replacing) empty(ctx context.Context) (bool, error) {
 
 // still sees that nobody has opened the vhost, and ends who came in just before it was closed, and the shovels.
 func (do *replacing) still(ctx context.Context) (bool, error) {
-	limit, err := do.limit(ctx)
+	limit, err := do.vhost.Limit(ctx)
 	if err != nil {
 		return false, err
 	}
-	if limit == nil || *limit != 0 {
+	if !closure.Refuses(limit) {
 		do.missed = "a user or another controller reopened the vhost during the conversion"
 		return false, nil
 	}
@@ -295,22 +271,11 @@ func (do *replacing) whole(ctx context.Context) error {
 	return broker.SendAll(ctx, do.api, actions)
 }
 
-// open the vhost for as many as before.
+// open ends the closure of this round, also if a user has deleted its marker.
 func (do *replacing) open(ctx context.Context) error {
-	exchanges, err := do.api.Exchanges(ctx, do.m.Spec.VHost)
-	if err != nil {
+	found, err := do.vhost.Open(ctx, do.round.Owner)
+	if err != nil || found || !do.claimed {
 		return err
 	}
-	before := do.before
-	if gate := migration.ClosedBy(exchanges); gate != nil && gate.Owner == do.round.Owner {
-		before = gate.Limit
-	} else if !do.claimed {
-		return nil // it was not closed for this one
-	}
-	limit := broker.Limit{Of: do.m.Spec.VHost, Name: broker.MaxConnections}
-	if before == nil {
-		return do.api.DeleteLimit(ctx, limit)
-	}
-	limit.Value = *before
-	return do.api.PutLimit(ctx, limit)
+	return do.vhost.Restore(ctx, do.before)
 }

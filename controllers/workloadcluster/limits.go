@@ -6,7 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/move/migration"
+	"github.com/warren-mq/warren/internal/move/closure"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/limits"
 	"github.com/warren-mq/warren/internal/reconciler"
@@ -80,7 +80,7 @@ func closed(ctx context.Context, api broker.Topology, limits []broker.Limit) (bo
 			continue
 		}
 		exchanges, err := api.Exchanges(ctx, l.Of)
-		if err != nil || migration.ClosedBy(exchanges) != nil {
+		if err != nil || len(closure.Of(exchanges)) > 0 {
 			return true, err
 		}
 	}

@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/move/closure"
 	"github.com/warren-mq/warren/internal/move/migration"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/test/brokers"
@@ -218,7 +219,7 @@ func earlierRelease(t *testing.T) {
 	v.putShovel(transit+"-out", table{"src-uri": broker.Within(v.vhost), "src-queue": "q", "dest-uri": broker.Within(v.vhost),
 		"dest-queue": transit})
 	until(t, "the transit queue has the messages", func() bool { return v.ready(transit) == 400 })
-	must(t, v.api.PutExchange(t.Context(), migration.GateOf(v.vhost, string(m.object.UID), nil)))
+	must(t, v.api.PutExchange(t.Context(), closure.Exclusive(string(m.object.UID), nil).Marker(v.vhost)))
 	must(t, v.api.PutLimit(t.Context(), broker.Limit{Of: v.vhost, Name: broker.MaxConnections}))
 	m.object.Status = v1alpha1.QueueMigrationStatus{Ledger: "H", InFlight: []v1alpha1.MovingQueue{{Name: "q", Since: metav1.Now()}}}
 	must(t, lab.Kube.Status().Update(t.Context(), m.object))

@@ -4,6 +4,7 @@ import (
 	"regexp"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/move/closure"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
 )
 
@@ -16,7 +17,7 @@ func Importable(migrations []*v1alpha1.QueueMigration, d definitions.Document) (
 	const leftOver = "is skipped: it is a temporary object of a QueueMigration"
 	taken := map[definitions.Object]string{}
 	for _, e := range d.Exchanges {
-		if e.Name == gateName {
+		if closure.IsMarker(e.Name) {
 			taken[definitions.ObjectOfExchange(e)], taken[limitsOf(e.VHost)] = leftOver, leftOver
 		}
 	}

@@ -18,7 +18,7 @@ func TestImportsLeaveMigrationsAlone(t *testing.T) {
 		binding = `of queue "a" to exchange "x" by ""`
 	)
 	transit := transitOf("uid", "a")
-	saved := fmt.Sprintf(`{%s,"exchanges":[{"vhost":"/","name":%q,"type":"fanout","durable":true}],"queues":[{"vhost":"/","name":%q,"durable":true}]}`, limits, gateName, transit)
+	saved := fmt.Sprintf(`{%s,"exchanges":[{"vhost":"/","name":%q,"type":"fanout","durable":true}],"queues":[{"vhost":"/","name":%q,"durable":true}]}`, limits, "warren-closed", transit)
 	for _, c := range []struct {
 		name, document, ledger string
 		inPlace                bool

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/move/closure"
 )
 
 // A helper object is a shovel, user, inlet, marker or transit queue on a broker. Its name is "warren-CREATOR-QUEUE" plus a suffix.
@@ -120,15 +121,12 @@ func Living(m *v1alpha1.QueueMigration, all []*v1alpha1.QueueMigration) map[stri
 	return out
 }
 
-// holdsGate reports whether this migration, or one whose work it adopted, closed the vhost. The owner of a gate is a transit queue.
-// Earlier releases wrote the UID of the migration.
-func (p *pass) holdsGate(gate *Gate) bool {
-	if gate == nil {
-		return false
-	}
-	return gate.Owner == string(p.in.Object.UID) || slices.ContainsFunc(p.in.Object.Spec.Queues, func(q v1alpha1.MigratedQueue) bool {
+// ownsClosure reports whether this migration, or one whose work it adopted, closed the vhost. The owner is a transit queue, or the UID of
+// a migration.
+func (p *pass) ownsClosure(reason closure.Reason) bool {
+	return reason.Owner == string(p.in.Object.UID) || slices.ContainsFunc(p.in.Object.Spec.Queues, func(q v1alpha1.MigratedQueue) bool {
 		return slices.ContainsFunc(p.helpers.found[q.Name], func(base string) bool {
-			return base == gate.Owner || strings.HasPrefix(base, Prefix(gate.Owner))
+			return base == reason.Owner || strings.HasPrefix(base, Prefix(reason.Owner))
 		})
 	})
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/base/schedule"
+	"github.com/warren-mq/warren/internal/move/closure"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
@@ -32,10 +33,10 @@ func RoundOf(m *v1alpha1.QueueMigration) string { return Prefix(string(m.UID)) +
 
 // inPlace decides for all queues.
 func (p *pass) inPlace() (Decision, error) {
-	gate := ClosedBy(p.in.Source.Exchanges)
-	if p.holdsGate(gate) { // somebody died before it was open again: nothing else matters
+	closed := closure.Of(p.in.Source.Exchanges)
+	if own := slices.IndexFunc(closed, p.ownsClosure); own >= 0 { // somebody died before it was open again: nothing else matters
 		p.record()
-		p.out.Replace, p.out.LookAgain = &Replacement{Owner: gate.Owner, Within: p.in.Object.Spec.MaxPause.Duration}, soon
+		p.out.Replace, p.out.LookAgain = &Replacement{Owner: closed[own].Owner, Within: p.in.Object.Spec.MaxPause.Duration}, soon
 		return p.out, nil
 	}
 	p.listenHere()
@@ -52,7 +53,7 @@ func (p *pass) inPlace() (Decision, error) {
 		}
 	}
 	p.begin(p.fitting(ready))
-	ripe := p.ripe(gate)
+	ripe := p.ripe(closed)
 	p.record()
 	p.out.Left = p.rest()
 	if p.out.Recorded || p.in.Object.Spec.Paused {
@@ -295,7 +296,7 @@ func (p *pass) feeders(name string) (out []*broker.Queue) {
 }
 
 // ripe are the queues of the next round; none while it is better to wait.
-func (p *pass) ripe(gate *Gate) []int {
+func (p *pass) ripe(closed closure.Reasons) []int {
 	var out, rest []int
 	long := false
 	for i, step := range p.ledger {
@@ -310,7 +311,7 @@ func (p *pass) ripe(gate *Gate) []int {
 			long = long || p.at(i) >= together
 		}
 	}
-	why := p.untimely(gate)
+	why := p.untimely(closed)
 	if len(rest) > 0 && !long {
 		why = "other queues of the same batch, such as " + p.name(rest[0])
 	}
@@ -326,10 +327,10 @@ func (p *pass) ripe(gate *Gate) []int {
 }
 
 // untimely says why no queue may be replaced now, whatever is in it; "" for nothing.
-func (p *pass) untimely(gate *Gate) string {
+func (p *pass) untimely(closed closure.Reasons) string {
 	switch {
-	case gate != nil:
-		return "another QueueMigration to reopen the vhost"
+	case len(closed) > 0:
+		return "a split or another QueueMigration to reopen the vhost"
 	case !p.in.Source.Settled:
 		return "all nodes to have been running for one minute"
 	case p.resting():

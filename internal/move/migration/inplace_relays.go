@@ -3,6 +3,7 @@ package migration
 import (
 	"slices"
 
+	"github.com/warren-mq/warren/internal/move/closure"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
@@ -33,8 +34,9 @@ func (p *pass) relayedHere(name string) string {
 // Replacing reports whether a reading of a vhost was taken while a queue was being replaced, so that it may lack the queue or its bindings.
 // The listings are not of one instant, so each is checked for its own sign.
 func Replacing(v *topology.Vhost) bool {
-	// A split also closes vhosts, with a gate whose owner is no transit queue.
-	if gate := ClosedBy(v.Exchanges); gate != nil && helperName.MatchString(gate.Owner) {
+	// A split also closes vhosts, but its owner is no transit queue.
+	ofConversion := func(reason closure.Reason) bool { return helperName.MatchString(reason.Owner) }
+	if slices.ContainsFunc(closure.Of(v.Exchanges), ofConversion) {
 		return true
 	}
 

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/warren-mq/warren/internal/move/closure"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
@@ -46,11 +47,11 @@ func TestEachListingCanShowAReplacement(t *testing.T) {
 	if Replacing(&topology.Vhost{Queues: both, Bindings: []broker.Binding{{Source: "events", Destination: "jobs"}}}) {
 		t.Error("a transit queue alone counts as a replacement")
 	}
-	if Replacing(&topology.Vhost{Exchanges: []broker.Exchange{GateOf("/", someHelper+"-relay", nil)}}) {
+	if Replacing(&topology.Vhost{Exchanges: []broker.Exchange{closure.Exclusive(someHelper+"-relay", nil).Marker("/")}}) {
 		t.Error("the gate of a split counts as a replacement")
 	}
 	for listing, v := range map[string]*topology.Vhost{
-		"exchanges": {Queues: both, Exchanges: []broker.Exchange{GateOf("/", someHelper, nil)}},
+		"exchanges": {Queues: both, Exchanges: []broker.Exchange{closure.Exclusive(someHelper, nil).Marker("/")}},
 		"queues":    {Queues: []broker.Queue{keeper}},
 		"bindings":  {Queues: both, Bindings: []broker.Binding{{Source: "events", Destination: someHelper}}},
 	} {

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/move/closure"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 	"github.com/warren-mq/warren/test/golden"
@@ -345,7 +346,7 @@ func (v *vhost) replace(r *Replacement, dead func() bool) bool {
 }
 
 func (v *vhost) stage(s Stage, r *Replacement, dead func() bool) (well, alive bool) {
-	gate := GateOf("/", r.Owner, v.limit)
+	gate := closure.Exclusive(r.Owner, v.limit).Marker("/")
 	var actions []broker.Action
 	switch s {
 	case Claim:
@@ -383,8 +384,7 @@ func (v *vhost) stage(s Stage, r *Replacement, dead func() bool) (well, alive bo
 			v.t.Fatal(err)
 		}
 	case Open:
-		v.limit = ClosedBy([]broker.Exchange{v.exchanges[gate.Name]}).Limit
-	case Release:
+		v.limit = closure.Of([]broker.Exchange{v.exchanges[gate.Name]})[0].Limit
 		delete(v.exchanges, gate.Name)
 	}
 	for _, a := range actions {
@@ -632,7 +632,9 @@ func TestWhatIsInTheWayOfAQuorumQueueInPlace(t *testing.T) {
 		{"no dead letters", HandsOver, other(func(q *broker.Queue) { q.Messages = new(int64) }), "the shovel of jobs to start"},
 		{"users from elsewhere, and no statistics", HandsOver, func(in *Input) { in.Strangers, in.Source.Queues[0].Consumers = true, nil }, "to report its connections"},
 		{"a node is down", HandsOver, func(in *Input) { in.Source.Settled = false }, "all nodes to have been running"},
-		{"another has closed the vhost", HandsOver, func(in *Input) { in.Source.Exchanges = []broker.Exchange{GateOf("/", "another", nil)} }, "another QueueMigration"},
+		{"another has closed the vhost", HandsOver, func(in *Input) {
+			in.Source.Exchanges = []broker.Exchange{closure.Exclusive("another", nil).Marker("/")}
+		}, "another QueueMigration"},
 		{"the last round was just now", HandsOver, func(in *Input) { in.Tried = map[string]Tried{RoundOf(in.Object): {At: in.Now.Add(-time.Minute)}} }, "2-minute backoff"},
 		{"outside of the window", HandsOver, func(in *Input) {
 			in.Object.Spec.Window = &v1alpha1.MaintenanceWindow{Cron: "0 1 * * *", Duration: metav1.Duration{Duration: time.Hour}}
@@ -682,19 +684,6 @@ func TestApprovalNamesWhatTheVersionOffers(t *testing.T) {
 		if _, says := v.once(Waits, func(*Input) {}); strings.Contains(says, "relaxed_checks_on_redeclaration") != offers {
 			t.Errorf("%s: %s", version, says)
 		}
-	}
-}
-
-// A limit of connections that there was before comes back, and one that nobody had does not.
-func TestTheGateKeepsTheLimit(t *testing.T) {
-	for _, limit := range []*int{nil, new(0), new(700)} {
-		gate := ClosedBy([]broker.Exchange{{Name: "amq.direct"}, GateOf("/", "me", limit)})
-		if gate == nil || gate.Owner != "me" || (gate.Limit == nil) != (limit == nil) || limit != nil && *gate.Limit != *limit {
-			t.Errorf("%v became %+v", limit, gate)
-		}
-	}
-	if gate := ClosedBy([]broker.Exchange{{Name: "amq.direct"}}); gate != nil {
-		t.Errorf("an open vhost is %+v", gate)
 	}
 }
 

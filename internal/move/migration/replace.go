@@ -15,18 +15,12 @@ import (
 // it, and drops it. So nobody is connected to the vhost then: it is closed. All that is needed to open it again stands in the broker itself, for a Warren
 // that comes after one that died.
 
-const (
-	// gateName is an exchange that is there while a vhost is closed. Whoever closes it puts its own name into the arguments, so that the broker refuses a second one.
-	gateName = "warren-closed"
-	// owner of the gate, and before: the limit of connections that the vhost had.
-	ownerOfGate, beforeGate = "warren-owner", "warren-max-connections"
-	// standsFor is an argument of a transit queue: the queue as it was whose messages it keeps.
-	standsFor = "warren-stands-for"
-)
+// standsFor is an argument of a transit queue: the queue as it was whose messages it keeps.
+const standsFor = "warren-stands-for"
 
 // Replacement is one round in which queues of a vhost are replaced by new ones of the same names.
 type Replacement struct {
-	// Owner of the gate: the transit queue of the first queue, or the owner of a gate that was left closed.
+	// Owner of the closure: the transit queue of the first queue, or the owner of a closure that was left behind.
 	Owner string
 	// Queues whose turn it is, by name, with their transit queues; none when a vhost is to be opened that was left closed.
 	Queues map[string]string
@@ -44,12 +38,12 @@ type Replacement struct {
 	Within time.Duration
 }
 
-// Stage of a replacement. They follow one another and are not recorded: whoever finds the gate closed goes on with Restore.
+// Stage of a replacement. They follow one another and are not recorded: whoever finds the vhost closed goes on with Restore.
 type Stage int
 
 // The stages, in their order.
 const (
-	// Claim the gate, by which the limit of connections that the vhost has is kept.
+	// Claim the vhost, which records its limit of connections.
 	Claim Stage = iota
 	// Shut the vhost: no new connection is let in.
 	Shut
@@ -67,8 +61,6 @@ const (
 	Restore
 	// Open the vhost.
 	Open
-	// Release the gate.
-	Release
 	// Over.
 	Over
 )
@@ -86,40 +78,6 @@ func (s Stage) Next(well, late bool) Stage {
 		return Restore
 	}
 	return s // there is no way around these
-}
-
-// GateOf a vhost for one who closes it. limit is its limit of connections, nil for none.
-func GateOf(vhost, owner string, limit *int) broker.Exchange {
-	before := "none"
-	if limit != nil {
-		before = fmt.Sprint(*limit)
-	}
-	return broker.Exchange{VHost: vhost, Name: gateName, Type: "fanout", Durable: true, Internal: true, Arguments: map[string]any{ownerOfGate: owner, beforeGate: before}}
-}
-
-// Gate is what is known of a closed vhost.
-type Gate struct {
-	Owner string
-	// Limit of connections that it had, nil for none.
-	Limit *int
-}
-
-// ClosedBy says who closed a vhost; nil when it is open.
-func ClosedBy(exchanges []broker.Exchange) *Gate {
-	for _, e := range exchanges {
-		if e.Name != gateName {
-			continue
-		}
-		out := &Gate{}
-		out.Owner, _ = e.Arguments[ownerOfGate].(string)
-		before, _ := e.Arguments[beforeGate].(string)
-		var limit int
-		if _, err := fmt.Sscan(before, &limit); err == nil {
-			out.Limit = &limit
-		}
-		return out
-	}
-	return nil
 }
 
 // remembered is the part of a queue that is lost with it.

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/move/closure"
 	"github.com/warren-mq/warren/internal/move/routes"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
@@ -95,7 +96,7 @@ func TestLeftoversOfSeveralPredecessorsAreAdopted(t *testing.T) {
 		}
 		v.queues[kept.Name], v.shovels[kept.Name+outward] = &stored{Queue: kept}, &carrier{from: "jobs", into: kept.Name}
 	}
-	v.limit, v.exchanges[gateName] = new(0), GateOf("/", "second", nil)
+	v.limit, v.exchanges["warren-closed"] = new(0), closure.Exclusive("second", nil).Marker("/")
 	v.run("M", time.Hour)
 	v.becameQuorum(before)
 }

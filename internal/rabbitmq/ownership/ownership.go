@@ -46,7 +46,7 @@ const (
 )
 
 // generated matches the names that moves generate, also at the end of a name that federation derives from one.
-var generated = regexp.MustCompile(`^(?:federation: .*:)?(warren-(?:[0-9a-f]{12}-[0-9a-f]{16}.*|closed$))`)
+var generated = regexp.MustCompile(`^(?:federation: .*:)?(warren-(?:[0-9a-f]{12}-[0-9a-f]{16}.*|closed(?:-by-[0-9a-f]{12})?$))`)
 
 // OfName returns the move that has generated the name of an object, a shovel or an upstream, and Application for any other name.
 // A relay has the name of its queue, so only OfQueue recognises it.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/warren-mq/warren/internal/move/migration"
+	"github.com/warren-mq/warren/internal/move/closure"
 	"github.com/warren-mq/warren/internal/move/split/relay/copies"
 	"github.com/warren-mq/warren/internal/move/split/relay/effects"
 	"github.com/warren-mq/warren/internal/move/split/relay/record"
@@ -37,8 +37,8 @@ type site struct {
 	*snapshot.Site
 	snap   *snapshot.Snapshot
 	copies *copies.Result
-	// gate is nil unless this split has closed the vhost.
-	gate *migration.Gate
+	// closed: this split has closed the vhost.
+	closed bool
 	// lost names the queues that the reading no longer routes to.
 	lost []string
 }
@@ -61,9 +61,7 @@ func (r *Result) decide(s site, out *effects.List) {
 		return
 	}
 
-	if gate := migration.ClosedBy(s.Exchanges); gate != nil && gate.Owner == s.Parent.Names.Owner {
-		s.gate = gate
-	}
+	s.closed = closure.Of(s.Exchanges).By(s.Parent.Names.Owner) != nil
 	if !s.snap.Dismantles(s.Site) {
 		s.lost = s.copies.Lost(s.Site)
 	}
@@ -83,7 +81,7 @@ func (r *Result) decide(s site, out *effects.List) {
 	if hold.Stage != 0 {
 		s.reportOverdue(out)
 	}
-	if s.gate != nil {
+	if s.closed {
 		r.Open[s.Key] = append(r.Open[s.Key], s.Parent.Name)
 		out.Wait("vhost %q of %s to take clients again", s.Parent.Name, s.Name)
 	}
@@ -124,7 +122,7 @@ func (s site) nextHold(previous record.Hold) record.Hold {
 		return record.Hold{}
 	}
 
-	stage := s.stage(previous.Stage != 0 || s.gate != nil)
+	stage := s.stage(previous.Stage != 0 || s.closed)
 	restoreOverdue := previous.Stage == record.Restoring && s.snap.Age(previous.Since) >= longestStage
 	anotherLoss := restoreOverdue && stage != record.Restoring
 

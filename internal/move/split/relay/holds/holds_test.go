@@ -8,7 +8,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/warren-mq/warren/internal/move/migration"
+	"github.com/warren-mq/warren/internal/move/closure"
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/test/relaytest"
@@ -70,7 +70,7 @@ func TestWhenAVHostRefusesClients(t *testing.T) {
 	external := func(w *relaytest.World) { w.Cluster("a").Managed = false }
 	quorum := func(w *relaytest.World) { w.Queue("a", "b.q").Type = broker.Quorum }
 	unrecorded := func(w *relaytest.World) { w.Record = relay.Record{} }
-	migrating := func(w *relaytest.World) { w.DeclareExchange("a", migration.GateOf("/", "another", nil)) }
+	migrating := func(w *relaytest.World) { w.DeclareExchange("a", closure.Exclusive("another", nil).Marker("/")) }
 
 	// closed has an x for each step after which the vhost is closed.
 	for name, c := range map[string]struct {
@@ -97,7 +97,7 @@ func TestWhenAVHostRefusesClients(t *testing.T) {
 		"all data":                     {steps{wipe, wait}, "x-", ""},
 		"a recreated cluster":          {steps{recreate, wait}, "x-", ""},
 		"an external cluster":          {steps{external, wipe}, "--", "has confirmed and dropped"},
-		"the gate of a QueueMigration": {steps{migrating, wait}, "xx", ""},
+		"closed by a QueueMigration":   {steps{migrating, wait}, "xx", ""},
 	} {
 		w := relaytest.New(t, true)
 		w.ThreeNodes()
@@ -117,7 +117,7 @@ func TestWhenAVHostRefusesClients(t *testing.T) {
 }
 
 func applyHolds(w *relaytest.World) string {
-	gate := migration.GateOf("/", relay.Owner(w.Split), nil)
+	gate := closure.Shared(relay.Owner(w.Split), nil).Marker("/")
 	if len(w.Last.Holds.Close["a"]) > 0 {
 		w.DeclareExchange("a", gate)
 	}
@@ -125,7 +125,7 @@ func applyHolds(w *relaytest.World) string {
 		w.DropExchange("a", gate.Name)
 	}
 
-	if migration.ClosedBy(w.On("a").Exchanges) != nil {
+	if closure.Of(w.On("a").Exchanges) != nil {
 		return "x"
 	}
 	return "-"

@@ -28,7 +28,7 @@ func (s site) cause(hold record.Hold) string {
 	}
 
 	holdsMessages := func(q *broker.Queue) bool { return s.Parent.Queue(q.Name).Relayed(s.Site) && !link.Empty(q) }
-	current := s.gate != nil && s.snap.ReadAfter(s.Site, hold.Since) >= snapshot.StatisticsLag+s.SlowStatistics
+	current := s.closed && s.snap.ReadAfter(s.Site, hold.Since) >= snapshot.StatisticsLag+s.SlowStatistics
 
 	next := "its relays are empty, so you can delete its pod"
 	if !current || slices.ContainsFunc(s.queuesOn(s.Doomed), holdsMessages) {
@@ -47,7 +47,7 @@ func (s site) reportLoss(out *effects.List) {
 		"Warren restores those that another cluster still has",
 		s.Name, split.Counted(len(s.lost), "queues"), s.Parent.Describe(s.lost[0]))
 
-	if s.gate != nil {
+	if s.closed {
 		out.Notice("%s. Clients were held back, so only messages that the node still stored are lost", state)
 		return
 	}

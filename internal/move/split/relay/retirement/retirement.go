@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/internal/move/link"
-	"github.com/warren-mq/warren/internal/move/migration"
 	"github.com/warren-mq/warren/internal/move/split/relay/copies"
 	"github.com/warren-mq/warren/internal/move/split/relay/effects"
 	"github.com/warren-mq/warren/internal/move/split/relay/record"
@@ -60,7 +59,7 @@ func (r *Result) begin(s site, out *effects.List) {
 	switch {
 	case s.Admission.Failure != "":
 		r.awaitLimits(s, out)
-	case migration.ClosedBy(s.Exchanges) != nil:
+	case s.closedForNow():
 		// The limit is that of a hold, whose end would open the vhost again.
 		r.awaitClosure(s, out)
 	case s.Admission.MayClose(s.Parent.Name):

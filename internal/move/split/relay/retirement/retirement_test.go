@@ -8,7 +8,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/warren-mq/warren/internal/move/migration"
+	"github.com/warren-mq/warren/internal/move/closure"
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
@@ -173,7 +173,7 @@ func TestASourceThatStaysOpenRetiresWithAWarning(t *testing.T) {
 func TestTheRelaysStayWhileTheOwnLimitIsUnknown(t *testing.T) {
 	for name, prepare := range map[string]func(*scene){
 		"a failed reading": func(s *scene) { s.source.Admission.Failure = "timeout" },
-		"a hold":           func(s *scene) { s.DeclareExchange(relay.Source, migration.GateOf("/", relay.Owner(s.Split), nil)) },
+		"a hold":           func(s *scene) { s.DeclareExchange(relay.Source, closure.Shared(relay.Owner(s.Split), nil).Marker("/")) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newScene(t)

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/warren-mq/warren/internal/move/closure"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/relay/copies"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
@@ -26,6 +27,9 @@ func (s site) now() time.Time { return s.snap.Now.Truncate(time.Second).UTC() }
 func (s site) hasRelays() bool {
 	return slices.ContainsFunc(s.Parent.Queues, func(q *snapshot.Queue) bool { return q.Relayed(s.Site) && q.On(s.Site) != nil })
 }
+
+// closedForNow reports whether a hold or a conversion has closed the vhost.
+func (s site) closedForNow() bool { return len(closure.Of(s.Exchanges)) > 0 }
 
 // needed reports whether applications or links have to connect. A restart of the operator, which resets idle, is no reason.
 func (s site) needed() bool {
