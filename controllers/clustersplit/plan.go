@@ -15,6 +15,7 @@ import (
 	"github.com/warren-mq/warren/internal/kube/status"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/execution"
+	"github.com/warren-mq/warren/internal/move/split/planner"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/reconciler"
 )
@@ -156,7 +157,7 @@ func (r *Reconciler) currentPlan(ctx context.Context, st *state) (plan *split.Pl
 func (r *Reconciler) makePlan(in split.Input) *split.Plan {
 	r.planning.Lock()
 	defer r.planning.Unlock()
-	return split.Make(in)
+	return planner.Make(in)
 }
 
 // keep stores the whole plan in ConfigMaps, and returns their names. It rewrites them when the revision or the forecast changes.

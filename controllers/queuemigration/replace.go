@@ -37,11 +37,11 @@ type replacing struct {
 	api   broker.Client
 	vhost closing.VHost
 	can   broker.Capabilities
-	// parted is when connections were closed, and removed the queues that were deleted then.
-	parted  time.Time
-	removed []string
-	restore int // tries
-	missed  string
+	// disconnected is when connections were closed, and removed the queues that were deleted then.
+	disconnected time.Time
+	removed      []string
+	restore      int // tries
+	missed       string
 	// before is the limit of connections that the vhost had, when claimed.
 	before  *int
 	claimed bool
@@ -64,7 +64,7 @@ func (r *Reconciler) replace(ctx context.Context, m *v1alpha1.QueueMigration, ro
 		if well, err = do.stage(ctx, stage); err != nil {
 			do.missed = err.Error()
 		}
-		late := !do.parted.IsZero() && r.Now().Sub(do.parted) > round.Within
+		late := !do.disconnected.IsZero() && r.Now().Sub(do.disconnected) > round.Within
 		next := stage.Next(well && err == nil, late)
 		if stage == migration.Open && next > stage {
 			opened = r.Now()
@@ -75,8 +75,8 @@ func (r *Reconciler) replace(ctx context.Context, m *v1alpha1.QueueMigration, ro
 		stage = next
 	}
 	paused := time.Duration(0)
-	if !do.parted.IsZero() && !opened.IsZero() {
-		paused = opened.Sub(do.parted)
+	if !do.disconnected.IsZero() && !opened.IsZero() {
+		paused = opened.Sub(do.disconnected)
 	}
 	do.tell(paused)
 	return paused, nil
@@ -116,9 +116,9 @@ func (do *replacing) stage(ctx context.Context, s migration.Stage) (well bool, e
 		if err == nil && do.round.Strangers {
 			err = wait(ctx, do.round.ConnectionsListedAfter()) // so that the list has all who are connected
 		}
-	case migration.Part:
-		do.parted = do.Now()
-		err = do.part(ctx)
+	case migration.Disconnect:
+		do.disconnected = do.Now()
+		err = do.disconnect(ctx)
 	case migration.Empty:
 		return do.empty(ctx)
 	case migration.Still:
@@ -128,7 +128,7 @@ func (do *replacing) stage(ctx context.Context, s migration.Stage) (well bool, e
 	case migration.Remove:
 		return do.remove(ctx)
 	case migration.Restore:
-		err = do.whole(ctx)
+		err = do.restoreQueues(ctx)
 	case migration.Open:
 		err = do.open(ctx)
 	}
@@ -153,8 +153,8 @@ func wait(ctx context.Context, long time.Duration) error {
 	}
 }
 
-// part closes all connections to the vhost.
-func (do *replacing) part(ctx context.Context) error {
+// disconnect closes all connections to the vhost.
+func (do *replacing) disconnect(ctx context.Context) error {
 	users, err := do.api.Permitted(ctx, do.m.Spec.VHost)
 	if err != nil {
 		return err
@@ -204,7 +204,7 @@ func (do *replacing) empty(ctx context.Context) (bool, error) {
 			return false, nil
 		}
 	}
-	return !do.round.Late || do.Now().Sub(do.parted) > countsLate, nil
+	return !do.round.Late || do.Now().Sub(do.disconnected) > countsLate, nil
 }
 
 // still sees that nobody has opened the vhost, and ends who came in just before it was closed, and the shovels.
@@ -217,7 +217,7 @@ func (do *replacing) still(ctx context.Context) (bool, error) {
 		do.missed = "a user or another controller reopened the vhost during the conversion"
 		return false, nil
 	}
-	if err := do.part(ctx); err != nil {
+	if err := do.disconnect(ctx); err != nil {
 		return false, err
 	}
 	for _, order := range do.round.Shovels {
@@ -250,8 +250,8 @@ func (do *replacing) remove(ctx context.Context) (bool, error) {
 	return true, nil
 }
 
-// whole makes what was removed anew, and brings bindings back.
-func (do *replacing) whole(ctx context.Context) error {
+// restoreQueues recreates the removed queues, and moves their bindings back.
+func (do *replacing) restoreQueues(ctx context.Context) error {
 	queues, err := do.api.Queues(ctx, do.m.Spec.VHost, broker.WithoutCounts)
 	if err != nil {
 		return err

@@ -22,7 +22,7 @@ func main() {
 		{"conditions-and-reasons.md", "api/v1alpha1 and hack/docgen/conditions.yaml", func() (string, error) {
 			return conditionsPage("api/v1alpha1", conditionNotes)
 		}},
-		{"plan-findings.md", "internal/move/split", func() (string, error) { return findingsPage(), nil }},
+		{"plan-findings.md", "internal/move/split/planner", func() (string, error) { return findingsPage(), nil }},
 		{"metrics.md", "the metrics' help texts", func() (string, error) { return metricsPage("controllers", "internal") }},
 	}
 	for _, page := range pages {

@@ -15,6 +15,7 @@ import (
 	"github.com/warren-mq/warren/internal/base/printable"
 	"github.com/warren-mq/warren/internal/base/textfile"
 	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/planner"
 	"github.com/warren-mq/warren/internal/move/split/report"
 	"github.com/warren-mq/warren/internal/move/split/suggest"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
@@ -172,7 +173,7 @@ func requestedPlan(ctx context.Context, streams planStreams, f planFlags) (*spli
 		return nil, err
 	}
 	in.Source = source.Source
-	return split.Make(in), nil
+	return planner.Make(in), nil
 }
 
 // suggestedPlan returns a suggested ClusterSplit and its plan. The manifest goes through the same validation as a user's.
@@ -198,7 +199,7 @@ func suggestedPlan(ctx context.Context, streams planStreams, f planFlags) (*spli
 		return nil, nil, fmt.Errorf("the suggested ClusterSplit: %w", err)
 	}
 	in.Source = source.Source
-	return split.Make(in), manifest, nil
+	return planner.Make(in), manifest, nil
 }
 
 func printSuggestion(streams planStreams, plan *split.Plan, manifest []byte) error {

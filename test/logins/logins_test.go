@@ -14,6 +14,7 @@ import (
 	"github.com/warren-mq/warren/controllers/clustersplit"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/offer"
+	"github.com/warren-mq/warren/internal/move/split/planner"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
 	"github.com/warren-mq/warren/internal/reconciler/observe"
@@ -140,7 +141,7 @@ func planOf(source split.Source, c *v1alpha1.WorkloadCluster) *split.Plan {
 
 	key := in.Classes[0].Target
 	in.Targets[key] = in.Targets[key].Describe(c)
-	return split.Make(in)
+	return planner.Make(in)
 }
 
 func copyUsers(t *testing.T, from, to *node, c *v1alpha1.WorkloadCluster) {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/planner"
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/move/split/relay/cutover"
 	"github.com/warren-mq/warren/internal/move/split/relay/effects"
@@ -65,7 +66,7 @@ func New(t *testing.T, service bool) *World {
 		in.Targets[name] = split.Target{Capabilities: w.On(name).Capabilities}
 		w.Split.Spec.Classes = append(w.Split.Spec.Classes, v1alpha1.SplitClass{Name: name, RollBack: true})
 	}
-	w.Plan = split.Make(in)
+	w.Plan = planner.Make(in)
 	w.Settle()
 	w.written = nil
 	return w

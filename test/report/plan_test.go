@@ -12,6 +12,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/move/flow"
 	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/planner"
 	"github.com/warren-mq/warren/internal/move/split/report"
 	"github.com/warren-mq/warren/internal/move/split/splittest"
 )
@@ -61,5 +62,5 @@ func hardPlan() *split.Plan {
 			Copies: []flow.Copy{{Queue: flow.Queue{VHost: q.VHost, Name: q.Name}, Messages: 100}},
 		})
 	}
-	return split.Make(in)
+	return planner.Make(in)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/execution"
+	"github.com/warren-mq/warren/internal/move/split/planner"
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
 )
@@ -120,7 +121,7 @@ func (m *model) plan() {
 	if m.in.Hold = "the source"; in == nil {
 		return
 	}
-	plan := split.Make(*in)
+	plan := planner.Make(*in)
 	if m.in.Hold = fmt.Sprintf("%+v", plan.Findings[:min(1, len(plan.Findings))]); !plan.Executable {
 		return
 	}

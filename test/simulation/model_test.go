@@ -11,6 +11,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/planner"
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
@@ -68,7 +69,7 @@ func (m *model) Split() error {
 	for _, c := range in.Classes {
 		m.in.Split.Spec.Classes = append(m.in.Split.Spec.Classes, v1alpha1.SplitClass{Name: c.Name, RollBack: true})
 	}
-	if m.in.Plan = split.Make(in); len(m.in.Plan.VHosts()) == 0 {
+	if m.in.Plan = planner.Make(in); len(m.in.Plan.VHosts()) == 0 {
 		return errNothingToSplit
 	}
 	return nil

@@ -1,4 +1,4 @@
-// Package numbers writes numbers for people. It is pure.
+// Package numbers converts numbers, and writes them for people. It is pure.
 package numbers
 
 import (

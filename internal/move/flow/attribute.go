@@ -43,9 +43,9 @@ func (v *vhost) flows() (flows []Flow) {
 	publishers := v.publishers()
 
 	for _, exchange := range v.counters[broker.ExchangeIn] {
-		whole := routes[exchange.Exchange]
-		whole.Messages = exchange.rate
-		derived := attribute(whole, publishers[exchange.Exchange])
+		combined := routes[exchange.Exchange]
+		combined.Messages = exchange.rate
+		derived := attribute(combined, publishers[exchange.Exchange])
 
 		// Prometheus forgets a closed channel, and a node's endpoint has only the channels of that node.
 		complete := total(messagesOf(counted[exchange.Exchange])) >= (1-tolerance)*exchange.rate
@@ -170,15 +170,15 @@ func (v *vhost) publishers() map[string]senders {
 }
 
 // attribute divides all messages of an exchange among its publishers.
-func attribute(whole Flow, publishers senders) (flows []Flow) {
-	applications, sent := publishers.list(whole.Messages)
-	whole.Estimated = whole.Estimated || publishers.estimated
+func attribute(combined Flow, publishers senders) (flows []Flow) {
+	applications, sent := publishers.list(combined.Messages)
+	combined.Estimated = combined.Estimated || publishers.estimated
 	if len(applications) == 1 && applications[0].Known() {
-		whole.Publisher = applications[0]
-		return []Flow{whole}
+		combined.Publisher = applications[0]
+		return []Flow{combined}
 	}
 
-	parts := byDestination(whole)
+	parts := byDestination(combined)
 	paired := pairUp(sent, messagesOf(parts), anyPair)
 	for _, p := range paired.pairs {
 		f := parts[p.to].part(p.rate)
@@ -198,23 +198,23 @@ func attribute(whole Flow, publishers senders) (flows []Flow) {
 }
 
 // byDestination divides the messages of an exchange into parts that each reach the same queues.
-func byDestination(whole Flow) (parts []Flow) {
+func byDestination(combined Flow) (parts []Flow) {
 	// common has the queues that receive every message.
-	common := Flow{Messages: whole.Messages, Estimated: whole.Estimated}
+	common := Flow{Messages: combined.Messages, Estimated: combined.Estimated}
 	var selective []Copy
-	fansOut := sumOf(whole.Copies) > (1+tolerance)*whole.Messages
-	for _, c := range whole.Copies {
-		if fansOut && near(c.Messages, whole.Messages) {
+	fansOut := sumOf(combined.Copies) > (1+tolerance)*combined.Messages
+	for _, c := range combined.Copies {
+		if fansOut && near(c.Messages, combined.Messages) {
 			common.Copies = append(common.Copies, c)
 		} else {
 			selective = append(selective, c)
 		}
 	}
 
-	remaining := whole.Messages - sumOf(selective)
-	if remaining < -tolerance*whole.Messages { // the queues overlap, and no counter shows how
-		whole.Estimated = true
-		return []Flow{whole}
+	remaining := combined.Messages - sumOf(selective)
+	if remaining < -tolerance*combined.Messages { // the queues overlap, and no counter shows how
+		combined.Estimated = true
+		return []Flow{combined}
 	}
 
 	for _, c := range selective {
@@ -222,7 +222,7 @@ func byDestination(whole Flow) (parts []Flow) {
 		part.Copies = append(part.Copies, c)
 		parts = append(parts, part)
 	}
-	if remaining > tolerance*whole.Messages {
+	if remaining > tolerance*combined.Messages {
 		parts = append(parts, common.part(remaining))
 	}
 	return parts

@@ -41,8 +41,8 @@ func (f Forecast) Gain() float64 {
 
 // Shares returns a cluster's work before and after, as shares of the work of the one broker. The model must have traffic.
 func (f Forecast) Shares(cluster int) (today, after float64) {
-	whole := total(f.Today)
-	return f.Today[cluster] / whole, f.After[cluster] / whole
+	sum := total(f.Today)
+	return f.Today[cluster] / sum, f.After[cluster] / sum
 }
 
 // Crossing is the share of messages whose queue is on another cluster than their publisher.

@@ -28,7 +28,7 @@ func TestImportsLeaveMigrationsAlone(t *testing.T) {
 		{"a queue has moved away", own, "M.", false, []string{"a", binding, "shop"}},
 		{"a queue is replaced", own, "P.", true, []string{"a", binding, "vhost-limits/limits"}},
 		{"all were replaced", own, "MM", true, nil},
-		{"saved while a vhost was closed", saved, "..", true, []string{"vhost-limits/limits", transit, gateName}},
+		{"saved while a vhost was closed", saved, "..", true, []string{"vhost-limits/limits", transit, "warren-closed"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			m := &v1alpha1.QueueMigration{}

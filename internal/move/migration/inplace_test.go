@@ -353,7 +353,7 @@ func (v *vhost) stage(s Stage, r *Replacement, dead func() bool) (well, alive bo
 		v.exchanges[gate.Name] = gate
 	case Shut:
 		v.limit = new(int)
-	case Part, Still:
+	case Disconnect, Still:
 		v.part()
 		if s == Still {
 			for _, o := range r.Shovels {

@@ -46,7 +46,7 @@ func (w *world) check() {
 // Plans leave out what has these names.
 func TestNamesAreKnownAsOurs(t *testing.T) {
 	m := &v1alpha1.QueueMigration{ObjectMeta: metav1.ObjectMeta{UID: "6d1e"}, Spec: v1alpha1.QueueMigrationSpec{Queues: []v1alpha1.MigratedQueue{{Name: "jobs"}}}}
-	for _, name := range []string{gateName, transitOf("6d1e", "jobs"), (Helpers{}).markerOf(m, group{queues: []int{0}})} {
+	for _, name := range []string{"warren-closed", transitOf("6d1e", "jobs"), (Helpers{}).markerOf(m, group{queues: []int{0}})} {
 		if !ownership.OfName(name).IsMove() {
 			t.Errorf("%s is taken for somebody else's", name)
 		}

@@ -47,8 +47,8 @@ const (
 	Claim Stage = iota
 	// Shut the vhost: no new connection is let in.
 	Shut
-	// Part: all connections to it are closed.
-	Part
+	// Disconnect all its clients.
+	Disconnect
 	// Divert to transit queues what still comes by exchanges, from the broker itself.
 	Divert
 	// Empty: look whether the queues hold nothing, and what feeds them.

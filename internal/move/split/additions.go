@@ -1,26 +1,21 @@
 package split
 
-import (
-	"slices"
-
-	"github.com/warren-mq/warren/internal/rabbitmq/topology"
-)
-
-// additions are the queues and exchanges that a reviewed plan lacks, and that need no review of their own.
-type additions struct{ queues, exchanges map[Object]bool }
+// Additions are the queues and exchanges that a reviewed plan lacks, and that need no review of their own.
+type Additions struct{ Queues, Exchanges map[Object]bool }
 
 // RoutineAdditions returns the queues that a reviewed plan lacks, and that need no review of their own: a class matches them, they
 // raise no finding, and they use only the vhosts and policies of that plan. Their exchanges are in that plan, or are routine too.
 func (p *Plan) RoutineAdditions(reviewed *Plan) map[Object]bool {
-	return p.additionsTo(reviewed).queues
+	return p.AdditionsTo(reviewed).Queues
 }
 
-func (p *Plan) additionsTo(reviewed *Plan) additions {
+// AdditionsTo returns the routine additions to a reviewed plan.
+func (p *Plan) AdditionsTo(reviewed *Plan) Additions {
 	r := reviewOf(reviewed)
-	added := additions{queues: map[Object]bool{}, exchanges: map[Object]bool{}}
+	added := Additions{Queues: map[Object]bool{}, Exchanges: map[Object]bool{}}
 	for i := range p.Queues {
 		if q := &p.Queues[i]; r.covers(q) {
-			added.queues[Object{q.VHost, q.Name}] = true
+			added.Queues[q.Object()] = true
 		}
 	}
 
@@ -32,8 +27,8 @@ func (p *Plan) additionsTo(reviewed *Plan) additions {
 
 			// Only relays copy every exchange to every cluster, whether the approved plan lists it or not.
 			copied := p.Relays != nil && r.vhosts[exchange.VHost]
-			if isNew[exchange.Object] && copied && !exchange.needsReview {
-				added.exchanges[exchange.Object] = true
+			if isNew[exchange.Object] && copied && !exchange.NeedsReview {
+				added.Exchanges[exchange.Object] = true
 			}
 		}
 
@@ -49,12 +44,12 @@ func (p *Plan) additionsTo(reviewed *Plan) additions {
 }
 
 // requireBothEnds removes additions until each of the bindings has one at both ends, or at neither.
-func (a additions) requireBothEnds(bindings []Binding) {
+func (a Additions) requireBothEnds(bindings []Binding) {
 	for changed := true; changed; {
 		changed = false
 		for _, b := range bindings {
-			if source := (Object{b.VHost, b.Source}); a.exchanges[source] != a.hasDestination(b) {
-				delete(a.exchanges, source)
+			if source := (Object{b.VHost, b.Source}); a.Exchanges[source] != a.HasDestination(b) {
+				delete(a.Exchanges, source)
 				delete(a.ofDestinationKind(b), Object{b.VHost, b.Destination})
 				changed = true
 			}
@@ -62,34 +57,14 @@ func (a additions) requireBothEnds(bindings []Binding) {
 	}
 }
 
-func (a additions) hasDestination(b Binding) bool {
+// HasDestination reports whether the destination of a binding is an addition.
+func (a Additions) HasDestination(b Binding) bool {
 	return a.ofDestinationKind(b)[Object{b.VHost, b.Destination}]
 }
 
-func (a additions) ofDestinationKind(b Binding) map[Object]bool {
+func (a Additions) ofDestinationKind(b Binding) map[Object]bool {
 	if b.ToExchange {
-		return a.exchanges
+		return a.Exchanges
 	}
-	return a.queues
-}
-
-// exchangesToReview returns the exchanges that may raise a finding, or that route in a way that the plan's bindings do not show.
-func (p *planner) exchangesToReview() map[Object]bool {
-	toReview := map[Object]bool{}
-	for _, v := range p.vhosts {
-		for i := range v.has.Exchanges {
-			e := &v.has.Exchanges[i]
-			_, hasAlternate := v.router.Alternate(e)
-			isFederated := e.Policy != nil && federated(definitionOf(topology.Find(v.has.Policies, *e.Policy))) != ""
-			toReview[Object{e.VHost, e.Name}] = hasAlternate || isFederated || !slices.Contains(StandardTypes, e.Type)
-		}
-
-		// No target gets the bindings of a temporary queue.
-		for _, b := range v.has.Bindings {
-			if at, exists := v.at[b.Destination]; exists && !b.ToExchange && v.queues[at].bit() == 0 {
-				toReview[Object{b.VHost, b.Source}] = true
-			}
-		}
-	}
-	return toReview
+	return a.Queues
 }

@@ -17,8 +17,8 @@ const (
 	indexBytes = 128
 	// ReserveDivisor gives the part of a budget that stays with the relays that have no backlog.
 	ReserveDivisor = 8
-	// longestLasts keeps an estimate within the range of a duration.
-	longestLasts = 365 * 24 * time.Hour
+	// LongestLasts keeps an estimate within the range of a duration.
+	LongestLasts = 365 * 24 * time.Hour
 )
 
 // Budget is what a cluster may hold for the queues of other clusters.
@@ -81,44 +81,5 @@ func Lasts(budget, used int64, growth float64) *float64 {
 	if growth <= 0 {
 		return nil
 	}
-	return new(min(longestLasts.Seconds(), float64(max(0, budget-budget/ReserveDivisor-used))/growth))
-}
-
-// budgets adds the budget of each cluster to a plan with relays.
-func (p *planner) budgets() {
-	source := Target{Capabilities: p.in.Source.Capabilities}
-	Room(&source, p.in.Source.Nodes)
-	if !p.fromTarget() && (p.in.Layout == nil || p.in.Source.Live) {
-		p.budget("", p.plan.Source, source)
-	}
-	for _, t := range p.plan.Targets {
-		p.budget(t.Key, t.Name, p.in.Targets[t.Key])
-	}
-}
-
-// budget assumes that all messages of the other classes are published on a cluster, and that none leaves it.
-func (p *planner) budget(key, name string, t Target) {
-	out, bytes := Budget{Cluster: name}, p.in.Options.Budgets[key]
-	defer func() { p.plan.Relays.Budgets = append(p.plan.Relays.Budgets, out) }()
-	if bytes == 0 {
-		if bytes = t.DefaultBudget(0); bytes == 0 {
-			return
-		}
-	}
-	cost, growth := t.Cost(bytes), 0.0
-	out.Bytes, out.Messages = &bytes, new(bytes/cost)
-	for i, class := range p.in.Classes {
-		sum, size := &p.plan.Classes[i], cost
-		if class.Target == key {
-			continue
-		}
-		if sum.Rate == nil {
-			return
-		}
-		if sum.Bytes != nil && sum.Messages != nil && *sum.Messages > 0 {
-			size = max(cost, *sum.Bytes / *sum.Messages)
-		}
-		growth += *sum.Rate * float64(size)
-	}
-	out.Seconds = Lasts(bytes, 0, growth)
+	return new(min(LongestLasts.Seconds(), float64(max(0, budget-budget/ReserveDivisor-used))/growth))
 }

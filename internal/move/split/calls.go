@@ -37,7 +37,7 @@ func CallsOf(v *topology.Vhost, uses []*Use) (out []Call) {
 	if !slices.ContainsFunc(uses, (*Use).Calls) {
 		return nil
 	}
-	served, consumed, router := servedOf(uses), map[Identity][]*broker.Queue{}, topology.NewRouter(*v)
+	served, consumed, router := ServedOf(uses), map[Identity][]*broker.Queue{}, topology.NewRouter(*v)
 	for _, u := range uses {
 		consumed[u.Identity()] = append(consumed[u.Identity()], u.lasting()...)
 	}
@@ -50,7 +50,7 @@ func CallsOf(v *topology.Vhost, uses []*Use) (out []Call) {
 		if len(call.Own) == 0 && u.ClientName != "" {
 			call.Own = consumed[u.Identity()]
 		}
-		key := fmt.Sprintf("%q %q %t", namesOf(call.Own), u.Exchanges, u.helped)
+		key := fmt.Sprintf("%q %q %t", QueueNames(call.Own), u.Exchanges, u.helped)
 		if _, known := servers[key]; !known {
 			servers[key] = call.among(served, router)
 		}
@@ -61,8 +61,8 @@ func CallsOf(v *topology.Vhost, uses []*Use) (out []Call) {
 	return out
 }
 
-// servedOf includes the queues of consumers without counters, which may reply too.
-func servedOf(uses []*Use) (out []Served) {
+// ServedOf includes the queues of consumers without counters, which may reply too.
+func ServedOf(uses []*Use) (out []Served) {
 	at := map[*broker.Queue]int{}
 	for _, u := range uses {
 		for _, q := range u.lasting() {
@@ -91,11 +91,4 @@ func (c Call) among(served []Served, router *topology.Router) []Served {
 	return slices.DeleteFunc(slices.Clone(served), func(s Served) bool {
 		return slices.Contains(c.Own, s.Queue) || (!anywhere && !reached[s.Queue.Name])
 	})
-}
-
-func namesOf(queues []*broker.Queue) (names []string) {
-	for _, q := range queues {
-		names = append(names, q.Name)
-	}
-	return names
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
-// transientFeature is the deprecated feature of non-durable, non-exclusive queues.
-const transientFeature = "transient_nonexcl_queues"
+// FeatureTransient is the deprecated feature of non-durable, non-exclusive queues.
+const FeatureTransient = "transient_nonexcl_queues"
 
 // Declarations is which declarations of the source's clients a target accepts. A setting that may be in configuration which the spec
 // only references counts as present.
@@ -22,10 +22,10 @@ type Declarations struct {
 	Transient bool
 }
 
-// declarationsOf a cluster by its spec.
-func declarationsOf(c *v1alpha1.WorkloadCluster, can broker.Capabilities) *Declarations {
+// DeclarationsOf a cluster by its spec.
+func DeclarationsOf(c *v1alpha1.WorkloadCluster, can broker.Capabilities) *Declarations {
 	referenced := len(c.Spec.ConfigFrom) > 0 || c.Spec.AdvancedConfigFrom != nil
-	out := &Declarations{Relaxed: sets(c, broker.RelaxedRedeclarationKey, "true"), Transient: mayPermit(c, transientFeature)}
+	out := &Declarations{Relaxed: sets(c, broker.RelaxedRedeclarationKey, "true"), Transient: MayPermit(c, FeatureTransient)}
 	out.MaybeRelaxed = !out.Relaxed && can.RelaxedDeclarations && (referenced || c.Spec.AdvancedConfig != "")
 	return out
 }
@@ -48,7 +48,7 @@ func enable(c *v1alpha1.WorkloadCluster, key string) {
 func DefaultQueueType(c *v1alpha1.WorkloadCluster) broker.QueueType {
 	resolved, _ := desired.Resolve(c, desired.VersionPlaceholder)
 	can := resolved.Capabilities
-	if declarations := declarationsOf(c, can); !can.RelaxedDeclarations || can.UntypedIsClassic ||
+	if declarations := DeclarationsOf(c, can); !can.RelaxedDeclarations || can.UntypedIsClassic ||
 		(!declarations.Relaxed && !declarations.MaybeRelaxed) {
 		return ""
 	}
@@ -56,48 +56,6 @@ func DefaultQueueType(c *v1alpha1.WorkloadCluster) broker.QueueType {
 		return broker.QueueType(c.Spec.Config[at].Value)
 	}
 	return broker.Classic
-}
-
-// declarations blocks a queue that becomes a quorum queue on a target that would reject its applications.
-func (v *vhost) declarations(q *Queue) {
-	t := v.in.Targets[q.Target]
-	exempt := slices.ContainsFunc(v.in.Classes, func(c Class) bool { return c.Name == q.Class && c.DeclaresQuorum })
-	if q.Type == q.TargetType || exempt || v.in.Accepted[Object{q.VHost, q.Name}] || t.Declarations == nil || t.Declarations.MaybeRelaxed {
-		return
-	}
-	advice := "set " + broker.RelaxedRedeclarationKey + " = true" // the split gives each vhost a DefaultQueueType
-	if !t.Capabilities.RelaxedDeclarations {
-		advice = t.Capabilities.RedeclarationAdvice()
-	}
-	if !t.Declarations.Relaxed {
-		v.block(q, RedeclarationRejected, "on "+t.Name+", "+advice)
-	}
-}
-
-// transient checks that the target of a non-durable, non-exclusive queue accepts it, whether Warren or an application declares it there.
-func (v *vhost) transient(q *Queue, has *broker.Queue) {
-	if has.Durable || has.Exclusive || q.target < 0 || q.TargetType == broker.Quorum {
-		return
-	}
-	t := v.in.Targets[q.Target]
-	denied := t.deniesTransient()
-	at := Object{q.VHost, q.Name}
-	switch {
-	case q.Fate == Stays:
-		// Such queues come and go, so the queue itself is not blocked: that would change the hash.
-		if denied && v.in.Accepted == nil {
-			v.find(TransientDenied, v.named(q.Name)+" (on "+t.Name+")")
-		}
-	case denied && !v.in.Accepted[at] && !v.in.Begun[at]:
-		v.block(q, TransientDenied, "on "+t.Name)
-	case t.Capabilities.DeprecatedFeatures:
-		v.note(q, TransientKept, "")
-	}
-}
-
-func (t Target) deniesTransient() bool {
-	denied, _ := t.Capabilities.Denies(transientFeature)
-	return denied && (t.Declarations == nil || !t.Declarations.Transient)
 }
 
 // KeepClientsWorking adds to a cluster that is about to be created from a template the settings that applications of the source rely
@@ -111,6 +69,6 @@ func KeepClientsWorking(c *v1alpha1.WorkloadCluster) {
 		enable(c, broker.RelaxedRedeclarationKey)
 	}
 	if !resolved.Capabilities.TransientQueues { // Celery declares such queues for its control messages
-		enable(c, broker.PermitKey(transientFeature))
+		enable(c, broker.PermitKey(FeatureTransient))
 	}
 }

@@ -1,29 +1,12 @@
 package split
 
 import (
-	"cmp"
-	"maps"
-	"slices"
 	"time"
+
+	"k8s.io/utils/ptr"
 
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
-
-// Notes about delay queues. The operator decides from the brokers which queues those are, so they do not enter the hash.
-const (
-	DelaysKept      Code = "DelaysKept"
-	DelayMayRestart Code = "DelayMayRestart"
-)
-
-func init() { maps.Copy(meanings, delayMeanings) }
-
-var delayMeanings = map[Code]meaning{
-	DelaysKept: {queues, Notes, "While these delay queues have no consumers, their messages expire on the cluster that has them, and so " +
-		"keep their delay. Keep the previous home running for the named time after its last publisher has moved. The longest time comes first. " +
-		"If one is a work queue whose consumers are scaled to zero, start a consumer once, so that its backlog moves."},
-	DelayMayRestart: {queues, Notes, "These queues dead-letter and have no consumers, but for the named cause a shovel moves their messages, " +
-		"which restarts each TTL. If they are delay queues, use relays, and list those that are still named here in sharedQueues."},
-}
 
 // statisticsSeconds is how much older one counter of a queue may be than another.
 const statisticsSeconds = 10
@@ -50,16 +33,14 @@ func DelayOf(q *broker.Queue) (delay Delay) {
 	return delay
 }
 
-func orZero[T int64 | float64](n *T) T { return *cmp.Or(n, new(T)) }
-
 // Undelivered counts the published messages that have left a queue without a delivery.
 func Undelivered(q *broker.Queue) int64 {
-	return orZero(q.Published) - orZero(q.Delivered) - orZero(q.Messages)
+	return ptr.Deref(q.Published, 0) - ptr.Deref(q.Delivered, 0) - ptr.Deref(q.Messages, 0)
 }
 
 // HasExpiredMessages reports whether messages have left a queue by themselves. That is the only sign of a per-message TTL.
 func HasExpiredMessages(q *broker.Queue) bool {
-	uncounted := int64(orZero(q.PublishRate) * statisticsSeconds)
+	uncounted := int64(ptr.Deref(q.PublishRate, 0) * statisticsSeconds)
 	if lengthUnknown(q) || Undelivered(q) <= uncounted {
 		return false
 	}
@@ -72,66 +53,22 @@ func HasExpiredMessages(q *broker.Queue) bool {
 // WasConsumed reports whether consumers have taken most of the messages that have left a queue. A delay queue that has been a relay
 // has some deliveries too.
 func WasConsumed(q *broker.Queue) bool {
-	return orZero(q.Delivered)-orZero(q.Polled) > max(0, Undelivered(q))
+	return ptr.Deref(q.Delivered, 0)-ptr.Deref(q.Polled, 0) > max(0, Undelivered(q))
 }
 
-// mayDelay reports whether a queue dead-letters, and shows no consumer.
-func mayDelay(q *broker.Queue) bool { return orZero(q.Consumers) == 0 && DelayOf(q).DeadLetters }
-
-// keepsDelayed reports whether a queue on target number i can be a previous home, whose messages are left to expire. On a cluster that
-// is new to the split, it belongs to another application.
-func (p *planner) keepsDelayed(i int, q *broker.Queue) bool {
-	layout := p.in.Layout
-	member := layout == nil || (layout.Approved != nil && slices.Contains(layout.Approved.Members(), p.plan.Targets[i].Key))
-	return p.in.Relayed && member && mayDelay(q)
-}
-
-// delayNote is what a plan reports of one delay queue.
-type delayNote struct {
-	code   Code
-	detail string
-	ttl    time.Duration
-}
-
-// delays reports for how long the delay queues that move need their previous home.
-func (p *planner) delays() {
-	var notes []delayNote
-	for _, v := range p.vhosts {
-		for i, q := range v.queues {
-			has := &v.has.Queues[i]
-			if q.stays() || !mayDelay(has) || WasConsumed(has) {
-				continue
-			}
-			if note := judgeDelay(q, has); note.code != "" {
-				note.detail = v.named(q.Name) + " (" + note.detail + ")"
-				notes = append(notes, note)
-			}
-		}
+// Expiry returns how long a queue with these arguments lives without being used; 0 if it does not expire.
+func Expiry(arguments map[string]any) time.Duration {
+	switch milliseconds := arguments["x-expires"].(type) {
+	case int64:
+		return time.Duration(milliseconds) * time.Millisecond
+	case float64: // in a plan that was stored
+		return time.Duration(milliseconds) * time.Millisecond
 	}
-
-	// A finding has only a few examples.
-	slices.SortStableFunc(notes, func(a, b delayNote) int { return cmp.Compare(b.ttl, a.ttl) })
-	for _, note := range notes {
-		p.find(note.code, note.detail)
-	}
+	return 0
 }
 
-func judgeDelay(q *Queue, has *broker.Queue) delayNote {
-	delay := DelayOf(has)
-	local := q.Relay == LocalCopies || (delay.TTL != nil && Expiry(has.Arguments) > 0)
-	expires := delay.TTL != nil || local || HasExpiredMessages(has)
-
-	switch {
-	case !expires && orZero(has.Messages) == 0:
-		return delayNote{}
-	case !expires:
-		return delayNote{code: DelayMayRestart, detail: "no known TTL"}
-	case q.Relay == "":
-		return delayNote{code: DelayMayRestart, detail: "no relays"}
-	case delay.QueueExpires && !local:
-		return delayNote{code: DelayMayRestart, detail: "it expires"}
-	case delay.TTL == nil:
-		return delayNote{code: DelaysKept, detail: "per-message TTL", ttl: longestLasts}
-	}
-	return delayNote{code: DelaysKept, detail: delay.TTL.String(), ttl: *delay.TTL}
+// Delays reports whether a queue passes its messages on after a time.
+func Delays(q *broker.Queue) bool {
+	_, _, passes := DeadLetterRoute(q)
+	return passes && q.Arguments["x-message-ttl"] != nil
 }

@@ -42,7 +42,7 @@ func (d Departure) Followers() []*Use {
 		}
 	}
 	out := slices.DeleteFunc(slices.Clone(d.Uses), func(u *Use) bool {
-		onlyPublishes := u.consumesNothing() && u.Polls == 0 && !u.CallsDirectly() && (!serves || !u.MayCallDirectly())
+		onlyPublishes := u.ConsumesNothing() && u.Polls == 0 && !u.CallsDirectly() && (!serves || !u.MayCallDirectly())
 		switch {
 		case d.Partial:
 			return d.spares(u, moving[u.Host], serves)
@@ -61,7 +61,7 @@ func (d Departure) Followers() []*Use {
 // addresses, and callers if it has a server.
 func (d Departure) spares(u *Use, besideConsumer, serves bool) bool {
 	stays := slices.ContainsFunc(u.Consumes, func(q *broker.Queue) bool { return !d.Moves(q.Name) && d.Stays(q.Name) })
-	return stays || !(d.owns(u) || (besideConsumer && u.consumesNothing() && !d.KeepsPublishers) || (serves && u.Calls()))
+	return stays || !(d.owns(u) || (besideConsumer && u.ConsumesNothing() && !d.KeepsPublishers) || (serves && u.Calls()))
 }
 
 // turn puts callers before their servers: a request waits for its server in the queue, but the reply to a caller that has not moved is
@@ -71,7 +71,7 @@ func (u *Use) turn() int {
 	switch {
 	case len(u.Consumes) == 0 && (u.MayCallDirectly() || slices.ContainsFunc(u.Replies, private)):
 		return 0
-	case !u.consumesNothing() || u.Polls > 0 || !u.Counted:
+	case !u.ConsumesNothing() || u.Polls > 0 || !u.Counted:
 		return 1
 	}
 	return 2

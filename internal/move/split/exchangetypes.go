@@ -9,11 +9,12 @@ import (
 // StandardTypes of exchanges exist in every RabbitMQ.
 var StandardTypes = []string{"direct", "fanout", "headers", "topic"}
 
-const delayedType = "x-delayed-message"
+// DelayedType is the type of an exchange that delays messages.
+const DelayedType = "x-delayed-message"
 
-// pluginOf are the types of exchanges that come with a plugin.
-var pluginOf = map[string]string{
-	delayedType:               "rabbitmq_delayed_message_exchange",
+// PluginOf are the types of exchanges that come with a plugin.
+var PluginOf = map[string]string{
+	DelayedType:               "rabbitmq_delayed_message_exchange",
 	"x-consistent-hash":       "rabbitmq_consistent_hash_exchange",
 	"x-modulus-hash":          "rabbitmq_sharding",
 	"x-random":                "rabbitmq_random_exchange",
@@ -23,37 +24,10 @@ var pluginOf = map[string]string{
 	"x-message-deduplication": "rabbitmq_message_deduplication",
 }
 
-// exchangeType checks that the target number i can have an exchange.
-func (v *vhost) exchangeType(i int, e broker.Exchange) {
-	sent := &v.plan.Targets[i]
-	target := v.in.Targets[sent.Key]
-	if e.Type == delayedType {
-		v.find(DelayedMessages, v.named(e.Name)+" (for "+sent.Name+")")
-	}
-	if slices.Contains(StandardTypes, e.Type) || (e.Type == "x-local-random" && !target.Capabilities.MirroredQueues) { // built in from 4.0
-		return
-	}
-	plugin := pluginOf[e.Type]
-	needs := plugin
-	if plugin == "" {
-		needs = "the plugin for type " + e.Type
-	}
-	example := v.named(e.Name) + " (" + needs + " on " + sent.Name + ")"
-	thirdParty := func(name string) bool { return target.Capabilities.PluginFault(name) != "" }
-	switch {
-	case plugin != "" && slices.Contains(target.Plugins, plugin):
-	case target.Plugins == nil, plugin == "" && slices.ContainsFunc(target.Plugins, thirdParty):
-		v.find(ExchangeTypeUnverified, example)
-	default:
-		v.find(ExchangeTypeMissing, example)
-		v.holdBehind(e.Name, 1<<i, Reason{ExchangeTypeMissing, "exchange " + e.Name})
-	}
-}
-
 // PluginsFor returns the plugins that the types of these exchanges need.
 func PluginsFor(exchanges []broker.Exchange) (plugins []string) {
 	for _, e := range exchanges {
-		if name := pluginOf[e.Type]; name != "" {
+		if name := PluginOf[e.Type]; name != "" {
 			plugins = append(plugins, name)
 		}
 	}

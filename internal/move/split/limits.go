@@ -64,91 +64,94 @@ func (l *Limits) CountsConnections() bool {
 		slices.ContainsFunc(l.VHosts, func(one broker.Limit) bool { return one.Name == broker.MaxConnections && one.Value >= 0 })
 }
 
-// unit is what a limit counts.
-type unit int
+// Unit is what a limit counts.
+type Unit int
 
+// The units.
 const (
-	vhostConnections unit = iota
-	vhostQueues
-	clusterQueues
-	nodeConnections
-	nodeChannels
-	nodeFiles
-	nodeProcesses
+	VHostConnections Unit = iota
+	VHostQueues
+	ClusterQueues
+	NodeConnections
+	NodeChannels
+	NodeFiles
+	NodeProcesses
 )
 
-// gauge is one limit with its use.
-type gauge struct {
-	unit
-	// name describes it, and vhost is that of a vhost's limit.
-	name, vhost string
-	// ours is the part of used that links and relays have. It is not known for files and processes.
-	limit, used, ours int
+// Gauge is one limit with its use.
+type Gauge struct {
+	Unit
+	// Name describes it, and VHost is that of a vhost's limit.
+	Name, VHost string
+	// Ours is the part of Used that links and relays have. It is not known for files and processes.
+	Limit, Used, Ours int
 }
 
-func ofLink(c broker.Connection) bool { return c.Internal() || ownership.OfName(c.User).IsMove() }
+// OfLink reports whether a connection is that of a link.
+func OfLink(c broker.Connection) bool { return c.Internal() || ownership.OfName(c.User).IsMove() }
 
 func ofSplit(q *broker.Queue) bool {
 	return ownership.OfName(q.Name).IsMove() || definitions.Nature(q) == definitions.OfFederation
 }
 
-// gauges are all limits of a cluster that has these queues.
-func (l *Limits) gauges(queues []broker.Queue, target bool) (out []gauge) {
-	countQueues := func(g gauge) gauge {
+// Gauges are all limits of a cluster that has these queues.
+func (l *Limits) Gauges(queues []broker.Queue, target bool) (out []Gauge) {
+	countQueues := func(g Gauge) Gauge {
 		for i := range queues {
-			if q := &queues[i]; q.VHost == g.vhost || g.unit == clusterQueues {
+			if q := &queues[i]; q.VHost == g.VHost || g.Unit == ClusterQueues {
 				g.add(1, ofSplit(q) || (target && ownership.IsRelay(q))) // on the source, a relay takes the place of its queue
 			}
 		}
 		return g
 	}
 	for _, one := range l.VHosts {
-		g := gauge{name: fmt.Sprintf("%s of vhost %q", one.Name, one.Of), vhost: one.Of, limit: one.Value}
+		g := Gauge{Name: fmt.Sprintf("%s of vhost %q", one.Name, one.Of), VHost: one.Of, Limit: one.Value}
 		switch {
 		case one.Value < 0:
 		case one.Name == broker.MaxQueues:
-			g.unit = vhostQueues
+			g.Unit = VHostQueues
 			out = append(out, countQueues(g))
 		case one.Name == broker.MaxConnections:
-			out = append(out, l.countConnections(g, func(c broker.Connection) bool { return c.VHost == one.Of }))
+			out = append(out, l.CountConnections(g, func(c broker.Connection) bool { return c.VHost == one.Of }))
 		}
 	}
 	if l.ClusterQueues > 0 {
-		g := countQueues(gauge{unit: clusterQueues, name: "cluster_queue_limit", limit: int(l.ClusterQueues)})
-		g.used = max(g.used, l.AllQueues)
+		g := countQueues(Gauge{Unit: ClusterQueues, Name: "cluster_queue_limit", Limit: int(l.ClusterQueues)})
+		g.Used = max(g.Used, l.AllQueues)
 		out = append(out, g)
 	}
 	return append(out, l.nodeGauges()...)
 }
 
-func (g *gauge) add(n int, ours bool) {
-	if g.used += n; ours {
-		g.ours += n
+func (g *Gauge) add(n int, ours bool) {
+	if g.Used += n; ours {
+		g.Ours += n
 	}
 }
 
-func (l *Limits) countConnections(g gauge, counts func(broker.Connection) bool) gauge {
+// CountConnections adds the connections that count, or their channels, to the use of a gauge.
+func (l *Limits) CountConnections(g Gauge, counts func(broker.Connection) bool) Gauge {
 	for _, c := range l.Connections {
 		switch {
 		case !counts(c):
-		case g.unit == nodeChannels && c.Channels.Known:
-			g.add(int(c.Channels.Value), ofLink(c))
+		case g.Unit == NodeChannels && c.Channels.Known:
+			g.add(int(c.Channels.Value), OfLink(c))
 		default:
-			g.add(1, ofLink(c))
+			g.add(1, OfLink(c))
 		}
 	}
 	return g
 }
 
 // nodeGauges has the fullest node for each limit of nodes.
-func (l *Limits) nodeGauges() (out []gauge) {
-	keep := func(g gauge) {
-		at := slices.IndexFunc(out, func(other gauge) bool { return other.name == g.name })
+func (l *Limits) nodeGauges() (out []Gauge) {
+	keep := func(g Gauge) {
+		at := slices.IndexFunc(out, func(other Gauge) bool { return other.Name == g.Name })
 		switch {
-		case g.limit <= 0:
+		case g.Limit <= 0:
 		case at < 0:
 			out = append(out, g)
-		case g.limit-g.used < out[at].limit-out[at].used:
+		case g.Limit-g.Used < out[at].Limit-out[at].Used:
 			out[at] = g
 		}
 	}
@@ -157,13 +160,13 @@ func (l *Limits) nodeGauges() (out []gauge) {
 		nodes = []broker.Node{{}}
 	}
 	for _, n := range nodes {
-		keep(l.countConnections(gauge{unit: nodeConnections, name: "connection_max", limit: int(l.NodeConnections)},
+		keep(l.CountConnections(Gauge{Unit: NodeConnections, Name: "connection_max", Limit: int(l.NodeConnections)},
 			func(c broker.Connection) bool { return c.Node == n.Name && !c.Direct() }))
-		keep(l.countConnections(gauge{unit: nodeChannels, name: "channel_max_per_node", limit: int(l.NodeChannels)},
+		keep(l.CountConnections(Gauge{Unit: NodeChannels, Name: "channel_max_per_node", Limit: int(l.NodeChannels)},
 			func(c broker.Connection) bool { return c.Node == n.Name }))
-		keep(gauge{unit: nodeFiles, name: "the limit of open files", limit: n.Files.Limit, used: n.Files.Used})
-		keep(gauge{unit: nodeFiles, name: "the limit of sockets", limit: n.Sockets.Limit, used: n.Sockets.Used})
-		keep(gauge{unit: nodeProcesses, name: "the limit of Erlang processes", limit: n.Processes.Limit, used: n.Processes.Used})
+		keep(Gauge{Unit: NodeFiles, Name: "the limit of open files", Limit: n.Files.Limit, Used: n.Files.Used})
+		keep(Gauge{Unit: NodeFiles, Name: "the limit of sockets", Limit: n.Sockets.Limit, Used: n.Sockets.Used})
+		keep(Gauge{Unit: NodeProcesses, Name: "the limit of Erlang processes", Limit: n.Processes.Limit, Used: n.Processes.Used})
 	}
 	return out
 }
@@ -173,14 +176,14 @@ const nearlyFull = 0.95
 
 // Exhausted describes the limits of a cluster that refuse applications while links or relays use a part of them.
 func (l *Limits) Exhausted(cluster string, queues []broker.Queue, target bool) (out []string) {
-	for _, g := range l.gauges(queues, target) {
+	for _, g := range l.Gauges(queues, target) {
 		switch {
-		case g.unit >= nodeFiles && g.used >= int(math.Ceil(nearlyFull*float64(g.limit))):
+		case g.Unit >= NodeFiles && g.Used >= int(math.Ceil(nearlyFull*float64(g.Limit))):
 			out = append(out, fmt.Sprintf("a node of %s has nearly reached %s (%d), which links count towards, and will refuse "+
-				"applications: raise it, or add nodes", cluster, g.name, g.limit))
-		case g.ours > 0 && g.used >= g.limit:
+				"applications: raise it, or add nodes", cluster, g.Name, g.Limit))
+		case g.Ours > 0 && g.Used >= g.Limit:
 			out = append(out, fmt.Sprintf("%s has reached %s (%d) and refuses applications, while links and relays use %d: raise it",
-				cluster, g.name, g.limit, g.ours))
+				cluster, g.Name, g.Limit, g.Ours))
 		}
 	}
 	return out

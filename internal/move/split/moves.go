@@ -76,11 +76,11 @@ func (in Input) Rules() RelayRules {
 
 // Edits reports whether the rules of a spec differ from approved ones.
 func (r RelayRules) Edits(approved RelayRules) bool {
-	return !r.extend(approved) || !approved.extend(r)
+	return !r.Extends(approved) || !approved.Extends(r)
 }
 
-// extend reports whether the rules are the earlier ones, with the same or more patterns.
-func (r RelayRules) extend(earlier RelayRules) bool {
+// Extends reports whether the rules are the earlier ones, with the same or more patterns.
+func (r RelayRules) Extends(earlier RelayRules) bool {
 	return slices.Equal(r.SharedQueues, earlier.SharedQueues) && slices.EqualFunc(r.Classes, earlier.Classes, func(is, was RelayClass) bool {
 		all := r.patternsOf(is)
 		return is.Name == was.Name && is.Target == was.Target && slices.Equal(is.VHosts, was.VHosts) && is.QueueType == was.QueueType &&
@@ -98,3 +98,7 @@ func (r RelayRules) patternsOf(c RelayClass) []string {
 	}
 	return out
 }
+
+// MoveAgain is the way to move a queue of a split without relays once more.
+const MoveAgain = "To move a queue again, retire the source and delete this ClusterSplit, which keeps the clusters and queues. Then " +
+	"create a new one whose source is the cluster that the queue is on."

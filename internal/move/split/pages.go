@@ -2,6 +2,8 @@ package split
 
 import (
 	"bytes"
+	"crypto/sha256"
+	"encoding/hex"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -163,4 +165,25 @@ func Replace(s *v1alpha1.ClusterSplit, wanted []object.Object, live map[object.K
 		return object.Plan{Taken: out.Taken}, nil
 	}
 	return out, nil
+}
+
+// revisionOf a plan covers its hash, the queues that were added under that hash, and its blockers.
+func revisionOf(plan *Plan) string {
+	sum := sha256.New()
+	fmt.Fprintln(sum, plan.Hash)
+	for _, f := range plan.Findings {
+		if f.Weight == Blocks {
+			fmt.Fprintln(sum, f.Code)
+		}
+	}
+	for i := range plan.Queues {
+		if q := &plan.Queues[i]; q.Fate == Blocked || q.Added {
+			fmt.Fprintf(sum, "%q %q", q.VHost, q.Name)
+			for _, r := range q.Reasons {
+				fmt.Fprint(sum, " ", r.Code)
+			}
+			fmt.Fprintln(sum)
+		}
+	}
+	return hex.EncodeToString(sum.Sum(nil)[:4])
 }

@@ -43,8 +43,8 @@ type Plan struct {
 	// Begun is that of the input. A plan that was stored has none.
 	Begun map[Object]bool `json:"-"`
 
-	// asReviewed is its hash without the routine additions to the reviewed plan.
-	asReviewed string
+	// HashAsReviewed is its hash without the routine additions to the reviewed plan. A plan that was stored has none.
+	HashAsReviewed string `json:"-"`
 }
 
 // Totals sum up the queues of a class, or all.
@@ -120,11 +120,16 @@ type Queue struct {
 	Consumers   *int64   `json:"consumers,omitempty"`
 	PublishRate *float64 `json:"publishRate,omitempty"`
 
-	target int // its bit; -1 for none
-	shared bool
-	// replicas on its target; 0 if they are unknown.
-	replicas int
+	// The rest is set only while the plan is made. TargetIndex is the place of its target in Targets; -1 for none.
+	TargetIndex int `json:"-"`
+	// Shared: every target gets a queue of this name.
+	Shared bool `json:"-"`
+	// Replicas on its target; 0 if they are unknown.
+	Replicas int `json:"-"`
 }
+
+// Object returns its vhost and name.
+func (q *Queue) Object() Object { return Object{VHost: q.VHost, Name: q.Name} }
 
 // Reason why a queue does not move, or what is to be known of it.
 type Reason struct {
@@ -205,8 +210,8 @@ type Exchange struct {
 	// Added: it was declared after the plan got its hash, and needs no review of its own.
 	Added bool `json:"added,omitempty"`
 
-	// needsReview: it is never a routine addition. A plan that was stored does not say.
-	needsReview bool
+	// NeedsReview: it is never a routine addition. A plan that was stored does not say.
+	NeedsReview bool `json:"-"`
 }
 
 // Binding that a target needs.

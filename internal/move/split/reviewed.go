@@ -29,7 +29,7 @@ func reviewOf(plan *Plan) review {
 		if q.Added {
 			continue
 		}
-		r.queues[Object{q.VHost, q.Name}] = true
+		r.queues[q.Object()] = true
 		r.vhosts[q.VHost] = r.vhosts[q.VHost] || q.Fate != Stays
 		for _, reason := range q.Reasons {
 			r.notes[classNote{q.Class, reason.Code}] = true
@@ -49,8 +49,8 @@ func reviewOf(plan *Plan) review {
 
 // covers reports whether a queue is new, and simply moves with its class.
 func (r review) covers(q *Queue) bool {
-	isNew := r.vhosts[q.VHost] && !r.queues[Object{q.VHost, q.Name}]
-	onEveryCluster := q.shared || q.Relay == LocalCopies
+	isNew := r.vhosts[q.VHost] && !r.queues[q.Object()]
+	onEveryCluster := q.Shared || q.Relay == LocalCopies
 	if !isNew || q.Fate != Moves || onEveryCluster {
 		return false
 	}
@@ -70,22 +70,9 @@ func (r review) covers(q *Queue) bool {
 	})
 }
 
-// hashAsReviewed returns the hash that the plan would have without its routine additions.
-func (p *planner) hashAsReviewed() string {
-	if p.in.Reviewed == nil {
-		return p.plan.Hash
-	}
-
-	added := p.plan.additionsTo(p.in.Reviewed)
-	if len(added.queues)+len(added.exchanges) == 0 {
-		return p.plan.Hash
-	}
-	return hashOf(p, added)
-}
-
 // KeepHash gives a plan the hash of the Reviewed plan of its input, if it differs only by routine additions. reviewed may be nil.
 func (p *Plan) KeepHash(reviewed *Plan) {
-	if reviewed == nil || p.asReviewed != reviewed.Hash || p.Hash == reviewed.Hash {
+	if reviewed == nil || p.HashAsReviewed != reviewed.Hash || p.Hash == reviewed.Hash {
 		return
 	}
 
@@ -93,7 +80,7 @@ func (p *Plan) KeepHash(reviewed *Plan) {
 	covered := reviewOf(reviewed)
 	for i := range p.Queues {
 		q := &p.Queues[i]
-		q.Added = q.Fate == Moves && !covered.queues[Object{q.VHost, q.Name}]
+		q.Added = q.Fate == Moves && !covered.queues[q.Object()]
 	}
 	for _, target := range p.Targets {
 		for i := range target.Exchanges {

@@ -1,5 +1,5 @@
-// Package split plans how the queues of one RabbitMQ go to several: every queue with its class, its target and what changes, or with
-// the reason why it does not move. It is pure: nothing here asks a broker or writes to one.
+// Package split has the plan of a split, what it is made from, and the rules that planning and execution share. The package planner
+// makes and judges plans. Both are pure: nothing here asks a broker or writes to one.
 package split
 
 import (
@@ -185,4 +185,13 @@ type Options struct {
 	Budgets map[string]int64
 	// MessagesPerSecond and BytesPerSecond are what a move is assumed to reach.
 	MessagesPerSecond, BytesPerSecond float64
+}
+
+// Export is what limits a plan that the command line makes. The operator's sources have the zero value.
+type Export struct {
+	// Unsupported is the version of the source if Warren does not support it. Source.Capabilities are then the nearest supported ones.
+	Unsupported string
+	// VHost is set if the export covers only that vhost; VHostAssumed if its name is not known.
+	VHost        string
+	VHostAssumed bool
 }

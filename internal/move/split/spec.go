@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/base/numbers"
 	"github.com/warren-mq/warren/internal/cluster/desired"
 	"github.com/warren-mq/warren/internal/cluster/tuning"
 	"github.com/warren-mq/warren/internal/kube/object"
@@ -31,7 +32,7 @@ func Read(spec v1alpha1.ClusterSplitSpec, namespace string) Input {
 			class.QueueType = broker.Classic
 		}
 		class.Strict = cmp.Or(c.Ordering, spec.Migration.Ordering) == v1alpha1.OrderingStrict
-		class.Fenced, class.PeakRate = len(c.FencedUsers) > 0, number(c.PeakRate)
+		class.Fenced, class.PeakRate = len(c.FencedUsers) > 0, numbers.Float(c.PeakRate)
 		class.HasLogin = c.LoginSecretRef != nil
 		class.DeclaresQuorum = c.ClientsDeclareQuorum
 		class.Service, class.RelayEverywhere = c.Service, c.RelayEverywhere
@@ -43,7 +44,7 @@ func Read(spec v1alpha1.ClusterSplitSpec, namespace string) Input {
 		target.Name = RefOf(c).Name
 		target.Templated = target.Templated || c.Target.Template != nil
 		if c.Target.MessagesPerSecond != nil {
-			target.Rate = number(c.Target.MessagesPerSecond)
+			target.Rate = numbers.Float(c.Target.MessagesPerSecond)
 		}
 		in.Targets[class.Target] = target
 	}
@@ -113,7 +114,7 @@ func (t Target) Describe(c *v1alpha1.WorkloadCluster) Target {
 		return t
 	}
 	t.Capabilities, t.Assumed = resolved.Capabilities, "assumed to be empty"
-	t.Declarations, t.MessageLimit, t.Limits = declarationsOf(c, t.Capabilities), MessageLimitOf(c), LimitsOf(c)
+	t.Declarations, t.MessageLimit, t.Limits = DeclarationsOf(c, t.Capabilities), MessageLimitOf(c), LimitsOf(c)
 	t.Denied = deniedBy(c, t.Capabilities)
 	t.Offer = offer.Of(c, t.Capabilities, desired.Sources{})
 	nodes := int(c.Spec.Nodes())
@@ -149,7 +150,7 @@ func Remember(classes []Class, last *v1alpha1.SplitPlan) {
 	for i := range classes {
 		for _, was := range last.Classes {
 			if was.Name == classes[i].Name {
-				classes[i].SeenRate = number(was.PublishRate)
+				classes[i].SeenRate = numbers.Float(was.PublishRate)
 			}
 		}
 	}
@@ -184,3 +185,6 @@ func Names(s *v1alpha1.ClusterSplit, key string) bool {
 		return c.ClusterRef != nil && KeyOf(*c.ClusterRef, s.Namespace) == key
 	})
 }
+
+// MostClasses that a split may have.
+const MostClasses = 32

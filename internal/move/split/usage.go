@@ -40,11 +40,11 @@ type Use struct {
 	helped bool
 	// FindReplyPaths sets the rest. replyQueue gets messages through replyExchange, which only this instance has.
 	replyQueue    *broker.Queue
-	replyExchange string
+	ReplyExchange string
 	// repliesByExchange: it is known to have published to such an exchange.
 	repliesByExchange bool
-	// mayHideReplies: its vhost has direct replies, and its counters do not show whether it gets some.
-	mayHideReplies bool
+	// MayHideReplies: its vhost has direct replies, and its counters do not show whether it gets some.
+	MayHideReplies bool
 }
 
 // Identity of its application.
@@ -60,22 +60,23 @@ func (u *Use) CallsDirectly() bool { return u.DirectReplies != nil && *u.DirectR
 
 // MayCallDirectly reports whether it only publishes, and its traffic does not rule out direct reply-to.
 func (u *Use) MayCallDirectly() bool {
-	return u.CallsDirectly() || (u.DirectReplies == nil && u.Published > 0 && u.Polls+u.Delivered == 0 && u.consumesNothing())
+	return u.CallsDirectly() || (u.DirectReplies == nil && u.Published > 0 && u.Polls+u.Delivered == 0 && u.ConsumesNothing())
 }
 
-func (u *Use) consumesNothing() bool { return len(u.Consumes)+len(u.Temporary) == 0 }
+// ConsumesNothing reports whether the connection has no consumer.
+func (u *Use) ConsumesNothing() bool { return len(u.Consumes)+len(u.Temporary) == 0 }
 
 // Publishes reports whether it, or its application on its behalf, is known to have published.
 func (u *Use) Publishes() bool { return u.Published > 0 || u.helped }
 
 // Calls reports whether it has made requests whose replies cannot cross clusters.
 func (u *Use) Calls() bool {
-	return u.CallsDirectly() || u.answeredByExchange() || (len(u.Replies) > 0 && u.Publishes())
+	return u.CallsDirectly() || u.AnsweredByExchange() || (len(u.Replies) > 0 && u.Publishes())
 }
 
 // Answered reports whether it is known to have received a reply.
 func (u *Use) Answered() bool {
-	return u.CallsDirectly() || u.answeredByExchange() ||
+	return u.CallsDirectly() || u.AnsweredByExchange() ||
 		slices.ContainsFunc(u.Replies, func(q *broker.Queue) bool { return *cmp.Or(q.Published, new(int64)) > 0 })
 }
 
@@ -87,16 +88,6 @@ func (u *Use) Serves() bool {
 
 // MayServe reports whether it consumes, and nothing rules out that it replies.
 func (u *Use) MayServe() bool { return u.Serves() || (len(u.Consumes) > 0 && u.Delivered == 0) }
-
-// PolledQueues returns the names of the queues of a vhost that have been polled. A poller without details may poll any of them.
-func PolledQueues(v *topology.Vhost) (names []string) {
-	for i := range v.Queues {
-		if q := &v.Queues[i]; q.Polled != nil && *q.Polled > 0 {
-			names = append(names, q.Name)
-		}
-	}
-	return names
-}
 
 // Uses joins the connections of a vhost with its consumers, sorted by name. A connection that only the consumers name has no counters.
 func Uses(v *topology.Vhost, connections []broker.ClientConnection, consumers func(queue string) []broker.Consumer) []*Use {
@@ -144,7 +135,7 @@ func (u *Use) add(q *broker.Queue, bound bool) {
 func noteHelpers(all []*Use) {
 	helpers := map[Identity]bool{}
 	for _, u := range all {
-		if u.Published > 0 && u.consumesNothing() && !u.CallsDirectly() {
+		if u.Published > 0 && u.ConsumesNothing() && !u.CallsDirectly() {
 			helpers[u.Identity()] = true
 		}
 	}

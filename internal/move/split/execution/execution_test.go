@@ -18,6 +18,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/migration"
 	"github.com/warren-mq/warren/internal/move/routes"
 	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/planner"
 	"github.com/warren-mq/warren/internal/move/split/splittest"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
@@ -341,7 +342,7 @@ func TestJudge(t *testing.T) {
 		return in
 	}
 	s := newSplit()
-	pages, err := split.Pages(s, split.Approved, split.Make(input()))
+	pages, err := split.Pages(s, split.Approved, planner.Make(input()))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -390,7 +391,7 @@ func TestJudge(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			in := input()
 			c.change(&in)
-			now := split.Make(in)
+			now := planner.Make(in)
 			m := &v1alpha1.QueueMigration{}
 			m.Spec.VHost = "/"
 			for _, name := range c.moved {

@@ -16,6 +16,7 @@ import (
 	warren "github.com/warren-mq/warren/client"
 	"github.com/warren-mq/warren/internal/move/routes"
 	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/planner"
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
@@ -82,7 +83,7 @@ func (r *retired) plan() *split.Plan {
 	}
 	WithRelays(r.s, r.approved, &in)
 	in.Reviewed = r.reviewed
-	return split.Make(in)
+	return planner.Make(in)
 }
 
 func (r *retired) approve() *split.Plan {
@@ -339,7 +340,7 @@ func TestSplitsThatDoNotFitTogether(t *testing.T) {
 	in.Source, in.Owner, in.Splits = *r.clusters["n/old"], relay.Owner(r.s), map[string]string{other: "ClusterSplit first"}
 	in.Source.Has.Exchanges = append(in.Source.Has.Exchanges, broker.Exchange{VHost: "/", Name: other + "0123456789abcdef-relay-durable"})
 	in.Migrated = map[Queue]string{{VHost: "/", Name: "a.calm"}: "n/a", {VHost: "/", Name: "b.q"}: "n/c"}
-	if plan := split.Make(in); found(plan, split.AlreadySplit) != "/ on old (ClusterSplit first)" || found(plan, split.AlreadyMoved) != "b.q (on c)" {
+	if plan := planner.Make(in); found(plan, split.AlreadySplit) != "/ on old (ClusterSplit first)" || found(plan, split.AlreadyMoved) != "b.q (on c)" {
 		t.Errorf("%+v", plan.Findings)
 	}
 }

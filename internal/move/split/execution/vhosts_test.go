@@ -6,6 +6,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/planner"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
@@ -37,7 +38,7 @@ func TestASplitWithoutASourceLeavesTheVHostsOfOthers(t *testing.T) {
 			in.Layout.Homes[key] = home
 		}
 
-		if got := strings.Join(split.Make(in).VHosts(), " "); got != c.want {
+		if got := strings.Join(planner.Make(in).VHosts(), " "); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}

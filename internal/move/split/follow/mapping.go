@@ -121,9 +121,9 @@ func mayMatch(matcher topology.Matcher, q *broker.Queue) bool {
 
 // samePolicy reports whether a target has an original with or without its storage keys.
 func samePolicy(key Key, original, has Value, target *reading) bool {
-	whole, _ := forVersion(key.Kind, original.Policy(key), target)
+	complete, _ := forVersion(key.Kind, original.Policy(key), target)
 	stripped, _ := forVersion(key.Kind, withoutStorageKeys(original.Policy(key)), target)
-	return has == whole || has == stripped
+	return has == complete || has == stripped
 }
 
 // carried reports whether a policy keeps the settings of a moved queue. It is written once and on one cluster, so it has to be restored,

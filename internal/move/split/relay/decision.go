@@ -154,7 +154,7 @@ func (d *Decision) Postpone(s *v1alpha1.ClusterSplit) {
 }
 
 // decision puts the results of the parts together.
-func (p parts) decision(snap *snapshot.Snapshot, out *effects.List) Decision {
+func (p results) decision(snap *snapshot.Snapshot, out *effects.List) Decision {
 	memory := Memory{
 		delays:      p.delays.Memory,
 		expiry:      p.leases.Memory,

@@ -25,8 +25,8 @@ import (
 	"github.com/warren-mq/warren/internal/move/split/relay/traffic"
 )
 
-// parts are the results of one decision.
-type parts struct {
+// results are the results of one decision.
+type results struct {
 	delays      *delays.Result
 	leases      *expiry.Result
 	copies      *copies.Result
@@ -44,7 +44,7 @@ type parts struct {
 func Next(in Input) Decision {
 	out := effects.New()
 	memory := in.Memory
-	var p parts
+	var p results
 
 	// Build the snapshot. Nothing changes it after this paragraph.
 	builder := snapshot.Read(snapshot.Input{Split: in.Split, Plan: in.Plan, Clusters: in.Clusters, Record: in.Record, Now: in.Now})
@@ -95,7 +95,7 @@ func Next(in Input) Decision {
 }
 
 // write decides the writes of a vhost, in the order in which each cluster gets them.
-func (p parts) write(snap *snapshot.Snapshot, v *snapshot.VHost, out *effects.List) {
+func (p results) write(snap *snapshot.Snapshot, v *snapshot.VHost, out *effects.List) {
 	// A sieve exists before the policy that names it.
 	p.subscribers.ForwardReplies(v, p.links, out)
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/warren-mq/warren/internal/move/flow"
 	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/planner"
 	"github.com/warren-mq/warren/internal/move/split/splittest"
 )
 
@@ -16,7 +17,7 @@ func TestThePlanStartsWithItsGain(t *testing.T) {
 		{Queue: flow.Queue{VHost: "/", Name: "events.all"}, Messages: 900},
 		{Queue: flow.Queue{VHost: "/", Name: "worker.resize-0"}, Messages: 100},
 	}}}}
-	plan := split.Make(in)
+	plan := planner.Make(in)
 
 	var text strings.Builder
 	if err := Text(&text, plan); err != nil {

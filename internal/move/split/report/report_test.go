@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/planner"
 	"github.com/warren-mq/warren/internal/move/split/splittest"
 	"github.com/warren-mq/warren/test/golden"
 )
@@ -36,7 +37,7 @@ func TestExample(t *testing.T) {
 func TestExampleWithRelays(t *testing.T) {
 	in := splittest.ExampleInput()
 	in.Options.Relays = split.RelaysIfNeeded
-	page, err := Page(split.Make(in), time.Date(2026, 12, 17, 7, 0, 0, 0, time.UTC))
+	page, err := Page(planner.Make(in), time.Date(2026, 12, 17, 7, 0, 0, 0, time.UTC))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/planner"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
 )
@@ -24,7 +25,7 @@ func capabilities(version string) broker.Capabilities {
 func ptr[T any](v T) *T { return &v }
 
 // Example is the plan of an old cluster with four classes of work, and with something in the way of it.
-func Example() *split.Plan { return split.Make(ExampleInput()) }
+func Example() *split.Plan { return planner.Make(ExampleInput()) }
 
 // ExampleInput is what Example is made of.
 func ExampleInput() split.Input {

@@ -46,20 +46,20 @@ func divisionOf(t *graph, groups []*group, load rates, match matcher) division {
 }
 
 // divisionsOf a broker, from the coarsest to the finest.
-func divisionsOf(in Input, whole *graph, load rates) []division {
-	vhosts := groupBy(whole.queues, func(q *queue) string { return q.VHost })
-	divisions := []division{divisionOf(whole, vhosts, load, matchVHosts)}
+func divisionsOf(in Input, allQueues *graph, load rates) []division {
+	vhosts := groupBy(allQueues.queues, func(q *queue) string { return q.VHost })
+	divisions := []division{divisionOf(allQueues, vhosts, load, matchVHosts)}
 
 	busiest := load.busiest(vhosts).prefix
 	matchNames := func(groups []*group) Class {
 		class := matchPrefixes(groups)
-		if len(vhosts)+len(whole.temporary) > 1 {
+		if len(vhosts)+len(allQueues.temporary) > 1 {
 			class.VHosts = []string{busiest}
 		}
 		return class
 	}
 
-	total := load.of(whole.queues)
+	total := load.of(allQueues.queues)
 	for _, most := range []float64{total, total / float64(2*in.MaxClasses)} {
 		t := topologyOf(in, func(vhost string) bool { return vhost == busiest })
 		groups := apartFromTheirOrigins(t, load.refine(byPrefix(t.queues, 0), most))
@@ -69,16 +69,16 @@ func divisionsOf(in Input, whole *graph, load rates) []division {
 }
 
 // byLoad makes the busiest cluster as light as it can. It returns one class if no split is worthwhile.
-func byLoad(in Input, whole *graph) Suggestion {
+func byLoad(in Input, allQueues *graph) Suggestion {
 	in.Source.Traffic = in.Source.Traffic.WithDeadLetters(in.Source.Has.Queues, in.Source.Has.Bindings)
 	model := in.Source.Traffic
-	load := ratesOf(model, whole.queues)
-	divisions := divisionsOf(in, whole, load)
-	sizes := sizerOf(in, whole.queues, load)
+	load := ratesOf(model, allQueues.queues)
+	divisions := divisionsOf(in, allQueues, load)
+	sizes := sizerOf(in, allQueues.queues, load)
 
-	undivided := newSearch(in, nil, whole.queues, load).evaluate(nil, 1)
+	undivided := newSearch(in, nil, allQueues.queues, load).evaluate(nil, 1)
 	unsplit := Suggestion{
-		Classes: []Class{restOf(whole.queues, undivided.forecast, sizes)},
+		Classes: []Class{restOf(allQueues.queues, undivided.forecast, sizes)},
 		Basis:   "No split would add capacity. " + remedy(divisions[len(divisions)-1].units, load, model.Rate()),
 	}
 
@@ -90,15 +90,15 @@ func byLoad(in Input, whole *graph) Suggestion {
 				continue
 			}
 
-			s := newSearch(in, d.units, whole.queues, load)
+			s := newSearch(in, d.units, allQueues.queues, load)
 			found := s.best(count)
 			gain := found.forecast.Gain()
-			if gain < worthwhile*bestGain || !d.restWorks(found, whole, load) {
+			if gain < worthwhile*bestGain || !d.restWorks(found, allQueues, load) {
 				continue
 			}
 
 			lowest, _ := model.LowestGain(s.layout(found.clusters, count), count)
-			suggestion, fits := d.suggestion(found, whole, load, sizes)
+			suggestion, fits := d.suggestion(found, allQueues, load, sizes)
 			switch {
 			case lowest < 1:
 				unsplit.Basis = fmt.Sprintf(tooUncertain, lowest, gain)
@@ -135,18 +135,18 @@ func basisOf(model *flow.Model, lowest, gain float64) string {
 }
 
 // restWorks reports whether the last class would have more than idle, delay and error queues.
-func (d division) restWorks(found assignment, whole *graph, load rates) bool {
+func (d division) restWorks(found assignment, allQueues *graph, load rates) bool {
 	if slices.Contains(found.clusters, 0) || len(d.units) == mostUnits {
 		return true
 	}
 
-	return d.graph != whole && slices.ContainsFunc(whole.queues, func(q *queue) bool {
+	return d.graph != allQueues && slices.ContainsFunc(allQueues.queues, func(q *queue) bool {
 		return q.VHost != d.graph.queues[0].VHost && load[q.key()] > 0 && !q.auxiliary()
 	})
 }
 
 // suggestion writes an assignment as classes, unless they exceed the limits of a ClusterSplit.
-func (d division) suggestion(found assignment, whole *graph, load rates, sizes sizer) (s Suggestion, fits bool) {
+func (d division) suggestion(found assignment, allQueues *graph, load rates, sizes sizer) (s Suggestion, fits bool) {
 	members := make([]unit, len(found.forecast.After))
 	for i, u := range d.units {
 		member := &members[found.clusters[i]]
@@ -181,7 +181,7 @@ func (d division) suggestion(found assignment, whole *graph, load rates, sizes s
 		}
 	}
 
-	rest := slices.DeleteFunc(slices.Clone(whole.queues), func(q *queue) bool { return placed[q.key()] })
+	rest := slices.DeleteFunc(slices.Clone(allQueues.queues), func(q *queue) bool { return placed[q.key()] })
 	s.Classes = append(s.Classes, restOf(rest, found.forecast, sizes))
 	s.SharedQueues = d.ties.sharedPatterns(d.graph, classOf)
 	return s, true
@@ -201,7 +201,7 @@ func remedy(units []unit, load rates, total float64) string {
 	}
 	if movable < total/2 {
 		return "Most messages go to temporary, delay or error queues, or to streams, which get no class of their own. " +
-			"Move whole applications to another cluster" + scaleUp
+			"Move allQueues applications to another cluster" + scaleUp
 	}
 
 	busiest := units[0]

@@ -129,16 +129,16 @@ func crossingsFrom(snap *snapshot.Snapshot, cluster *snapshot.Cluster, model *fl
 func (p *publisher) add(snap *snapshot.Snapshot, f flow.Flow) {
 	var crossed []*crossing
 	local := 0.0
-	for _, part := range f.Copies {
-		q := relayOf(snap, p.from, part.Queue)
+	for _, delivery := range f.Copies {
+		q := relayOf(snap, p.from, delivery.Queue)
 		if q == nil {
-			local += part.Messages
+			local += delivery.Messages
 			continue
 		}
 
 		c := p.crossingTo(q)
 		c.queues[q.Name] = q
-		c.rate += part.Messages
+		c.rate += delivery.Messages
 		c.estimated = c.estimated || f.Estimated
 		crossed = append(crossed, c)
 	}

@@ -200,8 +200,8 @@ func (v *VHost) findLinks(s *Site) {
 }
 
 // addLink merges one part of a link with those found before. It ignores links of other splits, and to clusters outside the plan.
-func (v *VHost) addLink(part Link) {
-	fromHash, toHash, ours := v.Names.LinkEnds(part.Name)
+func (v *VHost) addLink(seen Link) {
+	fromHash, toHash, ours := v.Names.LinkEnds(seen.Name)
 	if !ours {
 		return
 	}
@@ -211,12 +211,12 @@ func (v *VHost) addLink(part Link) {
 		return
 	}
 
-	known := v.links[part.Name]
-	part.VHost = v.Name
-	part.From = v.Sites[from].Key
-	part.To = v.Sites[to].Key
-	part.Out = cmp.Or(part.Out, known.Out)
-	part.Into = cmp.Or(part.Into, known.Into)
-	part.Queue = cmp.Or(v.QueueOf(part.Out), v.QueueOf(part.Into))
-	v.links[part.Name] = part
+	known := v.links[seen.Name]
+	seen.VHost = v.Name
+	seen.From = v.Sites[from].Key
+	seen.To = v.Sites[to].Key
+	seen.Out = cmp.Or(seen.Out, known.Out)
+	seen.Into = cmp.Or(seen.Into, known.Into)
+	seen.Queue = cmp.Or(v.QueueOf(seen.Out), v.QueueOf(seen.Into))
+	v.links[seen.Name] = seen
 }

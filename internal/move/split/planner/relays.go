@@ -1,0 +1,245 @@
+package planner
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
+)
+
+// MostLinks is the number of relays that a split may have.
+const MostLinks = 10_000
+
+// usualInFlight is the default of migration.maxInFlight.
+const usualInFlight = 10
+
+// crosses reports whether messages would have to cross clusters.
+func crosses(p *split.Plan) bool {
+	return slices.ContainsFunc(p.Findings, func(f split.Finding) bool {
+		return f.Code == split.SharedExchange || f.Code == split.DeadLettersLeave || f.Code == split.AlternateLeaves
+	})
+}
+
+// beginRelays adds the rules to the plan, and reports the settings that relays cannot honour.
+func (p *planner) beginRelays() {
+	r := &split.Relays{Source: p.in.Source.Identity, RelayRules: p.in.Rules()}
+	p.plan.Relays, p.links = r, map[split.Direction]int{}
+	for _, c := range p.in.Classes {
+		if c.Strict {
+			p.find(split.RelaysUnsupported, "ordering Strict of class "+c.Name)
+		}
+		if c.Fenced {
+			p.find(split.RelaysUnsupported, "fencedUsers of class "+c.Name)
+		}
+		if c.ServiceFault != "" {
+			p.find(split.ServiceUnusable, c.Name+" ("+c.ServiceFault+")")
+		}
+	}
+	if p.in.Options.Throttled {
+		p.find(split.RelaysUnsupported, "migration.messagesPerSecond")
+	}
+	if clients := p.in.Source.Clients; clients == nil || clients.Unknown != "" { // otherwise the plan names each caller
+		p.find(split.RepliesDoNotCross, "direct reply-to")
+	}
+	if n := p.in.Options.MaxInFlight; n != 0 && n != usualInFlight {
+		p.find(split.SettingsIgnored, "migration.maxInFlight")
+	}
+	if p.in.Options.Shovel {
+		p.find(split.SettingsIgnored, "migration.strategy")
+	}
+}
+
+// relays decides the reach of each queue, and gives every target all exchanges.
+func (v *vhost) relays() {
+	if v.all == 0 {
+		return // nothing leaves the source
+	}
+	v.all = 1<<len(v.plan.Targets) - 1
+	for _, e := range v.has.Exchanges {
+		v.needed[e.Name] = v.all
+	}
+	reachable := v.plan.Relays.Reachable(v.has.Queues, v.has.Bindings)
+	for i, q := range v.queues {
+		switch {
+		case q.TargetType == "" && bitOf(q) != 1<<onSource: // its application declares it, or it has no class yet
+		case q.Shared && q.TargetType != "":
+			q.Relay = split.SharedReach(&v.has.Queues[i])
+		case reachable(q.Name, v.plan.Relays.Class(q.Class)):
+			q.Relay = split.Everywhere
+		case q.TargetType != "":
+			q.Relay = split.SourceAndTarget
+		}
+		if q.Relay != "" && cmp.Or(q.TargetType, q.Type) == broker.Classic {
+			v.classic[q.Policy] |= v.all
+		}
+	}
+	v.cycles()
+	for i, q := range v.queues {
+		v.judgeRelay(q, &v.has.Queues[i])
+	}
+}
+
+// judgeRelay counts the links of a queue, and reports what they cannot keep.
+func (v *vhost) judgeRelay(q *split.Queue, has *broker.Queue) {
+	if nature := definitions.Nature(has); nature != "" && nature != definitions.OfFederation && !v.anyKey[q.Name] && v.keys[q.Name] == nil {
+		v.find(split.RepliesDoNotCross, v.named(q.Name))
+	}
+	if q.Relay == "" || q.Relay == split.LocalCopies {
+		return
+	}
+	v.count(q)
+	v.judgeArguments(q, has)
+	if q.Relay == split.SourceAndTarget {
+		v.note(q, split.NotRelayedEverywhere, "")
+	}
+}
+
+// judgeArguments reports the settings of a queue that affect its relays or links.
+func (v *vhost) judgeArguments(q *split.Queue, has *broker.Queue) {
+	switch argument, plugins := split.NeedsOutbox(has), v.in.Source.Plugins; {
+	case argument == "":
+	case q.Fate != split.Stays && plugins != nil && !split.HasAll(plugins, split.ShovelPlugins):
+		v.block(q, split.RelayDropsMessages, argument)
+	default:
+		v.note(q, split.UsesOutbox, argument)
+	}
+	if split.DeadLettersRejected(has) && !v.in.Relayed {
+		v.block(q, split.RejectsToDeadLetters, "")
+	}
+	for _, argument := range []string{"x-message-ttl", "x-max-length", "x-max-length-bytes"} {
+		if has.Arguments[argument] != nil {
+			v.note(q, split.RelayLimited, argument)
+			break
+		}
+	}
+}
+
+// count the links of a queue, as they are when it has moved.
+func (v *vhost) count(q *split.Queue) {
+	link := split.Direction{To: v.plan.Source}
+	if q.Fate != split.Stays {
+		link.Class, link.To = q.Class, v.plan.Targets[q.TargetIndex].Name
+	}
+	if q.Fate != split.Stays && !v.fromTarget() {
+		v.links[split.Direction{From: v.plan.Source, Class: link.Class, To: link.To}]++
+		v.plan.Relays.Links++
+	}
+	for i, t := range v.plan.Targets {
+		if link.From = t.Name; relayOn(q, i) {
+			v.links[link]++
+			v.plan.Relays.Links++
+		}
+	}
+}
+
+// relayOn reports whether target number i has a relay of the queue for good.
+func relayOn(q *split.Queue, i int) bool {
+	return q.Relay == split.Everywhere && (q.TargetIndex != i || q.Fate == split.Stays)
+}
+
+// queueOn returns the queue as target number i has it, and whether it does.
+func queueOn(q *split.Queue, i int, has broker.Queue) (broker.Queue, bool) {
+	if q.TargetType == "" && q.Relay != "" {
+		return split.RelayOf(has), true
+	}
+	has.Type, has.Arguments = q.TargetType, q.Arguments
+	return has, (q.Shared && q.TargetType != "") || bitOf(q) == 1<<i || q.Relay == split.Everywhere || q.Relay == split.LocalCopies
+}
+
+// elsewhere checks that the other targets accept the declarations of a queue's applications too.
+func (v *vhost) elsewhere(q *split.Queue, has *broker.Queue) {
+	own := q.Target
+	defer func() { q.Target = own }()
+	for _, sent := range v.plan.Targets {
+		if q.Relay == "" || q.Relay == split.SourceAndTarget || q.Fate == split.Blocked || sent.Key == own {
+			continue
+		}
+		q.Target = sent.Key
+		v.declarations(q)
+		if !has.Durable && deniesTransient(v.in.Targets[sent.Key]) {
+			v.block(q, split.TransientDenied, "on "+sent.Name)
+		}
+	}
+}
+
+// existing checks the queues that target number i has already.
+func (p *planner) existing(i int, queues []broker.Queue) {
+	for at := range queues {
+		there := &queues[at]
+		v, q := p.queue(there.VHost, there.Name)
+		used := *cmp.Or(there.Messages, new(int64))+*cmp.Or(there.Consumers, new(int64)) > 0
+		switch {
+		case q == nil && definitions.Nature(there) == "" && !ownership.IsRelay(there) && !p.in.Relayed:
+			p.plan.Relays.Foreign = append(p.plan.Relays.Foreign, split.Object{VHost: there.VHost, Name: there.Name})
+		case p.keepsDelayed(i, there):
+		case q != nil && relayOn(q, i) && used && !ownership.IsRelay(there):
+			v.block(q, split.RelayNameTaken, "on "+p.plan.Targets[i].Name)
+		}
+	}
+}
+
+// allFixed reports what target number i cannot change. Its running relays follow the declarations of applications, and block nothing.
+func (p *planner) allFixed(i int, findings []definitions.Finding, queues []broker.Queue) {
+	relays := map[split.Object]bool{}
+	for at := range queues {
+		if q := &queues[at]; p.in.Relayed && ownership.IsRelay(q) {
+			relays[split.Object{VHost: q.VHost, Name: q.Name}] = true
+		}
+	}
+	for _, finding := range findings {
+		if finding.Kind == definitions.KindQueue && relays[split.Object{VHost: finding.VHost, Name: finding.Name}] {
+			if _, q := p.queue(finding.VHost, finding.Name); q == nil || !q.Unchanged {
+				p.find(split.RelayRedeclared, finding.Name+" on "+p.plan.Targets[i].Name+" ("+finding.What+")")
+			}
+		} else {
+			p.fixed(i, finding)
+		}
+	}
+}
+
+// concludeRelays sums up their cost.
+func (p *planner) concludeRelays() {
+	r := p.plan.Relays
+	for direction, n := range p.links {
+		direction.Links = n
+		r.Directions = append(r.Directions, direction)
+	}
+	slices.SortFunc(r.Directions, func(a, b split.Direction) int {
+		return cmp.Or(cmp.Compare(a.Class, b.Class), cmp.Compare(a.From, b.From))
+	})
+	p.budgets()
+	cost := fmt.Sprintf("%s, each with a shovel and a connection; %s", split.Counted(r.Links, "relays"), p.relayMemory())
+	if p.find(split.UsesRelays, p.plan.Source+" ("+cost+")"); r.Links > MostLinks {
+		p.find(split.TooManyRelays, fmt.Sprintf("%s (%d relays)", p.plan.Source, r.Links))
+	}
+	classes, moving := map[split.Object]string{}, map[string]bool{}
+	for i := range p.plan.Queues {
+		if q := &p.plan.Queues[i]; q.Relay != "" && q.Fate != split.Stays && !p.from.reclassifies(q) {
+			classes[q.Object()], moving[q.Class] = q.Class, moving[q.Class] || !q.Unchanged
+		}
+	}
+	for _, shared := range r.SharedConnections(p.in.Source.Consumers, classes) {
+		if slices.ContainsFunc(shared.Classes, func(class string) bool { return moving[class] }) {
+			p.find(split.SharedConnection, shared.String())
+		}
+	}
+}
+
+// withoutRelays hides the policies that protect relays, so that a plan is the same before and after they exist.
+func (v *vhost) withoutRelays() {
+	ours := func(name *string) bool { return name != nil && ownership.OfName(*name) == ownership.Split }
+	for i := range v.has.Queues {
+		if q := &v.has.Queues[i]; ours(q.Policy) || ours(q.OperatorPolicy) {
+			q.Policy, q.OperatorPolicy, q.EffectiveDefinition = nil, nil, nil
+		}
+	}
+	for i := range v.has.Exchanges {
+		if e := &v.has.Exchanges[i]; ours(e.Policy) {
+			e.Policy = nil
+		}
+	}
+}
