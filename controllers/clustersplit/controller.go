@@ -42,7 +42,7 @@ type Reconciler struct {
 	// following is what each split has seen of users and policies.
 	following reconciler.Memo[types.UID, *following]
 
-	followers followers
+	listeners listeners
 	meters    meters
 	intervals reconciler.Memo[types.UID, *interval]
 }
@@ -148,7 +148,7 @@ func (r *Reconciler) SetupWithManager(manager ctrl.Manager) error {
 		Watches(&v1alpha1.WorkloadCluster{}, handler.EnqueueRequestsFromMapFunc(r.splitsOf), builder.WithPredicates(predicate.Or(reconciler.ReadinessMoved, reconciler.GrantsMoved))).
 		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(r.splitsOfNode), builder.WithPredicates(deletionBegins)).
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(r.splitsOfNode), builder.WithPredicates(deletionBegins)).
-		WatchesRawSource(&r.followers).
+		WatchesRawSource(&r.listeners).
 		WatchesRawSource(&r.meters).
 		WithOptions(r.ControllerOptions()).
 		Complete(r.Wrapped(r))

@@ -47,7 +47,7 @@ func (r migrationEngine) Execute(ctx context.Context, st *state) (*execution.Pro
 }
 
 // steer hands the limits of the split to its migrations. With hold, or without a valid approval, no further queue begins.
-func (r *Reconciler) steer(ctx context.Context, st *state, hold bool) (*execution.Progress, error) {
+func (r *Reconciler) steer(ctx context.Context, st *state, blocked bool) (*execution.Progress, error) {
 	if st.Execution == nil || st.failure != nil {
 		return nil, nil
 	}
@@ -57,7 +57,7 @@ func (r *Reconciler) steer(ctx context.Context, st *state, hold bool) (*executio
 		}
 		return nil, nil
 	}
-	edits := execution.Steer(st.Object, st.migrations, nil, hold || st.Execution.held(), st.Execution.Left)
+	edits := execution.Steer(st.Object, st.migrations, nil, blocked || st.Execution.blocked(), st.Execution.Left)
 	return new(execution.ProgressOf(st.migrations)), r.Writer.Edits(ctx, edits)
 }
 

@@ -163,7 +163,7 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 
 	// Consumers may write to an inlet before its link delivers through it.
 	retried := r.permitRetries(ctx, s, all, retiring)
-	in.Hold = cmp.Or(in.Hold, retried.hold(), r.holdForFollowing(s))
+	in.Obstacle = cmp.Or(in.Obstacle, retried.obstacle(), r.obstacleOfFollowing(s))
 
 	// The Services follow the recorded status, and the decision needs to know where they lead afterwards.
 	services, servicesErr := r.switchServices(ctx, relay.Current(s, approved.Plan), approved.Plan, all[0].Where.Hosts)
@@ -195,15 +195,15 @@ func (r *Reconciler) relayInput(ctx context.Context, s *v1alpha1.ClusterSplit, a
 	if err != nil {
 		return relay.Input{}, err
 	}
-	hold, err := r.holdForBackups(ctx, all, approved.Hold)
+	obstacle, err := r.obstacleOfBackups(ctx, all, approved.Obstacle)
 	if err != nil {
 		return relay.Input{}, err
 	}
 
-	r.observeOffers(ctx, s, approved.Plan, all, hold)
+	r.observeOffers(ctx, s, approved.Plan, all, obstacle)
 	observeAdmission(ctx, all, relay.Retiring(s, approved.Plan, r.Now()), previous.record)
 
-	in := relay.Input{Split: s, Plan: approved.Plan, Prepared: approved.Prepared, Hold: hold, Departed: departed,
+	in := relay.Input{Split: s, Plan: approved.Plan, Prepared: approved.Prepared, Obstacle: obstacle, Departed: departed,
 		Memory: previous.memory, Record: previous.record, Rehearsal: &previous.rehearsal}
 	for _, m := range all {
 		in.Clusters = append(in.Clusters, m.seen)
@@ -212,14 +212,14 @@ func (r *Reconciler) relayInput(ctx context.Context, s *v1alpha1.ClusterSplit, a
 	return in, err
 }
 
-// holdForBackups returns what the next cutover waits for: hold, or else a backup of one of the clusters.
-func (r *Reconciler) holdForBackups(ctx context.Context, all members, hold string) (string, error) {
+// obstacleOfBackups returns what the next cutover waits for: hold, or else a backup of one of the clusters.
+func (r *Reconciler) obstacleOfBackups(ctx context.Context, all members, obstacle string) (string, error) {
 	var clusters []*v1alpha1.WorkloadCluster
 	for _, m := range all {
 		clusters = append(clusters, cmp.Or(m.At.Cluster, m.Behind))
 	}
 	running, err := r.RunningBackup(ctx, clusters...)
-	return cmp.Or(hold, running), err
+	return cmp.Or(obstacle, running), err
 }
 
 // departed reads from the routes which classes are on their targets, while the status does not record it.

@@ -27,22 +27,22 @@ const (
 	burstLasts    = 5 * time.Second
 	// renewInterval is how often the queue of events is used, so that it does not expire. Reading its length is no use.
 	renewInterval = time.Minute
-	// followFor is how long a cluster's events are followed after the last reconcile that asked for them, beside the time of readings.
-	followFor = 3 * longestPoll
+	// listenFor is how long a cluster's events are followed after the last reconcile that asked for them, beside the time of readings.
+	listenFor = 3 * longestPoll
 )
 
-// followers act as soon as a cluster of a split reports a declaration. An event is only a reason to read the clusters, so
+// listeners act as soon as a cluster of a split reports a declaration. An event is only a reason to read the clusters, so
 // one that is lost costs a poll interval.
-type followers struct {
+type listeners struct {
 	mu sync.Mutex
 	// ctx and queue are the controller's.
 	ctx   context.Context
 	queue workqueue.TypedDelayingInterface[reconcile.Request]
 	// all by the name of their queue, which is different for each split and cluster.
-	all map[string]*follower
+	all map[string]*listener
 }
 
-type follower struct {
+type listener struct {
 	api broker.Client
 	// eventVHost has the queue of events, and vhosts are those of the split.
 	eventVHost string
@@ -58,10 +58,10 @@ type follower struct {
 }
 
 // Start implements source.Source.
-func (f *followers) Start(ctx context.Context, queue workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
+func (f *listeners) Start(ctx context.Context, queue workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.ctx, f.queue, f.all = ctx, queue, map[string]*follower{}
+	f.ctx, f.queue, f.all = ctx, queue, map[string]*listener{}
 	return nil
 }
 
@@ -91,9 +91,9 @@ func (r *Reconciler) follow(s *v1alpha1.ClusterSplit, all members, vhosts []stri
 	copyIn := func(ctx context.Context, vhosts []string) bool { return r.copyDeclarations(ctx, between, vhosts) }
 
 	// The next reconcile may read the clusters for a plan, and then for the relays.
-	until := time.Now().Add(followFor + 3*pause)
+	until := time.Now().Add(listenFor + 3*pause)
 
-	f := &r.followers
+	f := &r.listeners
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.ctx == nil { // the controller has not started its sources
@@ -104,13 +104,13 @@ func (r *Reconciler) follow(s *v1alpha1.ClusterSplit, all members, vhosts []stri
 		if f.all[name] == nil {
 			go f.run(name, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(s)})
 		}
-		f.all[name] = &follower{api: m.Client, eventVHost: m.eventVHost, vhosts: vhosts, until: until, pause: pause, copyIn: copyIn,
+		f.all[name] = &listener{api: m.Client, eventVHost: m.eventVHost, vhosts: vhosts, until: until, pause: pause, copyIn: copyIn,
 			clustered: len(m.seen.Nodes) > 1}
 	}
 }
 
 // current returns nil when a follower is to end.
-func (f *followers) current(name string) *follower {
+func (f *listeners) current(name string) *listener {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.ctx.Err() != nil || time.Now().After(f.all[name].until) {
@@ -119,7 +119,7 @@ func (f *followers) current(name string) *follower {
 	return f.all[name]
 }
 
-func (f *followers) run(name string, request reconcile.Request) {
+func (f *listeners) run(name string, request reconcile.Request) {
 	log := ctrl.LoggerFrom(f.ctx).WithValues("ClusterSplit", request)
 	ctx := writelog.WithReason(ctrl.LoggerInto(f.ctx, log), "following the declarations of applications")
 	events := subscription{queue: name}
@@ -148,7 +148,7 @@ func (f *followers) run(name string, request reconcile.Request) {
 }
 
 // vhostsOf returns those of the split in which an application has declared something.
-func (f *follower) vhostsOf(declared []broker.Declaration) (vhosts []string) {
+func (f *listener) vhostsOf(declared []broker.Declaration) (vhosts []string) {
 	for _, d := range declared {
 		if slices.Contains(f.vhosts, d.VHost) && ownership.OfName(d.Name) != ownership.Split {
 			vhosts = append(vhosts, d.VHost)
@@ -159,7 +159,7 @@ func (f *follower) vhostsOf(declared []broker.Declaration) (vhosts []string) {
 }
 
 // tryCopy recovers a panic as controller-runtime does for a reconcile, so that one split cannot end the operator.
-func (f *follower) tryCopy(ctx context.Context, vhosts []string) (done bool) {
+func (f *listener) tryCopy(ctx context.Context, vhosts []string) (done bool) {
 	defer func() {
 		if cause := recover(); cause != nil {
 			ctrl.LoggerFrom(ctx).Error(fmt.Errorf("panic: %v", cause), "cannot copy a declaration; a reconcile follows")

@@ -22,8 +22,8 @@ type following struct {
 	encoded, stored []byte
 	// seldom is by the key of a cluster.
 	seldom map[string]seldomRead
-	// hold is what cutovers wait for.
-	hold string
+	// obstacle is what cutovers wait for.
+	obstacle string
 }
 
 // followingDecision is what the users, permissions, limits and policies of the targets need.
@@ -67,9 +67,9 @@ func (r *Reconciler) decideFollowing(ctx context.Context, s *v1alpha1.ClusterSpl
 
 	state.record = decision.Record
 	state.encoded = encoded
-	state.hold = decision.Pending
+	state.obstacle = decision.Pending
 	if len(decision.Problems) > 0 {
-		state.hold = "a fix: " + decision.Problems[0]
+		state.obstacle = "a fix: " + decision.Problems[0]
 	}
 
 	// A lost vhost can look like one that a user has deleted, which would leave the plan.
@@ -99,10 +99,10 @@ func differenceWarnings(differences []string) (warnings []string) {
 	return warnings
 }
 
-// holdForFollowing returns what cutovers wait for; "" if the targets had their users and policies at the last reconcile.
-func (r *Reconciler) holdForFollowing(s *v1alpha1.ClusterSplit) string {
+// obstacleOfFollowing returns what cutovers wait for; "" if the targets had their users and policies at the last reconcile.
+func (r *Reconciler) obstacleOfFollowing(s *v1alpha1.ClusterSplit) string {
 	if state := r.following.Get(s.UID); state != nil {
-		return state.hold
+		return state.obstacle
 	}
 	return ""
 }

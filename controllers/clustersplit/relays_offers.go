@@ -16,8 +16,8 @@ import (
 const longestFix = 1024
 
 // observeOffers reads what the clusters of the next cutovers offer their clients. A split at rest reads nothing.
-func (r *Reconciler) observeOffers(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, all members, hold string) {
-	mayBegin := hold == "" && schedule.Outside(s.Spec.Migration.Window, r.Now()) == ""
+func (r *Reconciler) observeOffers(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan, all members, obstacle string) {
+	mayBegin := obstacle == "" && schedule.Outside(s.Spec.Migration.Window, r.Now()) == ""
 	origins, targets := execution.NextEnds(relay.Current(s, plan), plan, mayBegin)
 
 	for _, m := range all {

@@ -24,8 +24,8 @@ type retryOutcome struct {
 	failure           error
 }
 
-// hold is what cutovers wait for. That of any class can make the messages of a consumer cross clusters.
-func (o retryOutcome) hold() string {
+// obstacle is what cutovers wait for. That of any class can make the messages of a consumer cross clusters.
+func (o retryOutcome) obstacle() string {
 	switch {
 	case o.failure != nil:
 		return "a fix: " + o.failure.Error()

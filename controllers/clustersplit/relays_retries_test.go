@@ -72,7 +72,7 @@ func TestInletGrantsAreMaintained(t *testing.T) {
 		all := members{{End: reconciler.End{Broker: observe.Alone(api, time.Now)},
 			seen: &relay.Cluster{VHosts: map[string]*relay.VHost{"/": reading}}}}
 
-		hold := new(Reconciler).permitRetries(t.Context(), s, all, nil).hold()
+		hold := new(Reconciler).permitRetries(t.Context(), s, all, nil).obstacle()
 		if strings.Contains(api.current.Write, "warren-") != c.granted || (hold != "") != c.holds {
 			t.Errorf("%s: the permission is %q, and cutovers wait for %q", name, api.current.Write, hold)
 		}

@@ -41,7 +41,7 @@ type known struct {
 
 // proceeds reports whether this reconcile has made a plan that is approved and may be executed.
 func (st *state) proceeds() bool {
-	return st.failure == nil && st.Plan != nil && st.Execution != nil && !st.Execution.held()
+	return st.failure == nil && st.Plan != nil && st.Execution != nil && !st.Execution.blocked()
 }
 
 // atRest reports whether nothing waits for a new plan.
@@ -50,7 +50,7 @@ func (st *state) atRest() bool {
 		return false
 	}
 	e := st.Execution
-	return e == nil || (e.Left == 0 && e.Preparing == "" && e.Problem == nil && (st.relays == nil || st.relays.Hold == ""))
+	return e == nil || (e.Left == 0 && e.Preparing == "" && e.Problem == nil && (st.relays == nil || st.relays.Obstacle == ""))
 }
 
 func (r *Reconciler) recall(s *v1alpha1.ClusterSplit) *state {

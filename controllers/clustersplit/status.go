@@ -49,8 +49,8 @@ type Execution struct {
 	Problem *status.Problem
 }
 
-// held reports whether no further queue may begin.
-func (e *Execution) held() bool { return !e.Approval.Stands || e.Problem != nil }
+// blocked reports whether no further queue may begin.
+func (e *Execution) blocked() bool { return !e.Approval.Stands || e.Problem != nil }
 
 // figuresAge is how long figures stand that are not what they were: messages come and go all the time.
 const figuresAge = 10 * time.Minute

@@ -55,7 +55,7 @@ func (r *Reconciler) syncTargets(ctx context.Context, st *state) error {
 				st.Targets.noteMoreOpen(at.Cluster, class, origin)
 				origin = nil
 			}
-			err = r.followTemplate(ctx, s, class, current[at.Key], origin, st.Targets)
+			err = r.applyTemplate(ctx, s, class, current[at.Key], origin, st.Targets)
 			st.Targets.noteFailure(err)
 		}
 	}
@@ -78,7 +78,7 @@ func (r *Reconciler) recordNeeds(ctx context.Context, at target.Target, class v1
 	return next, err
 }
 
-func (r *Reconciler) followTemplate(ctx context.Context, s *v1alpha1.ClusterSplit, class v1alpha1.SplitClass, c, origin *v1alpha1.WorkloadCluster,
+func (r *Reconciler) applyTemplate(ctx context.Context, s *v1alpha1.ClusterSplit, class v1alpha1.SplitClass, c, origin *v1alpha1.WorkloadCluster,
 	out *Targets,
 ) (err error) {
 	if stalled := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionStalled); stalled != nil {
@@ -87,7 +87,7 @@ func (r *Reconciler) followTemplate(ctx context.Context, s *v1alpha1.ClusterSpli
 
 	if targets.Pending(c, class, origin) {
 		if s.Spec.Paused {
-			out.Held = append(out.Held, class.Name)
+			out.Paused = append(out.Paused, class.Name)
 			return nil
 		}
 		c, err = r.storedCluster(ctx, c)
@@ -96,13 +96,13 @@ func (r *Reconciler) followTemplate(ctx context.Context, s *v1alpha1.ClusterSpli
 		}
 	}
 
-	followed, err := targets.Follow(c, class, origin, r.Reader.ClusterSchema)
+	applied, err := targets.Apply(c, class, origin, r.Reader.ClusterSchema)
 	if err != nil {
 		out.noteRejection(class.Name, err)
 		return nil
 	}
 
-	err = r.editTarget(writelog.WithReason(ctx, "following the template of class "+class.Name), c, followed.Cluster)
+	err = r.editTarget(writelog.WithReason(ctx, "following the template of class "+class.Name), c, applied.Cluster)
 	if apierrors.IsInvalid(err) {
 		out.noteRejection(class.Name, err)
 		return nil
@@ -111,10 +111,10 @@ func (r *Reconciler) followTemplate(ctx context.Context, s *v1alpha1.ClusterSpli
 		return err
 	}
 
-	out.noteFields(followed)
-	if len(followed.Changed) > 0 {
+	out.noteFields(applied)
+	if len(applied.Changed) > 0 {
 		r.Events.Eventf(s, nil, corev1.EventTypeNormal, "TemplateApplied", "Update", "%s",
-			reconciler.Note(fmt.Sprintf("WorkloadCluster %s follows its template in %s", c.Name, status.Names(followed.Changed))))
+			reconciler.Note(fmt.Sprintf("WorkloadCluster %s follows its template in %s", c.Name, status.Names(applied.Changed))))
 	}
 	return nil
 }

@@ -13,8 +13,8 @@ type Targets struct {
 	Rejected, Overridden, Conflicts, Stalled []string
 	// Failures are reads and writes that are retried. They must not keep the split from reporting on its relays.
 	Failures []string
-	// Held are the classes whose edit waits because the split is paused.
-	Held []string
+	// Paused are the classes whose edit waits because the split is paused.
+	Paused []string
 	// Kept are the direct edits of targets.
 	Kept []string
 	// MoreOpen are the network rules that admit more than those of the cluster that the class came from.
@@ -31,13 +31,13 @@ func (t *Targets) noteRejection(class string, err error) {
 	t.Rejected = append(t.Rejected, fmt.Sprintf("the template of class %s is not applied: %v", class, err))
 }
 
-func (t *Targets) noteFields(followed targets.Followed) {
-	cluster := " of WorkloadCluster " + followed.Cluster.Name
-	if len(followed.Conflicts) > 0 {
-		t.Conflicts = append(t.Conflicts, status.Names(followed.Conflicts)+cluster)
+func (t *Targets) noteFields(applied targets.Result) {
+	cluster := " of WorkloadCluster " + applied.Cluster.Name
+	if len(applied.Conflicts) > 0 {
+		t.Conflicts = append(t.Conflicts, status.Names(applied.Conflicts)+cluster)
 	}
-	if len(followed.Kept) > 0 {
-		t.Kept = append(t.Kept, status.Names(followed.Kept)+cluster)
+	if len(applied.Kept) > 0 {
+		t.Kept = append(t.Kept, status.Names(applied.Kept)+cluster)
 	}
 }
 
@@ -75,8 +75,8 @@ func (t *Targets) verdict() status.Verdict {
 	case len(t.Conflicts) > 0:
 		return status.No(v1alpha1.ReasonTemplateConflict, "an edit of a template is not applied to fields that a direct edit or a manifest "+
 			"also sets: "+firstOf(t.Conflicts)+". Set the same value in both places, or revert the edit of the template")
-	case len(t.Held) > 0:
-		return status.No(v1alpha1.ReasonPaused, "the edited templates of these classes wait while spec.paused is true: "+status.Names(t.Held))
+	case len(t.Paused) > 0:
+		return status.No(v1alpha1.ReasonPaused, "the edited templates of these classes wait while spec.paused is true: "+status.Names(t.Paused))
 	case len(t.Stalled) > 0:
 		return status.No(v1alpha1.ReasonTargetStalled, firstOf(t.Stalled))
 	case len(t.MoreOpen) > 0:

@@ -79,7 +79,7 @@ func (r *Reconciler) planInterval(st *state) time.Duration {
 
 // measureMembers adds its traffic to what was read of each cluster that takes part in routing.
 func (r *Reconciler) measureMembers(s *v1alpha1.ClusterSplit, course *execution.Course, all members, retiring map[string]bool) {
-	urgent := nearCutover(relay.Current(s, course.Plan), course.Hold, r.Now())
+	urgent := nearCutover(relay.Current(s, course.Plan), course.Obstacle, r.Now())
 	measured := map[string]bool{}
 
 	for _, m := range all {
@@ -105,8 +105,8 @@ func slowStatistics(c *relay.Cluster) (interval time.Duration) {
 }
 
 // nearCutover reports whether a class is changing its home, or may begin to.
-func nearCutover(s *v1alpha1.ClusterSplit, hold string, now time.Time) bool {
-	mayBegin := hold == "" && !s.Spec.Paused && schedule.Outside(s.Spec.Migration.Window, now) == ""
+func nearCutover(s *v1alpha1.ClusterSplit, obstacle string, now time.Time) bool {
+	mayBegin := obstacle == "" && !s.Spec.Paused && schedule.Outside(s.Spec.Migration.Window, now) == ""
 	return slices.ContainsFunc(s.Status.Classes, func(c v1alpha1.SplitClassStatus) bool {
 		return inCutover(c) || (mayBegin && c.Home != relay.Wanted(s, c))
 	})

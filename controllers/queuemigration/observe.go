@@ -76,9 +76,9 @@ func end(ctx context.Context, r observe.Reader, m *v1alpha1.QueueMigration, ref 
 			}
 		}
 	}
-	behind, held := r.Behind(ctx, at, facts)
-	if held != nil && !leaving {
-		return reconciler.End{}, held
+	behind, problem := r.Behind(ctx, at, facts)
+	if problem != nil && !leaving {
+		return reconciler.End{}, problem
 	}
 	where := reconciler.Where(b, at, m.Namespace)
 	where.VHost = m.Spec.VHost

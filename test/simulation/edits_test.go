@@ -114,19 +114,19 @@ func (m *model) input() *split.Input {
 // plan fails the run if an approval changes the home of a queue: only a cutover may.
 func (m *model) plan() {
 	s := m.in.Split
-	if m.in.Hold = ""; !execution.NeedsPlan(s, m.in.Plan, m.in.Now) {
+	if m.in.Obstacle = ""; !execution.NeedsPlan(s, m.in.Plan, m.in.Now) {
 		return
 	}
 	in := m.input()
-	if m.in.Hold = "the source"; in == nil {
+	if m.in.Obstacle = "the source"; in == nil {
 		return
 	}
 	plan := planner.Make(*in)
-	if m.in.Hold = fmt.Sprintf("%+v", plan.Findings[:min(1, len(plan.Findings))]); !plan.Executable {
+	if m.in.Obstacle = fmt.Sprintf("%+v", plan.Findings[:min(1, len(plan.Findings))]); !plan.Executable {
 		return
 	}
 	approval := execution.Judge(s, m.in.Plan, plan, nil)
-	if m.in.Hold = ""; approval.Stands && !approval.Adopt {
+	if m.in.Obstacle = ""; approval.Stands && !approval.Adopt {
 		return
 	}
 	homes := map[string]string{}

@@ -236,13 +236,13 @@ func (m *model) Settle() (err error) {
 		if m.poll(); m.failure != nil {
 			return m.failure
 		}
-		if m.last.Settled() && m.run.Confirmed(m.last.Record) && len(m.last.Problems) == 0 && moved && m.in.Hold == "" &&
+		if m.last.Settled() && m.run.Confirmed(m.last.Record) && len(m.last.Problems) == 0 && moved && m.in.Obstacle == "" &&
 			(m.last.Left == 0 || m.run.Removed) && m.run.Compare(m) == nil {
 			return nil
 		}
 	}
 	return errors.Join(m.run.Compare(m), fmt.Errorf("the split does not settle: it waits for %q, and %q, with problems %q and classes %+v",
-		m.last.Pending, m.in.Hold, m.last.Problems, m.last.Classes))
+		m.last.Pending, m.in.Obstacle, m.last.Problems, m.last.Classes))
 }
 
 func (m *model) Probe(name string, all []Address) (map[Address][]string, error) {

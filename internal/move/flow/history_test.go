@@ -46,7 +46,7 @@ func TestTheRhythmOfASignal(t *testing.T) {
 		{"...", "silent", 5},
 		{"???", "", 5},
 	} {
-		s := Follow(Signal{Kind: Received, Name: "q"}, Window{}, historyOf(c.letters, c.seconds*time.Second))
+		s := SeriesOf(Signal{Kind: Received, Name: "q"}, Window{}, historyOf(c.letters, c.seconds*time.Second))
 		got := ""
 		switch {
 		case s.Steady():
@@ -67,7 +67,7 @@ func TestAHistoryIsBoundedAndKnowsWhatItLacks(t *testing.T) {
 	if m := h.Model(Window{}, nil); m.Seconds != Remembered.Seconds() || m.Rate() != 1 {
 		t.Errorf("the model is %+v", m)
 	}
-	if Follow(Signal{Kind: FailedLogins}, Window{}, h).Silent() || Follow(Signal{Kind: Published}, Window{}, h, nil).Silent() {
+	if SeriesOf(Signal{Kind: FailedLogins}, Window{}, h).Silent() || SeriesOf(Signal{Kind: Published}, Window{}, h, nil).Silent() {
 		t.Error("a signal that was not read counts as silent")
 	}
 }
@@ -93,7 +93,7 @@ func TestANewChannelCountsFromItsFirstMessage(t *testing.T) {
 
 func TestSlowStatisticsHideNoSteadyFlow(t *testing.T) {
 	h := historyOf(strings.Repeat("x.", 6), 30*time.Second)
-	if !Follow(Signal{Kind: Received, Name: "q"}, Window{}, h.WithSlowStatistics(time.Minute)).Steady() {
+	if !SeriesOf(Signal{Kind: Received, Name: "q"}, Window{}, h.WithSlowStatistics(time.Minute)).Steady() {
 		t.Error("the flow is not steady")
 	}
 	if h.WithSlowStatistics(time.Hour).WhyUnknown() == "" {

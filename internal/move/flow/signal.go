@@ -104,8 +104,8 @@ func (h *History) reports(s Signal) bool {
 	}
 }
 
-// Follow returns a signal within a window, on some clusters together.
-func Follow(s Signal, w Window, clusters ...*History) Series {
+// SeriesOf returns a signal within a window, on some clusters together.
+func SeriesOf(s Signal, w Window, clusters ...*History) Series {
 	series := make(Series, len(clusters))
 	for c, h := range clusters {
 		for _, group := range h.grains(h.within(w)) {

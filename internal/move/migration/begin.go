@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/move/link"
+	"github.com/warren-mq/warren/internal/move/movable"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
@@ -76,7 +76,7 @@ func (p *pass) obstacle(i int) string {
 	if !p.strict() && definitions.SingleActive(has) {
 		return "it has a single active consumer, and during the move each cluster would have one: set ordering to Strict"
 	}
-	if remedy, limited := link.DeliveryLimit(has, p.in.Source); limited && p.shovels() {
+	if remedy, limited := movable.LimitsShovel(has, p.in.Source); limited && p.shovels() {
 		return "it is a quorum queue with a delivery limit: each broken shovel connection counts as a delivery attempt, and a message over the limit " +
 			"is dropped. Set strategy Drain in the ClusterSplit, or in a new QueueMigration. With Shovel, " + remedy
 	}
@@ -95,10 +95,8 @@ func (p *pass) oversized(has *broker.Queue) string {
 // unguarded reports a target queue whose inlet would confirm and drop messages while the queue's node is down.
 func (p *pass) unguarded(want *broker.Queue) string {
 	target := p.in.Target
-	if !p.shovels() || want.Type != broker.Classic || !target.Capabilities.HidesBindings || target.RunningNodes < 2 {
-		return ""
-	}
-	if on, _ := topology.Rank(target.Policies, target.Capabilities).OnQueue(want); on != nil && on.Definition["ha-mode"] != nil {
+	policies, _ := p.ranked()[1].on(want)
+	if !p.shovels() || !policies.home(want, target).DropsWhileDown() {
 		return ""
 	}
 	return "it would be an unmirrored classic queue on RabbitMQ " + target.Capabilities.Version.Line() + ", which confirms and drops the " +

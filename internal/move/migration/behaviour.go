@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/move/link"
+	"github.com/warren-mq/warren/internal/move/movable"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
@@ -36,6 +36,11 @@ type applied struct{ user, operator broker.Policy }
 
 func (a applied) definition() map[string]any {
 	return broker.MergeOperator(a.user.Definition, a.operator.Definition)
+}
+
+// home describes a queue with these policies in a vhost.
+func (a applied) home(q *broker.Queue, v *topology.Vhost) movable.Home {
+	return movable.Home{Queue: q, Capabilities: v.Capabilities, Nodes: v.RunningNodes, Policy: &a.user, OperatorPolicy: &a.operator}
 }
 
 // on returns the policies that apply to q. Where only the broker can tell, it relies on what the broker reports for q.
@@ -149,18 +154,19 @@ func (p *pass) behaviour(i int) (carry []broker.Action, blocker string) {
 	if drops := definitions.Dropped(t.old, was, will); drops != "" && !p.planned() {
 		return nil, "the new queue would drop messages that the old one keeps, because of " + drops + ": change the policy that sets it"
 	}
-	if !gainsDeliveryLimit(t, p.in.Source.Capabilities, p.in.Target.Capabilities) {
+	limit := t.after.home(t.next, p.in.Target).DefaultLimit()
+	if limit == movable.NoDefaultLimit || movable.HasDefaultLimit(t.old.Type, p.in.Source.Capabilities) {
 		return carry, ""
 	}
-	if link.LimitCheckers(p.in.Source.Bindings)[t.old.Name] {
+	if movable.LimitCheckers(p.in.Source.Bindings)[t.old.Name] {
 		return nil, fmt.Sprintf("its NServiceBus endpoint would not start with delivery-limit -1, which keeps a queue of RabbitMQ 4 "+
-			"unlimited: set delivery-limit to %d in a policy of the new queue, or to -1 for NServiceBus.RabbitMQ before 10.1.5", link.CheckedLimit)
+			"unlimited: set delivery-limit to %d in a policy of the new queue, or to -1 for NServiceBus.RabbitMQ before 10.1.5", movable.CheckedLimit)
 	}
-	if name := t.after.operator.Name; name != "" {
+	if limit == movable.LiftMasked {
 		return nil, fmt.Sprintf("the new queue would drop a message after %d deliveries, the default of RabbitMQ 4: set delivery-limit "+
-			"(-1 for none) in operator policy %s or in a policy", *p.in.Target.Capabilities.DefaultDeliveryLimit, name)
+			"(-1 for none) in operator policy %s or in a policy", *p.in.Target.Capabilities.DefaultDeliveryLimit, t.after.operator.Name)
 	}
-	if p.in.Target.Capabilities.OperatorPoliciesLocked {
+	if limit == movable.LiftLocked {
 		return nil, fmt.Sprintf("the new queue would drop a message after %d deliveries, the default of RabbitMQ 4, and the target accepts "+
 			"no operator policy that lifts it: set delivery-limit (-1 for none) in a policy", *p.in.Target.Capabilities.DefaultDeliveryLimit)
 	}
@@ -236,16 +242,6 @@ func carried(t transition, can broker.Capabilities, inPlace bool) broker.Policy 
 		priority = max(t.before.user.Priority, t.after.user.Priority) + 1
 	}
 	return broker.Policy{Priority: priority, Definition: definition}
-}
-
-// gainsDeliveryLimit reports whether a queue without a delivery limit would get the default one of RabbitMQ 4.
-func gainsDeliveryLimit(t transition, source, target broker.Capabilities) bool {
-	_, set := t.after.definition()[deliveryLimit]
-	_, argument := t.next.Arguments["x-"+deliveryLimit]
-	if set || argument || t.next.Type != broker.Quorum || target.DefaultDeliveryLimit == nil {
-		return false
-	}
-	return t.old.Type != broker.Quorum || source.DefaultDeliveryLimit == nil
 }
 
 // carryOver returns the missing policies of some queues. Queues that need the same policy share it.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/move/movable"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
@@ -58,11 +59,12 @@ func (p *pass) incompatible(i int) string {
 		return ""
 	}
 	clients, can := p.in.Clients, p.in.Target.Capabilities
-	if c, found := clients.GlobalQoS[p.name(i)]; found && can.GlobalQoS {
+	rejects := movable.RejectsGlobalPrefetch(broker.Quorum, can)
+	if c, found := clients.GlobalQoS[p.name(i)]; found && rejects {
 		return fmt.Sprintf("connection %s of user %s consumes it with a global prefetch limit (basic.qos with global=true), which "+
 			"quorum queues reject: switch the application to a per-consumer limit", c.Connection, c.User)
 	}
-	if clients.Unknown != "" && can.GlobalQoS && p.ledger[i] == Waits { // a failed read does not reverse a queue that has begun
+	if clients.Unknown != "" && rejects && p.ledger[i] == Waits { // a failed read does not reverse a queue that has begun
 		return "Warren cannot check its consumers for a global prefetch limit, which quorum queues reject: " + clients.Unknown +
 			". The source needs statistics enabled"
 	}

@@ -33,8 +33,8 @@ func (d Departure) owns(u *Use) bool {
 	return d.Consumes(u) || (u.Polls > 0 && d.Polled && (!u.Detailed || slices.ContainsFunc(u.Polled, d.Moves)))
 }
 
-// Followers are the connections that a cutover does not spare, in the order in which it closes them.
-func (d Departure) Followers() []*Use {
+// MovingClients are the connections that a cutover does not spare, in the order in which it closes them.
+func (d Departure) MovingClients() []*Use {
 	moving, serves := map[string]bool{}, false
 	for _, u := range slices.Concat(d.Uses, d.Arrived) {
 		if d.owns(u) {

@@ -32,7 +32,7 @@ func (d *Difference) String() string {
 
 // Arriving returns the connections that may go to the target. Without a Service, a publisher in a shared vhost can stay where it is.
 func (d Departure) Arriving(service bool) []*Use {
-	return slices.DeleteFunc(d.Followers(), func(u *Use) bool { return !service && d.Shared && !d.Consumes(u) })
+	return slices.DeleteFunc(d.MovingClients(), func(u *Use) bool { return !service && d.Shared && !d.Consumes(u) })
 }
 
 // AsClient describes a connection to a vhost for a comparison.

@@ -28,9 +28,3 @@ func Replicas(q *broker.Queue, definition map[string]any, nodes int) int {
 
 // QuorumCopies of each message, where there are so many nodes.
 const QuorumCopies = 3
-
-// Unmirrored reports whether a queue is a durable classic one that none of these policies mirrors. Any ha-mode keeps the queue's record
-// while its node is down, even one that selects no other node.
-func Unmirrored(q *broker.Queue, user, operator map[string]any) bool {
-	return q.Durable && TypeOf(q) == broker.Classic && user["ha-mode"] == nil && operator["ha-mode"] == nil
-}

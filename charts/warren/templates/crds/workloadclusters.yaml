@@ -83,7 +83,7 @@ spec:
                       maxLength: 63
                       minLength: 1
                       type: string
-                    maxItems: 64
+                    maxItems: 128
                     type: array
                     x-kubernetes-list-type: set
                   policyNamespaces:
@@ -93,7 +93,7 @@ spec:
                       maxLength: 63
                       minLength: 1
                       type: string
-                    maxItems: 64
+                    maxItems: 128
                     type: array
                     x-kubernetes-list-type: set
                   userNamespaces:
@@ -105,7 +105,7 @@ spec:
                       maxLength: 63
                       minLength: 1
                       type: string
-                    maxItems: 64
+                    maxItems: 128
                     type: array
                     x-kubernetes-list-type: set
                 type: object
@@ -3494,10 +3494,8 @@ spec:
                   rule: '!has(self.initContainers) || self.initContainers.all(c, !has(c.startupProbe)
                     && !has(c.livenessProbe) && !has(c.readinessProbe))'
               policyNamespaces:
-                description: 'PolicyNamespaces is deprecated: use access. It grants
-                  both access.policyNamespaces and access.migrationNamespaces, so
-                  a listed namespace can move the messages of any queue out of the
-                  cluster. "*" means all.'
+                description: 'PolicyNamespaces cannot be set: use access. The operator
+                  moves stored values to access.policyNamespaces and access.migrationNamespaces.'
                 items:
                   maxLength: 63
                   minLength: 1
@@ -3505,6 +3503,11 @@ spec:
                 maxItems: 64
                 type: array
                 x-kubernetes-list-type: set
+                x-kubernetes-validations:
+                - message: 'spec.policyNamespaces was removed: list the namespaces
+                    in spec.access.policyNamespaces, and those that move queues also
+                    in spec.access.migrationNamespaces'
+                  rule: size(self) == 0
               replicas:
                 default: 3
                 description: 'Replicas is the number of RabbitMQ nodes. Use an odd

@@ -8,9 +8,9 @@ const PlanBlockers = "the plan's blockers to be resolved"
 // Course is the plan by which the relays of a split are maintained, and what its classes may do.
 type Course struct {
 	Plan *split.Plan
-	// Prepared: the targets have what the plan needs. Hold is what classes wait for before they move to their targets.
+	// Prepared: the targets have what the plan needs. Obstacle is what classes wait for before they move to their targets.
 	Prepared bool
-	Hold     string
+	Obstacle string
 }
 
 // Planning is the outcome of comparing a new plan with the approved one.
@@ -31,16 +31,16 @@ func Maintained(approved *split.Plan, planning *Planning) *Course {
 	out := &Course{Plan: approved}
 	switch {
 	case planning == nil:
-		out.Hold = "the source to be readable"
+		out.Obstacle = "the source to be readable"
 		return out
 	case !planning.Stands:
-		out.Hold = "the approval of the plan"
+		out.Obstacle = "the approval of the plan"
 	case planning.Problem != "":
-		out.Hold = "a fix: " + planning.Problem
+		out.Obstacle = "a fix: " + planning.Problem
 	case !planning.Executable:
-		out.Hold = PlanBlockers
+		out.Obstacle = PlanBlockers
 	default:
-		out.Hold, out.Prepared = planning.Preparing, planning.Preparing == ""
+		out.Obstacle, out.Prepared = planning.Preparing, planning.Preparing == ""
 	}
 	if !out.Prepared && !planning.Begun {
 		return nil

@@ -9,7 +9,7 @@ import (
 
 func TestWhichPlanIsMaintained(t *testing.T) {
 	plan := &split.Plan{Relays: &split.Relays{}}
-	held := func(why string) *Course { return &Course{Plan: plan, Hold: why} }
+	held := func(why string) *Course { return &Course{Plan: plan, Obstacle: why} }
 	for name, c := range map[string]struct {
 		approved *split.Plan
 		planning *Planning

@@ -18,9 +18,9 @@ import (
 // Steer hands the spec's limits to the migrations, in their order: together they have no more queues on their way than the split may have. With hold
 // none begins. cancel are those that are to give back what has not begun. left is how many queues of the plan are in none of them: no old queue goes before
 // all have moved, since dead letters of others may come to it.
-func Steer(s *v1alpha1.ClusterSplit, migrations, cancel []*v1alpha1.QueueMigration, hold bool, left int) []object.Edit {
+func Steer(s *v1alpha1.ClusterSplit, migrations, cancel []*v1alpha1.QueueMigration, blocked bool, left int) []object.Edit {
 	total := int(s.Spec.Migration.MaxInFlight)
-	if hold {
+	if blocked {
 		total = 0
 	}
 	shares := shares(migrations, total)
@@ -30,7 +30,7 @@ func Steer(s *v1alpha1.ClusterSplit, migrations, cancel []*v1alpha1.QueueMigrati
 	for i, m := range migrations {
 		after := m.DeepCopy()
 		hand(s, after)
-		if after.Spec.SourceRetention = nil; !hold && left == 0 && far.Moved == far.Total {
+		if after.Spec.SourceRetention = nil; !blocked && left == 0 && far.Moved == far.Total {
 			after.Spec.SourceRetention = s.Spec.SourceRetention
 		}
 		after.Spec.MaxInFlight, after.Spec.MessagesPerSecond = new(int32(shares[i])), rates[i]

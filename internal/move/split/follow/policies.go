@@ -52,7 +52,7 @@ func (d *decider) followPolicies(vhost string, changes []*entry, target *reading
 	guard := newGuard(d.source.VHosts[vhost], target.VHosts[vhost])
 
 	for {
-		var held []*entry
+		var deferred []*entry
 		var problems []string
 		for _, e := range changes {
 			wanted, harm := d.mapped(e, target)
@@ -60,7 +60,7 @@ func (d *decider) followPolicies(vhost string, changes []*entry, target *reading
 				harm = guard.harm(e.Key, wanted)
 			}
 			if harm != "" {
-				held = append(held, e)
+				deferred = append(deferred, e)
 				problems = append(problems, fmt.Sprintf("%s has changed on the source, and not on %s, where %s: "+
 					"correct it on the source, change it on %[2]s yourself", e.Key, target.Name, harm))
 				continue
@@ -71,16 +71,16 @@ func (d *decider) followPolicies(vhost string, changes []*entry, target *reading
 			d.follow(e, target, wanted)
 		}
 
-		if len(held) == len(changes) {
-			d.reportHeld(held, problems)
+		if len(deferred) == len(changes) {
+			d.reportDeferred(deferred, problems)
 			return
 		}
-		changes = held
+		changes = deferred
 	}
 }
 
-func (d *decider) reportHeld(held []*entry, problems []string) {
-	for i, e := range held {
+func (d *decider) reportDeferred(deferred []*entry, problems []string) {
+	for i, e := range deferred {
 		if !slices.Contains(d.in.Accepted, waiver(e.Key)) {
 			d.out.Problems = append(d.out.Problems, problems[i]+", or add "+waiver(e.Key)+" to spec.acceptedDifferences")
 		}

@@ -56,7 +56,7 @@ func (p *planner) applications() {
 		v.judgeRetries(uses)
 		v.judgeDeclarations(uses)
 		v.judgeStreams(uses)
-		v.judgeFollowers(uses)
+		v.judgeClients(uses)
 		v.list(uses, calls)
 		for i, q := range v.queues {
 			v.judgeLocator(q, &v.has.Queues[i])

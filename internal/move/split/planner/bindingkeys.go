@@ -27,9 +27,9 @@ func (v *vhost) bindingKeys(i int, sent []broker.Binding) {
 		v.find(split.BindingKeyRejected, v.named(b.Route())+" (on "+target.Name+")")
 		why := split.Reason{Code: split.BindingKeyRejected, Detail: b.Route()}
 		if b.ToExchange {
-			v.holdBehind(b.Destination, 1<<i, why)
+			v.blockBehind(b.Destination, 1<<i, why)
 		} else if q != nil {
-			v.hold(q, why)
+			v.blockLater(q, why)
 		}
 	}
 }

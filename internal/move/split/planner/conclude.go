@@ -18,8 +18,8 @@ func (p *planner) conclude() {
 	plan.Queues = slices.Grow(plan.Queues, len(p.in.Source.Has.Queues))
 	for _, v := range p.vhosts {
 		for _, q := range v.queues {
-			if held := v.held[q]; len(held) > 0 {
-				q.Fate, q.Reasons = split.Blocked, append(q.Reasons, held...)
+			if blockedLater := v.blockedLater[q]; len(blockedLater) > 0 {
+				q.Fate, q.Reasons = split.Blocked, append(q.Reasons, blockedLater...)
 			}
 			plan.Queues = append(plan.Queues, *q)
 		}

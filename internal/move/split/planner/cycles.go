@@ -27,7 +27,7 @@ func (v *vhost) cycles() {
 		for _, cycle := range crossing {
 			for _, q := range cycle {
 				v.find(split.DeadLetterCycle, v.named(q.Name))
-				v.hold(q, split.Reason{Code: split.DeadLetterCycle})
+				v.blockLater(q, split.Reason{Code: split.DeadLetterCycle})
 			}
 		}
 		return

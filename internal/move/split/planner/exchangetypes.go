@@ -30,6 +30,6 @@ func (v *vhost) exchangeType(i int, e broker.Exchange) {
 		v.find(split.ExchangeTypeUnverified, example)
 	default:
 		v.find(split.ExchangeTypeMissing, example)
-		v.holdBehind(e.Name, 1<<i, split.Reason{Code: split.ExchangeTypeMissing, Detail: "exchange " + e.Name})
+		v.blockBehind(e.Name, 1<<i, split.Reason{Code: split.ExchangeTypeMissing, Detail: "exchange " + e.Name})
 	}
 }

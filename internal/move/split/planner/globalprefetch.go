@@ -3,8 +3,8 @@ package planner
 import (
 	"fmt"
 
+	"github.com/warren-mq/warren/internal/move/movable"
 	"github.com/warren-mq/warren/internal/move/split"
-	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 func init() {
@@ -44,11 +44,12 @@ func (p *planner) globalPrefetchLimits() {
 func (p *planner) willRejectGlobalPrefetch(q *split.Queue) bool {
 	at := q.Object()
 	approved := p.in.Begun[at] || p.in.Accepted[at]
-	converted := q.Type != broker.Quorum && q.TargetType == broker.Quorum
+	converted := q.Type != q.TargetType
 	moves := q.TargetIndex >= 0 && !staysPut(q)
 	if approved || !converted || !moves {
 		return false
 	}
 
-	return p.in.Targets[p.plan.Targets[q.TargetIndex].Key].Capabilities.GlobalQoS
+	target := p.in.Targets[p.plan.Targets[q.TargetIndex].Key]
+	return movable.RejectsGlobalPrefetch(q.TargetType, target.Capabilities)
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/warren-mq/warren/internal/move/movable"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
@@ -80,16 +81,13 @@ func (v *vhost) deadLetters(q *split.Queue, has *broker.Queue) {
 
 // policies compares what is in force on a queue with what will be.
 func (v *vhost) policies(q *split.Queue, has *broker.Queue) {
-	then := *has
-	then.Type, then.Arguments = q.TargetType, q.Arguments
-	user, known := v.rankings[q.TargetIndex][0].OnQueue(&then)
-	operator, sure := v.rankings[q.TargetIndex][1].OnQueue(&then)
-	if has.EffectiveDefinition == nil || !known || !sure {
+	next, known := v.nextHome(q, has)
+	if has.EffectiveDefinition == nil || !known {
 		v.note(q, split.PolicyUnknown, "")
 		return
 	}
-	effective := broker.MergeOperator(split.DefinitionOf(user), split.DefinitionOf(operator))
-	was, will := broker.WithArguments(has.Type, has.Arguments, has.EffectiveDefinition), broker.WithArguments(then.Type, then.Arguments, effective)
+	effective := broker.MergeOperator(split.DefinitionOf(next.Policy), split.DefinitionOf(next.OperatorPolicy))
+	was, will := broker.WithArguments(has.Type, has.Arguments, has.EffectiveDefinition), broker.WithArguments(q.TargetType, q.Arguments, effective)
 	if lost := definitions.Lost(was, will, q.TargetType); lost != "" {
 		v.block(q, split.LosesPolicy, lost)
 	}
@@ -97,25 +95,23 @@ func (v *vhost) policies(q *split.Queue, has *broker.Queue) {
 		v.block(q, split.DropsOnArrival, drops)
 	}
 	v.judgeReplicas(q, has, effective)
-	v.defaultDeliveryLimit(q, will, operator)
+	v.defaultDeliveryLimit(q, next, will)
 }
 
-// defaultDeliveryLimit reports a queue that would get the default limit of its target, given its settings and operator policy there.
-func (v *vhost) defaultDeliveryLimit(q *split.Queue, will map[string]any, operator *broker.Policy) {
-	target := v.in.Targets[q.Target]
-	_, dead := will["dead-letter-exchange"]
-	_, limited := will["delivery-limit"]
-	_, argument := q.Arguments["x-delivery-limit"]
-	isNew := q.Type == broker.Classic || v.has.Capabilities.DefaultDeliveryLimit == nil
+// defaultDeliveryLimit reports a queue that would get the default limit of its target. will are its settings there.
+func (v *vhost) defaultDeliveryLimit(q *split.Queue, next movable.Home, will map[string]any) {
+	limit := next.DefaultLimit()
+	_, deadLetters := will["dead-letter-exchange"]
+
 	switch {
-	case q.TargetType != broker.Quorum || target.Capabilities.DefaultDeliveryLimit == nil || !isNew || limited || argument:
+	case limit == movable.NoDefaultLimit || movable.HasDefaultLimit(q.Type, v.has.Capabilities):
 	case v.checksDeliveryLimit(q) && v.awaitsApproval(q):
 		v.block(q, split.DeliveryLimitChecked, v.consumerOf(q))
-	case target.Capabilities.OperatorPoliciesLocked:
+	case limit == movable.LiftLocked:
 		v.block(q, split.OperatorPoliciesLocked, "the default delivery-limit on "+v.plan.Targets[q.TargetIndex].Name)
-	case operator != nil && v.awaitsApproval(q):
-		v.block(q, split.GainsDeliveryLimit, "operator policy "+operator.Name)
-	case !dead:
+	case limit == movable.LiftMasked && v.awaitsApproval(q):
+		v.block(q, split.GainsDeliveryLimit, "operator policy "+next.OperatorPolicy.Name)
+	case !deadLetters:
 		v.note(q, split.DeliveryLimit, "")
 	}
 }

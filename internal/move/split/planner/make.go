@@ -187,9 +187,9 @@ type vhost struct {
 	// all are the targets that get a queue of the vhost.
 	all uint64
 	routing
-	// held are queues that a blocker of an exchange applies to, and heldBehind the exchanges that were searched for them.
-	held       map[*split.Queue][]split.Reason
-	heldBehind map[heldKey]bool
+	// blockedLater are queues that a blocker of an exchange applies to, and blockedBehind the exchanges that were searched for them.
+	blockedLater  map[*split.Queue][]split.Reason
+	blockedBehind map[blockedKey]bool
 	// limitCheckers are found on first use.
 	limitCheckers map[string]bool
 }
@@ -199,7 +199,7 @@ func (p *planner) vhost(name string) *vhost {
 	v := &vhost{planner: p, at: map[string]int{}, needed: map[string]uint64{}, feeds: map[string]uint64{}, dead: map[string]bool{},
 		reached: map[string]uint64{}, classic: map[string]uint64{}, routing: newRouting(),
 		keys: map[string][]string{}, anyKey: map[string]bool{}, pattern: map[string]string{},
-		held: map[*split.Queue][]split.Reason{}, heldBehind: map[heldKey]bool{}}
+		blockedLater: map[*split.Queue][]split.Reason{}, blockedBehind: map[blockedKey]bool{}}
 	v.has = topology.Vhost{Name: name, Capabilities: p.in.Source.Capabilities}
 	// What migrations have there for a while is nobody's plan.
 	plans := func(object string) bool { return !ownership.OfName(object).IsMove() }

@@ -1,7 +1,7 @@
 package planner
 
 import (
-	"github.com/warren-mq/warren/internal/move/link"
+	"github.com/warren-mq/warren/internal/move/movable"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
@@ -34,18 +34,26 @@ func (v *vhost) judgeShovel(q *split.Queue, onSource *broker.Queue) {
 
 	// An export cannot report a policy that only the broker can evaluate. The plan has the note PolicyUnknown then.
 	checkable := v.in.Source.Live || onSource.EffectiveDefinition != nil
-	if remedy, limited := link.DeliveryLimit(onSource, &v.has); limited && checkable {
+	if remedy, limited := movable.LimitsShovel(onSource, &v.has); limited && checkable {
 		v.block(q, split.ShovelHitsDeliveryLimit, remedy)
 	}
 
-	target := v.in.Targets[q.Target]
-	severalNodes := target.Nodes != nil && *target.Nodes > 1
-	if q.TargetType != broker.Classic || !target.Capabilities.HidesBindings || !severalNodes {
-		return
-	}
-
-	policy, _ := v.rankings[q.TargetIndex][0].OnQueue(onSource)
-	if split.DefinitionOf(policy)["ha-mode"] == nil {
+	if next, _ := v.nextHome(q, onSource); next.DropsWhileDown() {
 		v.block(q, split.ShovelToUnmirrored, "")
 	}
+}
+
+// nextHome describes a queue on its target, and reports whether its policies there are known.
+func (v *vhost) nextHome(q *split.Queue, onSource *broker.Queue) (home movable.Home, known bool) {
+	next := *onSource
+	next.Type, next.Arguments = q.TargetType, q.Arguments
+	policy, policyKnown := v.rankings[q.TargetIndex][0].OnQueue(&next)
+	operatorPolicy, operatorPolicyKnown := v.rankings[q.TargetIndex][1].OnQueue(&next)
+
+	target := v.in.Targets[q.Target]
+	home = movable.Home{Queue: &next, Capabilities: target.Capabilities, Policy: policy, OperatorPolicy: operatorPolicy}
+	if target.Nodes != nil {
+		home.Nodes = *target.Nodes
+	}
+	return home, policyKnown && operatorPolicyKnown
 }

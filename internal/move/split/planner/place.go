@@ -133,7 +133,7 @@ func (v *vhost) serve(e *broker.Exchange) {
 	if rest, given := v.router.Alternate(e); given && rest != "" {
 		if queue := missing(v.feeds[e.Name], v.reachOf(rest, nil).sure); queue != "" {
 			v.find(split.AlternateLeaves, name+" (queue "+queue+")")
-			v.holdBehind(e.Name, everywhere, split.Reason{Code: split.AlternateLeaves, Detail: "exchange " + e.Name})
+			v.blockBehind(e.Name, everywhere, split.Reason{Code: split.AlternateLeaves, Detail: "exchange " + e.Name})
 		}
 	}
 	v.subscribers(e)
@@ -147,7 +147,7 @@ func (v *vhost) serve(e *broker.Exchange) {
 	switch {
 	case !v.deadOnly(e.Name):
 		v.find(split.SharedExchange, name)
-		v.holdBehind(e.Name, everywhere, split.Reason{Code: split.SharedExchange, Detail: "exchange " + e.Name})
+		v.blockBehind(e.Name, everywhere, split.Reason{Code: split.SharedExchange, Detail: "exchange " + e.Name})
 	case v.delayed[e.Name] || v.unexplained(e.Name):
 		v.find(split.AssumedDeadLettersOnly, name)
 	}

@@ -228,35 +228,35 @@ func (v *vhost) deadOnly(exchange string) bool {
 // everywhere are the bits of all clusters.
 const everywhere = ^uint64(0)
 
-type heldKey struct {
+type blockedKey struct {
 	exchange string
 	clusters uint64
 	code     split.Code
 }
 
-// holdBehind blocks the queues of some clusters that an exchange leads to. The finding itself is about the exchange.
-func (v *vhost) holdBehind(exchange string, clusters uint64, why split.Reason) {
-	key := heldKey{exchange, clusters, why.Code}
-	if v.heldBehind[key] {
+// blockBehind blocks the queues of some clusters that an exchange leads to. The finding itself is about the exchange.
+func (v *vhost) blockBehind(exchange string, clusters uint64, why split.Reason) {
+	key := blockedKey{exchange, clusters, why.Code}
+	if v.blockedBehind[key] {
 		return
 	}
-	v.heldBehind[key] = true
+	v.blockedBehind[key] = true
 	for _, fan := range v.router.Fans(exchange) {
 		for _, q := range v.queuesOf(fan) {
 			if bitOf(q)&clusters != 0 {
-				v.hold(q, why)
+				v.blockLater(q, why)
 			}
 		}
 		for _, next := range fan.Exchanges {
-			v.holdBehind(next, clusters, why)
+			v.blockBehind(next, clusters, why)
 		}
 	}
 }
 
-// hold blocks a queue when the plan is concluded, so that all other checks still see it move.
-func (v *vhost) hold(q *split.Queue, why split.Reason) {
-	again := slices.ContainsFunc(v.held[q], func(r split.Reason) bool { return r.Code == why.Code })
+// blockLater blocks a queue when the plan is concluded, so that all other checks still see it move.
+func (v *vhost) blockLater(q *split.Queue, why split.Reason) {
+	again := slices.ContainsFunc(v.blockedLater[q], func(r split.Reason) bool { return r.Code == why.Code })
 	if q.Fate != split.Stays && !again && !v.in.Begun[q.Object()] {
-		v.held[q] = append(v.held[q], why)
+		v.blockedLater[q] = append(v.blockedLater[q], why)
 	}
 }

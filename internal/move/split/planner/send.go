@@ -234,7 +234,7 @@ func (p *planner) fixed(i int, finding definitions.Finding) {
 		p.find(split.DiffersOnTarget, finding.Name+" ("+finding.What+")")
 	case definitions.KindExchange:
 		p.find(split.ExchangeDiffers, finding.Name+" ("+finding.What+")")
-		p.byName[finding.VHost].holdBehind(finding.Name, 1<<i, split.Reason{Code: split.ExchangeDiffers, Detail: "exchange " + finding.Name})
+		p.byName[finding.VHost].blockBehind(finding.Name, 1<<i, split.Reason{Code: split.ExchangeDiffers, Detail: "exchange " + finding.Name})
 	}
 }
 

@@ -88,14 +88,14 @@ func (v *vhost) judgeCalls(calls []split.Call) {
 		}
 		judged[key] = true
 		homes := v.homesOf(own)
-		together, follows := v.countServers(c, homes)
+		together, movingAlong := v.countServers(c, homes)
 		server := c.Likeliest()
 		involved := append(own, server.Queue.Name)
 		if together == len(c.Servers) || v.unchanged(involved) {
 			continue
 		}
 		example := v.describeCall(c, server, homes)
-		if together+follows > 0 {
+		if together+movingAlong > 0 {
 			v.find(split.CallersMustFollow, example)
 			continue
 		}
@@ -108,16 +108,16 @@ func (v *vhost) judgeCalls(calls []split.Call) {
 
 // countServers counts those that will be with a caller, and those that it can follow by a Service. A caller without homes consumes
 // from no class, so only its address decides where it will be.
-func (v *vhost) countServers(c split.Call, homes []string) (together, follows int) {
+func (v *vhost) countServers(c split.Call, homes []string) (together, movingAlong int) {
 	for _, s := range c.Servers {
 		switch class := v.classOfQueue(s.Queue.Name); {
 		case slices.Contains(homes, v.homeOf(s.Queue.Name)), len(homes) == 0 && class == nil:
 			together++
 		case len(homes) == 0 && class.Service:
-			follows++
+			movingAlong++
 		}
 	}
-	return together, follows
+	return together, movingAlong
 }
 
 func (v *vhost) describeCall(c split.Call, server split.Served, homes []string) string {
@@ -170,16 +170,16 @@ func (v *vhost) streamConsumers(uses []*split.Use, visit func(stream string, cla
 		}
 		return nil
 	}
-	followers := map[split.Identity]*split.Class{}
+	classOfClient := map[split.Identity]*split.Class{}
 	for _, u := range uses {
 		if class := classOf(u); class != nil && class.Service && u.ClientName != "" {
-			followers[u.Identity()] = class
+			classOfClient[u.Identity()] = class
 		}
 	}
 	for _, u := range uses {
 		class := classOf(u)
 		if class == nil {
-			class = followers[u.Identity()]
+			class = classOfClient[u.Identity()]
 		}
 		for _, q := range u.Consumes {
 			if q.Type == broker.Stream && class != nil {

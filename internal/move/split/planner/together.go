@@ -41,7 +41,7 @@ func (v *vhost) together(i int) {
 		if len(group.Queues) > MostTogether || size > mostNames {
 			v.find(split.TooManyTogether, fmt.Sprintf("%s (%d queues)", group.Exchanges[0], len(group.Queues)))
 			for _, at := range group.Queues {
-				v.hold(queues[at], split.Reason{Code: split.TooManyTogether, Detail: group.Exchanges[0]})
+				v.blockLater(queues[at], split.Reason{Code: split.TooManyTogether, Detail: group.Exchanges[0]})
 			}
 		}
 	}

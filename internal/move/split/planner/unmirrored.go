@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"github.com/warren-mq/warren/internal/move/movable"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
@@ -13,21 +14,23 @@ func init() {
 
 // judgeHomes checks both homes of a queue with links. Once a split is under way, its status has a warning instead.
 func (v *vhost) judgeHomes(q *split.Queue, has *broker.Queue) {
-	if q.Relay == "" || q.Relay == split.LocalCopies || v.in.Options.AllowUnmirrored || !v.relaysAhead() {
+	hasLinks := q.Relay != "" && q.Relay != split.LocalCopies
+	if !hasLinks || !has.Durable || v.in.Options.AllowUnmirrored || !v.relaysAhead() {
 		return
 	}
-	if source := &v.in.Source; source.Capabilities.HidesBindings && len(source.Nodes) > 1 && split.Unmirrored(has, has.EffectiveDefinition, nil) {
+
+	source := &v.in.Source
+	effective := &broker.Policy{Definition: has.EffectiveDefinition}
+	home := movable.Home{Queue: has, Capabilities: source.Capabilities, Nodes: len(source.Nodes), Policy: effective}
+	if home.DropsWhileDown() {
 		v.find(split.UnmirroredHome, v.named(q.Name)+" on "+v.plan.Source)
 		return
 	}
-	target := v.in.Targets[q.Target]
-	if q.TargetType != broker.Classic || !target.Capabilities.HidesBindings || target.Nodes == nil || *target.Nodes < 2 {
+
+	if q.TargetType == "" {
 		return
 	}
-	then := *has
-	then.Type = q.TargetType
-	user, _ := v.rankings[q.TargetIndex][0].OnQueue(&then)
-	if operator, _ := v.rankings[q.TargetIndex][1].OnQueue(&then); split.Unmirrored(&then, split.DefinitionOf(user), split.DefinitionOf(operator)) {
+	if next, _ := v.nextHome(q, has); next.DropsWhileDown() {
 		v.find(split.UnmirroredHome, v.named(q.Name)+" on "+v.plan.Targets[q.TargetIndex].Name)
 	}
 }

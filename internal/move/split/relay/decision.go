@@ -37,8 +37,8 @@ type Input struct {
 	Shared map[string]bool
 	// Prepared: the targets have what the plan needs, so that the first relays can be created.
 	Prepared bool
-	// Hold is why no class may begin to move to its target; "" if one may.
-	Hold string
+	// Obstacle is why no class may begin to move to its target; "" if one may.
+	Obstacle string
 	// Services is where the Service of each class leads.
 	Services map[string]v1alpha1.SplitHome
 	// Departed are the classes that the routes of applications have on their target.

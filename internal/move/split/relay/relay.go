@@ -57,7 +57,7 @@ func Next(in Input) Decision {
 	builder.PlaceQueues(resumed.Classes)
 	p.delays = delays.Find(snap, memory.delays)
 	builder.KeepDelays(p.delays.Queues)
-	p.leases = expiry.Follow(snap, memory.expiry, memory.links.Health, out)
+	p.leases = expiry.Track(snap, memory.expiry, memory.links.Health, out)
 	builder.KeepLocal(p.leases.Local)
 
 	// Find out what applications want and do.
@@ -86,7 +86,7 @@ func Next(in Input) Decision {
 
 	// The classes come last, because they wait for those writes.
 	p.cutover = cutover.Advance(snap, memory.cutover, cutover.Input{
-		Hold: in.Hold, Services: in.Services, Rehearsal: in.Rehearsal, Recorded: resumed.Status,
+		Obstacle: in.Obstacle, Services: in.Services, Rehearsal: in.Rehearsal, Recorded: resumed.Status,
 		Leases: p.leases, Copies: p.copies, Traffic: p.traffic, Links: p.links, Earlier: *out,
 	}, out)
 	p.findings = findings.Find(snap, memory.findings, p.traffic)
@@ -126,7 +126,7 @@ func recordHomes(in Input, builder snapshot.Builder, resumed cutover.Resumed, ou
 	begins := len(in.Split.Status.Classes) == 0 && !slices.ContainsFunc(snap.VHosts, (*snapshot.VHost).HasLinks)
 	if begins && resumed.Status != nil && in.Rehearsal != nil {
 		builder.PlaceQueues(resumed.Classes)
-		leases := expiry.Follow(snap, in.Memory.expiry, in.Memory.links.Health, out)
+		leases := expiry.Track(snap, in.Memory.expiry, in.Memory.links.Health, out)
 		builder.KeepLocal(leases.Local)
 		for _, v := range snap.VHosts {
 			reportUnrelayed(v, out)

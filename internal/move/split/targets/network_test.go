@@ -52,7 +52,7 @@ func TestANewTargetIsNoMoreOpenThanItsOrigin(t *testing.T) {
 		target := f.created(c.template, origin)
 
 		f.wantRules(c.name, target, c.want)
-		followed, err := Follow(target, f.class(network(c.template)), origin, f.schema)
+		followed, err := Apply(target, f.class(network(c.template)), origin, f.schema)
 		must(t, err)
 		if !reflect.DeepEqual(followed.Cluster, target) || len(followed.Kept) > 0 || Pending(target, f.class(network(c.template)), origin) {
 			t.Errorf("%s: the next reconcile changes %q, and keeps %q", c.name, followed.Changed, followed.Kept)
@@ -74,7 +74,7 @@ func TestInheritedRulesFollowEdits(t *testing.T) {
 			target.Spec.Network = f.cluster(network(c.directEdit)).Spec.Network
 		}
 
-		followed, err := Follow(target, f.class(network(c.template)), f.cluster(network(c.origin)), f.schema)
+		followed, err := Apply(target, f.class(network(c.template)), f.cluster(network(c.origin)), f.schema)
 
 		must(t, err)
 		f.wantRules(c.name, followed.Cluster, c.want)
@@ -91,7 +91,7 @@ func TestATargetWithoutARecordKeepsItsScrapers(t *testing.T) {
 	target, origin := f.cluster(network(open)), f.cluster(network(open))
 	target.Annotations = map[string]string{v1alpha1.AnnotationAppliedTemplate: `{"spec":{"version":"4.1"}}`}
 
-	followed, err := Follow(target, f.class(""), origin, f.schema)
+	followed, err := Apply(target, f.class(""), origin, f.schema)
 
 	must(t, err)
 	f.wantRules("after the upgrade", followed.Cluster, open)

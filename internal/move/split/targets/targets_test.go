@@ -53,8 +53,8 @@ func (f fixture) cluster(spec string) *v1alpha1.WorkloadCluster {
 	return c
 }
 
-func (f fixture) follow(c *v1alpha1.WorkloadCluster, template string) Followed {
-	followed, err := Follow(c, f.class(template), nil, f.schema)
+func (f fixture) follow(c *v1alpha1.WorkloadCluster, template string) Result {
+	followed, err := Apply(c, f.class(template), nil, f.schema)
 	must(f.t, err)
 	return followed
 }
@@ -126,7 +126,7 @@ func TestAnInvalidTemplateIsRejected(t *testing.T) {
 	f := newFixture(t)
 	live := f.follow(f.cluster(""), "").Cluster
 	for _, template := range []string{"nonsense: 1", config(`{key: nonsense, value: "1"}`)} {
-		if _, err := Follow(live, f.class(template), nil, f.schema); err == nil || !strings.Contains(err.Error(), "nonsense") {
+		if _, err := Apply(live, f.class(template), nil, f.schema); err == nil || !strings.Contains(err.Error(), "nonsense") {
 			t.Errorf("%s: got %v", template, err)
 		}
 	}

@@ -26,8 +26,8 @@ type applied struct {
 	Network *rules `json:"network,omitempty"`
 }
 
-// Followed is what a template means for its cluster.
-type Followed struct {
+// Result is what a template means for its cluster.
+type Result struct {
 	// Cluster has the next spec and annotations.
 	Cluster *v1alpha1.WorkloadCluster
 	// Changed are the paths of the fields that follow an edit of the template, and Conflicts of those that cannot. Kept are the other
@@ -66,38 +66,38 @@ func Pending(c *v1alpha1.WorkloadCluster, class v1alpha1.SplitClass, origin *v1a
 	return err != nil || len(last.Conflicts) > 0 || !reflect.DeepEqual(before, now)
 }
 
-// Follow applies the edits of a class's template, and of the network rules of its origin, to a copy of its cluster. Without an origin,
+// Apply applies the edits of a class's template, and of the network rules of its origin, to a copy of its cluster. Without an origin,
 // the cluster keeps the rules that it has inherited. An error rejects all edits.
-func Follow(c *v1alpha1.WorkloadCluster, class v1alpha1.SplitClass, origin *v1alpha1.WorkloadCluster, schema stored.Schema) (Followed, error) {
+func Apply(c *v1alpha1.WorkloadCluster, class v1alpha1.SplitClass, origin *v1alpha1.WorkloadCluster, schema stored.Schema) (Result, error) {
 	last := appliedTo(c, class)
 	template := class.Target.Template.Spec.Raw
 	network := nextRules(c, origin, *last.Network)
 
 	want, err := templateFields(class.Name, template, network, schema)
 	if err != nil {
-		return Followed{}, err
+		return Result{}, err
 	}
 	base, baseErr := templateFields(class.Name, last.Spec, *last.Network, schema)
 	live, liveErr := fieldsOf(c.Spec)
 	needs := desired.NeedsOf(c)
 	added, addedErr := fieldsOf(v1alpha1.WorkloadClusterSpec{Config: needs.Config, Plugins: needs.Plugins})
 	if err := errors.Join(baseErr, liveErr, addedErr); err != nil {
-		return Followed{}, err
+		return Result{}, err
 	}
 
 	neededPaths := shareAdditions(added, base, want, live)
 	m := merge{manifests: manifestsOf(c), earlier: last.Conflicts, conflicts: fields{}}
 	merged := m.object("spec", base, want, live)
 
-	out := Followed{Cluster: c.DeepCopy(), Changed: m.changed, Conflicts: keysOf(m.conflicts)}
+	out := Result{Cluster: c.DeepCopy(), Changed: m.changed, Conflicts: keysOf(m.conflicts)}
 	out.Kept = slices.DeleteFunc(m.kept, func(path string) bool { return slices.Contains(neededPaths, path) })
 	if len(m.changed) > 0 {
 		out.Cluster.Spec, err = specOf(merged, c.Spec)
 		if err != nil {
-			return Followed{}, err
+			return Result{}, err
 		}
 		if faults := desired.NewFaults(withNeeds(c), withNeeds(out.Cluster)); len(faults) > 0 {
-			return Followed{}, errors.New(strings.Join(faults, "; "))
+			return Result{}, errors.New(strings.Join(faults, "; "))
 		}
 	}
 

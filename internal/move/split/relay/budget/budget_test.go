@@ -24,10 +24,10 @@ func TestABudgetIsReportedAsItFills(t *testing.T) {
 	w.Record.Budgets["a"] = 96 << 20
 	w.Settle()
 	w.Cluster(relay.Source).Unreadable = "it is stopped"
-	warned, held := "", int64(0)
+	warned, buffer := "", int64(0)
 	for range 200 {
-		held = min(held+100, w.Limits("a", "b.q")["max-length-bytes"].(int64)/(10<<10))
-		w.Fill("a", "b.q", held, 10<<10)
+		buffer = min(buffer+100, w.Limits("a", "b.q")["max-length-bytes"].(int64)/(10<<10))
+		w.Fill("a", "b.q", buffer, 10<<10)
 		if w.Step(); warned == "" && len(w.Last.Urgent) > 0 {
 			warned = w.Last.Urgent[0]
 		}
@@ -39,8 +39,8 @@ func TestABudgetIsReportedAsItFills(t *testing.T) {
 	w.LimitsAre("a", "b.q", map[string]any{"overflow": "reject-publish"})
 	earlier := fmt.Sprint(w.On("a").Policies)
 	w.Restart()
-	if w.Pass(time.Minute); fmt.Sprint(w.On("a").Policies) != earlier || held*10<<10 < 80<<20 {
-		t.Errorf("with %d messages, a restart changed the policies from\n%s\nto\n%v", held, earlier, w.On("a").Policies)
+	if w.Pass(time.Minute); fmt.Sprint(w.On("a").Policies) != earlier || buffer*10<<10 < 80<<20 {
+		t.Errorf("with %d messages, a restart changed the policies from\n%s\nto\n%v", buffer, earlier, w.On("a").Policies)
 	}
 }
 

@@ -73,14 +73,14 @@ func (r *Result) addHolders(s *snapshot.Site) (counted []*holder) {
 	delayed := r.noteDelayed(s)
 
 	for _, q := range s.Parent.Queues {
-		for _, held := range r.wanted.RelayAndOutbox(q, s) {
-			h := r.addHolder(s, held.Name, "queue "+q.String())
+		for _, buffer := range r.wanted.RelayAndOutbox(q, s) {
+			h := r.addHolder(s, buffer.Name, "queue "+q.String())
 			h.class = classOf(q)
 			h.delayed = delayed.reaching(q).peak(h.delayed)
 			if settings := homeSettings(q); settings != nil {
 				h.home = settings
 			}
-			if held.Name != q.Name {
+			if buffer.Name != q.Name {
 				h.feeder = s.QueueAlone(q.Name)
 			}
 

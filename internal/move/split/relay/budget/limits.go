@@ -25,28 +25,28 @@ var deadLetterKeys = []string{"dead-letter-exchange", "dead-letter-routing-key"}
 
 // AddLimits adds to the policy definition of held, which is the relay of a queue or its outbox, its share of the budget and what happens
 // to messages beyond that.
-func (r *Result) AddLimits(definition map[string]any, q *snapshot.Queue, held *broker.Queue, s *snapshot.Site, out *effects.List) {
-	h := r.holder(held.Name, s)
-	isOutbox := held.Name != q.Name
+func (r *Result) AddLimits(definition map[string]any, q *snapshot.Queue, buffer *broker.Queue, s *snapshot.Site, out *effects.List) {
+	h := r.holder(buffer.Name, s)
+	isOutbox := buffer.Name != q.Name
 
-	overflow, settings := r.overflowOf(q, held, s)
+	overflow, settings := r.overflowOf(q, buffer, s)
 	definition[overflowKey] = overflow
 	if overflow != rejectPublish {
 		copyDeadLettering(definition, settings)
 	}
 
 	if !isOutbox {
-		keepTTL(definition, q, held, s)
+		keepTTL(definition, q, buffer, s)
 	}
 
 	switch {
 	case overflow == dropHead:
 		h.enforce(definition)
-	case held.Type == broker.Classic && !r.existing[s].rejectsAlready(h):
+	case buffer.Type == broker.Classic && !r.existing[s].rejectsAlready(h):
 		// A classic queue applies a new limit before a new overflow, so one policy with both would drop its oldest messages.
 		// The limit follows in a later decision.
 		r.Filling = true
-	case alwaysDrops(held):
+	case alwaysDrops(buffer):
 		// Its queue at home drops nothing.
 		out.Warn("the budget of %s does not bound the relay of %s, whose x-overflow would drop messages: give the queue a length limit",
 			s.Name, q)
@@ -172,20 +172,20 @@ func (p ownPolicies) rejectsAlready(h *holder) bool {
 }
 
 // overflowOf returns how a relay or an outbox overflows, and the settings that this follows from.
-func (r *Result) overflowOf(q *snapshot.Queue, held *broker.Queue, s *snapshot.Site) (overflow string, settings map[string]any) {
-	h := r.holder(held.Name, s)
+func (r *Result) overflowOf(q *snapshot.Queue, buffer *broker.Queue, s *snapshot.Site) (overflow string, settings map[string]any) {
+	h := r.holder(buffer.Name, s)
 	settings = homeSettings(q)
 
 	// While the home does not report its settings, the last ones stay.
 	if settings == nil && h.definition[maxLength] != nil {
-		return h.lastOverflow(held), h.definition
+		return h.lastOverflow(buffer), h.definition
 	}
 	if settings == nil {
 		settings = localSettings(r.wanted.CopyOn(q, s), s)
 	}
 
 	unlimited := settings[maxLength] == nil && settings[maxBytes] == nil
-	classicRelay := held.Type == broker.Classic && held.Name == q.Name
+	classicRelay := buffer.Type == broker.Classic && buffer.Name == q.Name
 	switch {
 	case unlimited:
 		return rejectPublish, settings
@@ -193,7 +193,7 @@ func (r *Result) overflowOf(q *snapshot.Queue, held *broker.Queue, s *snapshot.S
 		return rejectToDead, settings
 	case rejecting(settings):
 		return rejectPublish, settings
-	case alwaysDrops(held):
+	case alwaysDrops(buffer):
 		return dropHead, settings
 	case h.covers(settings) && !h.mayReject(): // a quorum queue that has begun to reject would never stop
 		return dropHead, settings
@@ -202,9 +202,9 @@ func (r *Result) overflowOf(q *snapshot.Queue, held *broker.Queue, s *snapshot.S
 }
 
 // lastOverflow is the overflow of a holder's policy, unless it would drop under a lower limit what its queue keeps.
-func (h *holder) lastOverflow(held *broker.Queue) string {
+func (h *holder) lastOverflow(buffer *broker.Queue) string {
 	overflow, _ := h.definition[overflowKey].(string)
-	if overflow != dropHead || alwaysDrops(held) {
+	if overflow != dropHead || alwaysDrops(buffer) {
 		return overflow
 	}
 

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/warren-mq/warren/internal/move/movable"
 	"github.com/warren-mq/warren/internal/move/split/relay/effects"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
@@ -57,6 +58,7 @@ func convertLater(q *snapshot.Queue, want broker.Queue, s *snapshot.Site) broker
 // obstacle returns why a classic queue cannot be a quorum queue on its readable home; "" if it can.
 func obstacle(classic broker.Queue, home *snapshot.Site) string {
 	retyped := definitions.Retype(classic, broker.Quorum)
+	clients := home.Clients.ByVHost[home.Parent.Name]
 	hasGlobalPrefetch := func(c broker.ClientConnection) bool { return c.GlobalQoS }
 
 	switch {
@@ -64,7 +66,7 @@ func obstacle(classic broker.Queue, home *snapshot.Site) string {
 		return "quorum queues do not support " + cmp.Or(retyped.Hindrances[0].Detail, "non-durable declarations")
 	case !home.Relaxed:
 		return "the cluster would reject declarations without a type. Set " + broker.RelaxedRedeclarationKey + " = true in its spec.config"
-	case home.Capabilities.GlobalQoS && slices.ContainsFunc(home.Clients.ByVHost[home.Parent.Name], hasGlobalPrefetch):
+	case movable.RejectsGlobalPrefetch(broker.Quorum, home.Capabilities) && slices.ContainsFunc(clients, hasGlobalPrefetch):
 		return "a client of the vhost has a global prefetch limit, which quorum queues reject. Switch it to a per-consumer limit"
 	}
 	return policyObstacle(&classic, &retyped.Queue, home)
@@ -72,7 +74,6 @@ func obstacle(classic broker.Queue, home *snapshot.Site) string {
 
 // policyObstacle returns what the policies of a site would do differently to the quorum queue; "" for nothing.
 func policyObstacle(classic, quorum *broker.Queue, home *snapshot.Site) string {
-	limited := false
 	for _, kind := range []snapshot.PolicyKind{snapshot.Ordinary, snapshot.Operator} {
 		before := home.BasePolicy(kind, classic)
 		after := home.BasePolicy(kind, quorum)
@@ -82,13 +83,11 @@ func policyObstacle(classic, quorum *broker.Queue, home *snapshot.Site) string {
 		if classicOnly || (before.Name != "" && after.Name != before.Name) {
 			return "policy " + before.Name + " would not have the same effect on a quorum queue. Change that policy"
 		}
-		limited = limited || after.Definition["delivery-limit"] != nil
 	}
 
-	// Warren lifts the default delivery limit with an operator policy, and a queue can have only one.
-	liftable := home.BasePolicy(snapshot.Operator, quorum).Name == "" && !home.Capabilities.OperatorPoliciesLocked
-	if byDefault := home.Capabilities.DefaultDeliveryLimit; byDefault != nil && !limited && !liftable {
-		return fmt.Sprintf("a quorum queue would drop a message after %d deliveries. Set delivery-limit (-1 for none) in its policy", *byDefault)
+	if limit := home.AsHome(quorum).DefaultLimit(); limit == movable.LiftLocked || limit == movable.LiftMasked {
+		return fmt.Sprintf("a quorum queue would drop a message after %d deliveries. Set delivery-limit (-1 for none) in its policy",
+			*home.Capabilities.DefaultDeliveryLimit)
 	}
 	return ""
 }

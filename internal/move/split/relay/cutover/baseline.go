@@ -57,12 +57,12 @@ func (d *decider) unmeasured(c *snapshot.Class) string {
 // hasTraffic reports whether a message was counted for a queue or a publisher that would leave with a class.
 func (d *decider) hasTraffic(c *snapshot.Class) bool {
 	inUse := func(q *snapshot.Queue) bool {
-		return received(q, wholeHistory).Count() > 0 || q.Follow(flow.Delivered, wholeHistory).Count() > 0
+		return received(q, wholeHistory).Count() > 0 || q.Series(flow.Delivered, wholeHistory).Count() > 0
 	}
 
 	return slices.ContainsFunc(d.departures(c, v1alpha1.HomeTarget), func(leaving departure) bool {
-		publishes := func(u *split.Use) bool { return leaving.old.Follow(flow.Published, u.User, wholeHistory).Count() > 0 }
-		return slices.ContainsFunc(leaving.queues, inUse) || slices.ContainsFunc(leaving.Followers(), publishes)
+		publishes := func(u *split.Use) bool { return leaving.old.Series(flow.Published, u.User, wholeHistory).Count() > 0 }
+		return slices.ContainsFunc(leaving.queues, inUse) || slices.ContainsFunc(leaving.MovingClients(), publishes)
 	})
 }
 
@@ -143,7 +143,7 @@ func (d *decider) failedLoginsBefore(c *snapshot.Class, to v1alpha1.SplitHome) *
 }
 
 func (d *decider) failedLogins(clusters []string, w flow.Window) flow.Series {
-	return flow.Follow(flow.Signal{Kind: flow.FailedLogins}, w, d.histories(clusters)...)
+	return flow.SeriesOf(flow.Signal{Kind: flow.FailedLogins}, w, d.histories(clusters)...)
 }
 
 func (d *decider) histories(clusters []string) (all []*flow.History) {
@@ -155,20 +155,20 @@ func (d *decider) histories(clusters []string) (all []*flow.History) {
 
 // usesOtherProtocol reports whether the messages of a user, or with "" of any user, may be counted on only one side of a move.
 func usesOtherProtocol(v *snapshot.VHost, user string) bool {
-	return v.Follow(flow.OtherProtocol, user, wholeHistory).Count() > 0
+	return v.Series(flow.OtherProtocol, user, wholeHistory).Count() > 0
 }
 
 // addPublishers records the users whose connections the cutover concerns.
 func (s *survey) addPublishers(leaving departure) {
 	v := leaving.old.Parent
-	for _, u := range leaving.Followers() {
+	for _, u := range leaving.MovingClients() {
 		user := record.Client{VHost: v.Name, User: u.User}
 		if u.Published == 0 || s.users[user] {
 			continue
 		}
 		s.users[user] = true
 
-		published := v.Follow(flow.Published, u.User, wholeHistory)
+		published := v.Series(flow.Published, u.User, wholeHistory)
 		if published.Count() == 0 || usesOtherProtocol(v, u.User) {
 			continue
 		}
@@ -178,7 +178,7 @@ func (s *survey) addPublishers(leaving departure) {
 		s.addIfSteady(record.Flow{Kind: flow.Published, VHost: v.Name, Name: u.User, Application: application}, published)
 		s.baseline.Publishers = append(s.baseline.Publishers, record.Publisher{
 			VHost: v.Name, User: u.User, Application: application,
-			Unroutable: v.Follow(flow.Unroutable, u.User, wholeHistory).Count() / published.Count(),
+			Unroutable: v.Series(flow.Unroutable, u.User, wholeHistory).Count() / published.Count(),
 		})
 	}
 }
@@ -254,7 +254,7 @@ func withUser(users []string, user string) []string {
 }
 
 func (s *survey) addConsumed(q *snapshot.Queue, consumers []*split.Use) {
-	acknowledged := q.Follow(flow.Acknowledged, wholeHistory)
+	acknowledged := q.Series(flow.Acknowledged, wholeHistory)
 	s.baseline.Busy = s.baseline.Busy || acknowledged.Count() > 0
 	if acknowledged.Observed() > 0 && !deliveries(q, wholeHistory).Loop() && !deliveries(q, flow.Window{Last: comparedLength}).Loop() {
 		s.sound++
@@ -285,7 +285,7 @@ func (s *survey) addIfSteady(f record.Flow, series flow.Series) {
 
 // received returns the messages for a queue. Its home counts those of its relays again, so the two are not added up.
 func received(q *snapshot.Queue, w flow.Window) flow.Series {
-	atHome := q.Follow(flow.Received, w)
+	atHome := q.Series(flow.Received, w)
 	if relayed := q.IntoRelays(w); atHome.Count() == 0 && relayed.Count() > 0 {
 		return relayed
 	}

@@ -39,7 +39,7 @@ func (d *decider) takeCensus(c *snapshot.Class, to v1alpha1.SplitHome, out *effe
 	}
 
 	for _, leaving := range d.departures(c, to) {
-		clients := slices.Concat(d.consumersOf(leaving), followersOf(leaving), subscriptionsOf(leaving))
+		clients := slices.Concat(d.consumersOf(leaving), movingClientsOf(leaving), subscriptionsOf(leaving))
 		if c.Settled() {
 			clients = judgeByHistory(leaving.old, clients, out)
 		}
@@ -67,7 +67,7 @@ func judgeByHistory(old *snapshot.Site, clients []record.Client, out *effects.Li
 		}
 
 		if q := v.Queue(c.Queue); q != nil && !slices.ContainsFunc(consumers[c.Queue], uncounted) {
-			c.Silent = received(q, wholeHistory).Silent() && q.Follow(flow.Delivered, wholeHistory).Silent()
+			c.Silent = received(q, wholeHistory).Silent() && q.Series(flow.Delivered, wholeHistory).Silent()
 		}
 		expected = append(expected, c)
 	}
@@ -94,10 +94,10 @@ func runsOccasionally(old *snapshot.Site, c record.Client, subscribes bool) bool
 	}
 
 	// The other clusters may have been measured for too short a time to show an absence.
-	if anywhere := old.Parent.Follow(kind, name, wholeHistory); anywhere.Count() > 0 {
+	if anywhere := old.Parent.Series(kind, name, wholeHistory); anywhere.Count() > 0 {
 		return anywhere.Occasional()
 	}
-	return old.Follow(kind, name, wholeHistory).Occasional()
+	return old.Series(kind, name, wholeHistory).Occasional()
 }
 
 // pollsInPassing reports whether a queue is polled neither steadily nor over a connection that lasts.
@@ -107,8 +107,8 @@ func pollsInPassing(old *snapshot.Site, c record.Client) bool {
 		return false
 	}
 
-	lasts := func(u *split.Use) bool { return old.Follow(flow.Connected, u.User, wholeHistory).Times() > 1 }
-	delivered := q.Follow(flow.Delivered, wholeHistory)
+	lasts := func(u *split.Use) bool { return old.Series(flow.Connected, u.User, wholeHistory).Times() > 1 }
+	delivered := q.Series(flow.Delivered, wholeHistory)
 	return delivered.Observed() > 0 && !delivered.Steady() && !slices.ContainsFunc(old.Pollers(q.Name), lasts)
 }
 
@@ -134,10 +134,10 @@ func commonUser(connections []*split.Use) string {
 	return connections[0].User
 }
 
-// followersOf returns the users whose connections follow the class, and their auto-delete queues with a fixed name.
-func followersOf(leaving departure) (clients []record.Client) {
+// movingClientsOf returns the users whose connections follow the class, and their auto-delete queues with a fixed name.
+func movingClientsOf(leaving departure) (clients []record.Client) {
 	vhost := leaving.old.Parent.Name
-	for _, u := range leaving.Followers() {
+	for _, u := range leaving.MovingClients() {
 		if u.Wire.Protocol != "" {
 			clients = append(clients, record.Client{VHost: vhost, User: u.User, Protocol: u.Wire.Family()})
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/warren-mq/warren/internal/base/schedule"
+	"github.com/warren-mq/warren/internal/move/movable"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
@@ -14,8 +15,8 @@ import (
 
 // The checks of this file change nothing. Each returns what a class waits for, or "".
 
-// heldBack returns why a class cannot begin to move to its target. A rollback does not wait for any of it.
-func (d *decider) heldBack(c *snapshot.Class) string {
+// obstacleToBegin returns why a class cannot begin to move to its target. A rollback does not wait for any of it.
+func (d *decider) obstacleToBegin(c *snapshot.Class) string {
 	earlier := d.in.Earlier
 	if fault := cmp.Or(earlier.Broken, earlier.Blockers[c.Name], d.sharedConnection(c), globalPrefetch(c)); fault != "" {
 		return "a fix: " + fault
@@ -48,7 +49,7 @@ func (d *decider) sharedConnection(c *snapshot.Class) string {
 func globalPrefetch(c *snapshot.Class) string {
 	for _, q := range c.Queues {
 		next := q.On(q.Target())
-		rejects := next != nil && next.Type == broker.Quorum && q.Target().Capabilities.GlobalQoS
+		rejects := next != nil && movable.RejectsGlobalPrefetch(next.Type, q.Target().Capabilities)
 		if !rejects || !q.Home.Readable() {
 			continue
 		}

@@ -83,14 +83,14 @@ func (d *decider) closeConnections(c *snapshot.Class) {
 	}
 
 	// All followers are closed once, after the home has changed. At other times only those are closed that hold the class back.
-	allFollowers := c.Draining() && census.Closed.IsZero()
+	allMovingClients := c.Draining() && census.Closed.IsZero()
 	if c.Service && len(current.queued) == 0 {
-		if allFollowers && census.LastOpened == 0 {
+		if allMovingClients && census.LastOpened == 0 {
 			census.LastOpened = lastOpened(d.departures(c, census.Home))
 		}
-		current = d.nextRound(c, current, allFollowers)
+		current = d.nextRound(c, current, allMovingClients)
 	}
-	if allFollowers && len(current.open) == 0 {
+	if allMovingClients && len(current.open) == 0 {
 		census.Closed = d.snap.Now.Truncate(time.Second).UTC()
 	}
 
@@ -126,8 +126,8 @@ func lastOpened(all []departure) (last int64) {
 }
 
 // nextRound returns a round without the connections that are gone, or another round when that is due.
-func (d *decider) nextRound(c *snapshot.Class, current round, allFollowers bool) round {
-	stillOpen, toClose := d.sortFollowers(c, current, allFollowers && current.number == 0)
+func (d *decider) nextRound(c *snapshot.Class, current round, allMovingClients bool) round {
+	stillOpen, toClose := d.sortMovingClients(c, current, allMovingClients && current.number == 0)
 	current.open = stillOpen
 
 	switch {
@@ -141,8 +141,8 @@ func (d *decider) nextRound(c *snapshot.Class, current round, allFollowers bool)
 	return current
 }
 
-// sortFollowers returns which connections of a round still exist, and which connections another round would close.
-func (d *decider) sortFollowers(c *snapshot.Class, current round, allFollowers bool) (stillOpen, toClose []connection) {
+// sortMovingClients returns which connections of a round still exist, and which connections another round would close.
+func (d *decider) sortMovingClients(c *snapshot.Class, current round, allMovingClients bool) (stillOpen, toClose []connection) {
 	census := d.result.Census[c.Name]
 	inRound := map[connection]bool{}
 	for _, closed := range current.open {
@@ -150,48 +150,48 @@ func (d *decider) sortFollowers(c *snapshot.Class, current round, allFollowers b
 	}
 
 	for _, leaving := range d.departures(c, census.Home) {
-		holding := d.holdingBack(c, leaving)
-		for _, u := range leaving.Followers() {
-			follower := connection{leaving.old.Key, u.Name}
-			if inRound[follower] {
-				stillOpen = append(stillOpen, follower)
+		delaying := d.delayingClients(c, leaving)
+		for _, u := range leaving.MovingClients() {
+			moving := connection{leaving.old.Key, u.Name}
+			if inRound[moving] {
+				stillOpen = append(stillOpen, moving)
 			}
 
 			// A later connection is that of a client that has been closed, and has returned.
-			neverClosed := allFollowers && u.Opened <= census.LastOpened
-			due := neverClosed || inRound[follower] || holding[u]
+			neverClosed := allMovingClients && u.Opened <= census.LastOpened
+			due := neverClosed || inRound[moving] || delaying[u]
 			if due && leaving.old.Capabilities.Disconnects(u.Wire) {
-				toClose = append(toClose, follower)
+				toClose = append(toClose, moving)
 			}
 		}
 	}
 	return stillOpen, toClose
 }
 
-// holdingBack returns the connections to the previous home that keep a class in its phase.
-func (d *decider) holdingBack(c *snapshot.Class, leaving departure) map[*split.Use]bool {
-	holding := map[*split.Use]bool{}
+// delayingClients returns the connections to the previous home that keep a class in its phase.
+func (d *decider) delayingClients(c *snapshot.Class, leaving departure) map[*split.Use]bool {
+	delaying := map[*split.Use]bool{}
 
 	// Before the home changes, those are only single active consumers and the consumers of another class.
 	leavesEarly := func(q *broker.Queue) bool {
 		return leaving.Moves(q.Name) && (definitions.SingleActive(q) || leaving.old.Parent.Queue(q.Name).Reclassified())
 	}
 	for _, u := range leaving.Uses {
-		holding[u] = slices.ContainsFunc(u.Consumes, leavesEarly) || (c.Draining() && leaving.Consumes(u))
+		delaying[u] = slices.ContainsFunc(u.Consumes, leavesEarly) || (c.Draining() && leaving.Consumes(u))
 	}
 	if c.Switching() {
-		return holding
+		return delaying
 	}
 
 	for _, caller := range d.strandedCallers(leaving) {
-		holding[caller] = true
+		delaying[caller] = true
 	}
 	for _, q := range leaving.queues {
 		if q.Relayed(leaving.old) && d.in.Traffic.Polled(q, leaving.old) {
 			for _, poller := range leaving.old.Pollers(q.Name) {
-				holding[poller] = true
+				delaying[poller] = true
 			}
 		}
 	}
-	return holding
+	return delaying
 }

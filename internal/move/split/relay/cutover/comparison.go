@@ -130,13 +130,13 @@ func seriesOf(snap *snapshot.Snapshot, f record.Flow, w flow.Window) flow.Series
 	case v == nil:
 		return nil
 	case f.Kind == flow.Published:
-		return v.Follow(f.Kind, f.Name, w)
+		return v.Series(f.Kind, f.Name, w)
 	case v.Queue(f.Name) == nil:
 		return nil
 	case f.Kind == flow.Received:
 		return received(v.Queue(f.Name), w)
 	}
-	return v.Queue(f.Name).Follow(f.Kind, w)
+	return v.Queue(f.Name).Series(f.Kind, w)
 }
 
 func (c comparison) hasResumed(f record.Flow, after flow.Series) bool {

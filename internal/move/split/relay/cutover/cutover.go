@@ -28,8 +28,8 @@ type Memory struct {
 
 // Input is what the controller knows beside the snapshot, and the results of the earlier parts.
 type Input struct {
-	// Hold is why no class may begin to move to its target; "" if one may.
-	Hold string
+	// Obstacle is why no class may begin to move to its target; "" if one may.
+	Obstacle string
 	// Services is where the Service of each class leads.
 	Services map[string]v1alpha1.SplitHome
 	// Rehearsal is the last one; nil if none is needed.
@@ -88,7 +88,7 @@ func Advance(snap *snapshot.Snapshot, previous Memory, in Input, out *effects.Li
 		d.watchCallers(v)
 	}
 
-	if at := slices.IndexFunc(snap.Classes, holdsOthersBack); at >= 0 {
+	if at := slices.IndexFunc(snap.Classes, delaysOthers); at >= 0 {
 		d.busy = cutoverOf(snap.Classes[at])
 	}
 	for i, c := range snap.Classes {
@@ -99,7 +99,7 @@ func Advance(snap *snapshot.Snapshot, previous Memory, in Input, out *effects.Li
 	return d.result
 }
 
-func holdsOthersBack(c *snapshot.Class) bool {
+func delaysOthers(c *snapshot.Class) bool {
 	return c.Switching() || (c.Draining() && c.Home == v1alpha1.HomeTarget)
 }
 

@@ -26,9 +26,9 @@ func hasRisen(after flow.Series, usualRate float64) bool {
 
 func deliveries(q *snapshot.Queue, w flow.Window) symptoms.Deliveries {
 	d := symptoms.Deliveries{
-		HandedOut:    q.Follow(flow.Delivered, w).Count(),
-		Acknowledged: q.Follow(flow.Acknowledged, w).Count(),
-		Redelivered:  q.Follow(flow.Redelivered, w).Count(),
+		HandedOut:    q.Series(flow.Delivered, w).Count(),
+		Acknowledged: q.Series(flow.Acknowledged, w).Count(),
+		Redelivered:  q.Series(flow.Redelivered, w).Count(),
 	}
 	if home := q.AtHome(); home != nil {
 		d.Held = float64(snapshot.OrZero(home.Unacknowledged))
@@ -40,7 +40,7 @@ func (c comparison) loops() (lacks []lack) {
 	for _, v := range c.snap.VHosts {
 		for _, name := range c.baseline.Sound[v.Name] {
 			q := v.Queue(name)
-			if q == nil || !hasRisen(q.Follow(flow.Redelivered, c.window), 0) || !deliveries(q, c.window).Loop() {
+			if q == nil || !hasRisen(q.Series(flow.Redelivered, c.window), 0) || !deliveries(q, c.window).Loop() {
 				continue
 			}
 
@@ -77,20 +77,20 @@ func (c comparison) unroutable() (lacks []lack) {
 }
 
 func (c comparison) dropsMore(v *snapshot.VHost, p record.Publisher) bool {
-	dropped := v.Follow(flow.Unroutable, p.User, c.window)
-	usual := p.Unroutable * v.Follow(flow.Published, p.User, c.window).Rate().Value
+	dropped := v.Series(flow.Unroutable, p.User, c.window)
+	usual := p.Unroutable * v.Series(flow.Published, p.User, c.window).Rate().Value
 	return hasRisen(dropped, usual) && hasRisen(dropped, usual+c.harmlessDrops(v, p.User))
 }
 
 // harmlessDrops is the rate of a user's unroutable messages that can be replies, delayed messages, or events that need no subscriber.
 // Lost replies are the subject of the condition CallersColocated.
 func (c comparison) harmlessDrops(v *snapshot.VHost, user string) (rate float64) {
-	mayReply := v.Follow(flow.Consumed, user, c.window).Count() > 0
+	mayReply := v.Series(flow.Consumed, user, c.window).Count() > 0
 
 	for _, s := range v.Readable() {
-		entered := func(exchange string) float64 { return s.Follow(flow.Entered, exchange, c.window).Rate().Value }
+		entered := func(exchange string) float64 { return s.Series(flow.Entered, exchange, c.window).Rate().Value }
 		if mayReply {
-			rate += max(0, entered("")-s.Follow(flow.Routed, "", c.window).Rate().Value)
+			rate += max(0, entered("")-s.Series(flow.Routed, "", c.window).Rate().Value)
 		}
 		for name, e := range s.ExchangesByName() {
 			if symptoms.HasOptionalSubscribers(name) || e.Type == symptoms.DelayedExchange {

@@ -54,8 +54,8 @@ func (d *decider) withoutMove(c *snapshot.Class, recorded v1alpha1.SplitClassSta
 	case c.Home == c.Want && c.Settled():
 		recorded.WaitsFor = ""
 		return recorded
-	case c.Want == v1alpha1.HomeTarget && d.in.Hold != "":
-		recorded.WaitsFor = d.in.Hold
+	case c.Want == v1alpha1.HomeTarget && d.in.Obstacle != "":
+		recorded.WaitsFor = d.in.Obstacle
 		return recorded
 	}
 	return c.Status(c.Want, v1alpha1.CutoverSettled, d.snap.Now)
@@ -87,7 +87,7 @@ func (d *decider) workOnPhase(c *snapshot.Class, out *effects.List) transition {
 
 // prepare rehearses the move of a class to its target, once nothing else holds it back.
 func (d *decider) prepare(c *snapshot.Class) (waitsFor string) {
-	if obstacle := cmp.Or(d.in.Hold, d.busy, d.heldBack(c), d.unfitHome(c)); obstacle != "" {
+	if obstacle := cmp.Or(d.in.Obstacle, d.busy, d.obstacleToBegin(c), d.unfitHome(c)); obstacle != "" {
 		return obstacle
 	}
 
@@ -106,9 +106,9 @@ func (d *decider) switchClients(c *snapshot.Class) (waitsFor string) {
 	}
 
 	// Closing these consumers shows whether they use the Service of their new class.
-	if unfollowed := d.consumersOfOtherClass(c); unfollowed != "" {
+	if leftBehind := d.consumersOfOtherClass(c); leftBehind != "" {
 		d.closeConnections(c)
-		return cmp.Or(unfit, unfollowed)
+		return cmp.Or(unfit, leftBehind)
 	}
 	if unfit != "" {
 		return unfit

@@ -25,7 +25,7 @@ func TestWhatAClassWaitsFor(t *testing.T) {
 	}
 
 	relaytest.Run(t, []relaytest.Case{
-		{Name: "a hold", Want: "class a: Source/Settled a backup", Do: func(w *relaytest.World) { w.Hold = "a backup" }},
+		{Name: "a hold", Want: "class a: Source/Settled a backup", Do: func(w *relaytest.World) { w.Obstacle = "a backup" }},
 		{Name: "a class that begins", Want: "class b: Source/Settled the cutover of class a", Do: func(w *relaytest.World) { w.Move(1) }},
 		{Name: "a target that stops responding", Want: "Source/Switching a to respond", Do: func(w *relaytest.World) {
 			w.Step()
@@ -50,17 +50,17 @@ func TestWhatAClassWaitsFor(t *testing.T) {
 			w.Cluster("a").Untrusted = map[string]string{"b": "unknown CA"}
 		}},
 		{Name: "nothing, with a global prefetch limit on a classic queue", Want: "class a: Source/Switching", Do: func(w *relaytest.World) {
-			w.Hold = "the policies of the classic relays"
+			w.Obstacle = "the policies of the classic relays"
 			w.Redeclare("a.q", nil)
 			w.Settle()
-			w.Hold = ""
+			w.Obstacle = ""
 			w.On("a").Capabilities.GlobalQoS = true
 			w.On(relay.Source).GlobalQoS = map[string]broker.Consumer{"a.q": relaytest.App[0]}
 		}},
 		{Name: "nothing, without a move", Want: "class a: Target/Settled", Do: nothingToMove},
 		{Name: "a hold, without a move", Want: "class a: Source/Settled a backup", Do: func(w *relaytest.World) {
 			nothingToMove(w)
-			w.Hold = "a backup"
+			w.Obstacle = "a backup"
 		}},
 	}, func(w *relaytest.World) { w.Move(0) })
 }

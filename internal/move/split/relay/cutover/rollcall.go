@@ -149,7 +149,7 @@ func (r rollCall) cameAndWent(v *snapshot.VHost, c record.Client) bool {
 	if closed.IsZero() || c.Protocol != countedProtocol || usesOtherProtocol(v, c.User) {
 		return false
 	}
-	return v.Follow(flow.Connected, c.User, flow.Window{After: closed}).Count() > 0
+	return v.Series(flow.Connected, c.User, flow.Window{After: closed}).Count() > 0
 }
 
 func (r rollCall) connected(s *snapshot.Site, c record.Client) bool {

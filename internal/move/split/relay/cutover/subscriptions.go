@@ -32,7 +32,7 @@ func subscriptionsOf(leaving departure) (clients []record.Client) {
 		return strings.Contains(u.Wire.Family(), "MQTT") || u.Wire.Family() == broker.ProtocolAMQP10
 	}
 
-	for _, u := range slices.DeleteFunc(leaving.Followers(), unlisted) {
+	for _, u := range slices.DeleteFunc(leaving.MovingClients(), unlisted) {
 		for _, q := range u.Temporary {
 			for _, exchange := range exchanges[q.Name] {
 				private := exchange == q.Name || split.Generated(exchange)

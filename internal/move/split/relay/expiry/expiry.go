@@ -27,8 +27,8 @@ type Result struct {
 	leases map[*snapshot.Queue]*lease
 }
 
-// Follow takes each queue with x-expires to its next stage. health is that of the links at the previous decision.
-func Follow(snap *snapshot.Snapshot, previous Memory, health map[string]link.Health, out *effects.List) *Result {
+// Track takes each queue with x-expires to its next stage. health is that of the links at the previous decision.
+func Track(snap *snapshot.Snapshot, previous Memory, health map[string]link.Health, out *effects.List) *Result {
 	r := &Result{Memory: Memory{queues: map[split.Object]*history{}}, leases: map[*snapshot.Queue]*lease{}}
 
 	for _, v := range snap.VHosts {

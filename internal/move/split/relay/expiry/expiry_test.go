@@ -78,7 +78,7 @@ func follow(t *testing.T, before past, now changes) (*expiry.Result, *snapshot.Q
 	snap := w.Snapshot()
 	q := snap.VHost("/").Queue("a.q")
 	out := effects.New()
-	return expiry.Follow(snap, before.Memory(q, w.Now), nil, out), q, out
+	return expiry.Track(snap, before.Memory(q, w.Now), nil, out), q, out
 }
 
 func TestTheNextStage(t *testing.T) {

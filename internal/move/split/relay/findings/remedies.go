@@ -30,7 +30,7 @@ func (c *crossing) remedy(snap *snapshot.Snapshot, w flow.Window) string {
 
 	// The broker counts no publish for a dead letter.
 	v := c.queue.VHost
-	deadLetters := v.Site(p.from.Key).Follow(flow.Received, c.queue.Name, w).Silent() && v.DeadLetters().Receivers[c.queue.Name]
+	deadLetters := v.Site(p.from.Key).Series(flow.Received, c.queue.Name, w).Silent() && v.DeadLetters().Receivers[c.queue.Name]
 
 	heaviest := slices.MaxFunc(p.crossings, func(a, b *crossing) int { return cmp.Compare(a.rate, b.rate) })
 	if !p.consumes && !deadLetters && heaviest.rate > clearlyMore*p.local {
@@ -131,8 +131,8 @@ func (m move) helps(snap *snapshot.Snapshot, c *crossing, w flow.Window) bool {
 			if c.queues[q.Name] == q {
 				left--
 			}
-			saved += v.Site(c.publisher.from.Key).Follow(flow.Received, q.Name, w).Rate().Value
-			added += max(0, q.Follow(flow.Received, w).Rate().Value-q.IntoRelays(w).Rate().Value)
+			saved += v.Site(c.publisher.from.Key).Series(flow.Received, q.Name, w).Rate().Value
+			added += max(0, q.Series(flow.Received, w).Rate().Value-q.IntoRelays(w).Rate().Value)
 		}
 	}
 

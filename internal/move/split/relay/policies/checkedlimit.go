@@ -3,7 +3,7 @@ package policies
 import (
 	"strings"
 
-	"github.com/warren-mq/warren/internal/move/link"
+	"github.com/warren-mq/warren/internal/move/movable"
 	"github.com/warren-mq/warren/internal/move/split/relay/effects"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 	"github.com/warren-mq/warren/internal/policy"
@@ -16,7 +16,7 @@ func (w Writer) reportCheckedLimits(s *snapshot.Site, out *effects.List) {
 	const text = "the NServiceBus endpoint of queue %s may not start with the lifted delivery limit: set delivery-limit to %d in a " +
 		"policy on %s, or to -1 for NServiceBus.RabbitMQ before 10.1.5"
 
-	checkers := link.LimitCheckers(s.Bindings)
+	checkers := movable.LimitCheckers(s.Bindings)
 	for _, q := range s.Parent.Queues {
 		isItsTarget := q.Class != nil && q.Class.Target == s.Key
 		if !checkers[q.Name] || !isItsTarget || !onlyLifted(q.On(s), s) {
@@ -24,9 +24,9 @@ func (w Writer) reportCheckedLimits(s *snapshot.Site, out *effects.List) {
 		}
 
 		if q.Home == s {
-			out.Warn(text, q, link.CheckedLimit, s.Name)
+			out.Warn(text, q, movable.CheckedLimit, s.Name)
 		} else {
-			out.Block(q.Class, text, q, link.CheckedLimit, s.Name)
+			out.Block(q.Class, text, q, movable.CheckedLimit, s.Name)
 		}
 	}
 }
@@ -51,5 +51,5 @@ func showsCheckedLimit(q *snapshot.Queue, s *snapshot.Site) bool {
 	if strings.HasPrefix(overflow, "reject-publish") || !snapshot.Available(home) {
 		return false
 	}
-	return broker.EqualValues(s.BasePolicy(snapshot.Ordinary, q.On(s)).Definition[deliveryLimit], link.CheckedLimit)
+	return broker.EqualValues(s.BasePolicy(snapshot.Ordinary, q.On(s)).Definition[deliveryLimit], movable.CheckedLimit)
 }

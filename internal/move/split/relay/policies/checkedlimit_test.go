@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/move/link"
+	"github.com/warren-mq/warren/internal/move/movable"
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/test/relaytest"
@@ -12,7 +12,7 @@ import (
 
 func setCheckedLimit(w *relaytest.World) {
 	w.On("a").Policies = append(w.On("a").Policies, broker.Policy{Name: "mine", Pattern: `^a\.q$`, ApplyTo: broker.ApplyToQueues,
-		Priority: 9, Definition: map[string]any{"delivery-limit": link.CheckedLimit}})
+		Priority: 9, Definition: map[string]any{"delivery-limit": movable.CheckedLimit}})
 }
 
 func TestALiftedLimitThatAnApplicationRejectsIsNamed(t *testing.T) {
@@ -31,7 +31,7 @@ func TestALiftedLimitThatAnApplicationRejectsIsNamed(t *testing.T) {
 }
 
 func TestTheNextHomeShowsACheckedLimit(t *testing.T) {
-	for overflow, want := range map[string]int64{"drop-head": link.CheckedLimit, "reject-publish": -1} {
+	for overflow, want := range map[string]int64{"drop-head": movable.CheckedLimit, "reject-publish": -1} {
 		w := relaytest.New(t, true)
 		setCheckedLimit(w)
 		w.On(relay.Source).Policies = []broker.Policy{{Name: "full", Pattern: `^a\.q$`, ApplyTo: broker.ApplyToQueues,

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/warren-mq/warren/internal/move/movable"
 	"github.com/warren-mq/warren/internal/move/split/relay/copies"
 	"github.com/warren-mq/warren/internal/move/split/relay/effects"
 	"github.com/warren-mq/warren/internal/move/split/relay/record"
@@ -27,16 +28,17 @@ func (w Writer) liftDeliveryLimit(s *snapshot.Site, out *effects.List) {
 	later := groups{}
 	unlimited := map[string]any{deliveryLimit: int64(-1)}
 	for _, q := range s.Parent.Queues {
-		if w.Copies.Deleted(q) || !arrivesUnlimited(q, s) || !w.getsDefaultLimit(q, s) {
+		if w.Copies.Deleted(q) || !arrivesUnlimited(q, s) {
 			continue
 		}
 
-		ofUser := s.BasePolicy(snapshot.Operator, w.Copies.CopyOn(q, s)).Name
-		switch {
-		case ofUser != "":
+		next := s.AsHome(w.Copies.CopyOn(q, s))
+		switch limit := next.DefaultLimit(); {
+		case limit == movable.NoDefaultLimit:
+		case limit == movable.LiftMasked:
 			out.Block(q.Class, "queue %s would drop a message after %d deliveries: set delivery-limit (-1 for none) in operator "+
-				"policy %s on %s", q, *byDefault, ofUser, s.Name)
-		case s.Capabilities.OperatorPoliciesLocked:
+				"policy %s on %s", q, *byDefault, next.OperatorPolicy.Name, s.Name)
+		case limit == movable.LiftLocked:
 			out.Block(q.Class, "queue %s would drop a message after %d deliveries, and %s accepts no operator policy that lifts "+
 				"the limit: set delivery-limit (-1 for none) in a policy", q, *byDefault, s.Name)
 		case q.AtHome() == nil:
@@ -93,17 +95,5 @@ func arrivesUnlimited(q *snapshot.Queue, s *snapshot.Site) bool {
 	}
 
 	movesHere := q.Moves() && q.Class.Target == s.Key && q.Home != s
-	hasDefaultAlready := q.AtHome().Type == broker.Quorum && q.Home.Capabilities.DefaultDeliveryLimit != nil
-	return movesHere && !hasDefaultAlready
-}
-
-// getsDefaultLimit reports whether the default delivery limit of a target would apply to a queue.
-func (w Writer) getsDefaultLimit(q *snapshot.Queue, target *snapshot.Site) bool {
-	next := w.Copies.CopyOn(q, target)
-	if next.Type != broker.Quorum {
-		return false
-	}
-	return next.Arguments["x-"+deliveryLimit] == nil &&
-		target.BasePolicy(snapshot.Ordinary, next).Definition[deliveryLimit] == nil &&
-		target.BasePolicy(snapshot.Operator, next).Definition[deliveryLimit] == nil
+	return movesHere && !movable.HasDefaultLimit(q.AtHome().Type, q.Home.Capabilities)
 }

@@ -77,7 +77,7 @@ func (w Writer) reportUnmirrored(s *snapshot.Site, out *effects.List) {
 		if q.Home != s || home == nil || !q.VHost.AnySite(q.Relayed) {
 			continue
 		}
-		if split.Unmirrored(home, s.BasePolicy(snapshot.Ordinary, home).Definition, s.BasePolicy(snapshot.Operator, home).Definition) {
+		if home.Durable && s.AsHome(home).DropsWhileDown() {
 			exposed = append(exposed, q)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/warren-mq/warren/internal/move/link"
+	"github.com/warren-mq/warren/internal/move/movable"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/relay/budget"
 	"github.com/warren-mq/warren/internal/move/split/relay/copies"
@@ -46,13 +47,13 @@ func (w Writer) Write(s *snapshot.Site, additional []broker.Policy, out *effects
 func (w Writer) ordinaryPolicies(s *snapshot.Site, out *effects.List) []broker.Policy {
 	all := groups{}
 	for _, q := range s.Parent.Queues {
-		for _, held := range w.Copies.RelayAndOutbox(q, s) {
-			definition := Unlimited(snapshot.Ordinary, w.Copies.CopyOn(q, s), held.Type, s)
-			if held.Name == q.Name && showsCheckedLimit(q, s) {
-				definition[deliveryLimit] = link.CheckedLimit
+		for _, buffer := range w.Copies.RelayAndOutbox(q, s) {
+			definition := Unlimited(snapshot.Ordinary, w.Copies.CopyOn(q, s), buffer.Type, s)
+			if buffer.Name == q.Name && showsCheckedLimit(q, s) {
+				definition[deliveryLimit] = movable.CheckedLimit
 			}
-			w.Budgets.AddLimits(definition, q, held, s, out)
-			all.add(q.Class, held.Name, link.ApplyTo(held.Type, s.Capabilities), definition)
+			w.Budgets.AddLimits(definition, q, buffer, s, out)
+			all.add(q.Class, buffer.Name, link.ApplyTo(buffer.Type, s.Capabilities), definition)
 		}
 	}
 
@@ -67,9 +68,9 @@ func (w Writer) ordinaryPolicies(s *snapshot.Site, out *effects.List) []broker.P
 func (w Writer) operatorPolicies(s *snapshot.Site) []broker.Policy {
 	all := groups{}
 	for _, q := range s.Parent.Queues {
-		for _, held := range w.Copies.RelayAndOutbox(q, s) {
-			definition := Unlimited(snapshot.Operator, w.Copies.CopyOn(q, s), held.Type, s)
-			all.add(q.Class, held.Name, link.ApplyTo(held.Type, s.Capabilities), definition)
+		for _, buffer := range w.Copies.RelayAndOutbox(q, s) {
+			definition := Unlimited(snapshot.Operator, w.Copies.CopyOn(q, s), buffer.Type, s)
+			all.add(q.Class, buffer.Name, link.ApplyTo(buffer.Type, s.Capabilities), definition)
 		}
 	}
 	return all.policies(s.Parent, link.Priority, s.Parent.Names.Policy)
@@ -122,8 +123,8 @@ func replace(s *snapshot.Site, kind snapshot.PolicyKind, wanted []broker.Policy,
 // reportLockedLimits reports the locked limits of the relays and outboxes that a site has, or will have after a cutover.
 func (w Writer) reportLockedLimits(s *snapshot.Site, out *effects.List) {
 	for _, q := range s.Parent.Queues {
-		for _, held := range w.Copies.RelayAndOutbox(q, s) {
-			if why := s.LockedLimit(held); why != "" {
+		for _, buffer := range w.Copies.RelayAndOutbox(q, s) {
+			if why := s.LockedLimit(buffer); why != "" {
 				out.Fail("%s", why)
 			}
 		}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/warren-mq/warren/internal/move/link"
+	"github.com/warren-mq/warren/internal/move/movable"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
@@ -93,4 +94,10 @@ func (s *Site) LockedLimit(q *broker.Queue) string {
 	}
 	return fmt.Sprintf("operator policy %s on %s sets %s for %s queue %s, and the broker accepts no operator policy that lifts it: "+
 		"move the limit to an ordinary policy", base.Name, s.Name, key, q.Type, s.Parent.Describe(q.Name))
+}
+
+// AsHome describes a queue on the site, with the policies of its users.
+func (s *Site) AsHome(q *broker.Queue) movable.Home {
+	return movable.Home{Queue: q, Capabilities: s.Capabilities, Nodes: len(s.Nodes),
+		Policy: new(s.BasePolicy(Ordinary, q)), OperatorPolicy: new(s.BasePolicy(Operator, q))}
 }

@@ -10,21 +10,21 @@ func (v *VHost) follow(kind flow.SignalKind, name string, w flow.Window, where f
 	for _, s := range v.SitesWhere(where) {
 		histories = append(histories, s.Traffic)
 	}
-	return flow.Follow(flow.Signal{Kind: kind, VHost: v.Name, Name: name}, w, histories...)
+	return flow.SeriesOf(flow.Signal{Kind: kind, VHost: v.Name, Name: name}, w, histories...)
 }
 
-// Follow returns a signal on all clusters that take part in routing.
-func (v *VHost) Follow(kind flow.SignalKind, name string, w flow.Window) flow.Series {
+// Series returns a signal on all clusters that take part in routing.
+func (v *VHost) Series(kind flow.SignalKind, name string, w flow.Window) flow.Series {
 	return v.follow(kind, name, w, func(s *Site) bool { return !s.Retired })
 }
 
-// Follow returns a signal on one site.
-func (s *Site) Follow(kind flow.SignalKind, name string, w flow.Window) flow.Series {
-	return flow.Follow(flow.Signal{Kind: kind, VHost: s.Parent.Name, Name: name}, w, s.Traffic)
+// Series returns a signal on one site.
+func (s *Site) Series(kind flow.SignalKind, name string, w flow.Window) flow.Series {
+	return flow.SeriesOf(flow.Signal{Kind: kind, VHost: s.Parent.Name, Name: name}, w, s.Traffic)
 }
 
-// Follow returns a signal of the copies that applications consume from. What a link takes from a relay is not part of it.
-func (q *Queue) Follow(kind flow.SignalKind, w flow.Window) flow.Series {
+// Series returns a signal of the copies that applications consume from. What a link takes from a relay is not part of it.
+func (q *Queue) Series(kind flow.SignalKind, w flow.Window) flow.Series {
 	return q.VHost.follow(kind, q.Name, w, func(s *Site) bool { return s == q.Home || (q.On(s) != nil && !q.Relayed(s)) })
 }
 

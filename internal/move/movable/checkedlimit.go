@@ -1,4 +1,4 @@
-package link
+package movable
 
 import "github.com/warren-mq/warren/internal/rabbitmq/broker"
 

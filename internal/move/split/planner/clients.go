@@ -40,8 +40,8 @@ func (v *vhost) departure(class *split.Class, uses []*split.Use) (d split.Depart
 	return d, ok && v.all != 0
 }
 
-// judgeFollowers reports the clients that a cutover would harm, or that could not use their target.
-func (v *vhost) judgeFollowers(uses []*split.Use) {
+// judgeClients reports the clients that a cutover would harm, or that could not use their target.
+func (v *vhost) judgeClients(uses []*split.Use) {
 	reported := map[string]bool{}
 	report := func(code split.Code, example string) {
 		if key := string(code) + example; !reported[key] {
@@ -55,9 +55,9 @@ func (v *vhost) judgeFollowers(uses []*split.Use) {
 		if !departs {
 			continue
 		}
-		for _, u := range d.Followers() {
+		for _, u := range d.MovingClients() {
 			if class.Service || !d.Shared || d.Consumes(u) {
-				v.judgeFollower(u, class, report)
+				v.judgeClient(u, class, report)
 			}
 			if !d.Shared && !d.Consumes(u) && !u.ConsumesNothing() && v.rejected(u, class) { // affectedClients has the other consumers
 				report(split.ClientsCannotConnect, fmt.Sprintf("%s of user %s (vhost %s)", u.Name, u.User, v.has.Name))
@@ -66,7 +66,7 @@ func (v *vhost) judgeFollowers(uses []*split.Use) {
 	}
 }
 
-func (v *vhost) judgeFollower(u *split.Use, class *split.Class, report func(split.Code, string)) {
+func (v *vhost) judgeClient(u *split.Use, class *split.Class, report func(split.Code, string)) {
 	who := fmt.Sprintf("%s, of class %s", u.Identity(), class.Name)
 	switch {
 	case !class.Service:

@@ -1,4 +1,4 @@
-package link
+package movable
 
 import (
 	"fmt"
@@ -10,9 +10,9 @@ import (
 
 const deliveryLimitKey = "delivery-limit"
 
-// DeliveryLimit reports whether a queue may drop the messages that a shovel returns when its connection breaks. The remedy tells the
+// LimitsShovel reports whether a queue may drop the messages that a shovel returns when its connection breaks. The remedy tells the
 // user how to lift the limit on the source, or why that is impossible.
-func DeliveryLimit(queue *broker.Queue, source *topology.Vhost) (remedy string, limited bool) {
+func LimitsShovel(queue *broker.Queue, source *topology.Vhost) (remedy string, limited bool) {
 	if queue.Type != broker.Quorum {
 		return "", false
 	}
