@@ -111,7 +111,7 @@ linters:
         # The public packages stay small for those who import them.
         api:
           files: ["${base-path}/api/**", "!$test"]
-          allow: [fmt, strings, time, k8s.io/apimachinery/pkg, k8s.io/api/core/v1]
+          allow: [fmt, slices, strings, time, k8s.io/apimachinery/pkg, k8s.io/api/core/v1]
         client:
           files: ["${base-path}/client/**", "!**/client/warren*/**", "!$test"]
           allow: [$gostd, github.com/warren-mq/warren/client, github.com/rabbitmq, github.com/klauspost, github.com/fsnotify, golang.org/x]

@@ -38,8 +38,19 @@ func eavesdrop(t *testing.T, r *cluster.Rabbit) (check func()) {
 	return func() {
 		t.Helper()
 		wantPrivateEvents(t, r)
-		if event, found, err := channel.Get(queue.Name, true); err != nil || found {
-			t.Errorf("an application has read the event of link %v: %v", event.Headers["name"], err)
+		for {
+			event, found, err := channel.Get(queue.Name, true)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if !found {
+				return
+			}
+
+			// RabbitMQ also sets a parameter while it deletes an exchange, which has no password.
+			if event.Headers["component"] != "exchange-delete-in-progress" {
+				t.Errorf("an application has read the event of link %v", event.Headers["name"])
+			}
 		}
 	}
 }

@@ -163,6 +163,7 @@ func wantValues(t *testing.T, stored, encoded []byte, atLeast int) {
 	want, got := map[string]string{}, map[string]string{}
 	leaves("", stored, want)
 	leaves("", encoded, got)
+	delete(want, ".clustersCompared") // every plan is compared now, so the flag has no meaning left
 	if len(want) < atLeast {
 		t.Fatalf("the fixture has only %d values", len(want))
 	}

@@ -94,9 +94,13 @@ func (p *pass) oversized(has *broker.Queue) string {
 
 // unguarded reports a target queue whose inlet would confirm and drop messages while the queue's node is down.
 func (p *pass) unguarded(want *broker.Queue) string {
+	if !p.shovels() {
+		return ""
+	}
+
 	target := p.in.Target
 	policies, _ := p.ranked()[1].on(want)
-	if !p.shovels() || !policies.home(want, target).DropsWhileDown() {
+	if !policies.home(want, target).DropsWhileDown() {
 		return ""
 	}
 	return "it would be an unmirrored classic queue on RabbitMQ " + target.Capabilities.Version.Line() + ", which confirms and drops the " +

@@ -300,7 +300,7 @@ func TestAShovelNeedsAQueueThatKeepsItsBindings(t *testing.T) {
 		"one node":          {topology.Vhost{Capabilities: capabilities(t, "3.10.8"), RunningNodes: 1}, false},
 		"two nodes of 3.12": {topology.Vhost{Capabilities: capabilities(t, "3.12.13"), RunningNodes: 2}, false},
 	} {
-		p := &pass{in: Input{Object: &v1alpha1.QueueMigration{Spec: v1alpha1.QueueMigrationSpec{Strategy: v1alpha1.StrategyShovel}}, Target: &c.target}}
+		p := &pass{in: Input{Object: &v1alpha1.QueueMigration{Spec: v1alpha1.QueueMigrationSpec{Strategy: v1alpha1.StrategyShovel}}, Source: &topology.Vhost{}, Target: &c.target}}
 		if why := p.unguarded(&broker.Queue{Name: "q", Type: broker.Classic}); (why != "") != c.blocked {
 			t.Errorf("%s: %q", name, why)
 		}

@@ -53,6 +53,7 @@ func TestAnIdleClientThatWouldBeRejectedHoldsTheSwitch(t *testing.T) {
 	w := relaytest.New(t, true)
 	w.Reach(v1alpha1.CutoverSwitching)
 	connectNewUser(w)
+	w.Settle()
 	w.Expect(relaytest.Switching, relaytest.LinksBefore)
 	w.Reports("add user:app to spec.acceptedDifferences")
 }
