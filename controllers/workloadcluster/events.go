@@ -33,9 +33,11 @@ func (r *Reconciler) events(ctx context.Context, s *state) error {
 	if err != nil {
 		return err
 	}
+
+	// An administrator of another authentication backend is not among the broker's users. The events have to move all the same.
 	user := s.Identity.Login().Username
 	permissions, err := api.PermissionsOf(ctx, user)
-	if err != nil {
+	if broker.UnlessGone(err) != nil {
 		return err
 	}
 
@@ -43,7 +45,7 @@ func (r *Reconciler) events(ctx context.Context, s *state) error {
 	case gate.EventsMove:
 		return r.moveEvents(ctx, s, next.Nodes)
 	case gate.EventsPermit:
-		return api.PermitAll(ctx, user, broker.PrivateEventVHost)
+		return broker.UnlessGone(api.PermitAll(ctx, user, broker.PrivateEventVHost))
 	case gate.EventsPrivate:
 		r.memory.note(r.Reader.Snapshots, key)
 	case gate.EventsWait:

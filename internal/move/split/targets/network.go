@@ -29,7 +29,7 @@ func rulesOf(spec v1alpha1.WorkloadClusterSpec) rules {
 // templateRules returns the rules that a template sets itself.
 func templateRules(template []byte) rules {
 	var spec v1alpha1.WorkloadClusterSpec
-	_ = json.Unmarshal(template, &spec) // Follow reports an invalid template
+	_ = json.Unmarshal(template, &spec) // Apply reports an invalid template
 
 	own := rulesOf(spec)
 	if len(own.Monitoring.From) > 0 {
