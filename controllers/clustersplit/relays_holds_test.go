@@ -2,6 +2,8 @@ package clustersplit
 
 import (
 	"errors"
+	"net/http"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -101,5 +103,42 @@ func TestADeletedSplitAbandonsItsHolds(t *testing.T) {
 				t.Errorf("there are %d events", warnings)
 			}
 		})
+	}
+}
+
+func TestARevocationOpensOnlyTheVHostsThatTheSplitHolds(t *testing.T) {
+	m, server := fakeMember(t, "a")
+	server.AddVHost("other")
+	check(t, m.vhost("/").Close(t.Context(), "split"))
+	check(t, m.vhost("other").Close(t.Context(), "migration"))
+
+	server.FailNext(1, http.StatusForbidden)
+	if err := openAll(t.Context(), m.Broker, "split"); err == nil {
+		t.Error("a failed listing of the limits is no failure")
+	}
+
+	check(t, openAll(t.Context(), m.Broker, "split"))
+	for vhost, want := range map[string]bool{"/": false, "other": true} {
+		if _, closed := server.VHostLimit(vhost, broker.MaxConnections); closed != want {
+			t.Errorf("vhost %s is closed: %t", vhost, closed)
+		}
+	}
+}
+
+func TestAHoldDisconnectsOnlyTheClientsOfItsVHosts(t *testing.T) {
+	m, server := fakeMember(t, "a")
+	var inOther atomic.Bool
+	server.Clients("shop", "/", func() {})
+	server.Clients("billing", "other", func() { inOther.Store(true) })
+
+	server.FailNext(1, http.StatusForbidden)
+	if err := disconnectApplications(t.Context(), m.Client, []string{"/"}); err == nil {
+		t.Error("a failed listing of the connections is no failure")
+	}
+
+	server.ForgetRequests()
+	check(t, disconnectApplications(t.Context(), m.Client, []string{"/"}))
+	if closes := server.Writes(); closes != 1 || inOther.Load() {
+		t.Errorf("%d connections were closed; that of the other vhost: %t", closes, inOther.Load())
 	}
 }

@@ -84,7 +84,8 @@ func wantFitToServe(t *testing.T, rabbit *cluster.Rabbit, pod corev1.Pod) {
 		t.Errorf("%s has the address %s, but its name resolves to %s", pod.Name, pod.Status.PodIP, resolved)
 	}
 	if restarts := pod.Status.ContainerStatuses[0].RestartCount; restarts > 0 {
-		t.Errorf("the start of %s failed %d times", pod.Name, restarts)
+		log := kubectlIn(t, pod.Namespace, "logs", pod.Name, "--container", desired.ContainerName, "--previous", "--timestamps", "--tail", "60")
+		t.Errorf("the start of %s failed %d times:\n%s", pod.Name, restarts, log)
 	}
 }
 
