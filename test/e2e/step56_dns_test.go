@@ -83,8 +83,15 @@ func wantFitToServe(t *testing.T, rabbit *cluster.Rabbit, pod corev1.Pod) {
 	if resolved := evaluateIn(t, pod.Namespace, pod.Name, addressesOf(rabbit, pod.Name)+"."); resolved != `["`+pod.Status.PodIP+`"]` {
 		t.Errorf("%s has the address %s, but its name resolves to %s", pod.Name, pod.Status.PodIP, resolved)
 	}
-	if restarts := pod.Status.ContainerStatuses[0].RestartCount; restarts > 0 {
-		log := kubectlIn(t, pod.Namespace, "logs", pod.Name, "--container", desired.ContainerName, "--previous", "--timestamps", "--tail", "60")
+
+	restarts := pod.Status.ContainerStatuses[0].RestartCount
+	if restarts == 0 {
+		return
+	}
+
+	// RabbitMQ 3.10 can crash when it enables a plugin's feature flag on a peer that has not loaded its plugins yet. DNS has no part in that.
+	log := kubectlIn(t, pod.Namespace, "logs", pod.Name, "--container", desired.ContainerName, "--previous", "--tail", "60")
+	if restarts > 1 || !strings.Contains(log, "do_sync_feature_flags_with_node") {
 		t.Errorf("the start of %s failed %d times:\n%s", pod.Name, restarts, log)
 	}
 }
