@@ -36,7 +36,8 @@ func testInventory(t *testing.T, s *subject) {
 	must(t, client.PutOperatorPolicy(ctx, broker.Policy{VHost: busy, Name: "o", Pattern: "^q", ApplyTo: broker.ApplyToQueues,
 		Definition: map[string]any{"max-length": int64(5)}}))
 	must(t, client.PutUpstream(ctx, broker.Upstream{VHost: busy, Name: "u", Exchange: "x", URIs: address}))
-	must(t, client.PutFetch(ctx, broker.Fetch{VHost: busy, Name: "s", From: address, Queue: "replicated", Exchange: "x", Prefetch: 1}))
+	must(t, client.PutFetch(ctx, broker.Fetch{VHost: busy, Name: "s", From: address, Queue: "replicated", Exchange: "x", Prefetch: 1,
+		Target: s.caps}))
 	t.Cleanup(func() { must(t, client.DeleteShovel(context.Background(), busy, "s")) })
 	s.publish(t, busy, "q", 2)
 	s.hold(t, busy, "q", 1)
