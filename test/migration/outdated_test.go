@@ -254,6 +254,9 @@ func leak(t *testing.T, runner, peer *brokers.Broker) (all []leakedLogin) {
 		marked, err := json.Marshal(map[string]any{"value": l.Value})
 		must(t, err)
 		unmarked := bytes.ReplaceAll(marked, []byte(`\u0026`+broker.GenerationOption+"="+link.Generation), nil)
+
+		// The broker accepts a shovel only from a user with access to its vhost.
+		call(t, runner, http.MethodPut, "permissions/"+l.VHost+"/"+runner.Username, []byte(`{"configure":".*","write":".*","read":".*"}`), nil)
 		call(t, runner, http.MethodPut, "parameters/"+l.Component+"/"+l.VHost+"/"+l.Name, unmarked, nil)
 
 		address := url.URL{Scheme: "amqp", User: l.peer().User, Host: peer.Target().Hosts, Path: "/" + l.VHost}
