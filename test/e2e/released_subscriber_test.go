@@ -3,6 +3,7 @@
 package e2e_test
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/warren-mq/warren/test/cluster"
 )
@@ -56,7 +58,13 @@ func subscribe(t *testing.T, r *cluster.Rabbit) *subscriber {
 			for d := range deliveries {
 				s.heard.Store(d.MessageId, true)
 			}
-			deliveries, err = consumeNotices(ctx, r)
+
+			// The broker may be restarting.
+			_ = wait.PollUntilContextTimeout(ctx, time.Second, patience, true, func(context.Context) (bool, error) {
+				deliveries, err = consumeNotices(ctx, r)
+				return err == nil, nil
+			})
+			err = cmp.Or(err, ctx.Err())
 		}
 		if ctx.Err() == nil {
 			t.Errorf("the subscriber cannot reconnect: %v", err)

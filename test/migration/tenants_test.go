@@ -4,6 +4,7 @@ package migration
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -12,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -225,6 +227,8 @@ func (m *mesh) linkPasswords() (passwords []string) {
 	return passwords
 }
 
+const logExchange = "amq.rabbitmq.log"
+
 // reach tries the tenant's vhost over AMQP, with each queue and each exchange.
 func (v *tenant) reach() (access []string) {
 	address := url.URL{Scheme: "amqp", User: url.UserPassword(v.target.Username, v.target.Password), Host: v.target.Hosts}
@@ -256,7 +260,19 @@ func (v *tenant) reach() (access []string) {
 			queue, err := c.QueueDeclare("", false, true, true, false, nil)
 			must(v.t, err)
 			defer func() { _, _ = c.QueueDelete(queue.Name, false, false, false) }()
-			return c.QueueBind(queue.Name, "#", exchange, false, nil)
+			if err := c.QueueBind(queue.Name, "#", exchange, false, nil); err != nil || exchange != logExchange {
+				return err
+			}
+
+			// Recent versions always declare this exchange, so only a log line in the queue shows access. A broker logs each connection.
+			other, err := amqp.DialConfig(address.String(), amqp.Config{Vhost: v.vhost})
+			must(v.t, err)
+			must(v.t, other.Close())
+			time.Sleep(time.Second) // the broker logs asynchronously, and silence has no event to wait for
+			if _, found, err := c.Get(queue.Name, true); err != nil || !found {
+				return errors.New("the exchange is silent")
+			}
+			return nil
 		})
 	}
 	return access
