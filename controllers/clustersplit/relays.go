@@ -212,7 +212,7 @@ func (r *Reconciler) relayInput(ctx context.Context, s *v1alpha1.ClusterSplit, a
 	return in, err
 }
 
-// obstacleOfBackups returns what the next cutover waits for: hold, or else a backup of one of the clusters.
+// obstacleOfBackups returns what the next cutover waits for: the given obstacle, or else a backup of one of the clusters.
 func (r *Reconciler) obstacleOfBackups(ctx context.Context, all members, obstacle string) (string, error) {
 	var clusters []*v1alpha1.WorkloadCluster
 	for _, m := range all {

@@ -56,7 +56,7 @@ var steps = []struct {
 	{(*Reconciler).brokerNodes, ""},
 	{(*Reconciler).credentials, "the administrator's credentials"},
 	{(*Reconciler).lostData, ""},
-	{(*Reconciler).fence, "a node takes no clients while it needs a refill"},
+	{(*Reconciler).excludeEmptied, "a node takes no clients while it needs a refill"},
 	{(*Reconciler).objects, "it differs from the desired state"},
 	{(*Reconciler).managementUI, "spec.managementUI"},
 	{(*Reconciler).nodeRuntime, ""},

@@ -105,7 +105,7 @@ func (r *Reconciler) applyObjects(ctx context.Context, s *state, resolved desire
 		Seed:        desired.PlanSeed(c, resolved.Image, s.Live, s.Pods, s.Broker.Nodes),
 		Authorities: authorities,
 		Refilling:   len(gate.Refilling(s.Volumes)) > 0,
-		Fenced:      s.fenced,
+		OnlyIntact:  s.onlyIntact,
 		Linked:      linked,
 	}
 	in.ScrapedThroughNodes = desired.ScrapedThroughNodes(c, s.Live)

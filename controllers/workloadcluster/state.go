@@ -98,8 +98,8 @@ type state struct {
 	// Volumes are the records of the nodes' volumes. Refill describes the Job for the first one that needs it.
 	Volumes []v1alpha1.NodeVolume
 	Refill  string
-	// fenced: the client Service leaves out the nodes that need a refill.
-	fenced bool
+	// onlyIntact: the client Service leaves out the nodes that need a refill.
+	onlyIntact bool
 	// Stop is what was decided on nodes that stop together.
 	Stop gate.StopDecision
 	// Runtime figures by pod name.

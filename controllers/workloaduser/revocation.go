@@ -1,12 +1,14 @@
 package workloaduser
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/base/writelog"
@@ -57,16 +59,18 @@ func closeConnections(ctx context.Context, api broker.Client, user string, vhost
 	case len(revoked) == len(all):
 		return len(all), api.Disconnect(ctx, user)
 	}
-	for remaining, attempt := revoked, 0; attempt < closeAttempts; attempt++ {
-		if remaining, err = closeByName(ctx, api, user, remaining); err != nil || len(remaining) == 0 {
-			return len(revoked), err
-		}
-		select {
-		case <-ctx.Done():
-			return 0, ctx.Err()
-		case <-time.After(time.Second):
-		}
+
+	remaining := revoked
+	attempts := wait.Backoff{Duration: time.Second, Steps: closeAttempts}
+	_ = wait.ExponentialBackoffWithContext(ctx, attempts, func(ctx context.Context) (bool, error) {
+		remaining, err = closeByName(ctx, api, user, remaining)
+		return len(remaining) == 0, err
+	})
+	if err = cmp.Or(err, ctx.Err()); err != nil || len(remaining) == 0 {
+		return len(revoked), err
 	}
+
+	// The attempts have run out.
 	return len(all), api.Disconnect(ctx, user)
 }
 

@@ -10,30 +10,30 @@ import (
 
 const leaseName = "warren.rabbitmq.warren.dev"
 
-// fence returns nil without leader election.
-func (f managerFlags) fence() *lease.Fence {
+// guard returns nil without leader election.
+func (f managerFlags) guard() *lease.Guard {
 	if !f.leaderElection {
 		return nil
 	}
-	return &lease.Fence{Validity: f.lease.renew}
+	return &lease.Guard{Validity: f.lease.renew}
 }
 
-// electedManager creates the manager. With a fence, the manager takes part in leader election, and its writes to Kubernetes wait for the fence.
-func (f managerFlags) electedManager(config *rest.Config, fence *lease.Fence, options ctrl.Options) (ctrl.Manager, error) {
-	if fence == nil {
+// electedManager creates the manager. With a guard, the manager takes part in leader election, and its writes to Kubernetes wait for the guard.
+func (f managerFlags) electedManager(config *rest.Config, guard *lease.Guard, options ctrl.Options) (ctrl.Manager, error) {
+	if guard == nil {
 		return ctrl.NewManager(config, options)
 	}
 	options.LeaderElection, options.LeaderElectionReleaseOnCancel = true, true
-	options.LeaderElectionID, options.LeaderElectionResourceLockInterface = leaseName, fence
+	options.LeaderElectionID, options.LeaderElectionResourceLockInterface = leaseName, guard
 	options.LeaseDuration, options.RenewDeadline, options.RetryPeriod = &f.lease.duration, &f.lease.renew, &f.lease.retry
-	fenced := rest.CopyConfig(config)
-	fenced.Wrap(fence.Transport)
-	manager, err := ctrl.NewManager(fenced, options)
+	guarded := rest.CopyConfig(config)
+	guarded.Wrap(guard.Transport)
+	manager, err := ctrl.NewManager(guarded, options)
 	if err != nil {
 		return nil, err
 	}
 	// The lock records its events through the manager, so it can only be created now.
-	fence.Interface, err = leaderelection.NewResourceLock(rest.CopyConfig(config), manager, leaderelection.Options{
+	guard.Interface, err = leaderelection.NewResourceLock(rest.CopyConfig(config), manager, leaderelection.Options{
 		LeaderElection: true, LeaderElectionID: leaseName, LeaderElectionNamespace: f.leaderNamespace, RenewDeadline: f.lease.renew,
 	})
 	return manager, err

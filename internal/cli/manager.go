@@ -199,8 +199,8 @@ func runManager(ctx context.Context, f managerFlags) error {
 	if err != nil {
 		return fmt.Errorf("--allowed-hosts: %w", err)
 	}
-	fence := f.fence()
-	manager, err := newManager(f, fence)
+	guard := f.guard()
+	manager, err := newManager(f, guard)
 	if err != nil {
 		return err
 	}
@@ -212,7 +212,7 @@ func runManager(ctx context.Context, f managerFlags) error {
 		DialDirect:   allowed.ForServices().DialContext,
 		DialExternal: allowed.DialContext,
 		OnRequest:    func(method, _ string) { brokerRequests.WithLabelValues(method).Inc() },
-		BeforeWrite:  fence.Wait,
+		BeforeWrite:  guard.Wait,
 	})
 	logs, err := observe.LogsFrom(manager.GetConfig())
 	if err != nil {
@@ -239,7 +239,7 @@ func runManager(ctx context.Context, f managerFlags) error {
 		Manager:       own,
 	}
 	webhook := notify.NewLimited(allowed)
-	webhook.Client.Transport = fence.Transport(webhook.Client.Transport)
+	webhook.Client.Transport = guard.Transport(webhook.Client.Transport)
 	if err := f.addControllers(ctx, manager, options, webhook); err != nil {
 		return err
 	}
@@ -298,7 +298,7 @@ func (f managerFlags) ownPod() (desired.Manager, error) {
 	return out, nil
 }
 
-func newManager(f managerFlags, fence *lease.Fence) (ctrl.Manager, error) {
+func newManager(f managerFlags, guard *lease.Guard) (ctrl.Manager, error) {
 	config, err := ctrl.GetConfig()
 	if err != nil {
 		return nil, err
@@ -317,7 +317,7 @@ func newManager(f managerFlags, fence *lease.Fence) (ctrl.Manager, error) {
 	}
 	caches := controllers.CacheOptions(f.namespaces)
 	caches.HTTPClient = &http.Client{Transport: undecodable.Transport{Next: transport, Scheme: scheme, Report: skipped.Report}}
-	manager, err := f.electedManager(config, fence, ctrl.Options{
+	manager, err := f.electedManager(config, guard, ctrl.Options{
 		Scheme:                 scheme,
 		Cache:                  caches,
 		Metrics:                f.metricsOptions(),

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/util/workqueue"
 
 	"github.com/warren-mq/warren/internal/base/writelog"
@@ -98,28 +99,30 @@ func (s Stage) play(ctx context.Context, state *rehearsal.State) error {
 }
 
 // await checks the running trials so many times. Those that are late fail at the last check.
-func (s Stage) await(ctx context.Context, state *rehearsal.State, checks int) error {
-	for ; checks > 0 && len(state.Running) > 0; checks-- {
-		var failure error
-		late := checks == 1 && s.Now().Sub(state.Since) >= rehearsal.Within
-		state.Running = slices.DeleteFunc(slices.Clone(state.Running), func(t rehearsal.Trial) bool {
-			passed, err := s.check(ctx, t, state)
-			if !passed && late {
-				err = cmp.Or(err, undelivered(t, state.Shovels[t.Link.Name]))
-			}
-			if err != nil && failure == nil {
-				failure = fmt.Errorf("%s: %w", t, err)
-			}
-			return passed
-		})
-		if failure != nil {
-			return failure
+func (s Stage) await(ctx context.Context, state *rehearsal.State, checks int) (failure error) {
+	// Trials that are still running after the last check are left to the next reconcile.
+	_ = wait.ExponentialBackoffWithContext(ctx, wait.Backoff{Duration: checkInterval, Steps: checks}, func(ctx context.Context) (bool, error) {
+		checks--
+		late := checks == 0 && s.Now().Sub(state.Since) >= rehearsal.Within
+		failure = s.checkRunning(ctx, state, late)
+		return len(state.Running) == 0, failure
+	})
+	return cmp.Or(failure, ctx.Err())
+}
+
+// checkRunning removes the trials that have passed from those that are running. It returns the first failure.
+func (s Stage) checkRunning(ctx context.Context, state *rehearsal.State, late bool) (failure error) {
+	state.Running = slices.DeleteFunc(slices.Clone(state.Running), func(t rehearsal.Trial) bool {
+		passed, err := s.check(ctx, t, state)
+		if !passed && late {
+			err = cmp.Or(err, undelivered(t, state.Shovels[t.Link.Name]))
 		}
-		if checks > 1 && len(state.Running) > 0 {
-			time.Sleep(checkInterval)
+		if err != nil && failure == nil {
+			failure = fmt.Errorf("%s: %w", t, err)
 		}
-	}
-	return nil
+		return passed
+	})
+	return failure
 }
 
 func undelivered(t rehearsal.Trial, shovel broker.ShovelRun) error {

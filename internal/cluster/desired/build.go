@@ -40,8 +40,8 @@ type Input struct {
 	Unbound bool
 	// Refilling: a node has lost its data, and no pod may be evicted until it has caught up.
 	Refilling bool
-	// Fenced: the client Service selects only the pods that are marked as intact.
-	Fenced bool
+	// OnlyIntact: the client Service selects only the pods that are marked as intact.
+	OnlyIntact bool
 	// Seed is the node that one with an empty disk joins (PlanSeed); "" is the first.
 	Seed string
 	// Configuration that the nodes are to have; nil means that of the spec, and that nothing is there yet.

@@ -33,7 +33,7 @@ func clientService(in Input) *corev1.Service {
 	if class := spec.LoadBalancerClass; class != "" {
 		s.Spec.LoadBalancerClass = &class
 	}
-	s.Spec.Selector = withIntact(s.Spec.Selector, in.Fenced)
+	s.Spec.Selector = withIntact(s.Spec.Selector, in.OnlyIntact)
 	if in.isolated {
 		s.Spec.Selector[labelComponent] = "restoring" // no pod has this label
 	}

@@ -23,7 +23,9 @@ func (h Home) DropsWhileDown() bool {
 	classic := cmp.Or(h.Queue.Type, broker.Classic) == broker.Classic
 
 	// Any ha-mode keeps the record of the queue, even one that selects no other node.
-	return h.Capabilities.HidesBindings && h.Nodes > 1 && classic && !h.policySets("ha-mode")
+	vanishesWithItsNode := classic && !h.policySets("ha-mode")
+	otherNodesMissIt := h.Capabilities.HidesBindings && h.Nodes > 1
+	return vanishesWithItsNode && otherNodesMissIt
 }
 
 // RejectsGlobalPrefetch reports whether a queue of a type rejects the consumers of a channel with a global prefetch limit. A version

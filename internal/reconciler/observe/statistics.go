@@ -1,8 +1,11 @@
 package observe
 
 import (
+	"cmp"
 	"context"
 	"time"
+
+	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
@@ -43,16 +46,15 @@ const measureReads = 10
 // MeasureStatistics waits until the statistics interval is measured, which reads that are a poll interval apart never achieve.
 func (b Broker) MeasureStatistics(ctx context.Context) error {
 	var notOlderThan time.Time
-	for range measureReads {
-		if slow, measured, err := b.statisticsInterval(ctx, notOlderThan); err != nil || measured || slow > 0 {
-			return err
-		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(time.Second):
-			notOlderThan = b.snapshots.now()
-		}
-	}
-	return nil
+	var failure error
+	reads := wait.Backoff{Duration: time.Second, Steps: measureReads}
+
+	// An interval that is still unknown after the last read is no failure.
+	_ = wait.ExponentialBackoffWithContext(ctx, reads, func(ctx context.Context) (bool, error) {
+		slow, measured, err := b.statisticsInterval(ctx, notOlderThan)
+		failure = err
+		notOlderThan = b.snapshots.now()
+		return measured || slow > 0, err
+	})
+	return cmp.Or(failure, ctx.Err())
 }

@@ -14,18 +14,18 @@ import (
 	"github.com/warren-mq/warren/internal/kube/object"
 )
 
-// fence keeps the nodes that have lost their data out of the client Service until they are refilled. Such a node can start as a separate
+// excludeEmptied keeps the nodes that have lost their data out of the client Service until they are refilled. Such a node can start as a separate
 // cluster, which passes the readiness probe, and confirms messages that reach no queue.
-func (r *Reconciler) fence(ctx context.Context, s *state) error {
+func (r *Reconciler) excludeEmptied(ctx context.Context, s *state) error {
 	c := s.Object
 	service, found := s.Live[object.Key{Kind: "Service", Name: desired.ClientServiceName(c.Name)}].(*corev1.Service)
 	if !found || !metav1.IsControlledBy(service, c) {
 		return nil
 	}
 
-	// A pause does not freeze an existing fence, which would shut out every pod that restarts.
+	// A pause does not freeze existing marks, which would shut out every pod that restarts.
 	mayBegin := !c.Spec.Paused && !desired.Adopting(c)
-	if !mayBegin && !desired.Fenced(service) {
+	if !mayBegin && !desired.SelectsIntact(service) {
 		return nil
 	}
 
@@ -34,11 +34,11 @@ func (r *Reconciler) fence(ctx context.Context, s *state) error {
 		markErr = r.markIntact(ctx, s.Pods, emptied)
 
 		// The operator also reaches the cluster through the Service, and could repair nothing without an endpoint.
-		s.fenced = slices.ContainsFunc(s.Pods, func(pod corev1.Pod) bool { return desired.MarkedIntact(&pod) && gate.Ready(&pod) })
+		s.onlyIntact = slices.ContainsFunc(s.Pods, func(pod corev1.Pod) bool { return desired.MarkedIntact(&pod) && gate.Ready(&pod) })
 	}
 
 	// The edit does not wait for the objects to be applied, because the spec may be blocked.
-	err := r.Writer.Edits(ctx, desired.FenceEdit(service, s.fenced))
+	err := r.Writer.Edits(ctx, desired.SelectIntact(service, s.onlyIntact))
 	return errors.Join(markErr, unlessConflict(err))
 }
 

@@ -9,27 +9,27 @@ import (
 // labelIntact marks a pod whose node has kept its data. The pod template lacks it, so a new pod starts without it.
 const labelIntact = "rabbitmq.warren.dev/data-intact"
 
-// MarkedIntact reports whether a fenced Service selects a pod.
+// MarkedIntact reports whether a pod has the mark.
 func MarkedIntact(pod *corev1.Pod) bool { return pod.Labels[labelIntact] == "true" }
 
-// MarkIntact returns a copy of a pod that a fenced Service selects only if intact is true.
+// MarkIntact returns a copy of a pod that has the mark only if intact is true.
 func MarkIntact(pod *corev1.Pod, intact bool) *corev1.Pod {
 	after := pod.DeepCopy()
 	after.Labels = withIntact(after.Labels, intact)
 	return after
 }
 
-// Fenced reports whether a Service selects only the pods that are marked as intact.
-func Fenced(service *corev1.Service) bool { return service.Spec.Selector[labelIntact] != "" }
+// SelectsIntact reports whether a Service selects only the pods that are marked as intact.
+func SelectsIntact(service *corev1.Service) bool { return service.Spec.Selector[labelIntact] != "" }
 
-// FenceEdit adds or removes the fence of the client Service.
-func FenceEdit(service *corev1.Service, fenced bool) []object.Edit {
-	if Fenced(service) == fenced {
+// SelectIntact makes the client Service select only the marked pods, or all of them again.
+func SelectIntact(service *corev1.Service, onlyIntact bool) []object.Edit {
+	if SelectsIntact(service) == onlyIntact {
 		return nil
 	}
 
 	after := service.DeepCopy()
-	after.Spec.Selector = withIntact(after.Spec.Selector, fenced)
+	after.Spec.Selector = withIntact(after.Spec.Selector, onlyIntact)
 	return []object.Edit{{Before: service, After: after}}
 }
 

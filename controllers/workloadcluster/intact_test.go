@@ -31,16 +31,16 @@ func TestWhichPodsTheServiceSelectsAfterALoss(t *testing.T) {
 	// Each letter is a pod.
 	for name, c := range map[string]struct {
 		emptied, marked, unready, want string
-		fenced, paused, denied         bool
+		onlyIntact, paused, denied     bool
 	}{
 		"no loss":                    {want: "abc"},
 		"a new volume":               {emptied: "c", want: "ab"},
 		"a label of an earlier loss": {emptied: "a", marked: "ab", want: "bc"},
-		"the end of the refill":      {fenced: true, marked: "ab", want: "abc"},
+		"the end of the refill":      {onlyIntact: true, marked: "ab", want: "abc"},
 		"the loss of all data":       {emptied: "abc", want: "abc"},
-		"no ready pod with data":     {fenced: true, emptied: "bc", unready: "a", want: "abc"},
+		"no ready pod with data":     {onlyIntact: true, emptied: "bc", unready: "a", want: "abc"},
 		"a loss during a pause":      {paused: true, emptied: "c", want: "abc"},
-		"a restart during a pause":   {paused: true, fenced: true, emptied: "c", marked: "a", want: "ab"},
+		"a restart during a pause":   {paused: true, onlyIntact: true, emptied: "c", marked: "a", want: "ab"},
 		"labels that are denied":     {denied: true, emptied: "c", want: "abc"},
 	} {
 		s := &state{Object: &v1alpha1.WorkloadCluster{ObjectMeta: metav1.ObjectMeta{Name: "r", UID: "r"}}}
@@ -49,8 +49,8 @@ func TestWhichPodsTheServiceSelectsAfterALoss(t *testing.T) {
 
 		service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Name: "r"}}
 		service.OwnerReferences = []metav1.OwnerReference{{UID: "r", Controller: new(true)}}
-		if c.fenced {
-			service = desired.FenceEdit(service, true)[0].After.(*corev1.Service)
+		if c.onlyIntact {
+			service = desired.SelectIntact(service, true)[0].After.(*corev1.Service)
 		}
 		s.Live = map[object.Key]object.Object{{Kind: "Service", Name: "r"}: service}
 		failures := []error{api.Create(t.Context(), service)}
@@ -72,7 +72,7 @@ func TestWhichPodsTheServiceSelectsAfterALoss(t *testing.T) {
 		if c.denied {
 			r.Writer.Client = deniesPods{api}
 		}
-		if err := r.fence(t.Context(), s); (err != nil) != c.denied {
+		if err := r.excludeEmptied(t.Context(), s); (err != nil) != c.denied {
 			t.Errorf("%s: %v", name, err)
 		}
 

@@ -44,54 +44,54 @@ func (l *lock) Update(_ context.Context, record resourcelock.LeaderElectionRecor
 
 var self = resourcelock.LeaderElectionRecord{HolderIdentity: "self"}
 
-func allows(ctx context.Context, fence *lease.Fence) bool {
+func allows(ctx context.Context, guard *lease.Guard) bool {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
-	return fence.Wait(ctx) == nil
+	return guard.Wait(ctx) == nil
 }
 
 // TestWritesNeedARecentRenewal runs under synctest, so its sleeps advance a fake clock and take no real time.
 func TestWritesNeedARecentRenewal(t *testing.T) {
 	for name, c := range map[string]struct {
-		after func(context.Context, *lease.Fence, *lock)
+		after func(context.Context, *lease.Guard, *lock)
 		want  bool
 	}{
-		"recently acquired": {func(context.Context, *lease.Fence, *lock) { time.Sleep(validity - time.Second) }, true},
-		"not renewed":       {func(context.Context, *lease.Fence, *lock) { time.Sleep(validity) }, false},
-		"renewed while the write waits": {func(ctx context.Context, f *lease.Fence, _ *lock) {
+		"recently acquired": {func(context.Context, *lease.Guard, *lock) { time.Sleep(validity - time.Second) }, true},
+		"not renewed":       {func(context.Context, *lease.Guard, *lock) { time.Sleep(validity) }, false},
+		"renewed while the write waits": {func(ctx context.Context, g *lease.Guard, _ *lock) {
 			time.Sleep(2 * validity)
-			time.AfterFunc(time.Second/2, func() { _ = f.Update(ctx, self) })
+			time.AfterFunc(time.Second/2, func() { _ = g.Update(ctx, self) })
 		}, true},
-		"the renewal failed": {func(ctx context.Context, f *lease.Fence, l *lock) {
+		"the renewal failed": {func(ctx context.Context, g *lease.Guard, l *lock) {
 			time.Sleep(validity)
 			l.err = errors.New("conflict")
-			_ = f.Update(ctx, self)
+			_ = g.Update(ctx, self)
 		}, false},
-		"the response to the renewal came late": {func(ctx context.Context, f *lease.Fence, l *lock) {
+		"the response to the renewal came late": {func(ctx context.Context, g *lease.Guard, l *lock) {
 			l.delay = validity
-			_ = f.Update(ctx, self)
+			_ = g.Update(ctx, self)
 		}, false},
-		"released": {func(ctx context.Context, f *lease.Fence, _ *lock) {
-			_ = f.Update(ctx, resourcelock.LeaderElectionRecord{})
+		"released": {func(ctx context.Context, g *lease.Guard, _ *lock) {
+			_ = g.Update(ctx, resourcelock.LeaderElectionRecord{})
 		}, false},
-		"another replica led meanwhile and released the Lease": {func(ctx context.Context, f *lease.Fence, l *lock) {
+		"another replica led meanwhile and released the Lease": {func(ctx context.Context, g *lease.Guard, l *lock) {
 			l.holder = ""
-			_, _, _ = f.Get(ctx)
-			_ = f.Update(ctx, self)
+			_, _, _ = g.Get(ctx)
+			_ = g.Update(ctx, self)
 		}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				stored := &lock{holder: "a predecessor"}
-				fence := &lease.Fence{Interface: stored, Validity: validity}
-				if _, _, err := fence.Get(t.Context()); err != nil || allows(t.Context(), fence) {
+				guard := &lease.Guard{Interface: stored, Validity: validity}
+				if _, _, err := guard.Get(t.Context()); err != nil || allows(t.Context(), guard) {
 					t.Fatalf("a standby may write, or cannot read the Lease: %v", err)
 				}
-				if err := fence.Create(t.Context(), self); err != nil {
+				if err := guard.Create(t.Context(), self); err != nil {
 					t.Fatal(err)
 				}
-				c.after(t.Context(), fence, stored)
-				if got := allows(t.Context(), fence); got != c.want {
+				c.after(t.Context(), guard, stored)
+				if got := allows(t.Context(), guard); got != c.want {
 					t.Errorf("writes are allowed: %t, want %t", got, c.want)
 				}
 			})
@@ -119,13 +119,13 @@ func TestAStandbyOnlyReadsAndReviews(t *testing.T) {
 		{http.MethodPatch, "/api/v1/namespaces/shop/secrets/reviews", false},
 		{http.MethodDelete, "/api/v1/namespaces/shop/pods/orders-0", false},
 	} {
-		for fence, want := range map[*lease.Fence]bool{{}: c.want, nil: true} {
-			response, err := fence.Transport(accepting{}).RoundTrip(httptest.NewRequestWithContext(ended, c.method, c.path, http.NoBody))
+		for guard, want := range map[*lease.Guard]bool{{}: c.want, nil: true} {
+			response, err := guard.Transport(accepting{}).RoundTrip(httptest.NewRequestWithContext(ended, c.method, c.path, http.NoBody))
 			if err == nil {
 				_ = response.Body.Close()
 			}
 			if (err == nil) != want {
-				t.Errorf("%s %s with leader election %t: error %v, want it sent: %t", c.method, c.path, fence != nil, err, want)
+				t.Errorf("%s %s with leader election %t: error %v, want it sent: %t", c.method, c.path, guard != nil, err, want)
 			}
 		}
 	}
