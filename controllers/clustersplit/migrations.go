@@ -46,7 +46,7 @@ func (r migrationEngine) Execute(ctx context.Context, st *state) (*execution.Pro
 	return new(execution.ProgressOf(st.migrations)), nil
 }
 
-// steer hands the limits of the split to its migrations. With hold, or without a valid approval, no further queue begins.
+// steer hands the limits of the split to its migrations. While blocked, or without a valid approval, no further queue begins.
 func (r *Reconciler) steer(ctx context.Context, st *state, blocked bool) (*execution.Progress, error) {
 	if st.Execution == nil || st.failure != nil {
 		return nil, nil

@@ -76,3 +76,38 @@ func TestConnectionsAreClosedWithoutAReading(t *testing.T) {
 		}
 	}
 }
+
+func TestTheConnectionsOfADecisionAreClosed(t *testing.T) {
+	for name, c := range map[string]struct {
+		clients    int
+		unreadable string
+		// atOnce are closed within the reconcile.
+		atOnce  int
+		inWaves bool
+	}{
+		"none":                  {},
+		"a few":                 {clients: fewConnections, atOnce: fewConnections},
+		"many":                  {clients: fewConnections + 1, inWaves: true},
+		"an unreadable cluster": {clients: 1, unreadable: "no route to host"},
+	} {
+		source := &crowded{}
+		m := &member{seen: &relay.Cluster{Key: relay.Source, Unreadable: c.unreadable}}
+		m.Client = source
+
+		// The split is not stored, so it counts as edited, and the waves end before their first.
+		r := newStorage(t).operator()
+		w := &relayWrites{split: someSplit(), members: members{m}, decision: &relay.Decision{}}
+		if c.clients > 0 {
+			w.decision.Close = map[string][]string{relay.Source: make([]string, c.clients)}
+		}
+		r.closeConnections(w)
+		check(t, w.run(t.Context(), time.Now))
+
+		closing := r.intervalOf(w.split).closer
+		inWaves := closing != nil && closing.stopping != nil
+		closing.stop()
+		if closed := -source.open.Load(); int(closed) != c.atOnce || inWaves != c.inWaves || (closing != nil) != (c.clients > 0) {
+			t.Errorf("%s: %d connections are closed, and the closer is %+v", name, closed, closing)
+		}
+	}
+}

@@ -142,3 +142,32 @@ func TestAHoldDisconnectsOnlyTheClientsOfItsVHosts(t *testing.T) {
 		t.Errorf("%d connections were closed; that of the other vhost: %t", closes, inOther.Load())
 	}
 }
+
+func TestASplitIsNotDeletedWhileItsHoldsAreUnknown(t *testing.T) {
+	s := someSplit()
+	held := relay.Record{Version: record.Version, Holds: map[string]map[string]record.Hold{"n/gone": {"/": {Stage: record.Stopped}}}}
+	packed, err := held.Encode()
+	check(t, err)
+
+	for _, fails := range []string{"get", "list", ""} {
+		k := newStorage(t, split.Page(s, split.Copies, 0, split.KeyCopies, packed))
+		k.fails = fails
+		r, warnings := k.operator(), events.NewFakeRecorder(1)
+		r.Events = warnings
+
+		if err := r.abandonHolds(t.Context(), s); errors.Is(err, errRefused) != (fails != "") || len(warnings.Events) > 0 {
+			t.Errorf("when %q fails, there are %d events, and the failure is %v", fails, len(warnings.Events), err)
+		}
+	}
+}
+
+func TestWithoutAHoldNoConnectionIsRead(t *testing.T) {
+	m, server := fakeMember(t, "a")
+	w := &relayWrites{split: someSplit(), members: members{m}, decision: &relay.Decision{}}
+	w.beginHolds()
+	check(t, w.run(t.Context(), time.Now))
+
+	if requests := server.Requests(); len(requests) > 0 {
+		t.Errorf("the requests are %+v", requests)
+	}
+}

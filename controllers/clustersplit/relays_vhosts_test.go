@@ -50,6 +50,13 @@ func (c refusing) Logins(ctx context.Context) (map[string]broker.Login, error) {
 	return c.Client.Logins(ctx)
 }
 
+func (c refusing) Users(ctx context.Context) ([]broker.User, error) {
+	if c.method == "Users" {
+		return nil, errRefused
+	}
+	return c.Client.Users(ctx)
+}
+
 func (c refusing) DeleteUser(ctx context.Context, name string) error {
 	if c.method == "DeleteUser" {
 		return errRefused
