@@ -3,6 +3,7 @@ package clustersplit
 import (
 	"errors"
 	"net/http"
+	"slices"
 	"testing"
 
 	"github.com/warren-mq/warren/internal/move/split/relay"
@@ -86,6 +87,42 @@ func TestOnlyTheRejectionOfASubscriptionIsIgnored(t *testing.T) {
 	for kind, ignored := range map[broker.ErrorKind]bool{broker.Invalid: true, broker.NotFound: true, broker.Unauthorized: false} {
 		if err := unlessRejected(&broker.Error{Kind: kind}); (err == nil) != ignored {
 			t.Errorf("%v gives %v", kind, err)
+		}
+	}
+}
+
+func TestNoLinkIsCreatedWhereEventsDiscloseItsPassword(t *testing.T) {
+	runner, server := fakeMember(t, "runner")
+	peer, _ := fakeMember(t, "peer")
+	runner.seen.Discloses = "an application reads the events"
+
+	for _, federation := range []bool{false, true} {
+		l := relay.Link{Name: "link", VHost: "/", Queue: "orders", From: "peer", To: "runner", Federation: federation}
+		if err := (members{runner, peer}).link(t.Context(), l); err == nil || server.Writes() > 0 {
+			t.Errorf("%d writes, and the failure is %v", server.Writes(), err)
+		}
+	}
+}
+
+func TestOnlyALinkToTheSourceLogsInToPublish(t *testing.T) {
+	target, server := fakeMember(t, "a")
+	source, old := fakeMember(t, relay.Source)
+	source.Where.Hosts = []string{"source:5672"}
+	server.AddQueue(broker.Queue{VHost: "/", Name: "orders", Durable: true})
+	old.AddQueue(broker.Queue{VHost: "/", Name: "orders", Durable: true})
+	all := members{source, target}
+
+	for _, l := range []relay.Link{{From: "a", To: relay.Source}, {From: relay.Source, To: "a"}} {
+		l.Name, l.VHost, l.Queue = "link", "/", "orders"
+		check(t, all.link(t.Context(), l))
+		login, exists := loginsOn(t, source)[l.Name]
+		if !exists || slices.Contains(login.Tags, "impersonator") != (l.To == relay.Source) {
+			t.Errorf("the user of the link to %q is %+v", l.To, login)
+		}
+
+		check(t, all.unlink(t.Context(), l))
+		if shovels, err := target.Shovels(t.Context()); err != nil || len(shovels) > 0 {
+			t.Errorf("the shovels are %+v: %v", shovels, err)
 		}
 	}
 }

@@ -64,3 +64,35 @@ func TestTheStatusSaysThatARetiringSourceIsNotFollowed(t *testing.T) {
 		}
 	}
 }
+
+func TestLimitsAreReadOnlyWhereAVHostMayCloseOrOpen(t *testing.T) {
+	for name, c := range map[string]struct {
+		retiring, closed, read bool
+		unreadable             string
+	}{
+		"a cluster in use":      {},
+		"a retiring cluster":    {retiring: true, read: true},
+		"a closed source":       {closed: true, read: true},
+		"an unreadable cluster": {retiring: true, unreadable: "no route to host"},
+	} {
+		m, _ := fakeMember(t, relay.Source)
+		m.seen.Unreadable = c.unreadable
+		var previous relay.Record
+		if c.closed {
+			previous.Closures = map[string]record.Closure{"/": {}}
+		}
+
+		observeAdmission(t.Context(), members{m}, map[string]bool{relay.Source: c.retiring}, previous)
+		if read := m.seen.Admission.Limits != nil; read != c.read {
+			t.Errorf("%s: the limits were read: %t", name, read)
+		}
+	}
+}
+
+func TestLimitsThatCannotBeReadAreUnknown(t *testing.T) {
+	m, server := fakeMember(t, relay.Source)
+	server.FailNext(1, http.StatusForbidden)
+	if got := m.readAdmission(t.Context(), true); got.Failure == "" || got.Limits != nil {
+		t.Errorf("the reading is %+v", got)
+	}
+}

@@ -137,3 +137,74 @@ func TestAVHostWhoseReasonsAreUnknownStaysClosed(t *testing.T) {
 		}
 	}
 }
+
+// failingOnce is a broker whose first call of one method fails.
+type failingOnce struct {
+	broker.Client
+	method string
+}
+
+var errFailed = errors.New("the call has failed")
+
+func (c *failingOnce) call(method string, send func() error) error {
+	if c.method != method {
+		return send()
+	}
+	c.method = ""
+	return errFailed
+}
+
+func (c *failingOnce) VHostLimits(ctx context.Context) (limits []broker.Limit, err error) {
+	err = c.call("VHostLimits", func() error {
+		limits, err = c.Client.VHostLimits(ctx)
+		return err
+	})
+	return limits, err
+}
+
+func (c *failingOnce) PutExchange(ctx context.Context, e broker.Exchange) error {
+	return c.call("PutExchange", func() error { return c.Client.PutExchange(ctx, e) })
+}
+
+func (c *failingOnce) PutLimit(ctx context.Context, l broker.Limit) error {
+	return c.call("PutLimit", func() error { return c.Client.PutLimit(ctx, l) })
+}
+
+func TestNoFailureLosesTheLimitOfTheUser(t *testing.T) {
+	for name, c := range map[string]struct {
+		steps []step
+		// The method fails in the step with this index, which is then repeated.
+		at     int
+		method string
+	}{
+		"a hold cannot read it":       {[]step{hold, endHold}, 0, "VHostLimits"},
+		"a hold cannot record it":     {[]step{hold, endHold}, 0, "PutExchange"},
+		"a hold cannot restore it":    {[]step{hold, endHold}, 1, "PutLimit"},
+		"a conversion cannot read it": {[]step{convert, endConversion}, 0, "VHostLimits"},
+	} {
+		v, _ := limitedVHost(t)
+		for i, step := range c.steps {
+			if i == c.at {
+				v.Broker.Client = &failingOnce{v.Broker.Client, c.method}
+				if err := step(t.Context(), v); !errors.Is(err, errFailed) {
+					t.Errorf("%s: the failure is %v", name, err)
+				}
+			}
+			if err := step(t.Context(), v); err != nil {
+				t.Fatalf("%s: %v", name, err)
+			}
+		}
+
+		if got := stateOf(t, v); got != "-" {
+			t.Errorf("%s: the vhost is %s", name, got)
+		}
+	}
+}
+
+func TestAVHostWithoutALimitGetsNone(t *testing.T) {
+	v, _ := limitedVHost(t)
+	err := errors.Join(v.Restore(t.Context(), nil), hold(t.Context(), v), endHold(t.Context(), v))
+	if limit, _ := v.Limit(t.Context()); err != nil || limit != nil {
+		t.Errorf("the vhost is %s: %v", stateOf(t, v), err)
+	}
+}
