@@ -52,7 +52,7 @@ func TestNeighbourPrometheus(t *testing.T) {
 	}
 	defer func() { _ = mend(t.Context()) }()
 
-	other := provokeSeries(t, source)
+	other := provokeSeries(t, source, target)
 	queries := slices.Concat(queriesIn(t, rules), dashboardQueries(t, "fleet", other))
 	panels := slices.DeleteFunc(dashboardQueries(t, "cluster", source), func(query string) bool {
 		return strings.Contains(query, "rabbitmq_unreachable_cluster_peers_count") // its panel says that it needs 3.12
@@ -95,7 +95,7 @@ func admitMachine(t *testing.T, r *cluster.Rabbit) {
 
 // provokeSeries creates what the remaining metrics describe: a cluster of two nodes with TLS, a rollout that soaks, a masked policy, a
 // migration that waits for a backlog, a benchmark and a schedule of backups.
-func provokeSeries(t *testing.T, source *cluster.Rabbit) *cluster.Rabbit {
+func provokeSeries(t *testing.T, source, target *cluster.Rabbit) *cluster.Rabbit {
 	t.Helper()
 	l := &line{namespace: source.Namespace, cluster: "other", queueType: "quorum"}
 	keepCertificate(t, authority.New(t, "ca"), l.namespace, l.cluster, "other-tls")
@@ -106,7 +106,7 @@ func provokeSeries(t *testing.T, source *cluster.Rabbit) *cluster.Rabbit {
 	other := l.rabbit()
 	declareAll(t, other, "quorum", "soak.0", "soak.1", "masked.0")
 	declareAll(t, source, "quorum", "kept")
-	declareClassic(t, source, 10, "jobs.waiting")
+	declareClassic(t, other, 10, "jobs.waiting") // on the source, the split would give it relays, which block a migration
 	if err := other.PutPolicy(t.Context(), "higher", cluster.Policy{
 		Pattern: `^masked\.`, ApplyTo: "queues", Priority: 99, Definition: map[string]any{"max-length": 10},
 	}); err != nil {
@@ -116,7 +116,7 @@ func provokeSeries(t *testing.T, source *cluster.Rabbit) *cluster.Rabbit {
 	soak.Spec.Limits = &v1alpha1.QueueLimits{MaxLength: new(int64(1000))}
 	masked.Spec.Limits = soak.Spec.Limits
 	soak.Spec.Rollout = &v1alpha1.RolloutSpec{BatchSize: 1, Soak: &metav1.Duration{Duration: time.Hour}}
-	move := newMove(l.namespace, endAt(source), endAt(other), "jobs.waiting")
+	move := newMove(l.namespace, endAt(other), endAt(target), "jobs.waiting")
 	move.Spec.Strategy, move.Spec.Queues[0].Type = v1alpha1.StrategyDrain, "Classic"
 	backups := &v1alpha1.WorkloadBackup{ObjectMeta: metav1.ObjectMeta{Namespace: l.namespace, Name: "nightly"}}
 	backups.Spec.ClusterRef.Name, backups.Spec.Schedule = l.cluster, &v1alpha1.BackupSchedule{Cron: "0 2 * * *"}
