@@ -25,6 +25,19 @@ import (
 	"github.com/warren-mq/warren/test/cluster"
 )
 
+const plannedSplit = "invoices"
+
+// deletePlannedRoutes deletes the routes that Warren leaves of that split, because applications may have mounted them. The operator has to
+// be stopped: a reconcile that began before the deletion of the split would create them again.
+func deletePlannedRoutes(t *testing.T, namespace string) {
+	t.Helper()
+	name := execution.RoutesName(&v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Name: plannedSplit}})
+	routes := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
+	if err := k.Client.Delete(t.Context(), routes); client.IgnoreNotFound(err) != nil {
+		t.Fatal(err)
+	}
+}
+
 // TestSplitIsPlannedFromARunningCluster: the mirrored cluster of 3.10 is planned onto the one of 4.3. The plan has what the broker has, with
 // its counts, and finds what is in the way.
 func TestSplitIsPlannedFromARunningCluster(t *testing.T) {
@@ -43,7 +56,7 @@ func TestSplitIsPlannedFromARunningCluster(t *testing.T) {
 	publish(t, legacy.rabbit(), work, 50)
 	patch(t, runtime.namespace, runtime.cluster, `{"access":{"policyNamespaces":[%[1]q],"migrationNamespaces":[%[1]q]}}`, legacy.namespace)
 
-	s := &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Namespace: legacy.namespace, Name: "invoices"}, Spec: v1alpha1.ClusterSplitSpec{
+	s := &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Namespace: legacy.namespace, Name: plannedSplit}, Spec: v1alpha1.ClusterSplitSpec{
 		MaxMessageSize: new(resource.MustParse("16Mi")),
 
 		Source: v1alpha1.SplitSource{ClusterRef: &v1alpha1.PolicyClusterReference{Name: legacy.cluster}},
@@ -68,8 +81,6 @@ func TestSplitIsPlannedFromARunningCluster(t *testing.T) {
 		if err != nil {
 			t.Error(err)
 		}
-		// Applications may have mounted the routes, so Warren leaves them.
-		_ = k.Client.Delete(ctx, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: s.Namespace, Name: execution.RoutesName(s)}})
 		for _, name := range []string{work, priorities} {
 			_ = legacy.rabbit().Call(context.Background(), "DELETE", "queues/%2F/"+name, nil, nil)
 		}

@@ -49,6 +49,7 @@ func TestDeletionKeepsWhatItShouldAndNothingElse(t *testing.T) {
 		for l, object := range before {
 			l.formed = false
 			deleteCluster(t, object)
+			deletePlannedRoutes(t, l.namespace)
 		}
 		for l := range before {
 			leaves(t, l.namespace, "",
