@@ -19,8 +19,9 @@ const (
 	labelSkipHook = "skipPreStopChecks"
 	// skipPrefix begins Warren's values of the label. The Unix time of the write follows.
 	skipPrefix = "warren-"
-	// skipDelay is the time that the kubelet gets to copy the label into the file that the hook reads.
-	skipDelay = 10 * time.Second
+	// skipDelay is the time that the kubelet gets to copy the label into the file that the hook reads. It usually does so at once,
+	// but is certain to only at its next periodic sync, which by default is a minute and up to half a minute of jitter away.
+	skipDelay = 95 * time.Second
 )
 
 // PreviousPod reports whether the previous operator created a pod.
