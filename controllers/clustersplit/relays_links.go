@@ -25,16 +25,40 @@ func (w *relayWrites) writeLinks(after *writes.Write) *writes.Write {
 		removalsOf[queue] = w.Join(removalsOf[queue], removal)
 	}
 
+	// Restarts go first and one at a time where the start of one shovel must not meet the deletion of another.
+	restarts, others := w.racingRestarts()
+	lastRestart := map[string]*writes.Write{}
+
 	linked := w.Join().After(unlinked)
-	for _, l := range w.decision.Link {
+	for i, l := range slices.Concat(restarts, others) {
+		runner, _ := l.Ends()
 		creation := w.add("a link is missing, down or outdated", func(ctx context.Context) error { return w.members.link(ctx, l) })
-		creation.To(l.From, l.To).Within(writeFor).After(unlinked)
+		creation.To(l.From, l.To).Within(writeFor).After(unlinked, lastRestart[runner])
 		linked.After(creation)
+		if i < len(restarts) {
+			lastRestart[runner] = creation
+		}
 
 		// Two links in opposite directions would pass messages back and forth.
 		creation.Needs(removalsOf[split.Object{VHost: l.VHost, Name: l.Queue}])
 	}
 	return linked
+}
+
+// racingRestarts separates the links whose creation deletes a shovel on a cluster with ShovelDeletionsRace.
+func (w *relayWrites) racingRestarts() (restarts, others []relay.Link) {
+	for _, l := range w.decision.Link {
+		key, _ := l.Ends()
+		runner := w.members.at(key)
+		vhost := runner.seen.VHosts[l.VHost]
+
+		if runner.can.ShovelDeletionsRace && vhost != nil && vhost.Shovels[l.Name].Declared {
+			restarts = append(restarts, l)
+		} else {
+			others = append(others, l)
+		}
+	}
+	return restarts, others
 }
 
 // between returns the clusters of a link by their keys.

@@ -1,10 +1,15 @@
 package clustersplit
 
 import (
+	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"slices"
+	"strings"
+	"sync"
 	"testing"
+	"time"
 
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
@@ -124,5 +129,63 @@ func TestOnlyALinkToTheSourceLogsInToPublish(t *testing.T) {
 		if shovels, err := target.Shovels(t.Context()); err != nil || len(shovels) > 0 {
 			t.Errorf("the shovels are %+v: %v", shovels, err)
 		}
+	}
+}
+
+// shovelLog notes whether a shovel is deleted while another one starts.
+type shovelLog struct {
+	broker.Client
+	mu                sync.Mutex
+	starts, deletions int
+	overlapped        bool
+}
+
+func (c *shovelLog) during(counter *int) {
+	c.mu.Lock()
+	*counter++
+	c.overlapped = c.overlapped || (c.starts > 0 && c.deletions > 0)
+	c.mu.Unlock()
+
+	time.Sleep(5 * time.Millisecond)
+
+	c.mu.Lock()
+	*counter--
+	c.mu.Unlock()
+}
+
+func (c *shovelLog) PutFetch(context.Context, broker.Fetch) error {
+	c.during(&c.starts)
+	return nil
+}
+
+func (c *shovelLog) DeleteShovel(_ context.Context, _, name string) error {
+	if strings.HasPrefix(name, "declared") {
+		c.during(&c.deletions)
+	}
+	return nil
+}
+
+func TestNoShovelStartsWhileAnotherIsDeleted(t *testing.T) {
+	m, server := fakeMember(t, "a")
+	server.AddQueue(broker.Queue{VHost: "/", Name: "orders", Durable: true})
+	log := &shovelLog{Client: m.Client}
+	m.Client = log
+	m.can.ShovelDeletionsRace = true
+	m.seen.VHosts = map[string]*relay.VHost{"/": {Shovels: map[string]relay.Shovel{}}}
+
+	w := &relayWrites{members: members{m}, decision: &relay.Decision{}}
+	for i := range 20 {
+		l := relay.Link{Name: fmt.Sprint("new", i), VHost: "/", Queue: "orders", From: "a", To: "a"}
+		if i%2 == 0 {
+			l.Name = fmt.Sprint("declared", i)
+			m.seen.VHosts["/"].Shovels[l.Name] = relay.Shovel{Declared: true}
+		}
+		w.decision.Link = append(w.decision.Link, l)
+	}
+
+	linked := w.writeLinks(nil)
+	check(t, w.run(t.Context(), time.Now))
+	if log.overlapped || !linked.Succeeded() {
+		t.Errorf("a start met a deletion: %t", log.overlapped)
 	}
 }

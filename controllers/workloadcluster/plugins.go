@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/base/writelog"
 	"github.com/warren-mq/warren/internal/cluster/desired"
 	"github.com/warren-mq/warren/internal/cluster/gate"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
@@ -44,6 +45,7 @@ func (r *Reconciler) plugins(ctx context.Context, s *state) error {
 		out = Plugins{}
 	case verb == gate.PluginsRest:
 		out = Plugins{Missing: gate.FirstUnplugged(s.Broker.Nodes)}
+		err = r.restartShovels(ctx, s)
 	case s.holds.Objects:
 		out.Waits += ": " + gate.OnHold(s.holds.Cause)
 	case verb == gate.PluginsWait:
@@ -61,6 +63,17 @@ func (r *Reconciler) plugins(ctx context.Context, s *state) error {
 			reconciler.Note("could not enable "+strings.Join(plugins, ", ")+" on the running nodes, so they restart one at a time: "+out.Refused))
 	}
 	s.Plugins = out
+	return err
+}
+
+// restartShovels starts the shovel plugin where it has crashed. Its supervisor allows no restart, so all shovels of the node would stay down.
+func (r *Reconciler) restartShovels(ctx context.Context, s *state) error {
+	stopped := gate.Stopped(broker.ShovelPlugin, s.Broker.Nodes)
+	if len(stopped) == 0 || s.holds.Objects {
+		return nil
+	}
+
+	_, err := r.act(writelog.WithReason(ctx, "the shovel plugin has stopped"), s, desired.EnablePlugins(stopped, s.Configuration))
 	return err
 }
 

@@ -35,7 +35,7 @@ func (c *check) mayReply(vhost string, unrouted float64) bool {
 
 // dropsDelayed reports whether an exchange of the delayed-message plugin routed no message, and is known to have no binding.
 func (c *check) dropsDelayed(e Exchange, routed float64) bool {
-	return e.Type == symptoms.DelayedExchange && routed == 0 && c.Inputs[Bindings].Read &&
+	return e.Type == broker.DelayedType && routed == 0 && c.Inputs[Bindings].Read &&
 		!slices.ContainsFunc(c.Bindings, func(b broker.Binding) bool { return b.VHost == e.VHost && b.Source == e.Name })
 }
 
@@ -68,7 +68,7 @@ func (c *check) shortfall() shortfall {
 		case c.dropsDelayed(e, out):
 			s.undeliverable += in
 			s.other, level, detail = s.other+in, Critical, "has no binding, so it drops each delayed message when it is due"
-		case e.Type == symptoms.DelayedExchange:
+		case e.Type == broker.DelayedType:
 			s.harmless, detail = s.harmless+max(in-out, 0), "delays messages, which the broker counts as unroutable"
 		case e.Name == "" && in > out && c.mayReply(e.VHost, in-out):
 			detail = "probably carried direct replies, which look like unroutable messages"

@@ -68,3 +68,15 @@ func NextPlugins(plugins []string, nodes []broker.Node) (verb PluginVerb, ask []
 	slices.Sort(ask)
 	return verb, ask
 }
+
+// Stopped returns the running nodes on which an enabled plugin does not run, sorted by name.
+func Stopped(plugin string, nodes []broker.Node) (names []string) {
+	for _, node := range nodes {
+		reportsPlugins := node.Running && node.Applications != nil
+		if reportsPlugins && slices.Contains(node.EnabledPlugins, plugin) && !slices.Contains(node.Applications, plugin) {
+			names = append(names, node.Name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}

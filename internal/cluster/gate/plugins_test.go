@@ -29,3 +29,17 @@ func TestNextPlugins(t *testing.T) {
 		}
 	}
 }
+
+func TestAPluginHasStoppedWhereItIsEnabledAndDoesNotRun(t *testing.T) {
+	shovel, others := []string{broker.ShovelPlugin}, []string{"rabbit"}
+	nodes := []broker.Node{
+		{Name: "runs", Running: true, EnabledPlugins: shovel, Applications: shovel},
+		{Name: "stopped", Running: true, EnabledPlugins: shovel, Applications: others},
+		{Name: "disabled", Running: true, Applications: others},
+		{Name: "silent", Running: true, EnabledPlugins: shovel},
+		{Name: "down", EnabledPlugins: shovel, Applications: others},
+	}
+	if got := Stopped(broker.ShovelPlugin, nodes); !slices.Equal(got, []string{"stopped"}) {
+		t.Errorf("it has stopped on %q", got)
+	}
+}

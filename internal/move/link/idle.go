@@ -48,6 +48,12 @@ func (i Idle) Observe(q *broker.Queue, at time.Time) Idle {
 	return i.add(known && Empty(q), count(q.Published)+count(q.Delivered), at)
 }
 
+// Unchanged adds a look at a queue that may hold messages. It is unused if none has come or gone.
+func (i Idle) Unchanged(q *broker.Queue, at time.Time) Idle {
+	known := q.State == "running" && q.Messages != nil
+	return i.add(known, count(q.Messages)+count(q.Published)+count(q.Delivered), at)
+}
+
 // While adds a look for which the caller has decided whether the queue is unused.
 func (i Idle) While(unused bool, at time.Time) Idle { return i.add(unused, 0, at) }
 

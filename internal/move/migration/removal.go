@@ -1,6 +1,7 @@
 package migration
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -35,6 +36,7 @@ func (p *pass) remove() {
 		p.out.Old.Until = until
 		return
 	}
+	delayed := delayedFor(p.in.Source)
 	for i := range p.ledger {
 		old := p.source[p.name(i)]
 		if old == nil {
@@ -42,7 +44,7 @@ func (p *pass) remove() {
 		}
 		p.out.Old.Left++
 		p.out.LookAgain = unhurried
-		if why := p.needed(old); why != "" {
+		if why := cmp.Or(p.needed(old), delayed[old.Name]); why != "" {
 			p.out.Old.Kept = append(p.out.Old.Kept, v1alpha1.BlockedQueue{Name: old.Name, Why: why})
 		} else if !p.in.Object.Spec.Paused {
 			p.out.Remove = append(p.out.Remove, broker.Action{Verb: broker.DeleteQueue, Queue: broker.Queue{VHost: old.VHost, Name: old.Name}, Why: "it has moved and is unused"})

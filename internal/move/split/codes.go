@@ -255,7 +255,6 @@ const (
 	HashOrder            Code = "HashOrder"
 	LocalDelayQueue      Code = "LocalDelayQueue"
 	NotRelayedEverywhere Code = "NotRelayedEverywhere"
-	RelayLimited         Code = "RelayLimited"
 	RelayRedeclared      Code = "RelayRedeclared"
 	RepliesDoNotCross    Code = "RepliesDoNotCross"
 	SubscribersStayLocal Code = "SubscribersStayLocal"

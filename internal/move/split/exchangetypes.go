@@ -9,12 +9,9 @@ import (
 // StandardTypes of exchanges exist in every RabbitMQ.
 var StandardTypes = []string{"direct", "fanout", "headers", "topic"}
 
-// DelayedType is the type of an exchange that delays messages.
-const DelayedType = "x-delayed-message"
-
 // PluginOf are the types of exchanges that come with a plugin.
 var PluginOf = map[string]string{
-	DelayedType:               "rabbitmq_delayed_message_exchange",
+	broker.DelayedType:        "rabbitmq_delayed_message_exchange",
 	"x-consistent-hash":       "rabbitmq_consistent_hash_exchange",
 	"x-modulus-hash":          "rabbitmq_sharding",
 	"x-random":                "rabbitmq_random_exchange",

@@ -17,6 +17,8 @@ type Move struct {
 	From string `json:"from"`
 	// Origins are all clusters that the class or one of its queues leaves.
 	Origins []string `json:"origins,omitempty"`
+	// Continues names the class that has made this move, if an edit has given its queues to a new class on the same cluster.
+	Continues string `json:"continues,omitempty"`
 }
 
 // MoveOf returns the move of a class.

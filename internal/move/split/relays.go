@@ -163,17 +163,6 @@ func SharedReach(q *broker.Queue) Reach {
 	return SharedCopies
 }
 
-// NeedsOutbox returns the argument with which a relay of the queue would drop messages; "" for none. No policy can lift an argument.
-func NeedsOutbox(q *broker.Queue) string {
-	if limit, given := q.Arguments["x-delivery-limit"].(int64); given && limit >= 0 {
-		return "x-delivery-limit"
-	}
-	if q.Arguments["x-expires"] != nil {
-		return "x-expires"
-	}
-	return ""
-}
-
 // DeadLettersRejected reports whether a queue dead-letters the messages that it rejects when it is full.
 func DeadLettersRejected(q *broker.Queue) bool {
 	settings := broker.WithArguments(q.Type, q.Arguments, q.EffectiveDefinition)
@@ -233,4 +222,4 @@ func Limit(definition map[string]any) string {
 const DurableMarker = "durable"
 
 // ShovelPlugins move messages, and report the state of shovels.
-var ShovelPlugins = []string{"rabbitmq_shovel", "rabbitmq_shovel_management"}
+var ShovelPlugins = []string{broker.ShovelPlugin, "rabbitmq_shovel_management"}

@@ -59,6 +59,9 @@ type Capabilities struct {
 	PassiveNeedsConfigure bool
 	// ShovelsCancelOnFailover: a shovel accepts the consumer argument x-cancel-on-ha-failover (all versions but 4.0.0 to 4.2.4).
 	ShovelsCancelOnFailover bool
+	// ShovelDeletionsRace: the shovel plugin can stop if a shovel is deleted while the plugin cleans up, which it does whenever a
+	// shovel starts, and every minute (up to 4.1.7, and 4.2.0 to 4.2.2).
+	ShovelDeletionsRace bool
 	// RelaxedDeclarations: by a line of rabbitmq.conf, who declares a quorum queue as a classic one is not refused (3.11.16).
 	RelaxedDeclarations bool
 	// UntypedIsClassic: a declaration without x-queue-type counts as classic even in a vhost without a default queue type (4.0).
@@ -143,6 +146,7 @@ func CapabilitiesOf(v Version) (Capabilities, error) {
 		PredeclaredShovels:       v.atLeast(4, 0, 0),
 		PassiveNeedsConfigure:    v == Version{Major: 4, Minor: 2, Patch: 6} || v == Version{Major: 4, Minor: 3, Patch: 0},
 		ShovelsCancelOnFailover:  !v.atLeast(4, 0, 0) || v.atLeast(4, 2, 5),
+		ShovelDeletionsRace:      !v.atLeast(4, 1, 8) || (v.atLeast(4, 2, 0) && !v.atLeast(4, 2, 3)),
 		RelaxedDeclarations:      v.atLeast(3, 11, 16),
 		UntypedIsClassic:         v.atLeast(4, 0, 0),
 		NativeAMQP10:             v.atLeast(4, 0, 0),

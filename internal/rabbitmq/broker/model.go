@@ -164,7 +164,12 @@ type Exchange struct {
 	Arguments           map[string]any
 	// Policy in force; nil when the broker did not say.
 	Policy *string
+	// Delayed counts the messages that an exchange of DelayedType holds on the node that answered; nil if that is unknown.
+	Delayed *int64 `json:"-"`
 }
+
+// DelayedType is the type of the delayed-message plugin's exchanges. The broker counts their messages as unroutable.
+const DelayedType = "x-delayed-message"
 
 // Binding from an exchange to a queue or an exchange.
 type Binding struct {

@@ -17,6 +17,9 @@ type Shovel struct {
 	Remote       Remote
 }
 
+// ShovelPlugin runs the shovels of a node.
+const ShovelPlugin = "rabbitmq_shovel"
+
 // CancelOnFailover is the argument of a consumer that is cancelled when a mirror becomes the leader of its queue.
 const CancelOnFailover = "x-cancel-on-ha-failover"
 

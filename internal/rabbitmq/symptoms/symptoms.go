@@ -9,9 +9,6 @@ const (
 	BacklogMessages = 1000
 	BacklogBytes    = 100 << 20
 
-	// DelayedExchange is the type of the delayed-message plugin's exchanges, whose messages the broker counts as unroutable.
-	DelayedExchange = "x-delayed-message"
-
 	// minRequeueRounds is how often the messages that consumers can hold return during a sample. After a restart they return once.
 	minRequeueRounds = 2
 	// maxRequeueShare and maxFailureShare are how many requeued and rejected deliveries for each acknowledgement can be retries that

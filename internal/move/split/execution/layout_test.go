@@ -288,8 +288,12 @@ func TestANewTargetKeepsTheQueuesOfOtherApplications(t *testing.T) {
 func TestEditsBeforeTheRetirement(t *testing.T) {
 	r := newRetired(t)
 	r.s.Spec.SourceRetention, r.s.Spec.Classes[0].Name = nil, "renamed"
-	if move := r.approve().Relays.MoveOf("renamed"); move.From != "n/a" || len(move.Origins) > 0 {
-		t.Errorf("a class whose queues are on its target has the move %+v", move)
+	plan := r.approve()
+	if move := plan.Relays.MoveOf("renamed"); move.From != relay.Source || !slices.Equal(move.Origins, []string{relay.Source}) {
+		t.Errorf("a renamed class cannot roll back: its move is %+v", move)
+	}
+	if !relay.Arrived(relay.Current(r.s, plan), plan, "renamed") || plan.Queues[0].From != relay.Source || len(moving(plan)) > 0 {
+		t.Errorf("a renamed class begins again: %+v", plan.Queues)
 	}
 
 	r = newRetired(t)

@@ -37,6 +37,8 @@ type editor struct {
 
 // edited plans a split whose queues are not all either on the source or where the classes want them.
 func edited(in split.Input) *split.Plan {
+	in.Layout = new(*in.Layout)
+	in.Layout.Arrived = maps.Clone(in.Layout.Arrived) // a class that continues another one has arrived too
 	e := &editor{Layout: in.Layout, in: in, approved: cmp.Or(in.Layout.Approved, &split.Plan{Relays: &split.Relays{}}), rules: in.Rules()}
 	if !e.Edited && e.Approved != nil {
 		e.rules = e.approved.Relays.RelayRules
@@ -112,7 +114,11 @@ func (e *editor) decideMoves() {
 func (e *editor) beginMoves(homes map[string][]string, present map[string]bool) {
 	for _, c := range e.rules.Classes {
 		was, move := e.approvedClass(c.Name), split.Move{From: c.Target}
-		switch {
+		switch continued := e.continuedMove(c); {
+		case continued != nil:
+			e.moves[c.Name] = *continued
+			e.Arrived[c.Name] = true
+			continue
 		case was != nil && was.Target == c.Target && !e.touched[c.Name]:
 			e.moves[c.Name] = e.approved.Relays.MoveOf(c.Name)
 			continue
@@ -130,6 +136,30 @@ func (e *editor) beginMoves(homes map[string][]string, present map[string]bool) 
 		}
 		e.touched[c.Name], e.moves[c.Name] = true, move
 	}
+}
+
+// continuedMove returns the move that has brought all queues of a new class to its target, so that the class can roll back; nil for none.
+func (e *editor) continuedMove(c split.RelayClass) (continued *split.Move) {
+	if e.approvedClass(c.Name) != nil {
+		return nil
+	}
+
+	for _, q := range e.queues {
+		if q.class == nil || q.class.Name != c.Name {
+			continue
+		}
+		if q.was == nil || q.moves() || !e.Arrived[q.was.Name] {
+			return nil
+		}
+
+		move := e.approved.Relays.MoveOf(q.was.Name)
+		move.Continues = q.was.Name
+		continued = cmp.Or(continued, &move)
+		if move.From != continued.From || !slices.Equal(move.Origins, continued.Origins) {
+			return nil
+		}
+	}
+	return continued
 }
 
 // pending reports whether a class has yet to begin its move.
@@ -244,7 +274,8 @@ func (e *editor) list(all map[split.Object]*split.Queue) {
 		}
 		entry.From, entry.Reclassified, all[q.Object] = q.home, e.reclassified(q), entry
 		if q.class != nil && !e.touched[q.class.Name] && e.Arrived[q.class.Name] { // a rollback still leads where it did
-			if entry.From = e.moves[q.class.Name].From; !q.changesClass() {
+			keepsMove := !q.changesClass() || e.approvedClass(q.class.Name) == nil
+			if entry.From = e.moves[q.class.Name].From; keepsMove {
 				entry.From = e.moves[q.class.Name].Origin(q.planned)
 			}
 		}
@@ -302,7 +333,7 @@ func (e *editor) record() {
 	r := e.base.plan.Relays
 	r.RelayRules, r.Left, r.Previous, r.Foreign = e.rules, e.Left, slices.Clone(e.approved.Relays.Previous), append(e.foreign, e.strangers()...)
 	for name, move := range e.moves {
-		if move.Number > 0 {
+		if move.Number > 0 || move.Continues != "" {
 			if r.Moves == nil {
 				r.Moves = map[string]split.Move{}
 			}

@@ -11,7 +11,7 @@ import (
 func (v *vhost) exchangeType(i int, e broker.Exchange) {
 	sent := &v.plan.Targets[i]
 	target := v.in.Targets[sent.Key]
-	if e.Type == split.DelayedType {
+	if e.Type == broker.DelayedType {
 		v.find(split.DelayedMessages, v.named(e.Name)+" (for "+sent.Name+")")
 	}
 	if slices.Contains(split.StandardTypes, e.Type) || (e.Type == "x-local-random" && !target.Capabilities.MirroredQueues) { // built in from 4.0

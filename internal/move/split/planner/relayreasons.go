@@ -55,8 +55,6 @@ var relayMeanings = map[split.Code]meaning{
 		"cluster so that a retry loop stays on one cluster. If applications consume from them, put the loop's queues into one class."},
 	split.NotRelayedEverywhere: {split.AboutQueues, split.Notes, "These queues have no bindings, so only the source and their target have them. RabbitMQ " +
 		"drops a message that is published to them on another cluster. If applications do that, set relayEverywhere on their class."},
-	split.RelayLimited: {split.AboutQueues, split.Notes, "The relays of these queues have the named argument too, so messages can expire or overflow in a " +
-		"relay while its link is down. Alert on links that are down, or set the limit with a policy, which does not apply to relays."},
 	split.RepliesDoNotCross: {split.AboutObjects, split.Notes, "RPC replies to these destinations do not cross clusters. Connect each caller to the cluster " +
 		"of the queue that it calls."},
 	split.SubscribersStayLocal: {split.AboutExchanges, split.Notes, "The exclusive or auto-delete queues of these exchanges get only the messages that are " +

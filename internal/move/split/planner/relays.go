@@ -110,12 +110,6 @@ func (v *vhost) judgeArguments(q *split.Queue, has *broker.Queue) {
 	if split.DeadLettersRejected(has) && !v.in.Relayed {
 		v.block(q, split.RejectsToDeadLetters, "")
 	}
-	for _, argument := range []string{"x-message-ttl", "x-max-length", "x-max-length-bytes"} {
-		if has.Arguments[argument] != nil {
-			v.note(q, split.RelayLimited, argument)
-			break
-		}
-	}
 }
 
 // count the links of a queue, as they are when it has moved.

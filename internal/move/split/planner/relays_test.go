@@ -139,7 +139,7 @@ func TestWhatRelaysCannotKeep(t *testing.T) {
 		"a subscriber with a generated key": {code: split.RepliesForwarded, blocked: true, more: definitions.Document{Queues: notices.Queues,
 			Exchanges: []broker.Exchange{exchange("rpc", "topic")},
 			Bindings:  []broker.Binding{bind("rpc", "runtime.a", "order.#"), bind("rpc", "worker.s", "order.0b0ad1f4-55d9-4c4e")}}},
-		"a TTL":       {more: queues(queue("worker.x", ttl(9))), code: split.RelayLimited, example: "worker.x (x-message-ttl)"},
+		"a TTL":       {more: queues(queue("worker.x", ttl(9))), code: split.UsesOutbox, example: "worker.x (x-message-ttl)"},
 		"unbound":     {code: split.NotRelayedEverywhere, example: "worker.plain"},
 		"everywhere":  {change: func(in *split.Input) { in.Classes[1].RelayEverywhere = true }, code: split.NotRelayedEverywhere},
 		"any Service": {change: func(in *split.Input) { in.Classes[0].Service = true }, code: split.NotRelayedEverywhere},

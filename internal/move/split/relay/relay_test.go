@@ -128,15 +128,31 @@ func TestLaterQueues(t *testing.T) {
 	w.Expect(relaytest.Moved, "a.new:b>a a.new:old>a "+relaytest.LinksMoved)
 	w.Reports("queue b.stray has no relays")
 	w.Reports("queue other has no relays")
+}
 
-	// The application deletes its queue. The relay with messages stays.
-	w.Drop("a", "a.new")
-	w.Queue("b", "a.new").Messages = new(int64(1))
-	w.Pass(20 * time.Minute)
-	if w.Expect(relaytest.Moved, relaytest.LinksMoved); w.Queue(relay.Source, "a.new") != nil || w.Queue("a", "a.new") != nil || w.Queue("b", "a.new") == nil {
-		t.Errorf("the source has %+v", w.On(relay.Source).Queues)
+func TestTheRelayOfADeletedQueueGoesWithItsMessages(t *testing.T) {
+	deleted := func(w *relaytest.World) {
+		w.MoveAll()
+		w.Fill("b", "a.q", 5, 1)
+		w.Drop("a", "a.q")
 	}
-	w.Reports("queue a.new was deleted, but its copy on b holds messages")
+	const dropped = "DropQueue a.q on b"
+
+	relaytest.Run(t, []relaytest.Case{
+		{Name: "once none arrive", Want: dropped, Not: "problem", Do: (*relaytest.World).Settle},
+		{Name: "not while they are sent to its name", Want: "once no more arrive", Not: dropped, Do: func(w *relaytest.World) {
+			w.Keep(func(w *relaytest.World) { w.Fill("b", "a.q", *w.Queue("b", "a.q").Messages+1, 1) })
+		}},
+		{Name: "not while it has a consumer", Want: "DeclareQueue a.q on a", Not: dropped, Do: func(w *relaytest.World) {
+			w.On("b").Consumers["a.q"] = relaytest.App
+			w.Settle()
+		}},
+		{Name: "not while its home is unreadable", Not: dropped, Do: func(w *relaytest.World) {
+			w.Pass(20 * time.Second)
+			w.Cluster("a").Unreadable = "no answer"
+			w.Pass(5 * time.Minute)
+		}},
+	}, deleted)
 }
 
 func TestTheSourceIsRetiredWhenAllOfItIsUnused(t *testing.T) {

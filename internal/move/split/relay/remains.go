@@ -61,11 +61,12 @@ func remains(snap *snapshot.Snapshot, c *Cluster) []string {
 	}
 
 	var queues []broker.Queue
-	var unread []string
+	var unread, feeders []string
 	for _, v := range snap.VHosts {
 		if reading := c.VHosts[v.Name]; reading != nil {
 			queues = append(queues, reading.Queues...)
 		}
+		feeders = append(feeders, v.Site(c.Key).Feeders()...)
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.Others)) {
 		if v := c.Others[name]; v != nil {
@@ -85,7 +86,7 @@ func remains(snap *snapshot.Snapshot, c *Cluster) []string {
 		v := snap.VHost(q.VHost)
 		return v != nil && v.Queue(q.Name) != nil && v.Queue(q.Name).Class != nil
 	}
-	return append(split.Remains(clientsOf(c.Connections), queues, moved), unread...)
+	return slices.Concat(split.Remains(clientsOf(c.Connections), queues, moved), feeders, unread)
 }
 
 func clientsOf(connections []broker.Connection) broker.Clients {

@@ -84,7 +84,8 @@ func (c *client) Alarms(ctx context.Context) ([]broker.Alarm, error) {
 
 // Connections implements broker.Guest.
 func (c *client) Connections(ctx context.Context) ([]broker.Connection, error) {
-	what := call{op: "list connections", path: at("connections"), query: columns("name,user,vhost,node,channels,protocol")}
+	fields := columns("name,user,vhost,node,channels,protocol,client_properties.connection_name")
+	what := call{op: "list connections", path: at("connections"), query: fields}
 	return collect(paged[broker.Connection](ctx, c, what))
 }
 

@@ -24,6 +24,7 @@ type exchangeReply struct {
 	Internal   json.RawMessage `json:"internal"`
 	Arguments  json.RawMessage `json:"arguments"`
 	Policy     json.RawMessage `json:"policy"`
+	Delayed    *int64          `json:"messages_delayed"`
 }
 
 // Exchanges implements broker.Topology. The broker leaves the policy out where there is none.
@@ -40,7 +41,7 @@ func (c *client) Exchanges(ctx context.Context, vhost string) ([]broker.Exchange
 }
 
 func exchangeQuery() url.Values {
-	return url.Values{"columns": {"vhost,name,type,durable,auto_delete,internal,arguments,policy"}, "disable_stats": {"true"}}
+	return url.Values{"columns": {"vhost,name,type,durable,auto_delete,internal,arguments,policy,messages_delayed"}, "disable_stats": {"true"}}
 }
 
 func exchangesFrom(replies []exchangeReply) []broker.Exchange {
@@ -48,7 +49,7 @@ func exchangesFrom(replies []exchangeReply) []broker.Exchange {
 	for _, r := range replies {
 		e := broker.Exchange{
 			VHost: r.VHost, Name: r.Name, Type: r.Type, Durable: isTrue(r.Durable), AutoDelete: isTrue(r.AutoDelete),
-			Internal: isTrue(r.Internal), Arguments: optionalTable(r.Arguments), Policy: optionalName(r.Policy),
+			Internal: isTrue(r.Internal), Arguments: optionalTable(r.Arguments), Policy: optionalName(r.Policy), Delayed: r.Delayed,
 		}
 		if e.Policy == nil {
 			none := ""

@@ -1,5 +1,5 @@
-// Package budget bounds the disk space that a cluster spends on the messages of other clusters, and makes a relay overflow as its
-// queue does at home.
+// Package budget bounds the disk space that a cluster spends on the messages of other clusters, and makes a relay reject messages
+// while its queue does at home.
 package budget
 
 import (

@@ -59,26 +59,23 @@ func TestTheDefaultBudgetFollowsOnlyLargeChangesOfTheDisk(t *testing.T) {
 	}
 }
 
-func TestARelayOverflowsAsItsQueueDoes(t *testing.T) {
-	for _, c := range []struct {
-		home       map[string]any
-		want, dead string
-	}{
-		{map[string]any{}, "reject-publish", "dlx"},
-		{map[string]any{"overflow": "drop-head"}, "reject-publish", "dlx"},
-		{map[string]any{"max-length": int64(9), "overflow": "reject-publish-dlx"}, "reject-publish", "dlx"}, // a quorum relay would drop its oldest
-		{map[string]any{"max-length": int64(1e9)}, "reject-publish", "dlx"},                                 // it would drop what its queue keeps
-		{map[string]any{"max-length-bytes": int64(9), "dead-letter-exchange": "at-home"}, "drop-head", "at-home"},
+func TestAQuorumRelayAlwaysRejects(t *testing.T) {
+	for _, home := range []map[string]any{
+		{},
+		{"overflow": "drop-head"},
+		{"max-length": int64(9), "overflow": "reject-publish-dlx"}, // with that, a quorum relay would drop its oldest
+		{"max-length": int64(1e9)},
+		{"max-length-bytes": int64(9), "dead-letter-exchange": "at-home"},
 	} {
 		w := relaytest.New(t, false)
 		w.On("a").Policies = append(w.On("a").Policies, broker.Policy{Name: "p", Pattern: ".*", ApplyTo: broker.ApplyToQueues,
 			Definition: map[string]any{"dead-letter-exchange": "dlx"}})
-		w.Queue(relay.Source, "b.q").EffectiveDefinition = c.home
+		w.Queue(relay.Source, "b.q").EffectiveDefinition = home
 		w.Pass(time.Minute)
 		w.Cluster(relay.Source).Unreadable = "it is stopped"
 		w.Restart()
 		w.Pass(time.Minute)
-		w.LimitsAre("a", "b.q", map[string]any{"overflow": c.want, "dead-letter-exchange": c.dead})
+		w.LimitsAre("a", "b.q", map[string]any{"overflow": "reject-publish", "dead-letter-exchange": "dlx"})
 	}
 }
 

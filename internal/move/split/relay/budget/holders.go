@@ -37,8 +37,6 @@ type holder struct {
 	ledger    ledger
 	// delayed are the messages of its site that may expire into it.
 	delayed backlog
-	// home are the last known settings of its queue at home.
-	home map[string]any
 	// drained: it is on the previous home of a cutover, and has been seen empty there.
 	drained bool
 }
@@ -77,9 +75,6 @@ func (r *Result) addHolders(s *snapshot.Site) (counted []*holder) {
 			h := r.addHolder(s, buffer.Name, "queue "+q.String())
 			h.class = classOf(q)
 			h.delayed = delayed.reaching(q).peak(h.delayed)
-			if settings := homeSettings(q); settings != nil {
-				h.home = settings
-			}
 			if buffer.Name != q.Name {
 				h.feeder = s.QueueAlone(q.Name)
 			}
@@ -134,7 +129,6 @@ func (r *Result) addHolder(s *snapshot.Site, name, recipient string) *holder {
 	h.limit = previous.limit
 	h.known = previous.known
 	h.ledger = previous.ledger
-	h.home = previous.home
 	h.delayed = previous.delayed
 	h.flow = previous.flow
 	h.size = previous.size

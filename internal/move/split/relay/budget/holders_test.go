@@ -5,52 +5,22 @@ import (
 	"testing"
 	"time"
 
-	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/move/link"
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/test/relaytest"
 )
 
-func TestWhenARelayMayDropItsOldestMessages(t *testing.T) {
-	limit := func(w *relaytest.World) {
-		w.Queue(relay.Source, "a.q").EffectiveDefinition = map[string]any{"max-length": int64(9), "overflow": "drop-head"}
-	}
-	for _, c := range []struct {
-		name, want string
-		do         func(*relaytest.World)
-	}{
-		{"its queue does", "drop-head", limit},
-		{"its own cluster's policy does, and the home reports none", "drop-head", func(w *relaytest.World) {
-			w.On("a").Policies = []broker.Policy{{Name: "p", Pattern: ".*", ApplyTo: broker.ApplyToQueues, Definition: map[string]any{"max-length": int64(9)}}}
-			w.Restart()
-		}},
-		{"not on the next home", "reject-publish", func(w *relaytest.World) {
-			limit(w)
-			w.Reach(v1alpha1.CutoverSwitching)
-		}},
-		{"not by limits that the home had as a relay", "reject-publish", func(w *relaytest.World) {
-			limit(w)
-			w.On(relay.Source).Capabilities.OperatorPoliciesLocked = true
-			w.On(relay.Source).OperatorPolicies = []broker.Policy{{Name: w.Names().Policy("earlier"), Pattern: ".*", ApplyTo: broker.ApplyToQueues}}
-		}},
-		{"also when its queue is full", "drop-head", func(w *relaytest.World) {
-			limit(w)
-			w.Fill(relay.Source, "a.q", 9, 1)
-		}},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			w := relaytest.New(t, true)
-			c.do(w)
+func TestTheRelayOfAQueueThatDropsKeepsItsMessages(t *testing.T) {
+	w := relaytest.New(t, true)
+	w.Queue(relay.Source, "a.q").EffectiveDefinition = map[string]any{"max-length": int64(9), "overflow": "drop-head"}
+	w.Fill(relay.Source, "a.q", 9, 1)
+	w.Fill("a", "a.q", 800, 1<<10)
 
-			w.Pass(30 * time.Second)
+	w.Pass(time.Minute)
 
-			w.LimitsAre("a", "a.q", map[string]any{"overflow": c.want})
-			if w.Links() != relaytest.LinksBefore {
-				t.Errorf("the links are %s", w.Links())
-			}
-		})
-	}
+	w.LimitsAre("a", "a.q", map[string]any{"overflow": "reject-publish"})
+	w.Expect(relaytest.Before, relaytest.LinksBefore)
 }
 
 func TestHowTheUseOfABudgetIsReported(t *testing.T) {
@@ -101,17 +71,6 @@ func TestAClassicRelayIsNeverWithoutALimitOnceItRejects(t *testing.T) {
 				Definition: map[string]any{"message-ttl": int64(9)}})
 		}},
 	})
-}
-
-func TestARelayThatDropsGoesOnDroppingAsItFills(t *testing.T) {
-	w := relaytest.New(t, false)
-	w.Queue(relay.Source, "a.q").EffectiveDefinition = map[string]any{"max-length": int64(9)}
-	w.Settle()
-	w.Fill("a", "a.q", 800, 1<<20)
-
-	w.Pass(time.Minute)
-
-	w.LimitsAre("a", "a.q", map[string]any{"overflow": "drop-head"})
 }
 
 func TestLateStatisticsChangeNoPolicy(t *testing.T) {

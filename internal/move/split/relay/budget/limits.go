@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/relay/effects"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
@@ -40,13 +41,15 @@ func (r *Result) AddLimits(definition map[string]any, q *snapshot.Queue, buffer 
 	}
 
 	switch {
+	case buffer.Type == broker.Classic && q.GetsDeadLettersOn(s):
+		// It gets no limit, because nobody would learn of a rejected dead letter. A quorum queue accepts those beyond its limit.
 	case overflow == dropHead:
 		h.enforce(definition)
 	case buffer.Type == broker.Classic && !r.existing[s].rejectsAlready(h):
 		// A classic queue applies a new limit before a new overflow, so one policy with both would drop its oldest messages.
 		// The limit follows in a later decision.
 		r.Filling = true
-	case alwaysDrops(buffer):
+	case split.AlwaysDropsHead(buffer):
 		// Its queue at home drops nothing.
 		out.Warn("the budget of %s does not bound the relay of %s, whose x-overflow would drop messages: give the queue a length limit",
 			s.Name, q)
@@ -117,11 +120,6 @@ func copyDeadLettering(to, from map[string]any) {
 	}
 }
 
-// alwaysDrops reports whether a queue has an argument that prevails over the overflow of its policy.
-func alwaysDrops(q *broker.Queue) bool {
-	return q.Type == broker.Classic && q.Arguments["x-overflow"] == dropHead
-}
-
 func rejecting(settings map[string]any) bool {
 	overflow, _ := settings[overflowKey].(string)
 	return strings.HasPrefix(overflow, rejectPublish)
@@ -171,68 +169,28 @@ func (p ownPolicies) rejectsAlready(h *holder) bool {
 	return !mayApply(p.dropping) && (rejecting(h.definition) || mayApply(p.limiting))
 }
 
-// overflowOf returns how a relay or an outbox overflows, and the settings that this follows from.
+// overflowOf returns how a relay or an outbox overflows, and the settings that this follows from. It rejects, because only the home may
+// apply the queue's own rule: a consumer there would have kept the queue below its limit.
 func (r *Result) overflowOf(q *snapshot.Queue, buffer *broker.Queue, s *snapshot.Site) (overflow string, settings map[string]any) {
-	h := r.holder(buffer.Name, s)
 	settings = homeSettings(q)
 
 	// While the home does not report its settings, the last ones stay.
-	if settings == nil && h.definition[maxLength] != nil {
-		return h.lastOverflow(buffer), h.definition
+	if last := r.holder(buffer.Name, s).definition; settings == nil && last[maxLength] != nil {
+		settings = last
 	}
 	if settings == nil {
 		settings = localSettings(r.wanted.CopyOn(q, s), s)
 	}
 
-	unlimited := settings[maxLength] == nil && settings[maxBytes] == nil
+	limited := settings[maxLength] != nil || settings[maxBytes] != nil
 	classicRelay := buffer.Type == broker.Classic && buffer.Name == q.Name
 	switch {
-	case unlimited:
-		return rejectPublish, settings
-	case settings[overflowKey] == rejectToDead && classicRelay:
+	case limited && settings[overflowKey] == rejectToDead && classicRelay:
 		return rejectToDead, settings
-	case rejecting(settings):
-		return rejectPublish, settings
-	case alwaysDrops(buffer):
-		return dropHead, settings
-	case h.covers(settings) && !h.mayReject(): // a quorum queue that has begun to reject would never stop
+	case limited && !rejecting(settings) && split.AlwaysDropsHead(buffer):
 		return dropHead, settings
 	}
 	return rejectPublish, settings
-}
-
-// lastOverflow is the overflow of a holder's policy, unless it would drop under a lower limit what its queue keeps.
-func (h *holder) lastOverflow(buffer *broker.Queue) string {
-	overflow, _ := h.definition[overflowKey].(string)
-	if overflow != dropHead || alwaysDrops(buffer) {
-		return overflow
-	}
-
-	if current, _ := h.definition[maxBytes].(int64); h.limit < current && !h.covers(h.home) {
-		return rejectPublish
-	}
-	return dropHead
-}
-
-// covers reports whether the limit of a holder has room for all that a queue with these settings holds.
-func (h *holder) covers(settings map[string]any) bool {
-	if h.cost == 0 {
-		return false
-	}
-	if length, limited := settings[maxLength].(int64); limited && length <= h.limit/h.messageCost() {
-		return true
-	}
-	size, limited := settings[maxBytes].(int64)
-	return limited && size <= h.limit
-}
-
-// mayReject reports whether a holder is near its limit or closed, under a policy that rejects.
-func (h *holder) mayReject() bool {
-	length, limited := h.definition[maxLength].(int64)
-	if !limited || !rejecting(h.definition) {
-		return false
-	}
-	return h.used > h.limit/2 || length <= 1
 }
 
 // homeSettings are the limits that a queue has at home; nil if they are unknown.

@@ -12,7 +12,7 @@ import (
 	"github.com/warren-mq/warren/test/relaytest"
 )
 
-func TestAClassicRelayOverflowsAsItsQueueDoes(t *testing.T) {
+func TestHowAClassicRelayOverflows(t *testing.T) {
 	dropsHead := map[string]any{"x-overflow": "drop-head"}
 	for _, c := range []struct {
 		name                  string
@@ -20,7 +20,8 @@ func TestAClassicRelayOverflowsAsItsQueueDoes(t *testing.T) {
 	}{
 		{"it dead-letters", nil, map[string]any{"max-length": int64(9), "overflow": "reject-publish-dlx"},
 			map[string]any{"overflow": "reject-publish-dlx"}},
-		{"its share covers the limit", nil, map[string]any{"max-length": int64(9)}, map[string]any{"overflow": "drop-head"}},
+		{"only the home drops", nil, map[string]any{"max-length": int64(9)}, map[string]any{"overflow": "reject-publish"}},
+		{"a limit as an argument", map[string]any{"x-max-length": int64(9)}, map[string]any{}, map[string]any{"overflow": "reject-publish"}},
 		{"an argument drops", dropsHead, map[string]any{"max-length": int64(1e9)}, map[string]any{"overflow": "drop-head"}},
 		{"an argument would drop what the home keeps", dropsHead, map[string]any{}, map[string]any{"max-length": nil}},
 	} {
@@ -87,5 +88,24 @@ func TestMessagesOnTheirWayIntoAnOutboxCountForIt(t *testing.T) {
 
 	if used := *w.Last.Budgets[0].Used; used != 2<<20 {
 		t.Errorf("the relay and its outbox use %d bytes", used)
+	}
+}
+
+func TestAClassicRelayRejectsNoDeadLetter(t *testing.T) {
+	for name, route := range map[string]map[string]any{
+		"by a binding":           {"x-dead-letter-exchange": "events"},
+		"by its name":            {"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "b.q"},
+		"by the key it has kept": {"x-dead-letter-exchange": ""},
+	} {
+		w := relaytest.New(t, false)
+		w.Redeclare("a.q", route)
+		w.Redeclare("b.q", nil)
+		w.MoveAll()
+
+		// Only the home of a.q dead-letters.
+		onHome, onOther := w.Limits("a", "b.q")["max-length"], w.Limits(relay.Source, "b.q")["max-length"]
+		if onHome != nil || onOther == nil {
+			t.Errorf("%s: the limit is %v beside the queue that dead-letters, and %v elsewhere", name, onHome, onOther)
+		}
 	}
 }

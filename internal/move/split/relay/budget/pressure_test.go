@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/test/relaytest"
@@ -105,19 +104,6 @@ func TestARelayOfUnknownLengthKeepsItsLimitAndLeavesRoom(t *testing.T) {
 }
 
 func TestALowerLimitDropsNothing(t *testing.T) {
-	t.Run("a relay rejects once its limit is below that of an unreadable home", func(t *testing.T) {
-		w := withRelays(t, 20)
-		w.Queue(relay.Source, "a.q").EffectiveDefinition = map[string]any{"max-length-bytes": int64(500 << 20)}
-		w.Pass(30 * time.Second)
-		w.LimitsAre("a", "a.q", map[string]any{"overflow": "drop-head"})
-
-		w.Cluster(relay.Source).Unreadable = "down"
-		w.Fill("a", "b.q", 600, 1<<20)
-		w.Pass(30 * time.Second)
-
-		w.LimitsAre("a", "a.q", map[string]any{"overflow": "reject-publish"})
-	})
-
 	t.Run("a queue that drops keeps room for what is arriving", func(t *testing.T) {
 		w := relaytest.New(t, false)
 		w.Cluster("b").Unreadable = "down"

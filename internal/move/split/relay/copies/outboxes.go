@@ -11,8 +11,9 @@ import (
 )
 
 // A relay has the arguments of its queue, so that applications can declare it. With x-expires it would be deleted while its link is down,
-// and with x-delivery-limit it would drop what the link has to return. So a shovel within the cluster, the intake, empties such a relay
-// at once into an outbox without those arguments, and the link takes the messages from there.
+// with x-message-ttl its messages would expire meanwhile, and with x-delivery-limit it would drop what the link has to return. So a
+// shovel within the cluster, the intake, empties such a relay at once into an outbox without those arguments, and the link takes the
+// messages from there. A length limit only makes a relay reject, which is no use for dead letters.
 //
 // A mirrored relay gets an outbox too if its link would otherwise take one message at a time. That outbox is a quorum queue, and only
 // the intake needs to be cancelled when a mirror takes over.
@@ -23,7 +24,10 @@ func (r *Result) UsesOutbox(q *snapshot.Queue, s, home *snapshot.Site) bool {
 	if relay == nil || !s.Shovelling {
 		return false
 	}
-	return s.Outbox(q.Name) != nil || split.NeedsOutbox(relay) != "" || r.Slowed(q, s, home)
+
+	rejectsDeadLetters := relay.Type == broker.Classic && split.LimitsLength(relay) && q.GetsDeadLettersOn(s)
+	dropsMessages := split.NeedsOutbox(s.WithDefinition(relay)) != "" || rejectsDeadLetters
+	return s.Outbox(q.Name) != nil || dropsMessages || r.Slowed(q, s, home)
 }
 
 // Slowed reports whether a link from the copy of a queue on a readable site to this home would take one message at a time.

@@ -107,7 +107,7 @@ func (r *Result) dropOutdated(q *snapshot.Queue, s *snapshot.Site, use *traffic.
 	case droppable && !q.HasLink(s, q.Home) && snapshot.IsZero(q.On(s).Consumers):
 		r.DeleteQueue(q, s, whyRemoved, out)
 	case r.Deleted(q) && snapshot.HasMessages(q.On(s)):
-		out.Problem("queue %s was deleted, but its copy on %s holds messages: declare the queue again, or delete the copy", q, s.Name)
+		r.discardBacklog(q, s, use, out)
 	case !r.Deleted(q) && !droppable:
 		out.Problem("queue %s was declared with other arguments, and %s rejects that declaration until its copy has been empty and "+
 			"unused for migration.quiet", q, s.Name)

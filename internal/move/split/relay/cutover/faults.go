@@ -7,6 +7,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/flow"
 	"github.com/warren-mq/warren/internal/move/split/relay/record"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/symptoms"
 )
 
@@ -93,7 +94,7 @@ func (c comparison) harmlessDrops(v *snapshot.VHost, user string) (rate float64)
 			rate += max(0, entered("")-s.Series(flow.Routed, "", c.window).Rate().Value)
 		}
 		for name, e := range s.ExchangesByName() {
-			if symptoms.HasOptionalSubscribers(name) || e.Type == symptoms.DelayedExchange {
+			if symptoms.HasOptionalSubscribers(name) || e.Type == broker.DelayedType {
 				rate += entered(name)
 			}
 		}

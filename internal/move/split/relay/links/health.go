@@ -147,7 +147,7 @@ func (o observation) cause(health link.Health, now time.Time) string {
 	// A shovel that cannot connect is still reported, so the network is not the cause.
 	unreported := o.intact && o.Shovel.State == ""
 	if unreported {
-		return "no node reports its shovel; " + advice + ", and restart its nodes one at a time if the shovel plugin has crashed"
+		return "no node reports its shovel; " + advice + ", and whether its nodes run " + broker.ShovelPlugin
 	}
 
 	mayBeUnreachable := health.Reason == "" || strings.Contains(health.Reason, "connect")

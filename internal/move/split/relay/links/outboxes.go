@@ -18,7 +18,7 @@ func (r *Result) checkIntake(q *snapshot.Queue, s *snapshot.Site, out *effects.L
 	if q.On(s) == nil {
 		return
 	}
-	argument := split.NeedsOutbox(q.On(s))
+	argument := split.NeedsOutbox(s.WithDefinition(q.On(s)))
 	movesFromHere := q.Moves() && s == q.Home && q.Reach != split.LocalCopies
 
 	if argument != "" && !s.Shovelling {

@@ -146,3 +146,26 @@ func TestAnOutboxWithMessagesKeepsItsSplit(t *testing.T) {
 		t.Errorf("%d queues are left, want the outbox", w.Last.Left)
 	}
 }
+
+func TestWhichArgumentsGiveARelayAnOutbox(t *testing.T) {
+	const intake = "b.q:a>a"
+	declared := func(arguments map[string]any) func(*relaytest.World) {
+		return func(w *relaytest.World) {
+			w.Redeclare("b.q", arguments)
+			w.Settle()
+		}
+	}
+	limit := map[string]any{"x-max-length": int64(9)}
+
+	relaytest.Run(t, []relaytest.Case{
+		{Name: "a TTL", Want: intake, Do: declared(map[string]any{"x-message-ttl": int64(9)})},
+		{Name: "a TTL that dead-letters", Not: intake, Do: declared(map[string]any{"x-message-ttl": int64(9), "x-dead-letter-exchange": "dlx"})},
+		{Name: "a limit, at which it rejects", Not: intake, Do: declared(limit)},
+		{Name: "a limit that always drops", Want: intake, Do: declared(map[string]any{"x-max-length": int64(9), "x-overflow": "drop-head"})},
+		{Name: "a limit that would reject dead letters", Want: intake, Do: func(w *relaytest.World) {
+			w.Redeclare("a.q", map[string]any{"x-dead-letter-exchange": "events"})
+			w.Move(0)
+			declared(limit)(w)
+		}},
+	})
+}

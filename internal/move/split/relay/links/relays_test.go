@@ -23,7 +23,7 @@ func TestWhatKeepsARelayFromForwardingIsReported(t *testing.T) {
 			w.Keep(terminate("failed to connect"))
 			terminate("failed to connect")(w)
 		}},
-		{Name: "a crashed shovel plugin", Want: "no node reports its shovel; check the log of b, and restart its nodes", Do: func(w *relaytest.World) {
+		{Name: "a crashed shovel plugin", Want: "no node reports its shovel; check the log of b, and whether its nodes run", Do: func(w *relaytest.World) {
 			forget := func(w *relaytest.World) {
 				w.On("b").Shovels[w.Names().Link("a.q", "b", relay.Source)] = relay.Shovel{Queue: "a.q"}
 			}

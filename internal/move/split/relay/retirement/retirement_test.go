@@ -194,3 +194,57 @@ func TestAFormerTargetStaysOpenWithAWarning(t *testing.T) {
 		t.Errorf("the warnings are %q", got)
 	}
 }
+
+func TestTheSourceWaitsForWhatFeedsItFromWithin(t *testing.T) {
+	delayed := func(count *int64, nodes int) func(*scene) {
+		return func(s *scene) {
+			s.On(relay.Source).RunningNodes = nodes
+			s.On(relay.Source).Settled = true
+			s.DeclareExchange(relay.Source, broker.Exchange{Name: "later", Type: broker.DelayedType, Durable: true, Delayed: count})
+		}
+	}
+	connection := func(name string) func(*scene) {
+		return func(s *scene) {
+			c := broker.Connection{VHost: "/", User: "none", Protocol: "Direct 0-9-1"}
+			c.Properties.Name = name
+			s.source.Connections = []broker.Connection{c}
+		}
+	}
+	upstream := func(s *scene) { s.On(relay.Source).Upstreams["site"] = broker.Remote{} }
+	federation := func(s *scene) {
+		upstream(s)
+		s.On(relay.Source).Policies = append(s.On(relay.Source).Policies, broker.Policy{Name: "f", Pattern: "^events$",
+			ApplyTo: broker.ApplyToExchanges, Definition: map[string]any{"federation-upstream-set": "all"}})
+	}
+
+	for name, c := range map[string]struct {
+		add func(*scene)
+		// named is "" if the source retires.
+		named string
+	}{
+		"delayed messages":           {delayed(new(int64(20)), 1), "delayed messages in exchange later"},
+		"no delayed message":         {delayed(new(int64), 1), ""},
+		"none on one of three nodes": {delayed(new(int64), 3), "cannot be counted"},
+		"no count":                   {delayed(nil, 1), "cannot be counted"},
+		"a shovel":                   {func(s *scene) { s.On(relay.Source).Shovels["import"] = relay.Shovel{} }, "shovel import"},
+		"a shovel of a file":         {connection("Shovel import"), "shovel import"},
+		"a federation":               {federation, "federation upstream site"},
+		"an unused upstream":         {upstream, ""},
+		"a running federation link":  {connection("Federation link (upstream: site, policy: f)"), "federation upstream site"},
+		"an intake":                  {connection("Shovel warren-0123456789ab-0123456789abcdef-relay-0a-0a"), ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newScene(t)
+			c.add(s)
+
+			want := state{}
+			if c.named != "" {
+				want = state{limit: ownLimit, relays: true}
+			}
+			s.expectAfter(5*time.Minute, want)
+			if remains := strings.Join(s.Last.Remains, "; "); !strings.Contains(remains, c.named) {
+				t.Errorf("the remains are %q", remains)
+			}
+		})
+	}
+}

@@ -22,23 +22,50 @@ type deadLetterRoute struct {
 
 // DeadLetters follows the dead-letter route that each queue has at its home.
 func (v *VHost) DeadLetters() DeadLetters {
+	return v.deadLettersFrom(func(q *Queue) *Site { return q.Home })
+}
+
+// findDeadLetterReceivers notes on each site which queues get dead letters from the copies there that keep their messages.
+func (v *VHost) findDeadLetterReceivers() {
+	for _, s := range v.Readable() {
+		s.deadLetterReceivers = v.deadLettersFrom(func(q *Queue) *Site {
+			if q.Relayed(s) && !s.Consumed(q.Name) {
+				return nil
+			}
+			return s
+		}).Receivers
+	}
+}
+
+// GetsDeadLettersOn reports whether another queue of a site can dead-letter into its copy there.
+func (q *Queue) GetsDeadLettersOn(s *Site) bool {
+	// A dead letter that keeps its routing key reaches any queue through the default exchange.
+	return s.deadLetterReceivers[q.Name] || s.deadLetterReceivers[""]
+}
+
+// deadLettersFrom follows the dead-letter route of one copy of each queue. siteOf returns nil to leave a queue out.
+func (v *VHost) deadLettersFrom(siteOf func(*Queue) *Site) DeadLetters {
 	dead := DeadLetters{Reach: map[string][]string{}, Receivers: map[string]bool{}}
 	routers := map[*Site]*topology.Router{}
 	followed := map[deadLetterRoute][]string{}
 
 	for _, q := range v.Queues {
-		exchange, set := Setting(q.AtHome(), "dead-letter-exchange")
+		s := siteOf(q)
+		if s == nil {
+			continue
+		}
+		exchange, set := Setting(q.On(s), "dead-letter-exchange")
 		if !set {
 			continue
 		}
-		route := deadLetterRoute{site: q.Home, exchange: exchange}
-		route.key, route.hasKey = Setting(q.AtHome(), "dead-letter-routing-key")
+		route := deadLetterRoute{site: s, exchange: exchange}
+		route.key, route.hasKey = Setting(q.On(s), "dead-letter-routing-key")
 
-		if routers[q.Home] == nil {
-			routers[q.Home] = topology.NewRouter(*q.Home.Vhost)
+		if routers[s] == nil {
+			routers[s] = topology.NewRouter(*s.Vhost)
 		}
 		if _, known := followed[route]; !known {
-			followed[route] = route.receivers(routers[q.Home])
+			followed[route] = route.receivers(routers[s])
 			for _, name := range followed[route] {
 				dead.Receivers[name] = true
 			}

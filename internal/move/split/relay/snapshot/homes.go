@@ -14,6 +14,15 @@ func Current(s *v1alpha1.ClusterSplit, plan *split.Plan) *v1alpha1.ClusterSplit 
 	current := *s
 	current.Status.Classes = slices.Clone(s.Status.Classes)
 
+	for _, c := range plan.Relays.Classes {
+		predecessor := Recorded(s, plan.Relays.MoveOf(c.Name).Continues)
+		if Recorded(s, c.Name) == nil && predecessor != nil {
+			continued := *predecessor
+			continued.Name = c.Name
+			current.Status.Classes = append(current.Status.Classes, continued)
+		}
+	}
+
 	for i, recorded := range current.Status.Classes {
 		rules := plan.Relays.Class(recorded.Name)
 		move := plan.Relays.MoveOf(recorded.Name)

@@ -38,6 +38,9 @@ func (b Builder) KeepLocal(local func(*Queue) bool) {
 				q.Reach = split.LocalCopies
 			}
 		}
+
+		// Only now is it known which copies are relays.
+		v.findDeadLetterReceivers()
 	}
 }
 

@@ -35,6 +35,8 @@ type Site struct {
 	outboxes      map[string]*broker.Queue
 	// withOutbox are the queues that have an outbox, with its messages added to their own.
 	withOutbox map[string]*broker.Queue
+	// deadLetterReceivers are the names of the queues that others dead-letter into.
+	deadLetterReceivers map[string]bool
 	// rankings leave out the policies of relays.
 	rankings map[PolicyKind]*topology.Ranking
 }

@@ -27,7 +27,8 @@ type Result struct {
 
 // history is what has passed through one copy.
 type history struct {
-	idle link.Idle
+	// idle is how long it has been empty and unused, and still how long no message has come or gone.
+	idle, still link.Idle
 	// drained is when it last had no ready message.
 	drained time.Time
 	// delivered at measured is the base of the next rate.
@@ -74,8 +75,10 @@ func (h history) after(q *broker.Queue, consumed bool, readAt, now time.Time) hi
 	h.polls = h.polls.after(q, now)
 
 	h.idle = h.idle.Observe(q, readAt).ReadUntil(now)
+	h.still = h.still.Unchanged(q, readAt).ReadUntil(now)
 	if consumed {
 		h.idle = link.Idle{}
+		h.still = link.Idle{}
 	}
 
 	if q.State == "running" && snapshot.IsZero(q.Ready) {
@@ -111,7 +114,16 @@ func (r *Result) UnusedFor(q *snapshot.Queue, s *snapshot.Site) time.Duration {
 
 // Unused reports whether the copy on a readable site has been idle for long enough to be removed.
 func (r *Result) Unused(q *snapshot.Queue, s *snapshot.Site) bool {
-	return r.history(q, s).idle.Lasted(link.Patience(s.Vhost, max(r.snap.Quiet(), snapshot.StatisticsLag)))
+	return r.history(q, s).idle.Lasted(r.quiet(s))
+}
+
+// Still reports whether the copy on a readable site has had no consumer, and no message has come or gone, for as long.
+func (r *Result) Still(q *snapshot.Queue, s *snapshot.Site) bool {
+	return r.history(q, s).still.Lasted(r.quiet(s))
+}
+
+func (r *Result) quiet(s *snapshot.Site) time.Duration {
+	return link.Patience(s.Vhost, max(r.snap.Quiet(), snapshot.StatisticsLag))
 }
 
 // DrainedAfter reports whether the copy on a readable site had no ready message, in statistics that are newer than an event.

@@ -1,0 +1,74 @@
+package snapshot
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/warren-mq/warren/internal/move/link"
+	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
+)
+
+// Feeders names what can publish in a vhost from within the broker, where a connection limit does not stop it.
+func (s *Site) Feeders() (all []string) {
+	if !s.Readable() {
+		return nil
+	}
+
+	for _, e := range s.Exchanges {
+		if delayed := link.Delaying(e, s.Vhost); delayed != "" {
+			all = append(all, delayed)
+		}
+	}
+
+	// A link that is down has no connection, and one that is declared in another vhost or in a file has no parameter here.
+	links := slices.Concat(s.declaredByUsers(), s.connectedPlugins())
+	slices.Sort(links)
+	for _, name := range slices.Compact(links) {
+		all = append(all, fmt.Sprintf("%s in vhost %s", name, s.Parent.Name))
+	}
+	return all
+}
+
+func ofUser(name string) bool { return ownership.OfName(name) == ownership.Application }
+
+func (s *Site) declaredByUsers() (links []string) {
+	for name := range maps.Keys(s.Shovels) {
+		if ofUser(name) {
+			links = append(links, "shovel "+name)
+		}
+	}
+
+	federates := func(p broker.Policy) bool { return ofUser(p.Name) && split.FederationKey(p.Definition) != "" }
+	if !slices.ContainsFunc(s.Policies, federates) {
+		return links
+	}
+	for name := range maps.Keys(s.Upstreams) {
+		if ofUser(name) {
+			links = append(links, "federation upstream "+name)
+		}
+	}
+	return links
+}
+
+// connectedPlugins finds shovels and federation links by the names that their plugins give to connections.
+func (s *Site) connectedPlugins() (links []string) {
+	for _, c := range s.Connections {
+		if c.VHost != s.Parent.Name || c.OfApplication() {
+			continue
+		}
+
+		if name, found := strings.CutPrefix(c.Properties.Name, "Shovel "); found && ofUser(name) {
+			links = append(links, "shovel "+name)
+		}
+		if rest, found := strings.CutPrefix(c.Properties.Name, "Federation link (upstream: "); found {
+			if name, _, _ := strings.Cut(rest, ", policy: "); ofUser(name) {
+				links = append(links, "federation upstream "+name)
+			}
+		}
+	}
+	return links
+}
