@@ -62,7 +62,8 @@ func TestATargetIsNoMoreOpenThanItsSourceAndTheirLinksAreAdmitted(t *testing.T) 
 	template.Spec.Raw = []byte(`{"version": "4.3", "replicas": 1}`)
 	s := newSplit(namespace, func(s *v1alpha1.ClusterSplit) {
 		s.Spec.Source = v1alpha1.SplitSource{ClusterRef: &v1alpha1.PolicyClusterReference{Name: source.Name}}
-		s.Spec.Classes = []v1alpha1.SplitClass{{Name: "all", Queues: []string{".*"}, RelayEverywhere: true, Target: v1alpha1.SplitTarget{Template: template}}}
+		s.Spec.Relays = v1alpha1.RelaysAuto
+		s.Spec.Classes = []v1alpha1.SplitClass{{Name: "all", Queues: []string{".*"}, Target: v1alpha1.SplitTarget{Template: template}}}
 	})
 	must(t, kube.Create(t.Context(), s))
 	splitIs(t, s, v1alpha1.ConditionExecutable, metav1.ConditionTrue, v1alpha1.ReasonAsExpected, "")

@@ -40,6 +40,7 @@ func newRelayedSplit(t *testing.T) *relayedSplit {
 	})
 	r.s = newSplit(namespace, func(s *v1alpha1.ClusterSplit) {
 		s.Spec.Migration.Quiet.Duration = 15 * time.Second
+		s.Spec.Relays = v1alpha1.RelaysAuto
 		s.Spec.Classes[0].Service, s.Spec.AllowUnmirrored = true, true
 		s.Spec.Classes[1].Target.ClusterRef.Namespace, s.Spec.Classes[1].RollBack = other, true
 	})

@@ -65,7 +65,7 @@ func (g *templatedSplit) apply(kind, name, spec string, flags ...string) {
 
 func (g *templatedSplit) applyTemplate(fields string) {
 	g.apply("ClusterSplit", g.s.Name, `source: {connectionSecretRef: {name: outside}}, allowUnmirrored: true, classes: [{name: all, `+
-		`queues: [".*"], relayEverywhere: true, target: {template: {spec: {version: "4.3", replicas: 1, `+fields+`}}}}]`)
+		`queues: [".*"], target: {template: {spec: {version: "4.3", replicas: 1, `+fields+`}}}}]`)
 }
 
 func (g *templatedSplit) applyTarget(fields string, flags ...string) {

@@ -31,12 +31,13 @@ func targetOf(name string) v1alpha1.SplitTarget {
 	return v1alpha1.SplitTarget{ClusterRef: &v1alpha1.PolicyClusterReference{Name: name}}
 }
 
-// newSplit has two classes, the second of which has what is left.
+// newSplit has no relays and two classes, the second of which has what is left.
 func newSplit(namespace string, edit ...func(*v1alpha1.ClusterSplit)) *v1alpha1.ClusterSplit {
 	s := &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "one-to-two"}, Spec: v1alpha1.ClusterSplitSpec{
 		MaxMessageSize: new(resource.MustParse("16Mi")),
 
 		Source: v1alpha1.SplitSource{ConnectionSecretRef: &v1alpha1.LocalSecretReference{Name: "outside"}},
+		Relays: v1alpha1.RelaysNever,
 		Classes: []v1alpha1.SplitClass{
 			{Name: "runtime", Queues: []string{`^runtime\.`}, Target: targetOf("runtime"), ClientsDeclareQuorum: true},
 			{Name: "rest", Queues: []string{`.*`}, Target: targetOf("rest"), QueueType: v1alpha1.SplitToClassic},
@@ -93,7 +94,7 @@ func TestClusterSplitSchema(t *testing.T) {
 			}
 			s.Spec.Classes[1].FencedUsers = []string{"legacy"}
 		}, "at most 20 fencedUsers"},
-		{"a Service", func(s *v1alpha1.ClusterSplit) { s.Spec.Classes[0].Service = true }, ""},
+		{"a Service", func(s *v1alpha1.ClusterSplit) { s.Spec.Relays, s.Spec.Classes[0].Service = v1alpha1.RelaysAuto, true }, ""},
 		{"a rollback without relays", func(s *v1alpha1.ClusterSplit) {
 			s.Spec.Relays, s.Spec.Classes[0].RollBack = v1alpha1.RelaysNever, true
 		}, "need relays"},

@@ -11,7 +11,7 @@ import (
 // +kubebuilder:validation:XValidation:rule="!self.classes.exists(c, has(c.ordering) && c.ordering == 'Strict') || has(self.migration) && has(self.migration.strategy) && self.migration.strategy == 'Shovel'",message="ordering Strict requires strategy Shovel"
 // +kubebuilder:validation:XValidation:rule="self.classes.all(c, !has(c.fencedUsers) || c.fencedUsers.all(u, self.classes.exists_one(d, has(d.fencedUsers) && u in d.fencedUsers)))",message="a user can be in the fencedUsers of only one class, because it is locked out of the source all at once: put all queues that its applications publish to in that class"
 // +kubebuilder:validation:XValidation:rule="self.classes.map(c, has(c.fencedUsers) ? size(c.fencedUsers) : 0).sum() <= 20",message="at most 20 fencedUsers are allowed across all classes"
-// +kubebuilder:validation:XValidation:rule="!has(self.relays) || self.relays != 'Never' || self.classes.all(c, !(has(c.service) && c.service) && !(has(c.relayEverywhere) && c.relayEverywhere) && !(has(c.rollBack) && c.rollBack))",message="service, relayEverywhere and rollBack need relays: set spec.relays to Auto"
+// +kubebuilder:validation:XValidation:rule="!has(self.relays) || self.relays != 'Never' || self.classes.all(c, !(has(c.service) && c.service) && !(has(c.rollBack) && c.rollBack))",message="service and rollBack need relays: set spec.relays to Auto"
 // +kubebuilder:validation:XValidation:rule="has(self.source) || !has(self.relays) || self.relays != 'Never'",message="a split without a source needs relays: set spec.relays to Auto"
 type ClusterSplitSpec struct {
 	// Source is the cluster to split. Without it, each class starts on its target, and relays route messages between the targets.
@@ -41,9 +41,10 @@ type ClusterSplitSpec struct {
 	// +optional
 	UnassignedQueues UnassignedQueues `json:"unassignedQueues,omitempty"`
 
-	// Relays specifies what happens if a binding, a dead-letter exchange or an alternate exchange crosses clusters. With Auto, the plan
-	// adds relays: copies of a queue on the other clusters, whose messages a shovel forwards. With Never, the plan is blocked.
-	// A split keeps relays that it has created.
+	// Relays specifies whether every queue can be reached from every cluster. With Auto, each queue gets relays: copies on the other
+	// clusters, whose messages a shovel forwards. A split has none with Never, with ordering Strict or with fencedUsers, and its plan is
+	// then blocked if a binding, a dead-letter exchange or an alternate exchange crosses clusters. A split keeps relays that it has
+	// created, and an approved plan gets none.
 	// +kubebuilder:default=Auto
 	// +optional
 	Relays SplitRelayMode `json:"relays,omitempty"`
@@ -241,11 +242,6 @@ type SplitClass struct {
 	// the split then gets relays on all clusters, because these applications have one address.
 	// +optional
 	Service bool `json:"service,omitempty"`
-
-	// RelayEverywhere gives every queue of the class a relay on all clusters, including queues without bindings. Set it if
-	// applications on other clusters publish to them through the default exchange.
-	// +optional
-	RelayEverywhere bool `json:"relayEverywhere,omitempty"`
 
 	// RollBack returns the class to its previous home, or keeps it there. That is the source, unless an edit has moved the class again.
 	// Unset it to move the class again. It needs relays: in a split

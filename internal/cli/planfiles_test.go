@@ -276,7 +276,7 @@ func TestASuggestionIsValidWhateverTheNames(t *testing.T) {
 
 // The operator reads its source with the same function, so it finds the same.
 func TestALivePlanHasTheBlockersOfTheBrokersSettings(t *testing.T) {
-	server, f := liveBroker(t), files(t, "", strings.Replace(oneClass, "name: a,", "name: a, relayEverywhere: true,", 1)+"  unassignedQueues: Leave\n")
+	server, f := liveBroker(t), files(t, "", oneClass+"  unassignedQueues: Leave\n")
 	server.AddQueue(broker.Queue{VHost: "shop", Name: "a.3", Durable: true, Arguments: map[string]any{"x-expires": 60_000}})
 	server.SetOperatorPolicy(broker.Policy{VHost: "shop", Name: "cap", Pattern: "^a.2", Definition: map[string]any{"max-length": 9}})
 	server.SetHosting(brokertest.Hosting{LocksOperatorPolicies: true})

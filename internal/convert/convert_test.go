@@ -301,7 +301,7 @@ func TestConversions(t *testing.T) {
 		{name: "limit on every queue", input: withPolicy("", "pattern: '', definition: {message-ttl: 1000}"),
 			want: []string{"pattern: .*", "acceptDataLoss: true", "rollout: {}"}},
 		{name: "delivery limit", input: withPolicy("", "pattern: a, definition: {dead-letter-exchange: failed, delivery-limit: 1}"),
-			want: []string{"delivery-limit: 1", "set relayEverywhere: true"}},
+			want: []string{"delivery-limit: 1", "remove its relays: Never"}},
 		{name: "policy that would gain a key", blocked: true, want: []string{"Warren would add overflow: reject-publish"},
 			input: withPolicy("", "pattern: a, definition: {dead-letter-exchange: failed, dead-letter-strategy: at-least-once}")},
 		{name: "policy that waits for the split", input: withPolicy("", "pattern: a, definition: {dead-letter-exchange: ''}"),

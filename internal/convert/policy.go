@@ -121,6 +121,6 @@ func (c *conversion) checkBehaviour(p *v1alpha1.QueuePolicy, rendered policy.Ren
 	limit, limited := rendered.Policy.Definition["delivery-limit"].(int64)
 	if limited && limit >= 0 && !c.options.Adopt {
 		c.remark(Action, "queues of QueuePolicy "+p.Name, "their delivery limit blocks the plan of the ClusterSplit, because a shovel "+
-			"could drop their messages: set relayEverywhere: true on its class, or migration.strategy: Drain")
+			"could drop their messages: remove its relays: Never, or set migration.strategy: Drain")
 	}
 }

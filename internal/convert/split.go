@@ -34,6 +34,7 @@ func (c *conversion) split() *v1alpha1.ClusterSplit {
 				Name: c.spec.WorkloadClass, Queues: []string{".*"}, QueueType: v1alpha1.SplitToClassic,
 				Target: v1alpha1.SplitTarget{ClusterRef: &v1alpha1.PolicyClusterReference{Name: c.cluster.Name}},
 			}},
+			Relays:    v1alpha1.RelaysNever,
 			Migration: v1alpha1.SplitMigration{Strategy: v1alpha1.StrategyShovel},
 		},
 	}

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
@@ -32,9 +33,9 @@ func upgradeUnderCutover(t *testing.T, upgrade func()) {
 	flow := startTraffic(t, source, "jobs.live")
 	split := &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "moving"}, Spec: v1alpha1.ClusterSplitSpec{
 		Source: endAt(source), Migration: v1alpha1.SplitMigration{Quiet: shortestQuiet},
-		Classes: []v1alpha1.SplitClass{{Name: target.Name, Queues: []string{`^jobs\.`}, Target: smallTarget("jobs"), RelayEverywhere: true}},
+		Classes: []v1alpha1.SplitClass{{Name: target.Name, Queues: []string{`^jobs\.`}, Target: smallTarget("jobs")}},
 	}}
-	createAll(t, split)
+	createWithRelays(t, split)
 	approvePlan(t, split)
 	waitPhase(t, split, v1alpha1.HomeSource, v1alpha1.CutoverSwitching)
 	flow.Route(t.Context(), target, source)
@@ -92,10 +93,10 @@ func upgradeUnderDraining(t *testing.T, upgrade func()) {
 	s := &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "draining"}}
 	s.Spec.Source, s.Spec.Migration.Quiet, s.Spec.MaxMessageSize = endAt(source), shortestQuiet, new(quantity("16Mi"))
 	for _, name := range []string{"jobs", "mail"} {
-		s.Spec.Classes = append(s.Spec.Classes, v1alpha1.SplitClass{Name: name, Queues: []string{"^" + name + `\.`}, RelayEverywhere: true,
+		s.Spec.Classes = append(s.Spec.Classes, v1alpha1.SplitClass{Name: name, Queues: []string{"^" + name + `\.`},
 			Target: v1alpha1.SplitTarget{ClusterRef: endAt(target).ClusterRef}})
 	}
-	createAll(t, s)
+	createWithRelays(t, s)
 	approvePlan(t, s)
 	waitPhase(t, s, v1alpha1.HomeSource, v1alpha1.CutoverSwitching)
 	flow.Route(t.Context(), target, source, target)
@@ -137,4 +138,16 @@ func waitPhase(t *testing.T, split *v1alpha1.ClusterSplit, home v1alpha1.SplitHo
 		}
 		return "", err
 	})
+}
+
+// createWithRelays creates a split with the field relayEverywhere, without which the release would give it no relays.
+func createWithRelays(t *testing.T, s *v1alpha1.ClusterSplit) {
+	t.Helper()
+	createAll(t, s)
+	for i := range s.Spec.Classes {
+		patch := fmt.Appendf(nil, `[{"op": "add", "path": "/spec/classes/%d/relayEverywhere", "value": true}]`, i)
+		if err := k.Client.Patch(t.Context(), s, client.RawPatch(types.JSONPatchType, patch)); err != nil {
+			t.Fatal(err)
+		}
+	}
 }

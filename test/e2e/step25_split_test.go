@@ -63,6 +63,7 @@ func TestSplitIsPlannedFromARunningCluster(t *testing.T) {
 		Classes: []v1alpha1.SplitClass{{Name: "invoices", Queues: []string{`^invoices\.`}, ClientsDeclareQuorum: true,
 			Target: v1alpha1.SplitTarget{ClusterRef: &v1alpha1.PolicyClusterReference{Name: runtime.cluster, Namespace: runtime.namespace}}}},
 		UnassignedQueues: v1alpha1.UnassignedLeave,
+		Relays:           v1alpha1.RelaysNever,
 		Migration:        v1alpha1.SplitMigration{Strategy: v1alpha1.StrategyShovel},
 	}}
 	if err := k.Client.Create(t.Context(), s); err != nil {

@@ -43,7 +43,7 @@ func TestLinksUseTheTLSThatTheirPeerOffers(t *testing.T) {
 
 	s := &v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "secure"}}
 	s.Spec.Source, s.Spec.Migration.Quiet = endAt(source), shortestQuiet
-	s.Spec.Classes = []v1alpha1.SplitClass{{Name: "jobs", Queues: []string{`^jobs\.`}, RelayEverywhere: true, RollBack: true,
+	s.Spec.Classes = []v1alpha1.SplitClass{{Name: "jobs", Queues: []string{`^jobs\.`}, RollBack: true,
 		Target: v1alpha1.SplitTarget{ClusterRef: endAt(target).ClusterRef}}}
 	createAll(t, s)
 	approvePlan(t, s)

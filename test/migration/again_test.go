@@ -23,6 +23,7 @@ func TestAQueueMovesAgainWithoutRelays(t *testing.T) {
 	}
 	on(source).queue(queue, nil, "amq.topic", queue)
 	on(source).send(letters(10, "amq.topic", queue, ""))
+	m.object.Spec.Relays = v1alpha1.RelaysNever
 	m.object.Spec.Migration.Strategy = v1alpha1.StrategyShovel
 	m.apply()
 	m.approve()
@@ -38,6 +39,7 @@ func TestAQueueMovesAgainWithoutRelays(t *testing.T) {
 
 	second.Name, second.Spec.ApprovedPlan, second.Spec.Classes = "second", "", second.Spec.Classes[:1]
 	second.Spec.Source = v1alpha1.SplitSource{ClusterRef: &v1alpha1.PolicyClusterReference{Name: "worker"}}
+	second.Spec.Relays = v1alpha1.RelaysAuto
 	second.Spec.Classes[0].Service = true
 	m.object = second
 	m.apply()

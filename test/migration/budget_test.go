@@ -83,7 +83,7 @@ func TestVersionsOfABudget(t *testing.T) {
 
 func newBudgetScene(t *testing.T, l layout, stays bool) *budgetScene {
 	budget := resource.NewQuantity(smallBudget, resource.BinarySI)
-	m := l.start(t, "b"+nameOf(t), v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, RollBack: stays, RelayEverywhere: true, RelayBudget: budget})
+	m := l.start(t, "b"+nameOf(t), v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, RollBack: stays, RelayBudget: budget})
 	m.object.Spec.SourceRelayBudget, m.object.Spec.ReplyExchanges = budget, []string{"rpc"}
 	from := newTenant(t, m.brokers[source], "budget")
 	must(t, from.api.PermitAll(t.Context(), m.brokers[source].Username, from.vhost))

@@ -58,7 +58,7 @@ func TestVersionsOfAConvertedPolicy(t *testing.T) {
 			overlap(t, map[string]func(*testing.T){
 				"relays": func(t *testing.T) {
 					c := newConverted(t, *clusters, "relays")
-					c.edit(func(s *v1alpha1.ClusterSplit) { s.Spec.Classes[0].RelayEverywhere = true })
+					c.edit(func(s *v1alpha1.ClusterSplit) { s.Spec.Relays = v1alpha1.RelaysAuto })
 					c.moves(convertedBacklog)
 				},
 				"drain": func(t *testing.T) {

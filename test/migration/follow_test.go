@@ -28,8 +28,8 @@ func TestUsersAndPoliciesFollowTheSourceAndSurviveALoss(t *testing.T) {
 	clusters := layout{source: "3.13.7", target: "4.1.3", targets: map[string]string{"b": "4.3.6"},
 		plugins: slices.Concat(split.ShovelPlugins, split.FederationPlugins)}
 	clusters.sourcePlugins = clusters.plugins
-	m := clusters.start(t, "follow", v1alpha1.SplitClass{Name: "a", Queues: []string{"^q"}, RelayEverywhere: true},
-		v1alpha1.SplitClass{Name: "b", Queues: []string{"^dead"}, RelayEverywhere: true})
+	m := clusters.start(t, "follow", v1alpha1.SplitClass{Name: "a", Queues: []string{"^q"}},
+		v1alpha1.SplitClass{Name: "b", Queues: []string{"^dead"}})
 	s := followScene{mesh: m, from: newTenant(t, m.brokers[source], "follow")}
 
 	must(t, s.from.api.PermitAll(t.Context(), m.brokers[source].Username, s.from.vhost))

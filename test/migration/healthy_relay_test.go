@@ -35,7 +35,7 @@ func TestVersionsOfAHealthyRelay(t *testing.T) {
 
 // newHealthyScene has twelve relays of two classes on a target, in a budget of 24 MiB. Strict shares would be 1 MiB.
 func newHealthyScene(t *testing.T, version string) *budgetScene {
-	class := v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, RollBack: true, RelayEverywhere: true, QueueType: v1alpha1.SplitToClassic,
+	class := v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, RollBack: true, QueueType: v1alpha1.SplitToClassic,
 		RelayBudget: resource.NewQuantity(smallBudget, resource.BinarySI)}
 	m := layout{source: version, target: version, plugins: split.ShovelPlugins}.start(t, "healthy-"+nameOf(t), class)
 

@@ -27,7 +27,7 @@ func TestVersionsOfLaterQueues(t *testing.T) {
 	declaredOn := map[string]string{"a": "b", "b": source, "c": "a"}
 	var classes []v1alpha1.SplitClass
 	for name := range versions {
-		classes = append(classes, v1alpha1.SplitClass{Name: name, Queues: []string{"^" + name + `\.`}, RelayEverywhere: true})
+		classes = append(classes, v1alpha1.SplitClass{Name: name, Queues: []string{"^" + name + `\.`}})
 	}
 	m := layout{source: "3.13.7", targets: versions, plugins: split.ShovelPlugins}.start(t, "later", classes...)
 

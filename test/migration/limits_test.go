@@ -33,7 +33,7 @@ func (m *mesh) named(code split.Code) (value int) {
 
 func TestLinksLeaveTheConnectionsOfApplications(t *testing.T) {
 	parallelInTurn(t)
-	m := newMesh(t, "limits", "3.10.8", nil, v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, RelayEverywhere: true})
+	m := newMesh(t, "limits", "3.10.8", nil, v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}})
 	from := newTenant(t, m.brokers[source], "limits")
 	must(t, from.api.PermitAll(t.Context(), m.brokers[source].Username, from.vhost))
 	for i := range 12 {
@@ -71,7 +71,7 @@ func TestLinksLeaveTheConnectionsOfApplications(t *testing.T) {
 // holdsALargeMessage applies a split of one queue, whose first message is above the default limit of RabbitMQ 4.
 func holdsALargeMessage(t *testing.T, class string) (m *mesh, from *tenant) {
 	m = newMesh(t, "large-"+class, "3.10.8", nil,
-		v1alpha1.SplitClass{Name: class, Queues: []string{"^q$"}, RelayEverywhere: true, QueueType: v1alpha1.SplitToClassic})
+		v1alpha1.SplitClass{Name: class, Queues: []string{"^q$"}, QueueType: v1alpha1.SplitToClassic})
 	from = newTenant(t, m.brokers[source], "large")
 	must(t, from.api.PermitAll(t.Context(), m.brokers[source].Username, from.vhost))
 	from.queue("q", nil)

@@ -104,7 +104,7 @@ func (v *tenant) keepSending(key string, confirmed *int) (stop func()) {
 func TestRelaysStayForASilentPublisher(t *testing.T) {
 	parallelInTurn(t)
 	m := newMesh(t, "silent", "3.10.8", nil,
-		v1alpha1.SplitClass{Name: "a", Queues: []string{"^q"}, RelayEverywhere: true, QueueType: v1alpha1.SplitToClassic},
+		v1alpha1.SplitClass{Name: "a", Queues: []string{"^q"}, QueueType: v1alpha1.SplitToClassic},
 		v1alpha1.SplitClass{Name: "b", Queues: []string{"^r"}})
 	from := newTenant(t, m.brokers[source], "silent")
 	must(t, from.api.PermitAll(t.Context(), m.brokers[source].Username, from.vhost))

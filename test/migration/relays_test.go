@@ -151,6 +151,7 @@ func TestASplitWithoutRelaysRollsBack(t *testing.T) {
 	must(t, from.api.PermitAll(t.Context(), m.brokers[source].Username, from.vhost))
 	from.orders(nil)
 	from.send(letters(50, "ev", "order.created", ""))
+	m.object.Spec.Relays = v1alpha1.RelaysNever
 	m.object.Spec.Migration.Strategy = v1alpha1.StrategyShovel
 	m.apply()
 	m.approve()
@@ -164,7 +165,7 @@ func TestASplitWithoutRelaysRollsBack(t *testing.T) {
 			return meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionReady).Reason == want
 		}
 	}
-	m.edit(func(s *v1alpha1.ClusterSplit) { s.Spec.Classes[0].RollBack = true })
+	m.edit(func(s *v1alpha1.ClusterSplit) { s.Spec.Relays, s.Spec.Classes[0].RollBack = v1alpha1.RelaysAuto, true })
 	m.await("the new plan needs an approval", reason(v1alpha1.ReasonPlanStale))
 	m.approve()
 	m.await("the class is back", reason(v1alpha1.ReasonRolledBack))

@@ -92,6 +92,7 @@ func newSplitScene(t *testing.T, name string, edit func(*v1alpha1.ClusterSplitSp
 		MaxMessageSize: new(resource.MustParse("16Mi")),
 
 		Source:           v1alpha1.SplitSource{ConnectionSecretRef: &v1alpha1.LocalSecretReference{Name: "old-rabbit"}},
+		Relays:           v1alpha1.RelaysNever,
 		UnassignedQueues: v1alpha1.UnassignedLeave, // of other tests
 		Migration:        v1alpha1.SplitMigration{MaxInFlight: 2 * eachClass, Quiet: metav1.Duration{Duration: 15 * time.Second}},
 	}

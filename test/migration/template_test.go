@@ -108,6 +108,7 @@ func splitToTemplate(t *testing.T, name string, source, target *brokers.Broker) 
 		Source: v1alpha1.SplitSource{ConnectionSecretRef: &v1alpha1.LocalSecretReference{Name: "source"}},
 		Classes: []v1alpha1.SplitClass{{Name: "worker", Queues: []string{".*"},
 			Target: v1alpha1.SplitTarget{Template: &v1alpha1.ClusterTemplate{Spec: runtime.RawExtension{Raw: template}}}}},
+		Relays:    v1alpha1.RelaysNever,
 		Migration: v1alpha1.SplitMigration{Strategy: v1alpha1.StrategyShovel, Quiet: metav1.Duration{Duration: 15 * time.Second}},
 	}
 	must(t, lab.Connect(t.Context(), name, "source", source.Target()))

@@ -47,7 +47,7 @@ func TestAWorkloadUserFollowsASplit(t *testing.T) {
 	}
 
 	s := &v1alpha1.ClusterSplit{ObjectMeta: named("split"), Spec: v1alpha1.ClusterSplitSpec{
-		Source: v1alpha1.SplitSource{ClusterRef: source}, MaxMessageSize: new(resource.MustParse("1Mi")),
+		Source: v1alpha1.SplitSource{ClusterRef: source}, MaxMessageSize: new(resource.MustParse("1Mi")), Relays: v1alpha1.RelaysNever,
 		Classes: []v1alpha1.SplitClass{{Name: "all", VHosts: []string{"moves"}, Queues: []string{".*"}, QueueType: v1alpha1.SplitToClassic,
 			Target: v1alpha1.SplitTarget{ClusterRef: &v1alpha1.PolicyClusterReference{Name: "new"}}}}}}
 	must(t, lab.Kube.Create(ctx, s))

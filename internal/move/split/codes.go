@@ -254,7 +254,6 @@ const (
 	Federated            Code = "Federated"
 	HashOrder            Code = "HashOrder"
 	LocalDelayQueue      Code = "LocalDelayQueue"
-	NotRelayedEverywhere Code = "NotRelayedEverywhere"
 	RelayRedeclared      Code = "RelayRedeclared"
 	RepliesDoNotCross    Code = "RepliesDoNotCross"
 	SubscribersStayLocal Code = "SubscribersStayLocal"

@@ -86,7 +86,7 @@ func (r RelayRules) Extends(earlier RelayRules) bool {
 	return slices.Equal(r.SharedQueues, earlier.SharedQueues) && slices.EqualFunc(r.Classes, earlier.Classes, func(is, was RelayClass) bool {
 		all := r.patternsOf(is)
 		return is.Name == was.Name && is.Target == was.Target && slices.Equal(is.VHosts, was.VHosts) && is.QueueType == was.QueueType &&
-			is.Service == was.Service && is.Everywhere == was.Everywhere &&
+			is.Service == was.Service &&
 			!slices.ContainsFunc(earlier.patternsOf(was), func(pattern string) bool { return !slices.Contains(all, pattern) })
 	})
 }

@@ -16,7 +16,8 @@ type RelayMode int
 // The relay modes.
 const (
 	RelaysNever RelayMode = iota
-	RelaysIfNeeded
+	// RelaysByDefault: only a plan that was approved without them has none.
+	RelaysByDefault
 	RelaysAlways
 )
 
@@ -25,15 +26,18 @@ type Reach string
 
 // The reaches.
 const (
-	// Everywhere: every cluster but its home has a relay.
+	// Everywhere: every cluster but its home has a relay, whose link always runs.
 	Everywhere Reach = "Everywhere"
-	// SourceAndTarget: only the source and its target have it.
+	// SourceAndTarget: the same, but only the link between the source and its target always runs. The others start on demand.
 	SourceAndTarget Reach = "SourceAndTarget"
 	// SharedCopies: every cluster has a real queue. The one on the source moves to its target.
 	SharedCopies Reach = "Shared"
 	// LocalCopies: every cluster has a real delay queue, which empties itself by dead-lettering.
 	LocalCopies Reach = "Local"
 )
+
+// HasOneHome reports whether all copies of a queue but one are relays.
+func (r Reach) HasOneHome() bool { return r == Everywhere || r == SourceAndTarget }
 
 // Relays is the part of a plan that the relays are maintained by, also when the source is gone.
 type Relays struct {
@@ -49,7 +53,7 @@ type Relays struct {
 	Moves    map[string]Move      `json:"moves,omitempty"`
 	Previous []string             `json:"previousHomes,omitempty"`
 	Left     map[string]time.Time `json:"left,omitempty"`
-	// Links is the number of relays. Each has one shovel and one connection.
+	// Links is the number of relays whose link always runs. Each has one shovel and one connection.
 	Links int `json:"links"`
 	// MemoryBytes is their estimated memory on all clusters together, for one replica each.
 	MemoryBytes int64 `json:"estimatedMemoryBytes"`
@@ -79,19 +83,17 @@ type AddedPattern struct {
 
 // RelayClass is a class as it was approved.
 type RelayClass struct {
-	Name       string           `json:"name"`
-	Target     string           `json:"target"`
-	VHosts     []string         `json:"vhosts,omitempty"`
-	Patterns   []string         `json:"queues"`
-	QueueType  broker.QueueType `json:"queueType"`
-	Service    bool             `json:"service,omitempty"`
-	Everywhere bool             `json:"relayEverywhere,omitempty"`
+	Name      string           `json:"name"`
+	Target    string           `json:"target"`
+	VHosts    []string         `json:"vhosts,omitempty"`
+	Patterns  []string         `json:"queues"`
+	QueueType broker.QueueType `json:"queueType"`
+	Service   bool             `json:"service,omitempty"`
 }
 
 // Rules returns what the relays need to know of a class.
 func (c Class) Rules() RelayClass {
-	return RelayClass{Name: c.Name, Target: c.Target, VHosts: c.VHosts, Patterns: c.Patterns, QueueType: c.QueueType, Service: c.Service,
-		Everywhere: c.RelayEverywhere}
+	return RelayClass{Name: c.Name, Target: c.Target, VHosts: c.VHosts, Patterns: c.Patterns, QueueType: c.QueueType, Service: c.Service}
 }
 
 // Direction counts the links from a cluster to the home of a class. Class is "" for queues that stay on the source.
@@ -134,9 +136,9 @@ func (r RelayRules) Classifier() func(Object) (class *RelayClass, shared bool) {
 	}
 }
 
-// Reachable returns a function that reports whether a queue needs a relay on every cluster: it is bound to an exchange, it can get
-// dead letters through the default exchange, or the rules ask for it.
-func (r RelayRules) Reachable(queues []broker.Queue, bindings []broker.Binding) func(queue string, class *RelayClass) bool {
+// ExpectedEverywhere returns a function that reports whether messages for a queue are to be expected on every cluster: it is bound to
+// an exchange, it can get dead letters through the default exchange, or a Service takes publishers along.
+func (r RelayRules) ExpectedEverywhere(queues []broker.Queue, bindings []broker.Binding) func(queue string) bool {
 	all, named := slices.ContainsFunc(r.Classes, func(c RelayClass) bool { return c.Service }), map[string]bool{}
 	for _, b := range bindings {
 		named[b.Destination] = named[b.Destination] || (!b.ToExchange && b.Source != "")
@@ -150,9 +152,7 @@ func (r RelayRules) Reachable(queues []broker.Queue, bindings []broker.Binding) 
 			named[*key] = true
 		}
 	}
-	return func(queue string, class *RelayClass) bool {
-		return all || named[queue] || (class != nil && class.Everywhere)
-	}
+	return func(queue string) bool { return all || named[queue] }
 }
 
 // SharedReach is the reach of a queue in sharedQueues.

@@ -6,7 +6,7 @@ import "slices"
 // one that a user may have reviewed, as long as it would have that hash without its routine additions.
 
 // classNotes follow from the settings of a class and its target. They are no news if the reviewed plan has them for that class.
-var classNotes = []Code{BecomesQuorum, DeliveryLimit, LosesMirrors, NotRelayedEverywhere}
+var classNotes = []Code{BecomesQuorum, DeliveryLimit, LosesMirrors}
 
 type classNote struct {
 	class string

@@ -108,8 +108,6 @@ type Class struct {
 	ServiceFault string
 	// HasLogin: it has a loginSecretRef.
 	HasLogin bool
-	// RelayEverywhere: all its queues get relays on all clusters.
-	RelayEverywhere bool
 	// SeparatesCallers and SeparatesStreams lift the blockers CallersSeparated and StreamStaysBehind.
 	SeparatesCallers, SeparatesStreams bool
 	// SeparatesPublishers: a cutover does not close the connections that only publish.
@@ -164,6 +162,8 @@ type Target struct {
 
 // Options of a split.
 type Options struct {
+	// ApprovedPlan is the hash that the spec approves; "" for none.
+	ApprovedPlan string
 	// SharedQueues are patterns of queues that every target gets one of.
 	SharedQueues []string
 	// LeaveUnassigned: queues of no class stay where they are.

@@ -35,7 +35,7 @@ func Read(spec v1alpha1.ClusterSplitSpec, namespace string) Input {
 		class.Fenced, class.PeakRate = len(c.FencedUsers) > 0, numbers.Float(c.PeakRate)
 		class.HasLogin = c.LoginSecretRef != nil
 		class.DeclaresQuorum = c.ClientsDeclareQuorum
-		class.Service, class.RelayEverywhere = c.Service, c.RelayEverywhere
+		class.Service = c.Service
 		class.SeparatesCallers = slices.Contains(c.AllowSeparating, v1alpha1.SeparateCallers)
 		class.SeparatesStreams = slices.Contains(c.AllowSeparating, v1alpha1.SeparateStreamConsumers)
 		class.SeparatesPublishers = slices.Contains(c.AllowSeparating, v1alpha1.SeparatePublishers)
@@ -57,6 +57,7 @@ func Read(spec v1alpha1.ClusterSplitSpec, namespace string) Input {
 	}
 	in.Options.AllowUnmirrored, in.Options.Budgets = spec.AllowUnmirrored, OwnBudgets(spec, namespace)
 	in.Options.AcceptedDifferences = spec.AcceptedDifferences
+	in.Options.ApprovedPlan = spec.ApprovedPlan
 	if spec.MaxMessageSize != nil {
 		in.Options.MessageSize = spec.MaxMessageSize.Value()
 	}
@@ -64,13 +65,20 @@ func Read(spec v1alpha1.ClusterSplitSpec, namespace string) Input {
 }
 
 func relayMode(spec v1alpha1.ClusterSplitSpec) RelayMode {
+	needsRelays := func(c v1alpha1.SplitClass) bool { return c.Service || c.RollBack }
+	needsMigrations := func(c v1alpha1.SplitClass) bool {
+		return cmp.Or(c.Ordering, spec.Migration.Ordering) == v1alpha1.OrderingStrict || len(c.FencedUsers) > 0
+	}
+
 	switch {
 	case spec.Relays == v1alpha1.RelaysNever:
 		return RelaysNever
-	case !HasSource(spec), slices.ContainsFunc(spec.Classes, func(c v1alpha1.SplitClass) bool { return c.Service || c.RelayEverywhere || c.RollBack }):
+	case !HasSource(spec), slices.ContainsFunc(spec.Classes, needsRelays):
 		return RelaysAlways
+	case slices.ContainsFunc(spec.Classes, needsMigrations):
+		return RelaysNever
 	}
-	return RelaysIfNeeded
+	return RelaysByDefault
 }
 
 // RefOf the WorkloadCluster that a class goes to. One that is made for the class has its name.

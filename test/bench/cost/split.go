@@ -37,7 +37,7 @@ func (b *bench) newMove(kube client.Client, namespace string, source v1alpha1.Sp
 	s.Spec.Migration.Quiet.Duration = 15 * time.Second
 	s.Spec.MaxMessageSize = new(resource.MustParse("16Mi"))
 	s.Spec.Classes = []v1alpha1.SplitClass{{
-		Name: targetName, Queues: []string{".*"}, RelayEverywhere: true, ClientsDeclareQuorum: true,
+		Name: targetName, Queues: []string{".*"}, ClientsDeclareQuorum: true,
 		Target: v1alpha1.SplitTarget{ClusterRef: &v1alpha1.PolicyClusterReference{Name: targetName}},
 	}}
 	return move{ClusterSplit: s, kube: kube, patience: b.patience}

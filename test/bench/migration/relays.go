@@ -112,7 +112,7 @@ func (p *pair) split(ctx context.Context, vhost string, stay bool) (*v1alpha1.Cl
 		Migration:        v1alpha1.SplitMigration{Quiet: metav1.Duration{Duration: 15 * time.Second}},
 		MaxMessageSize:   new(resource.MustParse("16Mi")),
 		Classes: []v1alpha1.SplitClass{{
-			Name: relayClass, Queues: []string{".*"}, VHosts: []string{vhost}, RelayEverywhere: true, RollBack: stay, ClientsDeclareQuorum: true,
+			Name: relayClass, Queues: []string{".*"}, VHosts: []string{vhost}, RollBack: stay, ClientsDeclareQuorum: true,
 			Target:      v1alpha1.SplitTarget{ClusterRef: &v1alpha1.PolicyClusterReference{Name: relayClass}},
 			RelayBudget: new(resource.MustParse("256Mi")),
 		}},

@@ -238,12 +238,6 @@ spec:
                         rule: quantity(string(self)).compareTo(quantity('1Mi')) >=
                           0 && quantity(string(self)).compareTo(quantity('100Ti'))
                           <= 0
-                    relayEverywhere:
-                      description: RelayEverywhere gives every queue of the class
-                        a relay on all clusters, including queues without bindings.
-                        Set it if applications on other clusters publish to them through
-                        the default exchange.
-                      type: boolean
                     rollBack:
                       description: 'RollBack returns the class to its previous home,
                         or keeps it there. That is the source, unless an edit has
@@ -485,11 +479,13 @@ spec:
                 type: boolean
               relays:
                 default: Auto
-                description: 'Relays specifies what happens if a binding, a dead-letter
-                  exchange or an alternate exchange crosses clusters. With Auto, the
-                  plan adds relays: copies of a queue on the other clusters, whose
-                  messages a shovel forwards. With Never, the plan is blocked. A split
-                  keeps relays that it has created. Default: Auto.'
+                description: 'Relays specifies whether every queue can be reached
+                  from every cluster. With Auto, each queue gets relays: copies on
+                  the other clusters, whose messages a shovel forwards. A split has
+                  none with Never, with ordering Strict or with fencedUsers, and its
+                  plan is then blocked if a binding, a dead-letter exchange or an
+                  alternate exchange crosses clusters. A split keeps relays that it
+                  has created, and an approved plan gets none. Default: Auto.'
                 enum:
                 - Auto
                 - Never
@@ -608,11 +604,9 @@ spec:
             - message: at most 20 fencedUsers are allowed across all classes
               rule: 'self.classes.map(c, has(c.fencedUsers) ? size(c.fencedUsers)
                 : 0).sum() <= 20'
-            - message: 'service, relayEverywhere and rollBack need relays: set spec.relays
-                to Auto'
+            - message: 'service and rollBack need relays: set spec.relays to Auto'
               rule: '!has(self.relays) || self.relays != ''Never'' || self.classes.all(c,
-                !(has(c.service) && c.service) && !(has(c.relayEverywhere) && c.relayEverywhere)
-                && !(has(c.rollBack) && c.rollBack))'
+                !(has(c.service) && c.service) && !(has(c.rollBack) && c.rollBack))'
             - message: 'a split without a source needs relays: set spec.relays to
                 Auto'
               rule: has(self.source) || !has(self.relays) || self.relays != 'Never'

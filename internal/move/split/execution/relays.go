@@ -27,11 +27,16 @@ func WithRelays(s *v1alpha1.ClusterSplit, kept *split.Plan, in *split.Input) {
 		in.Relayed = in.Relayed || hasRelays(t.Has, ours)
 	}
 	approved := kept != nil && kept.Relays != nil
-	if in.Relayed || (approved && in.Options.Relays == split.RelaysIfNeeded && kept.Hash == s.Spec.ApprovedPlan) {
+	keepsEngine := kept != nil && kept.Hash == s.Spec.ApprovedPlan && in.Options.Relays == split.RelaysByDefault
+	switch {
+	case in.Relayed, keepsEngine && approved:
 		in.Options.Relays = split.RelaysAlways
+	case keepsEngine:
+		in.Options.Relays = split.RelaysNever
 	}
+
 	if approved && len(s.Status.Classes) > 0 {
-		in.Source.Has = withoutLaterDeadLetterQueues(has, kept)
+		in.Source.Has = withoutQueuesOfTargets(has, kept)
 	}
 	in.Owner = owner
 	noteBegun(s, kept, in, ours)

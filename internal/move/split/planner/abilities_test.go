@@ -39,7 +39,10 @@ func TestWhatBrokersAllow(t *testing.T) {
 		"mirrors to 4.3":  {func(in *split.Input) { in.Source.Has.Policies = onQueues(map[string]any{"ha-mode": "all"}) }, split.MirrorsUseOutbox, ""},
 		"mirrors to 4.1":  {mirroredTo41, split.MirrorsUseOutbox, "runtime.a"},
 		"without plugins": {func(in *split.Input) { mirroredTo41(in); in.Source.Plugins = []string{} }, split.MirrorsMoveSlowly, "runtime.a"},
-		"without relays": {func(in *split.Input) { mirroredTo41(in); in.Source.Has.Bindings, in.Options.Shovel = nil, true },
+		"without relays": {func(in *split.Input) {
+			mirroredTo41(in)
+			in.Source.Has.Bindings, in.Options = nil, split.Options{Shovel: true}
+		},
 			split.MirrorsMoveSlowly, "runtime.a"},
 		"drained": {func(in *split.Input) { mirroredTo41(in); in.Source.Has.Bindings = nil }, split.MirrorsMoveSlowly, ""},
 		"a lock": {func(in *split.Input) {

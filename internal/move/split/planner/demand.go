@@ -182,7 +182,7 @@ func (p *planner) demands(i int, has []broker.Queue) map[string]demand {
 
 // copiedTo reports whether target number i gets the queue, or a relay of it.
 func copiedTo(q *split.Queue, i int) bool {
-	return i != onSource && (q.TargetIndex == i || q.Shared || q.Relay == split.Everywhere || q.Relay == split.LocalCopies)
+	return i != onSource && (q.TargetIndex == i || q.Shared || q.Relay.HasOneHome() || q.Relay == split.LocalCopies)
 }
 
 // linksOn counts the links of a queue that have an end on target number i or on the source, at the worst time.

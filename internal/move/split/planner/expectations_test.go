@@ -67,7 +67,7 @@ func TestConsumersThatCouldNotRetry(t *testing.T) {
 		"an approved plan":  {func(s *clientScene) { restrict(s); s.approveRuntime() }, split.RetriesDenied, ""},
 		"a waiver":          {func(s *clientScene) { restrict(s); s.Options.AcceptedDifferences = []string{"retries:app"} }, split.RetriesDenied, ""},
 		"another backend":   {func(s *clientScene) { clear(s.Source.Access) }, split.RetriesUnchecked, "worker"},
-		"no relays":         {func(s *clientScene) { s.Options = split.Options{Shovel: true} }, split.RetriesDenied, "relayEverywhere"},
+		"no relays":         {func(s *clientScene) { s.Options = split.Options{Shovel: true} }, split.RetriesDenied, "split with relays"},
 		"no shovels":        {func(s *clientScene) { s.Options = split.Options{} }, split.RetriesDenied, ""},
 	})
 }

@@ -23,7 +23,7 @@ var fixes = map[split.Code]map[string]func(*split.Input){
 	split.RelaysUnsupported: {"remove these settings": func(in *split.Input) {
 		in.Classes[0].Strict, in.Classes[0].Fenced, in.Options.Throttled = false, false, false
 	}},
-	split.SharedExchange: {"remove relays: Never": func(in *split.Input) { in.Options.Relays = split.RelaysIfNeeded }},
+	split.SharedExchange: {"split with relays": func(in *split.Input) { in.Options.Relays = split.RelaysByDefault }},
 }
 
 // A user who does what the first blocker says reaches an executable plan, from every combination of the settings.

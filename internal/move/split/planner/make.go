@@ -20,19 +20,34 @@ func Make(in split.Input) *split.Plan {
 	if in.Layout != nil {
 		return edited(in)
 	}
-	if in.Options.Relays != split.RelaysAlways {
-		// A plan that was approved without relays does not get them unasked.
-		if plain := placed(in, false).finish(); in.Options.Relays == split.RelaysNever || in.Accepted != nil || !crosses(plain) {
-			return plain
-		}
+	if in.Options.Relays == split.RelaysNever {
+		return placed(in, false).finish()
 	}
+
+	plan := withRelays(in)
+	approves := func(p *split.Plan) bool {
+		return in.Options.ApprovedPlan == p.Hash || in.Options.ApprovedPlan == p.HashAsReviewed
+	}
+	if in.Options.Relays == split.RelaysAlways || in.Options.ApprovedPlan == "" || approves(plan) {
+		return plan
+	}
+
+	// A plan that was approved without relays does not get them unasked, even if only its hash is left.
+	if plain := placed(in, false).finish(); approves(plain) {
+		return plain
+	}
+	return plan
+}
+
+func withRelays(in split.Input) *split.Plan {
 	p := placed(in, true)
-	links := p.plan.Relays.Links
-	if links <= MostLinks || in.Relayed {
+	excess := p.excess()
+	if excess == "" || in.Relayed {
 		return p.finish()
 	}
+
 	p = placed(in, false) // so many relays would take too much memory even to plan
-	p.find(split.TooManyRelays, fmt.Sprintf("%s (%d relays)", p.plan.Source, links))
+	p.find(split.TooManyRelays, excess)
 	return p.finish()
 }
 
@@ -86,8 +101,10 @@ type planner struct {
 	// inventories of the source by vhost, and matchers by pattern.
 	inventories map[string]*inventory
 	matchers    map[string]topology.Matcher
-	// links counts the relays in each direction.
+	// links counts those that always run, in each direction.
 	links map[split.Direction]int
+	// onDemand counts the relays whose link starts with their first message.
+	onDemand int
 }
 
 // onSource is the bit of what stays on the source and still wants its messages. There are fewer targets than that.

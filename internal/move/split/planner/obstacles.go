@@ -8,8 +8,8 @@ import (
 
 func init() {
 	meanings[split.ShovelHitsDeliveryLimit] = meaning{split.AboutQueues, split.Blocks, "These quorum queues have a delivery limit, and each broken shovel " +
-		"connection counts as a delivery, so the move could drop messages. Set relayEverywhere: true on their class, which moves them " +
-		"with relays and keeps the limit, or set migration.strategy: Drain. You can also lift the limit as named, and restore it on the " +
+		"connection counts as a delivery, so the move could drop messages. Split with relays, which " +
+		"keeps the limit, or set migration.strategy: Drain. You can also lift the limit as named, and restore it on the " +
 		"target after the move."}
 	meanings[split.ShovelToUnmirrored] = meaning{split.AboutQueues, split.Blocks, "These queues would not be mirrored on their target, and RabbitMQ before " +
 		"3.11.28 confirms and drops a shovel's messages while the queue's node is down. Mirror them on the target, use a later " +

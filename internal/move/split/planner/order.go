@@ -12,7 +12,7 @@ var noteOrder = []split.Code{
 	// The split defeats its purpose.
 	split.LosesCapacity,
 	// Messages can be lost, or miss a queue.
-	split.SubscriberElsewhere, split.DeadLettersMayLeave, split.AssumedDeadLettersOnly, split.OnlyOnTheirTarget, split.NotRelayedEverywhere, split.SubscribersStayLocal,
+	split.SubscriberElsewhere, split.DeadLettersMayLeave, split.AssumedDeadLettersOnly, split.OnlyOnTheirTarget, split.SubscribersStayLocal,
 	split.DelayedMessages, split.PublishersUnconfirmed, split.SubscribersReconnect, split.DeadLettersVanish, split.FederatedExchange, split.OfFederation,
 	split.LocalDelayQueue, split.DelaysKept, split.DelayMayRestart,
 	// Applications or the move can stop working.

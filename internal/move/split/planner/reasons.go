@@ -58,7 +58,7 @@ var meanings = map[split.Code]meaning{
 		"declare durable queues."},
 
 	split.SharedExchange: {split.AboutExchanges, split.Blocks, "These exchanges are bound to queues of several clusters, and a publisher reaches the queues " +
-		"of only one cluster. Put the queues in one class, remove relays: Never if it is set, or give each class its own exchange, " +
+		"of only one cluster. Put the queues in one class, split with relays, or give each class its own exchange, " +
 		"have publishers publish to each, and remove the old bindings."},
 	split.AlternateLeaves: {split.AboutExchanges, split.Blocks, "These exchanges have an alternate exchange that routes to a queue on another cluster, so " +
 		"unroutable messages would be dropped. Put the queues in one class, or list that queue in sharedQueues."},
@@ -132,7 +132,7 @@ var meanings = map[split.Code]meaning{
 		"queues when their delay ends. Keep the source, its queues and this ClusterSplit until the longest delay has passed."},
 	split.OnlyOnTheirTarget: {split.AboutClasses, split.Notes, "The queues of these classes will exist only on their own target. RabbitMQ confirms and drops " +
 		"a message that is published to such a queue by name, through the default exchange, on another cluster. Connect each publisher " +
-		"to the cluster of the queue, or set relayEverywhere on the class."},
+		"to the cluster of the queue, or split with relays."},
 	split.LeftOut: {split.AboutObjects, split.Notes, "These objects are not copied to any target. Create those that applications need; leftOut in the plan's " +
 		"JSON lists them."},
 }

@@ -58,7 +58,7 @@ func (p *planner) outboxes() (all, source int64) {
 func (p *planner) relayMemory() string {
 	r := p.plan.Relays
 	outboxes, ofSource := p.outboxes()
-	r.MemoryBytes = int64(r.Links)*(queueBytes+shovelBytes+connectionBytes) + outboxes*outboxBytes
+	r.MemoryBytes = int64(r.Links)*(queueBytes+shovelBytes+connectionBytes) + int64(p.onDemand)*queueBytes + outboxes*outboxBytes
 	if p.relaysAhead() && p.in.Source.Live && r.Links > 0 {
 		p.sourceMemory(int64(r.Links)*connectionBytes + ofSource*outboxBytes)
 	}
@@ -92,6 +92,9 @@ func (p *planner) relayMemoryOn(i int, nodes float64) float64 {
 		}
 		if q.Relay == split.Everywhere && !relayOn(q, i) { // its home runs the links from all other clusters
 			shovels = len(p.plan.Targets)
+		}
+		if q.Relay == split.SourceAndTarget && relayOn(q, i) {
+			shovels = 0
 		}
 		replicas := 1.0
 		if q.TargetType == broker.Quorum {

@@ -73,8 +73,8 @@ func TestRelaysCountTowardsTheMemoryOfATarget(t *testing.T) {
 		in.Targets[key] = target
 	}
 	p := Make(in)
-	// The first target is the home of one queue with two links, and has the relay of another.
-	want := headroom * (2*queueBytes + 3*shovelBytes)
+	// The first target is the home of one queue with two links, and has the relays of two others. One of those has no link yet.
+	want := headroom * (3*queueBytes + 3*shovelBytes)
 	if memory := p.Targets[0].Capacity[2]; memory.Verdict != split.TooLittle || int(*memory.Needs) != int(want) {
 		t.Errorf("the check is %+v, want %.0f bytes", memory, want)
 	}

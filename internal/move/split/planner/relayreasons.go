@@ -20,7 +20,7 @@ var relayMeanings = map[split.Code]meaning{
 	split.RelayNameTaken: {split.AboutQueues, split.Blocks, "Another target has queues of these names with messages or consumers, and a relay would take " +
 		"their messages away. Rename or delete those queues, or list them in sharedQueues."},
 	split.RelaysUnsupported: {split.AboutObjects, split.Blocks, "A split with relays moves one class at a time, without a rate limit, fencing or strict " +
-		"ordering, so remove these settings. With relays, a queue with a single active consumer does not need ordering: Strict."},
+		"ordering, so remove these settings, or set relays: Never. With relays, a queue with a single active consumer does not need ordering: Strict."},
 	split.ServiceUnusable: {split.AboutClasses, split.Blocks, "The Service of these classes could not lead to both the source and the target. Fix the named " +
 		"cause, or unset service."},
 	split.SharedConnection: {split.AboutObjects, split.Blocks, "These connections consume from two classes. A connection follows one Service, so it would " +
@@ -28,8 +28,8 @@ var relayMeanings = map[split.Code]meaning{
 	split.SubscribersSplit: {split.AboutExchanges, split.Blocks, "The exclusive or auto-delete queues of these exchanges would get only the messages that are " +
 		"published on their own cluster, because federation cannot serve them. Fix the named cause, make the queues durable, or put " +
 		"all queues of each exchange into one class."},
-	split.TooManyRelays: {split.AboutClusters, split.Blocks, fmt.Sprintf("The split needs more than %d relays. Use fewer targets, split fewer vhosts at a "+
-		"time, or unset service and relayEverywhere.", MostLinks)},
+	split.TooManyRelays: {split.AboutClusters, split.Blocks, fmt.Sprintf("The split needs more than %d relays, or more than %d with a running link. "+
+		"Use fewer targets, split fewer vhosts at a time, unset service, or set relays: Never.", MostRelays, MostLinks)},
 
 	split.UsesRelays: {split.AboutClusters, split.Notes, "Every cluster gets all exchanges and a relay for each queue of another cluster, so publishers can " +
 		"connect anywhere. A relayed message arrives with another exchange name, its TTL restarts, and its BCC keys are dropped. A " +
@@ -53,8 +53,6 @@ var relayMeanings = map[split.Code]meaning{
 		"together."},
 	split.LocalDelayQueue: {split.AboutQueues, split.Notes, "The plan assumes that these queues are delay queues without consumers, and creates them on every " +
 		"cluster so that a retry loop stays on one cluster. If applications consume from them, put the loop's queues into one class."},
-	split.NotRelayedEverywhere: {split.AboutQueues, split.Notes, "These queues have no bindings, so only the source and their target have them. RabbitMQ " +
-		"drops a message that is published to them on another cluster. If applications do that, set relayEverywhere on their class."},
 	split.RepliesDoNotCross: {split.AboutObjects, split.Notes, "RPC replies to these destinations do not cross clusters. Connect each caller to the cluster " +
 		"of the queue that it calls."},
 	split.SubscribersStayLocal: {split.AboutExchanges, split.Notes, "The exclusive or auto-delete queues of these exchanges get only the messages that are " +

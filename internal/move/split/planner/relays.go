@@ -11,17 +11,22 @@ import (
 	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 )
 
-// MostLinks is the number of relays that a split may have.
-const MostLinks = 10_000
+// MostLinks is the number of relays whose link always runs that a split may have, and MostRelays that of all relays.
+const (
+	MostLinks  = 10_000
+	MostRelays = 40_000
+)
 
 // usualInFlight is the default of migration.maxInFlight.
 const usualInFlight = 10
 
-// crosses reports whether messages would have to cross clusters.
-func crosses(p *split.Plan) bool {
-	return slices.ContainsFunc(p.Findings, func(f split.Finding) bool {
-		return f.Code == split.SharedExchange || f.Code == split.DeadLettersLeave || f.Code == split.AlternateLeaves
-	})
+// excess describes the relays of a plan that has too many; "" if it does not.
+func (p *planner) excess() string {
+	links := p.plan.Relays.Links
+	if links <= MostLinks && links+p.onDemand <= MostRelays {
+		return ""
+	}
+	return fmt.Sprintf("%s (%d relays, %d with a running link)", p.plan.Source, links+p.onDemand, links)
 }
 
 // beginRelays adds the rules to the plan, and reports the settings that relays cannot honour.
@@ -62,13 +67,13 @@ func (v *vhost) relays() {
 	for _, e := range v.has.Exchanges {
 		v.needed[e.Name] = v.all
 	}
-	reachable := v.plan.Relays.Reachable(v.has.Queues, v.has.Bindings)
+	expected := v.plan.Relays.ExpectedEverywhere(v.has.Queues, v.has.Bindings)
 	for i, q := range v.queues {
 		switch {
 		case q.TargetType == "" && bitOf(q) != 1<<onSource: // its application declares it, or it has no class yet
 		case q.Shared && q.TargetType != "":
 			q.Relay = split.SharedReach(&v.has.Queues[i])
-		case reachable(q.Name, v.plan.Relays.Class(q.Class)):
+		case expected(q.Name):
 			q.Relay = split.Everywhere
 		case q.TargetType != "":
 			q.Relay = split.SourceAndTarget
@@ -93,9 +98,6 @@ func (v *vhost) judgeRelay(q *split.Queue, has *broker.Queue) {
 	}
 	v.count(q)
 	v.judgeArguments(q, has)
-	if q.Relay == split.SourceAndTarget {
-		v.note(q, split.NotRelayedEverywhere, "")
-	}
 }
 
 // judgeArguments reports the settings of a queue that affect its relays or links.
@@ -123,16 +125,21 @@ func (v *vhost) count(q *split.Queue) {
 		v.plan.Relays.Links++
 	}
 	for i, t := range v.plan.Targets {
-		if link.From = t.Name; relayOn(q, i) {
+		link.From = t.Name
+		switch {
+		case !relayOn(q, i):
+		case q.Relay == split.Everywhere:
 			v.links[link]++
 			v.plan.Relays.Links++
+		default:
+			v.onDemand++
 		}
 	}
 }
 
 // relayOn reports whether target number i has a relay of the queue for good.
 func relayOn(q *split.Queue, i int) bool {
-	return q.Relay == split.Everywhere && (q.TargetIndex != i || q.Fate == split.Stays)
+	return q.Relay.HasOneHome() && (q.TargetIndex != i || q.Fate == split.Stays)
 }
 
 // queueOn returns the queue as target number i has it, and whether it does.
@@ -141,7 +148,7 @@ func queueOn(q *split.Queue, i int, has broker.Queue) (broker.Queue, bool) {
 		return split.RelayOf(has), true
 	}
 	has.Type, has.Arguments = q.TargetType, q.Arguments
-	return has, (q.Shared && q.TargetType != "") || bitOf(q) == 1<<i || q.Relay == split.Everywhere || q.Relay == split.LocalCopies
+	return has, (q.Shared && q.TargetType != "") || bitOf(q) == 1<<i || q.Relay.HasOneHome() || q.Relay == split.LocalCopies
 }
 
 // elsewhere checks that the other targets accept the declarations of a queue's applications too.
@@ -149,7 +156,7 @@ func (v *vhost) elsewhere(q *split.Queue, has *broker.Queue) {
 	own := q.Target
 	defer func() { q.Target = own }()
 	for _, sent := range v.plan.Targets {
-		if q.Relay == "" || q.Relay == split.SourceAndTarget || q.Fate == split.Blocked || sent.Key == own {
+		if q.Relay == "" || q.Fate == split.Blocked || sent.Key == own {
 			continue
 		}
 		q.Target = sent.Key
@@ -206,9 +213,13 @@ func (p *planner) concludeRelays() {
 		return cmp.Or(cmp.Compare(a.Class, b.Class), cmp.Compare(a.From, b.From))
 	})
 	p.budgets()
-	cost := fmt.Sprintf("%s, each with a shovel and a connection; %s", split.Counted(r.Links, "relays"), p.relayMemory())
-	if p.find(split.UsesRelays, p.plan.Source+" ("+cost+")"); r.Links > MostLinks {
-		p.find(split.TooManyRelays, fmt.Sprintf("%s (%d relays)", p.plan.Source, r.Links))
+	cost := split.Counted(r.Links, "relays") + ", each with a shovel and a connection"
+	if p.onDemand > 0 {
+		cost += fmt.Sprintf(", and %d whose shovel starts on demand", p.onDemand)
+	}
+	p.find(split.UsesRelays, fmt.Sprintf("%s (%s; %s)", p.plan.Source, cost, p.relayMemory()))
+	if excess := p.excess(); excess != "" {
+		p.find(split.TooManyRelays, excess)
 	}
 	classes, moving := map[split.Object]string{}, map[string]bool{}
 	for i := range p.plan.Queues {

@@ -19,7 +19,7 @@ func crossing(t testing.TB, more definitions.Document) split.Input {
 		Bindings:  append([]broker.Binding{bind("events", "runtime.a", "a"), bind("events", "worker.a", "a")}, more.Bindings...),
 	}
 	in := two(t, d)
-	in.Options.Relays = split.RelaysIfNeeded
+	in.Options.Relays = split.RelaysByDefault
 	return in
 }
 
@@ -46,26 +46,27 @@ func TestRelaysReplaceTheBlockersOfRouting(t *testing.T) {
 	if want := "runtime.a:Everywhere worker.a:Everywhere worker.plain:SourceAndTarget"; !p.Executable || reaches(p) != want || p.Relays.Links != 5 {
 		t.Fatalf("blockers %q, reaches %q, relays %+v", codes(p, split.Blocks), reaches(p), p.Relays)
 	}
-	if runtime := p.Targets[0]; runtime.Queues != 1 || runtime.Relays != 1 || len(runtime.Bindings) != 2 || len(runtime.Needs.Queues) != 2 {
+	if runtime := p.Targets[0]; runtime.Queues != 1 || runtime.Relays != 2 || len(runtime.Bindings) != 2 || len(runtime.Needs.Queues) != 3 {
 		t.Errorf("runtime gets %+v", runtime)
 	}
-	for name, change := range map[string]func(*split.Input){
-		"never":                   func(in *split.Input) { in.Options.Relays = split.RelaysNever },
-		"approved without relays": func(in *split.Input) { in.Accepted = map[split.Object]bool{} },
-	} {
-		blocked := crossing(t, definitions.Document{})
-		if change(&blocked); finding(Make(blocked), split.SharedExchange) == "" {
-			t.Errorf("%s: no blocker", name)
-		}
+
+	in.Options.Relays = split.RelaysNever
+	if finding(Make(in), split.SharedExchange) == "" {
+		t.Error("a plan without relays has no blocker")
 	}
 }
 
-func TestAPlanThatNeedsNoRelaysKeepsItsHash(t *testing.T) {
+func TestOnlyAPlanThatWasApprovedWithoutRelaysHasNone(t *testing.T) {
 	in := two(t, definitions.Document{Queues: []broker.Queue{queue("runtime.a"), queue("worker.a")}})
-	before := Make(in)
-	in.Options.Relays = split.RelaysIfNeeded
-	if after := Make(in); after.Hash != before.Hash || after.Relays != nil {
-		t.Errorf("%s became %s", before.Hash, after.Hash)
+	plain := Make(in)
+	in.Options.Relays = split.RelaysByDefault
+	relayed := Make(in)
+
+	for approved, want := range map[string]*split.Plan{"": relayed, "0ldplan": relayed, relayed.Hash: relayed, plain.Hash: plain} {
+		in.Options.ApprovedPlan = approved
+		if got := Make(in); got.Hash != want.Hash || (got.Relays == nil) != (want == plain) {
+			t.Errorf("with the approval %q, the plan is %s, and its relays are %+v", approved, got.Hash, got.Relays)
+		}
 	}
 }
 
@@ -139,12 +140,10 @@ func TestWhatRelaysCannotKeep(t *testing.T) {
 		"a subscriber with a generated key": {code: split.RepliesForwarded, blocked: true, more: definitions.Document{Queues: notices.Queues,
 			Exchanges: []broker.Exchange{exchange("rpc", "topic")},
 			Bindings:  []broker.Binding{bind("rpc", "runtime.a", "order.#"), bind("rpc", "worker.s", "order.0b0ad1f4-55d9-4c4e")}}},
-		"a TTL":       {more: queues(queue("worker.x", ttl(9))), code: split.UsesOutbox, example: "worker.x (x-message-ttl)"},
-		"unbound":     {code: split.NotRelayedEverywhere, example: "worker.plain"},
-		"everywhere":  {change: func(in *split.Input) { in.Classes[1].RelayEverywhere = true }, code: split.NotRelayedEverywhere},
-		"any Service": {change: func(in *split.Input) { in.Classes[0].Service = true }, code: split.NotRelayedEverywhere},
-		"replies":     {more: queues(queue("amq.gen-1", exclusive)), code: split.RepliesDoNotCross, example: "direct reply-to, amq.gen-1"},
-		"strict":      {change: func(in *split.Input) { in.Classes[0].Strict = true }, code: split.RelaysUnsupported, example: "ordering Strict of class runtime", blocked: true},
+		"a TTL":   {more: queues(queue("worker.x", ttl(9))), code: split.UsesOutbox, example: "worker.x (x-message-ttl)"},
+		"unbound": {code: split.UsesRelays, example: "old (5 relays, each with a shovel and a connection, and 1 whose shovel starts on demand; about 5 MiB)"},
+		"replies": {more: queues(queue("amq.gen-1", exclusive)), code: split.RepliesDoNotCross, example: "direct reply-to, amq.gen-1"},
+		"strict":  {change: func(in *split.Input) { in.Classes[0].Strict = true }, code: split.RelaysUnsupported, example: "ordering Strict of class runtime", blocked: true},
 		"subscribers": {more: notices, code: split.SubscribersSplit, blocked: true,
 			example: "notices (runtime lacks rabbitmq_federation or rabbitmq_federation_management)"},
 		"federated": {more: notices, code: split.Federated, example: "notices", change: func(in *split.Input) {
@@ -218,7 +217,7 @@ func TestTooManyRelays(t *testing.T) {
 		name := fmt.Sprint("worker.", i)
 		more.Queues, more.Bindings = append(more.Queues, queue(name)), append(more.Bindings, bind("events", name, name))
 	}
-	if p := Make(crossing(t, more)); finding(p, split.TooManyRelays) != "old (10005 relays)" || p.Executable {
+	if p := Make(crossing(t, more)); finding(p, split.TooManyRelays) != "old (10006 relays, 10005 with a running link)" || p.Executable {
 		t.Errorf("blockers: %s", codes(p, split.Blocks))
 	}
 }

@@ -81,7 +81,7 @@ func (v *vhost) judgeRetry(u *split.Use, q *split.Queue, need retries.Need) {
 	}
 
 	// The inlet of a QueueMigration is deleted before the backlog is consumed, so no permission would help.
-	fix := "set relayEverywhere: true on class " + q.Class + ", or migration.strategy: Drain"
+	fix := "split with relays, or set migration.strategy: Drain"
 	if relayed {
 		fix = "append " + retries.Alternative(q.VHost, q.Name) + " to its write permission"
 	}

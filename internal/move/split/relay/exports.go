@@ -21,7 +21,7 @@ const (
 	// MostRecorded is how many exchanges, queues and bindings fit into a stored Record.
 	MostRecorded = record.MostEntries
 	// IdleAfter is how long a relay has to be unused to be reported as idle.
-	IdleAfter = time.Hour
+	IdleAfter = links.IdleAfter
 )
 
 type (

@@ -47,7 +47,7 @@ func Next(in Input) Decision {
 	var p results
 
 	// Build the snapshot. Nothing changes it after this paragraph.
-	builder := snapshot.Read(snapshot.Input{Split: in.Split, Plan: in.Plan, Clusters: in.Clusters, Record: in.Record, Now: in.Now})
+	builder := snapshot.Read(snapshot.Input{Split: in.Split, Plan: in.Plan, Clusters: in.Clusters, Shared: in.Shared, Record: in.Record, Now: in.Now})
 	snap := builder.Snapshot
 	reportMissingVHosts(snap, out)
 	resumed := cutover.Resume(snap, cutover.Signs{Prepared: in.Prepared, Services: in.Services, Departed: in.Departed}, out)

@@ -125,9 +125,8 @@ func TestLaterQueues(t *testing.T) {
 	declare("a", "other")
 	w.On("a").Consumers["b.stray"] = relaytest.App
 	w.Settle()
-	w.Expect(relaytest.Moved, "a.new:b>a a.new:old>a "+relaytest.LinksMoved)
+	w.Expect(relaytest.Moved, "a.new:b>a a.new:old>a "+relaytest.LinksMoved+" other:b>a other:old>a")
 	w.Reports("queue b.stray has no relays")
-	w.Reports("queue other has no relays")
 }
 
 func TestTheRelayOfADeletedQueueGoesWithItsMessages(t *testing.T) {

@@ -34,7 +34,10 @@ func TestAQueueWithoutRelaysIsReported(t *testing.T) {
 		return w.Declare("a", name)
 	}
 	relaytest.Run(t, []relaytest.Case{
-		{Name: "without a class", Want: "warning: queue other has no relays", Do: func(w *relaytest.World) { declare(w, "other") }},
+		{Name: "without a class, on a shared cluster", Want: "warning: queue other has no relays", Do: func(w *relaytest.World) {
+			declare(w, "other")
+			w.Shared = map[string]bool{"a": true}
+		}},
 		{Name: "a stream", Want: "problem: queue a.log has no relays", Do: func(w *relaytest.World) { declare(w, "a.log").Type = broker.Stream }},
 		{Name: "of another application", Not: "has no relays", Do: func(w *relaytest.World) {
 			declare(w, "other")

@@ -44,7 +44,7 @@ func linksOf(p *split.Plan) *linksView {
 	if p.Relays == nil || p.Relays.Links == 0 {
 		return nil
 	}
-	v := &linksView{Cost: fmt.Sprintf("%d relays and as many connections, about %d MiB", p.Relays.Links, p.Relays.MemoryBytes>>20+1)}
+	v := &linksView{Cost: fmt.Sprintf("%d shovels and as many connections; all relays take about %d MiB", p.Relays.Links, p.Relays.MemoryBytes>>20+1)}
 	v.Budgets = budgetsOf(p)
 	place := func(all *[]end, one end) int {
 		at := slices.IndexFunc(*all, func(e end) bool { return e.Name == one.Name && e.Aside == one.Aside })

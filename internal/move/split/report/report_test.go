@@ -36,7 +36,7 @@ func TestExample(t *testing.T) {
 // The same source with the default of spec.relays. The manual shows the top of this page.
 func TestExampleWithRelays(t *testing.T) {
 	in := splittest.ExampleInput()
-	in.Options.Relays = split.RelaysIfNeeded
+	in.Options.Relays = split.RelaysByDefault
 	page, err := Page(planner.Make(in), time.Date(2026, 12, 17, 7, 0, 0, 0, time.UTC))
 	if err != nil {
 		t.Fatal(err)

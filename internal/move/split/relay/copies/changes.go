@@ -42,7 +42,7 @@ func (g *graph) readChanges() {
 // addEntry adds the next entry of an object. It also returns the sites on which an application has declared the object.
 func (g *graph) addEntry(o object) (entry *record.Entry, declaredOn []*snapshot.Site) {
 	previous := cmp.Or(g.recorded[o.id], &record.Entry{})
-	entry = &record.Entry{Want: previous.Want, Transient: o.transient, Copies: map[string]record.Copy{}}
+	entry = &record.Entry{Want: previous.Want, Home: previous.Home, Transient: o.transient, Copies: map[string]record.Copy{}}
 	g.entries[o.id] = entry
 
 	for _, s := range g.vhost.Sites {
@@ -94,9 +94,9 @@ func (o object) unlistedCopy(s *snapshot.Site, previous *record.Entry, mayBeLost
 	return record.Copy{Shape: before.Shape, Host: before.Host, Missing: !o.hiddenOn(s)}, true
 }
 
-// queueShape returns the shape of a queue's copy; "" if a site has none, or is not to have one.
+// queueShape returns the shape of a queue's copy; "" if a site has none.
 func queueShape(q *snapshot.Queue, s *snapshot.Site) record.Shape {
-	if q.On(s) == nil || !q.BelongsOn(s) {
+	if q.On(s) == nil {
 		return ""
 	}
 	if q.Planned != nil && q.Planned.Type == broker.Stream {
@@ -114,6 +114,9 @@ func (g *graph) readQueue(q *snapshot.Queue) {
 		queue:     q.Name,
 	})
 	recordHosts(q, entry)
+	if q.Class == nil {
+		entry.Home = q.Home.Key
+	}
 	g.queues[q] = entry
 
 	// Without a Record every copy looks new, also Warren's own.
@@ -143,7 +146,7 @@ func (g *graph) revive(q *snapshot.Queue, expires bool) {
 		if !entry.Removed() {
 			return
 		}
-		if q.BelongsOn(s) && (expires || s.Consumed(q.Name)) {
+		if expires || s.Consumed(q.Name) {
 			entry.Declare(queueShape(q, s))
 		}
 	}

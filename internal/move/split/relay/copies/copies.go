@@ -115,7 +115,7 @@ func (r *Result) Deleted(q *snapshot.Queue) bool { return r.entry(q).Removed() }
 
 // Outdated reports whether a site has a copy of a queue that was deleted, or declared again with other arguments.
 func (r *Result) Outdated(q *snapshot.Queue, s *snapshot.Site) bool {
-	if q.On(s) == nil || !q.BelongsOn(s) || s.Former {
+	if q.On(s) == nil || s.Former {
 		return false
 	}
 	return !r.entry(q).FitsOn(s.Key)

@@ -118,6 +118,7 @@ func TestAPatternThatIsAddedLaterGivesAQueueRelays(t *testing.T) {
 	w.Split.Spec.SourceRetention = &metav1.Duration{}
 	w.Settle()
 	w.On("a").Queues, w.On("a").Bindings = append(w.On("a").Queues, relaytest.Durable("other")), append(w.On("a").Bindings, relaytest.Bound("other", "k"))
+	w.Shared = map[string]bool{"a": true}
 	w.Settle()
 	w.Reports("queue other has no relays")
 	w.Plan.Relays.Added = []split.AddedPattern{{Class: "a", Pattern: "."}}

@@ -22,7 +22,7 @@ func (g *graph) modelOf(x *exchange) (model *broker.Exchange) {
 func (r *Result) model(q *snapshot.Queue) *broker.Queue {
 	if entry := r.entry(q); entry != nil {
 		for _, s := range append([]*snapshot.Site{q.Home}, q.VHost.Sites...) {
-			if q.On(s) != nil && q.BelongsOn(s) && entry.FitsOn(s.Key) {
+			if q.On(s) != nil && entry.FitsOn(s.Key) {
 				return q.On(s)
 			}
 		}

@@ -78,7 +78,7 @@ func (r *Result) RoutesForCertain(s *snapshot.Site) bool {
 
 // Routes reports whether the reading of a site has all queues and bindings that it is to have.
 func (r *Result) Routes(s *snapshot.Site) bool {
-	needed := func(q *snapshot.Queue) bool { return q.BelongsOn(s) && r.entry(q).Wanted() && !r.leases.Dormant(q) }
+	needed := func(q *snapshot.Queue) bool { return r.entry(q).Wanted() && !r.leases.Dormant(q) }
 	lacksQueue := slices.ContainsFunc(s.Parent.Queues, func(q *snapshot.Queue) bool { return q.On(s) == nil && needed(q) })
 
 	return !lacksQueue && !slices.ContainsFunc(r.graphs[s.Parent].bindings, func(b *binding) bool {

@@ -68,7 +68,7 @@ func (r *Result) RelayAndOutbox(q *snapshot.Queue, s *snapshot.Site) (found []*b
 		return nil
 	}
 
-	getsCopy := q.BelongsOn(s) && !r.Deleted(q) && !r.snap.Dismantles(s)
+	getsCopy := !r.Deleted(q) && !r.snap.Dismantles(s)
 	hasRelay := q.Relayed(s) && (q.On(s) != nil || getsCopy)
 	if hasRelay {
 		found = append(found, r.CopyOn(q, s))

@@ -146,7 +146,7 @@ func (g *graph) copyExchange(x *exchange, s *snapshot.Site, out *effects.List) {
 
 func (r *Result) copyQueue(q *snapshot.Queue, s *snapshot.Site, out *effects.List) {
 	g := r.graphs[q.VHost]
-	needed := q.BelongsOn(s) && g.lacks(s, r.entry(q)) && !r.leases.Dormant(q)
+	needed := g.lacks(s, r.entry(q)) && !r.leases.Dormant(q)
 	if !needed || !r.hasModel(q) {
 		return
 	}

@@ -69,8 +69,7 @@ func (r *Result) follow(q *snapshot.Queue) {
 		r.Consumed[id] = consumed
 	}
 
-	hasRelays := q.Reach == split.Everywhere || q.Reach == split.SourceAndTarget
-	if consumed || signs.polled || !hasRelays {
+	if consumed || signs.polled || !q.Reach.HasOneHome() {
 		return
 	}
 

@@ -88,7 +88,9 @@ func (r *Result) forward(q *snapshot.Queue, s *snapshot.Site, out *effects.List)
 			strings.Join(split.ShovelPlugins, " and "))
 	}
 
-	r.connect(l, q, s, out)
+	if r.inDemand(q, s) {
+		r.connect(l, q, s, out)
+	}
 }
 
 // connect keeps the link of a relay, unless that would do harm, and records its state.

@@ -8,6 +8,8 @@ type Entry struct {
 	Want Shape `json:"want,omitempty"`
 	// Transient: a restart can delete it.
 	Transient bool `json:"transient,omitempty"`
+	// Home is the key of the cluster on which a queue without a class is consumed.
+	Home string `json:"home,omitempty"`
 	// Copies by cluster key.
 	Copies map[string]Copy `json:"copies"`
 }

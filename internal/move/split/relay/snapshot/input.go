@@ -27,6 +27,8 @@ type Input struct {
 	Plan *split.Plan
 	// Clusters are the members of the plan. The source is the first.
 	Clusters []*Cluster
+	// Shared are the keys of those that another split or namespace uses too.
+	Shared map[string]bool
 	// Record is that of the previous decision.
 	Record record.Record
 	Now    time.Time

@@ -14,7 +14,7 @@ import (
 // Unrelayed is a queue that misses the messages of other clusters.
 type Unrelayed struct {
 	Name, Why string
-	// Foreign: only a target has it and no class matches it, so it may belong to other applications.
+	// Foreign: only a target that others use too has it, and no class matches it, so it may belong to other applications.
 	Foreign bool
 }
 
@@ -34,7 +34,6 @@ func (b Builder) KeepLocal(local func(*Queue) bool) {
 	for _, v := range b.VHosts {
 		for _, q := range v.Queues {
 			if local(q) {
-				q.paired = q.Reach == split.SourceAndTarget
 				q.Reach = split.LocalCopies
 			}
 		}
@@ -52,8 +51,8 @@ type placer struct {
 	listed []broker.Queue
 	bound  map[string]bool
 	// linked are the ends of the links of each queue.
-	linked    map[string][]string
-	reachable func(queue string, class *split.RelayClass) bool
+	linked   map[string][]string
+	expected func(queue string) bool
 }
 
 func (b Builder) placerOf(v *VHost) *placer {
@@ -69,7 +68,7 @@ func (b Builder) placerOf(v *VHost) *placer {
 			}
 		}
 	}
-	p.reachable = b.Plan.Relays.Reachable(p.listed, bindings)
+	p.expected = b.Plan.Relays.ExpectedEverywhere(p.listed, bindings)
 
 	for l := range v.Links() {
 		if l.Queue != "" {
@@ -140,6 +139,8 @@ func (p *placer) locate(name string) *Queue {
 	if rules != nil && !stays {
 		at := slices.IndexFunc(p.snap.Classes, func(c *Class) bool { return c.Name == rules.Name })
 		q.join(p.snap.Classes[at])
+	} else if q.Planned == nil {
+		q.Home = p.declaredOn(q)
 	}
 
 	for _, s := range v.Sites {
@@ -148,10 +149,8 @@ func (p *placer) locate(name string) *Queue {
 		}
 	}
 
-	// The reach grows when a queue is bound later, and does not shrink.
 	q.Reach = initialReach(q, shared)
-	hasGrown := slices.ContainsFunc(q.linked, func(key string) bool { return !q.onItsWay(v.Site(key)) && !v.Site(key).Former })
-	if q.Reach == split.SourceAndTarget && (hasGrown || p.reachable(name, rules)) {
+	if q.Reach == split.SourceAndTarget && p.expected(name) {
 		q.Reach = split.Everywhere
 	}
 	return q
@@ -192,7 +191,7 @@ func (q *Queue) consumersHaveMoved() bool {
 	return q.HasLink(q.Home, q.Away) || (q.Home.Readable() && q.Away.Consumed(q.Name))
 }
 
-// foreign reports whether a queue has no class, and is not on the source.
+// foreign reports whether a queue has no class, and has got no home.
 func (q *Queue) foreign() bool { return q.Class == nil && q.AtHome() == nil }
 
 // unadoptable returns why a queue that was declared after the approval cannot get relays; "" if it can.

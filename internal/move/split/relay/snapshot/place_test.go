@@ -12,13 +12,6 @@ import (
 
 func TestWhichClustersALaterQueueReaches(t *testing.T) {
 	// unbound leaves a queue with relays on all clusters, and without the binding that they were created for.
-	unbound := func(w *relaytest.World) {
-		w.Bind(relay.Source, "events", "a.new", "k")
-		w.Settle()
-		for _, c := range w.Clusters {
-			w.Unbind(w.On(c.Key), relaytest.Bound("a.new", "k"))
-		}
-	}
 	for _, c := range []struct {
 		name string
 		want split.Reach
@@ -27,15 +20,6 @@ func TestWhichClustersALaterQueueReaches(t *testing.T) {
 		{"without a binding", split.SourceAndTarget, (*relaytest.World).Settle},
 		{"with a binding", split.Everywhere, func(w *relaytest.World) { w.Bind(relay.Source, "events", "a.new", "k") }},
 		{"shared", split.SharedCopies, func(w *relaytest.World) { w.Plan.Relays.SharedQueues = []string{"new"} }},
-		{"only a link shows its earlier reach", split.Everywhere, func(w *relaytest.World) {
-			unbound(w)
-			w.Drop("b", "a.new")
-		}},
-		{"only a relay shows its earlier reach", split.Everywhere, func(w *relaytest.World) {
-			unbound(w)
-			clear(w.On("b").Shovels)
-			w.On(relay.Source).Exchanges = nil
-		}},
 	} {
 		w := relaytest.New(t, false)
 		w.Declare(relay.Source, "a.new")
@@ -46,8 +30,8 @@ func TestWhichClustersALaterQueueReaches(t *testing.T) {
 		if q.Reach != c.want {
 			t.Errorf("%s: its reach is %s, want %s", c.name, q.Reach, c.want)
 		}
-		if got := q.BelongsOn(v.Site("b")); got == (c.want == split.SourceAndTarget) {
-			t.Errorf("%s: it belongs on the target of another class: %t", c.name, got)
+		if got := q.ExpectedOn(v.Site("b")); got == (c.want == split.SourceAndTarget) {
+			t.Errorf("%s: it is expected on the target of another class: %t", c.name, got)
 		}
 	}
 }

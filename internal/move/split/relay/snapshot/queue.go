@@ -15,7 +15,7 @@ type Queue struct {
 	VHost *VHost
 	// Planned is nil for a queue that was declared after the approval.
 	Planned *split.Queue
-	// Class is nil for a queue that stays on the source.
+	// Class is nil for a queue that stays where it was declared.
 	Class *Class
 	Reach split.Reach
 	// From is the key of the cluster that it comes from.
@@ -27,8 +27,6 @@ type Queue struct {
 
 	// linked are the clusters that have one of its relays or links.
 	linked []string
-	// paired: only the source and its homes have its local copies.
-	paired bool
 	// expiresOn are the sites on which its messages are left to expire.
 	expiresOn []*Site
 }
@@ -92,13 +90,8 @@ func (q *Queue) onItsWay(s *Site) bool {
 	return q.Class != nil && (s.Key == q.Class.Target || s.Key == q.From)
 }
 
-// BelongsOn reports whether a site is to have a copy.
-func (q *Queue) BelongsOn(s *Site) bool {
-	if q.Reach == split.SourceAndTarget || q.paired {
-		return q.onItsWay(s)
-	}
-	return true
-}
+// ExpectedOn reports whether messages for it are to be expected on a site, before any has been seen.
+func (q *Queue) ExpectedOn(s *Site) bool { return q.Reach != split.SourceAndTarget || q.onItsWay(s) }
 
 // Relayed reports whether the copy on a site is a relay.
 func (q *Queue) Relayed(s *Site) bool { return q.RelayedTo(s, q.Home) && !q.ExpiresOn(s) }
@@ -113,7 +106,7 @@ func (q *Queue) RelayedTo(s, home *Site) bool {
 	case q.Reach == split.SharedCopies:
 		return !s.hosts || (q.Class != nil && s.Key == q.Class.Target)
 	}
-	return q.Reach == split.Everywhere || q.onItsWay(s)
+	return true
 }
 
 // BackloggedRelays counts its relays that hold messages.

@@ -93,7 +93,7 @@ func TestTheMessagesOfAnOutboxCountForItsRelay(t *testing.T) {
 func TestWhichCopiesAreRelays(t *testing.T) {
 	for reach, want := range map[split.Reach][]string{
 		split.Everywhere:      {"a", "b"},
-		split.SourceAndTarget: {"a"},
+		split.SourceAndTarget: {"a", "b"},
 		split.SharedCopies:    {"a"},
 		split.LocalCopies:     nil,
 	} {

@@ -36,6 +36,9 @@ type history struct {
 	measured  time.Time
 	rate      *float64
 	polls     polls
+	// published is the counter of the last reading, and arrival when it was last seen to grow.
+	published *int64
+	arrival   time.Time
 }
 
 // Watch adds a reading to the history of every copy that Warren may delete: those away from home, and the outdated ones.
@@ -81,6 +84,12 @@ func (h history) after(q *broker.Queue, consumed bool, readAt, now time.Time) hi
 		h.still = link.Idle{}
 	}
 
+	published := snapshot.OrZero(q.Published)
+	if h.published != nil && published > *h.published {
+		h.arrival = now
+	}
+	h.published = &published
+
 	if q.State == "running" && snapshot.IsZero(q.Ready) {
 		h.drained = readAt
 	}
@@ -106,6 +115,11 @@ func (r *Result) history(q *snapshot.Queue, s *snapshot.Site) history {
 
 // Rate is how many messages a copy delivers in a second; nil if that is unknown.
 func (r *Result) Rate(q *snapshot.Queue, s *snapshot.Site) *float64 { return r.history(q, s).rate }
+
+// ArrivedWithin reports whether a message was published to a copy in the time before this reading.
+func (r *Result) ArrivedWithin(q *snapshot.Queue, s *snapshot.Site, recent time.Duration) bool {
+	return r.snap.Age(r.history(q, s).arrival) < recent
+}
 
 // UnusedFor is how long a copy has been seen empty and unused.
 func (r *Result) UnusedFor(q *snapshot.Queue, s *snapshot.Site) time.Duration {

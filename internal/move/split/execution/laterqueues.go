@@ -9,13 +9,24 @@ import (
 	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 )
 
-// withoutLaterDeadLetterQueues removes the queues that QueuePolicies have created on the source since the relays began. The QueuePolicy
-// gives every target its own, so they need no class, and must not get a home.
-func withoutLaterDeadLetterQueues(source definitions.Document, approved *split.Plan) definitions.Document {
+// withoutQueuesOfTargets removes the queues that have come to the source since the relays began, and that the plan must not move.
+//
+// A QueuePolicy gives every target its own dead-letter queue, so that needs no class, and must not get a home. And a relay that no class
+// matches belongs to a queue that an application has declared on a target.
+func withoutQueuesOfTargets(source definitions.Document, approved *split.Plan) definitions.Document {
+	classify := approved.Relays.Classifier()
 	later := map[Queue]bool{}
 	for i := range source.Queues {
-		if q := &source.Queues[i]; ownership.OfQueue(q) == ownership.QueuePolicy {
-			later[Queue{VHost: q.VHost, Name: q.Name}] = true
+		q := &source.Queues[i]
+		at := Queue{VHost: q.VHost, Name: q.Name}
+
+		switch ownership.OfQueue(q) { //nolint:exhaustive // The queues of other owners stay in the plan.
+		case ownership.QueuePolicy:
+			later[at] = true
+		case ownership.Split:
+			if class, _ := classify(at); class == nil && !split.Internal(q.Name) {
+				later[at] = true
+			}
 		}
 	}
 	for i := range approved.Queues {

@@ -1,0 +1,231 @@
+//go:build broker && (!suite || suite_versions_long)
+
+package migration
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/cluster/gate"
+	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+)
+
+// limitedQueues have arguments that would drop the messages of a relay. On one broker, their consumers keep them below the limits.
+var limitedQueues = map[string]map[string]any{
+	"b.length":   {"x-max-length": 10},
+	"b.drophead": {"x-max-length": 10, "x-overflow": "drop-head"},
+	"b.ttl":      {"x-message-ttl": 5000},
+	"b.dead":     {"x-max-length": 10},
+}
+
+// confirmedScene is a split with default settings, beside an untouched vhost with the same queues.
+type confirmedScene struct {
+	*mesh
+	from, untouched *tenant
+}
+
+// Each message that a cluster of the split confirms reaches its queue, as on the untouched broker.
+func TestVersionsOfWhatASplitConfirms(t *testing.T) {
+	versionsLong(t)
+	for i, version := range []string{"3.13.7", "4.1.3", "4.3.6"} {
+		t.Run(version, func(t *testing.T) {
+			name := fmt.Sprint("confirms-", i)
+			class := func(name string) v1alpha1.SplitClass {
+				return v1alpha1.SplitClass{Name: name, Queues: []string{"^" + name + `\.`}, QueueType: v1alpha1.SplitToClassic}
+			}
+			clusters := layout{source: version, target: version, plugins: split.ShovelPlugins, sourcePlugins: split.ShovelPlugins}
+			s := confirmedScene{mesh: clusters.start(t, name, class("a"), class("b"))}
+
+			s.from, s.untouched = s.declare(name), s.declare(name+"-untouched")
+			for i := range s.object.Spec.Classes {
+				s.object.Spec.Classes[i].VHosts = []string{name}
+			}
+			s.apply()
+			s.approve()
+			s.awaitTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionReady)
+
+			s.reachesQueuesByName()
+			s.outlastsAnOutage()
+			s.recoversFromACrashedPlugin()
+			s.rollsBackUnderAnotherName()
+			s.retiresAfterItsShovels()
+		})
+	}
+}
+
+// declare fills a vhost in which no binding crosses.
+func (s confirmedScene) declare(vhost string) *tenant {
+	v := newTenant(s.t, s.brokers[source], vhost)
+	must(s.t, v.api.PermitAll(s.t.Context(), s.brokers[source].Username, vhost))
+
+	v.queue("a.jobs", nil)
+	v.queue("a.work", map[string]any{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "b.dead"})
+	v.queue("b.jobs", nil)
+	v.queue("b.deleted", nil, "amq.fanout", "")
+	for name, arguments := range limitedQueues {
+		v.queue(name, arguments)
+	}
+	return v
+}
+
+func (s confirmedScene) reachesQueuesByName() {
+	s.on("b", s.from).queue("unclassed", nil)
+	s.untouched.queue("unclassed", nil)
+	s.awaitQueue("unclassed", true, "a", source)
+
+	homes := map[string]string{"a.jobs": "a", "b.jobs": "b", "unclassed": "b"}
+	for queue := range homes {
+		var all []letter
+		for cluster := range s.brokers {
+			sent := lettersFrom(cluster, queue, 20)
+			s.on(cluster, s.from).send(sent)
+			all = append(all, sent...)
+		}
+		s.untouched.send(all)
+	}
+	for queue, home := range homes {
+		s.untouched.gets(queue, 60, queue)
+		s.on(home, s.from).gets(queue, 60, queue)
+	}
+	s.awaitTrue(v1alpha1.ConditionReady)
+}
+
+// lettersFrom are messages for a queue by its name, whose IDs differ from those of other senders.
+func lettersFrom(sender, queue string, n int) []letter {
+	all := letters(n, "", queue, "")
+	for i := range all {
+		all[i].MessageId = fmt.Sprint("sent-", sender, "-", all[i].MessageId)
+	}
+	return all
+}
+
+func (s confirmedScene) awaitQueue(name string, exists bool, clusters ...string) {
+	s.t.Helper()
+	for _, cluster := range clusters {
+		until(s.t, fmt.Sprintf("queue %s exists on %s: %t", name, cluster, exists), func() bool {
+			_, err := admin(s.t, s.brokers[cluster]).Queue(s.t.Context(), s.from.vhost, name)
+			must(s.t, broker.UnlessGone(err))
+			return (err == nil) == exists
+		})
+	}
+}
+
+// outlastsAnOutage cuts the links from cluster a. Meanwhile an application deletes a queue whose relay has a backlog.
+func (s confirmedScene) outlastsAnOutage() {
+	away, home := s.on("a", s.from), s.on("b", s.from)
+	got, want := &tally{}, &tally{}
+	for queue := range limitedQueues {
+		home.consume(queue, got)
+		s.untouched.consume(queue, want)
+	}
+
+	s.lines["a"].Cut()
+	confirmed, confirmedUntouched := away.offerToLimited(), s.untouched.offerToLimited()
+	away.send(letters(20, "amq.fanout", "", ""))
+	must(s.t, home.api.DeleteQueue(s.t.Context(), home.vhost, "b.deleted"))
+	s.awaitQueue("b.deleted", false, "a", source) // this takes longer than the TTL
+	s.lines["a"].Mend()
+
+	until(s.t, "the confirmed messages arrive", func() bool { return len(got.of("sent")) >= confirmed })
+	s.t.Logf("%d of %d confirmed messages arrived, and %d of %d on the untouched broker", len(got.of("sent")), confirmed,
+		len(want.of("sent")), confirmedUntouched)
+
+	// Only the relay without an outbox has to refuse messages.
+	refusable := func(message string) bool { return strings.Contains(message, "b.length") }
+	for _, message := range slices.DeleteFunc(slices.Collect(maps.Keys(want.of("sent"))), refusable) {
+		if got.of("sent")[message] == 0 {
+			s.t.Errorf("message %s has not arrived", message)
+		}
+	}
+	s.awaitTrue(v1alpha1.ConditionReady)
+}
+
+// offerToLimited sends 30 messages for each limited queue, one at a time, and counts the confirms. Those for b.dead are dead letters.
+func (v *tenant) offerToLimited() (confirmed int) {
+	channel, done := v.channel()
+	defer done()
+	must(v.t, channel.Confirm(false))
+
+	for _, queue := range []string{"b.length", "b.drophead", "b.ttl", "a.work"} {
+		for _, l := range lettersFrom("a", queue, 30) {
+			l.DeliveryMode = amqp.Persistent
+			if queue == "a.work" {
+				l.Expiration = "0"
+			}
+
+			confirm, err := channel.PublishWithDeferredConfirm("", queue, false, false, l.Publishing)
+			must(v.t, err)
+			if confirm.Wait() {
+				confirmed++
+			}
+		}
+	}
+	return confirmed
+}
+
+// recoversFromACrashedPlugin runs the command of the Job that a WorkloadCluster gets, since no Job runs here.
+func (s confirmedScene) recoversFromACrashedPlugin() {
+	b := s.brokers["b"]
+	_, err := b.Run("rabbitmqctl", "eval", "exit(whereis(rabbit_shovel_dyn_worker_sup_sup), kill).")
+	must(s.t, err)
+
+	var stopped []string
+	until(s.t, "the node reports that the plugin has stopped", func() bool {
+		nodes, err := admin(s.t, b).Nodes(s.t.Context())
+		must(s.t, err)
+		stopped = gate.Stopped(broker.ShovelPlugin, nodes)
+		return len(stopped) > 0
+	})
+	s.on(source, s.from).send(lettersFrom("crash", "b.jobs", 20))
+
+	_, err = b.Run(desired.EnablePlugins(stopped, desired.Configuration{}).Commands[0]...)
+	must(s.t, err)
+	s.on("b", s.from).gets("b.jobs", 20, "b.jobs")
+	s.awaitTrue(v1alpha1.ConditionReady)
+}
+
+func (s confirmedScene) rollsBackUnderAnotherName() {
+	s.on("a", s.from).send(lettersFrom("rename", "a.jobs", 20))
+	s.edit(func(o *v1alpha1.ClusterSplit) { o.Spec.Classes[0].Name, o.Spec.Classes[0].RollBack = "renamed", true })
+	s.await("there is a new plan", func(is *v1alpha1.ClusterSplitStatus) bool { return is.Plan.Hash != s.object.Spec.ApprovedPlan })
+	s.approve()
+	s.awaitCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonRolledBack)
+	s.from.gets("a.jobs", 20, "a.jobs")
+
+	s.edit(func(o *v1alpha1.ClusterSplit) { o.Spec.Classes[0].RollBack = false })
+	s.awaitTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionReady)
+}
+
+// retiresAfterItsShovels feeds the source by a shovel of another vhost, which only its connection shows.
+func (s confirmedScene) retiresAfterItsShovels() {
+	s.untouched.queue("outgoing", nil)
+	definition := fmt.Sprintf(`{"src-uri": "amqp:///%s", "src-queue": "outgoing", "dest-uri": "amqp:///%s", "dest-queue": "b.jobs"}`,
+		s.untouched.vhost, s.from.vhost)
+	_, err := s.brokers[source].Run("rabbitmqctl", "set_parameter", "-p", s.untouched.vhost, "shovel", "import", definition)
+	must(s.t, err)
+
+	s.edit(func(o *v1alpha1.ClusterSplit) { o.Spec.SourceRetention = &metav1.Duration{} })
+	s.await("the status names the shovel", func(is *v1alpha1.ClusterSplitStatus) bool {
+		c := meta.FindStatusCondition(is.Conditions, v1alpha1.ConditionOldQueuesRemoved)
+		return c != nil && strings.Contains(c.Message, "shovel import in vhost "+s.from.vhost)
+	})
+
+	// The relays would be gone by then.
+	sleep(s.t.Context(), 3*s.object.Spec.Migration.Quiet.Duration+time.Second)
+	s.untouched.send(lettersFrom("shovel", "outgoing", 20))
+	s.on("b", s.from).gets("b.jobs", 20, "b.jobs")
+
+	must(s.t, s.untouched.api.DeleteShovel(s.t.Context(), s.untouched.vhost, "import"))
+	s.awaitQueue("b.jobs", false, source)
+}
