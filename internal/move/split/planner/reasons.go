@@ -128,8 +128,8 @@ var meanings = map[split.Code]meaning{
 		"class, but the publishers of their exchange connect to another cluster. Put them in the class of the exchange's other queues."},
 	split.ExchangeTypeUnverified: {split.AboutExchanges, split.Notes, "The type of these exchanges needs a plugin, and Warren cannot tell whether the target " +
 		"has it. " + addPlugin},
-	split.DelayedMessages: {split.AboutExchanges, split.Notes, "Delayed messages inside these exchanges are not moved or counted. They reach the source " +
-		"queues when their delay ends. Keep the source, its queues and this ClusterSplit until the longest delay has passed."},
+	split.DelayedMessages: {split.AboutExchanges, split.Notes, "Delayed messages inside these exchanges are not moved. They reach the source " +
+		"queues when their delay ends, so sourceRetention waits for them. Keep the source and this ClusterSplit until then."},
 	split.OnlyOnTheirTarget: {split.AboutClasses, split.Notes, "The queues of these classes will exist only on their own target. RabbitMQ confirms and drops " +
 		"a message that is published to such a queue by name, through the default exchange, on another cluster. Connect each publisher " +
 		"to the cluster of the queue, or split with relays."},
