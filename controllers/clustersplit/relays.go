@@ -259,7 +259,7 @@ func (d *Relayed) soon(poll time.Duration) time.Duration {
 	switch {
 	case (d.Writes() || d.Rehearsing) && d.Failure == "":
 		return min(poll, time.Second)
-	case !d.Settled() || d.Confirms() || d.Subscribed || d.Filling ||
+	case !d.Settled() || d.Confirms() || d.Filling ||
 		slices.ContainsFunc(d.Links, func(l relay.LinkState) bool { return l.Doubtful }):
 		return min(poll, busy)
 	case d.Expiry > 0:

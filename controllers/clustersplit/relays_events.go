@@ -20,13 +20,6 @@ import (
 )
 
 const (
-	// eventInterval is how often the events of a cluster are fetched. The operator can reach only the management API.
-	eventInterval = 700 * time.Millisecond
-	// Declarations come in bursts, so for burstLasts after an event the next ones are fetched every burstInterval.
-	burstInterval = 200 * time.Millisecond
-	burstLasts    = 5 * time.Second
-	// renewInterval is how often the queue of events is used, so that it does not expire. Reading its length is no use.
-	renewInterval = time.Minute
 	// listenFor is how long a cluster's events are followed after the last reconcile that asked for them, beside the time of readings.
 	listenFor = 3 * longestPoll
 )
@@ -44,7 +37,7 @@ type listeners struct {
 
 type listener struct {
 	api broker.Client
-	// eventVHost has the queue of events, and vhosts are those of the split.
+	// eventVHost has the queue of events; "" if the cluster's bindings have to be listed instead. vhosts are those of the split.
 	eventVHost string
 	vhosts     []string
 	until      time.Time
@@ -73,16 +66,25 @@ func (m *member) readEvents(ctx context.Context, s *v1alpha1.ClusterSplit) error
 	}
 
 	m.eventVHost = events.VHostFor(relay.EventQueue(s, m.seen.Key))
-	m.seen.Events = m.eventVHost != ""
 	m.seen.Discloses = events.Refusal(m.seen.Name)
 	return nil
 }
 
-// followed are the members whose events are of use. Fetching them can open a connection, which would keep a cluster from retiring.
-func (m members) followed(retiring map[string]bool) members {
-	return slices.DeleteFunc(slices.Clone(m), func(one *member) bool {
-		return !one.seen.Events || one.seen.Unreadable != "" || retiring[one.seen.Key]
-	})
+// followed are the members on which applications may declare something. One that retires is followed only while they are connected,
+// and never by its events: fetching those can open a connection, which would keep it from retiring.
+func (m members) followed(retiring map[string]bool) (followed members) {
+	for _, one := range m {
+		switch {
+		case one.seen.Unreadable != "":
+		case !retiring[one.seen.Key]:
+			followed = append(followed, one)
+		case slices.ContainsFunc(one.seen.Connections, broker.Connection.OfApplication):
+			withoutEvents := *one
+			withoutEvents.eventVHost = ""
+			followed = append(followed, &withoutEvents)
+		}
+	}
+	return followed
 }
 
 // follow follows the events of these members for another followFor.
@@ -122,13 +124,19 @@ func (f *listeners) current(name string) *listener {
 func (f *listeners) run(name string, request reconcile.Request) {
 	log := ctrl.LoggerFrom(f.ctx).WithValues("ClusterSplit", request)
 	ctx := writelog.WithReason(ctrl.LoggerInto(f.ctx, log), "following the declarations of applications")
-	events := subscription{queue: name}
+	events, bindings := &subscription{queue: name}, &comparison{}
+	var reconciles pace
 	failed := false
 
 	for is := f.current(name); is != nil; is = f.current(name) {
-		declared, err := events.fetch(ctx, is.api, is.eventVHost, is.clustered)
+		var from feed = events
+		if is.eventVHost == "" {
+			from = bindings
+		}
+
+		declared, err := from.fetch(ctx, is)
 		if err != nil && !failed && ctx.Err() == nil {
-			log.Error(err, "cannot follow the events of a cluster; changes are found by polling")
+			log.Error(err, "cannot follow the declarations on a cluster; changes are found by polling")
 		}
 		failed = err != nil
 
@@ -136,13 +144,17 @@ func (f *listeners) run(name string, request reconcile.Request) {
 			events.lastEvent = time.Now()
 			overflowed := len(declared) >= broker.MostEvents
 			if overflowed || !is.tryCopy(ctx, vhosts) {
-				f.queue.AddAfter(request, events.scheduleReconcile(2*is.pause))
+				f.queue.AddAfter(request, reconciles.next(2*is.pause))
 			}
 		}
 
+		wait := from.wait()
+		if failed {
+			wait = longestPoll
+		}
 		select {
 		case <-ctx.Done():
-		case <-time.After(events.wait(failed)):
+		case <-time.After(wait):
 		}
 	}
 }
@@ -168,50 +180,13 @@ func (f *listener) tryCopy(ctx context.Context, vhosts []string) (done bool) {
 	return f.copyIn(ctx, vhosts)
 }
 
-// subscription is the queue of one cluster's events.
-type subscription struct {
-	queue              string
-	renewed, lastEvent time.Time
-	// reconcileAt is when the last reconcile is due that an event has asked for.
-	reconcileAt time.Time
-}
+// pace spaces the reconciles that the declarations of one cluster ask for.
+type pace struct{ due time.Time }
 
-// fetch returns the new events, and keeps the queue in existence.
-func (s *subscription) fetch(ctx context.Context, api broker.Client, vhost string, clustered bool) ([]broker.Declaration, error) {
-	declared, err := api.Declarations(ctx, vhost, s.queue)
-
-	switch {
-	case broker.UnlessGone(err) != nil:
-		return nil, err
-	case err != nil || s.renewed.IsZero(): // the queue of an earlier release has fewer bindings
-		err = subscribe(ctx, api, vhost, s.queue, clustered)
-	case time.Since(s.renewed) >= renewInterval:
-		_, err = api.HoldsNothing(ctx, vhost, s.queue)
-	default:
-		return declared, nil
+// next returns the delay of a reconcile, so that they begin so far apart.
+func (p *pace) next(apart time.Duration) time.Duration {
+	if sinceLast := time.Since(p.due); sinceLast > 0 {
+		p.due = time.Now().Add(max(0, apart-sinceLast))
 	}
-
-	if err == nil {
-		s.renewed = time.Now()
-	}
-	return declared, err
-}
-
-// scheduleReconcile returns the delay of a reconcile, so that those of this subscription begin so far apart.
-func (s *subscription) scheduleReconcile(apart time.Duration) time.Duration {
-	if sinceLast := time.Since(s.reconcileAt); sinceLast > 0 {
-		s.reconcileAt = time.Now().Add(max(0, apart-sinceLast))
-	}
-	return time.Until(s.reconcileAt)
-}
-
-// wait is the time until the next fetch.
-func (s *subscription) wait(failed bool) time.Duration {
-	switch {
-	case failed:
-		return longestPoll
-	case time.Since(s.lastEvent) < burstLasts:
-		return burstInterval
-	}
-	return eventInterval
+	return time.Until(p.due)
 }

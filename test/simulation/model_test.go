@@ -30,6 +30,8 @@ type model struct {
 	writes []func()
 	// failure is the first write that harmed an application.
 	failure error
+	// withoutServices: no publisher is expected on another cluster, so links start on demand.
+	withoutServices bool
 	// edits is nil unless the classes are edited.
 	edits *edits
 }
@@ -62,7 +64,7 @@ func (m *model) Split() error {
 			Has: definitions.Document{Queues: has.Queues, Bindings: has.Bindings, Exchanges: has.Exchanges}}}
 	for name, kind := range QueueTypes {
 		in.Classes = append(in.Classes, split.Class{Name: name, Patterns: []string{"^" + name + `\.`}, Target: name, QueueType: kind,
-			Service: true})
+			Service: !m.withoutServices})
 		in.Targets[name] = split.Target{Capabilities: m.clusters[name].can}
 	}
 	slices.SortFunc(in.Classes, func(a, b split.Class) int { return cmp.Compare(a.Name, b.Name) })
@@ -246,6 +248,8 @@ func (m *model) Settle() (err error) {
 }
 
 func (m *model) Probe(name string, all []Address) (map[Address][]string, error) {
+	m.demandLinks(name)
+
 	out := map[Address][]string{}
 	for _, to := range all {
 		for _, queue := range m.clusters[name].Route(to.Exchange, to.Key) {
@@ -253,6 +257,19 @@ func (m *model) Probe(name string, all []Address) (map[Address][]string, error) 
 		}
 	}
 	return out, nil
+}
+
+// demandLinks has a message for every queue arrive on a cluster, and gives the operator one poll to start their links.
+func (m *model) demandLinks(name string) {
+	if !m.withoutServices {
+		return
+	}
+
+	c := m.clusters[name]
+	for _, q := range c.Queues {
+		c.content(q.Name).published++
+	}
+	m.poll()
 }
 
 // follow passes a message on through the link of a relay. It has arrived if it stays on the home of its queue.

@@ -14,7 +14,9 @@ var (
 
 func play(seed uint64, s Sequence) error {
 	var run Run
-	return run.Play(newModel(&run, SourceVersion(seed)), s)
+	m := newModel(&run, SourceVersion(seed))
+	m.withoutServices = seed%5 < 2
+	return run.Play(m, s)
 }
 
 // After any sequence, every cluster has what the untouched broker has, and routes as it does.

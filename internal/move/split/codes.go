@@ -151,6 +151,7 @@ const (
 // Findings on the plugin rabbitmq_event_exchange.
 const (
 	EventsDisclosePasswords Code = "EventsDisclosePasswords"
+	EventsMissing           Code = "EventsMissing"
 	EventsStayBehind        Code = "EventsStayBehind"
 )
 

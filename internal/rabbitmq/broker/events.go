@@ -24,6 +24,9 @@ type EventOutlet struct {
 // Declaration is the event of a new exchange, queue, binding or policy. Name is that of the object, or of the binding's source.
 type Declaration struct{ VHost, Name string }
 
+// BindingID identifies a binding. Properties stands for its routing key and its arguments.
+type BindingID struct{ VHost, Source, Destination, Properties string }
+
 // SubscribeToDeclarations returns the writes that create a queue for declarations. The broker deletes it five minutes after it was last read.
 func SubscribeToDeclarations(vhost, queue string) []Action {
 	all := []Action{{Verb: DeclareQueue, Queue: Queue{VHost: vhost, Name: queue, Type: Classic, Durable: true,

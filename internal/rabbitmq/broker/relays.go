@@ -48,6 +48,8 @@ type Linker interface {
 	// Declarations empties the queue of SubscribeToDeclarations. Without that queue, it returns an error of kind NotFound.
 	// An empty queue costs one request, which need not renew its lease.
 	Declarations(ctx context.Context, vhost, queue string) ([]Declaration, error)
+	// BindingIDs returns the bindings of all vhosts in one request, including the one that each queue has from the default exchange.
+	BindingIDs(ctx context.Context) (map[BindingID]bool, error)
 	// EventOutlets returns the vhosts that have EventExchange. An administrator sees all of them, also without permissions there.
 	EventOutlets(ctx context.Context) ([]EventOutlet, error)
 	// Upstreams returns the federation upstreams of a vhost, by name. It needs the plugin rabbitmq_federation.

@@ -45,6 +45,7 @@ func (p *planner) conclude() {
 	p.compareOffers()
 	p.abilities()
 	p.judgeEvents()
+	p.askForEvents()
 	p.judgeAccess()
 	p.exportFindings()
 	if !plan.Live {

@@ -18,6 +18,26 @@ func init() {
 	meanings[split.EventsStayBehind] = meaning{split.AboutQueues, split.Blocks, "These queues are bound to " + broker.EventExchange + ", which their target " +
 		"does not have in their vhost. Leave them out of every class. Or enable " + broker.EventPlugin + " on the target, and set " +
 		broker.KeyEventVHost + " to their vhost."}
+	meanings[split.EventsMissing] = meaning{split.AboutClusters, split.Notes, "These clusters publish no events, so Warren lists their bindings " +
+		"every second to find new ones, and less often on a large or busy broker. Messages from other clusters miss a new binding " +
+		"until then. Set " + broker.KeyEventVHost + " = " + broker.PrivateEventVHost + " there, and enable " + broker.EventPlugin + "."}
+}
+
+// askForEvents names the clusters of a split with relays that are known to lack the event plugin.
+func (p *planner) askForEvents() {
+	if p.plan.Relays == nil {
+		return
+	}
+
+	lacksPlugin := func(plugins []string) bool { return plugins != nil && !slices.Contains(plugins, broker.EventPlugin) }
+	if lacksPlugin(p.in.Source.Plugins) && !p.fromTarget() {
+		p.find(split.EventsMissing, p.plan.Source)
+	}
+	for _, sent := range p.plan.Targets {
+		if t := p.in.Targets[sent.Key]; lacksPlugin(t.Plugins) && !yetToBeCreated(t) {
+			p.find(split.EventsMissing, sent.Name)
+		}
+	}
 }
 
 // judgeEvents blocks a plan that would disclose the password of a link, or that an application's events would not follow.

@@ -13,7 +13,7 @@ var noteOrder = []split.Code{
 	split.LosesCapacity,
 	// Messages can be lost, or miss a queue.
 	split.SubscriberElsewhere, split.DeadLettersMayLeave, split.AssumedDeadLettersOnly, split.OnlyOnTheirTarget, split.SubscribersStayLocal,
-	split.DelayedMessages, split.PublishersUnconfirmed, split.SubscribersReconnect, split.DeadLettersVanish, split.FederatedExchange, split.OfFederation,
+	split.DelayedMessages, split.PublishersUnconfirmed, split.SubscribersReconnect, split.EventsMissing, split.DeadLettersVanish, split.FederatedExchange, split.OfFederation,
 	split.LocalDelayQueue, split.DelaysKept, split.DelayMayRestart,
 	// Applications or the move can stop working.
 	split.CutoverWaits, split.ClientsToCheck,

@@ -41,7 +41,7 @@ var relayMeanings = map[split.Code]meaning{
 		"once, with shovels."},
 	split.Federated: {split.AboutExchanges, split.Notes, "The exclusive and auto-delete queues of these exchanges get the messages of other clusters through " +
 		"federation, so every cluster needs a network path to the others. A new subscriber misses those messages until Warren has seen " +
-		"it, which takes about a second with rabbitmq_event_exchange on its cluster."},
+		"it, which takes one or two seconds."},
 	split.RepliesForwarded: {split.AboutExchanges, split.Notes, "These exchanges appear to carry RPC replies. An unroutable message that may be a reply is " +
 		"forwarded to the other clusters, and is not returned to a mandatory publisher."},
 	split.RelayRedeclared: {split.AboutQueues, split.Notes, "The copies of these queues on the target differ from the plan, because an application has " +

@@ -237,3 +237,22 @@ func TestSubscribersBesideRelaysAreServedAlsoBetweenNamesakes(t *testing.T) {
 		t.Errorf("blockers %q", codes(p, split.Blocks))
 	}
 }
+
+func TestAPlanWithRelaysAsksForEvents(t *testing.T) {
+	in := crossing(t, definitions.Document{})
+	in.Source.Plugins = split.ShovelPlugins
+	for key, target := range in.Targets {
+		target.Plugins = split.ShovelPlugins
+		if target.Name == "runtime" {
+			target.Plugins = append([]string{broker.EventPlugin}, target.Plugins...)
+		}
+		in.Targets[key] = target
+	}
+
+	if got := finding(Make(in), split.EventsMissing); got != "old, worker" {
+		t.Errorf("the plan names %q", got)
+	}
+	if in.Options.Relays = split.RelaysNever; finding(Make(in), split.EventsMissing) != "" {
+		t.Error("a plan without relays asks for events")
+	}
+}

@@ -78,10 +78,8 @@ type Decision struct {
 	// Unlinked are the pairs of clusters that lack a link, or are to rehearse one.
 	Unlinked map[encryption.Pair]bool
 	// Subscriptions follow the Actions, by cluster key. Subscribers and queues that expire come and go at any time, so nothing waits for
-	// these writes, and one that finds its queue gone has not failed. Subscribed: a cluster without events has helpers, so only polls
-	// find its subscribers.
+	// these writes, and one that finds its queue gone has not failed.
 	Subscriptions map[string][]broker.Action
-	Subscribed    bool
 	// Expiry is the shortest x-expires of a queue; 0 if none has one.
 	Expiry time.Duration
 	// VHosts is how the approved plan has to be amended.
@@ -196,9 +194,8 @@ func (p results) decision(snap *snapshot.Snapshot, out *effects.List) Decision {
 		Rehearse:      p.cutover.Rehearsal.Begin,
 		Classes:       p.cutover.Classes,
 
-		Subscribed: p.subscribers.NeedsPolling,
-		Expiry:     p.leases.Shortest,
-		Filling:    p.budgets.Filling,
+		Expiry:  p.leases.Shortest,
+		Filling: p.budgets.Filling,
 
 		Pending:          out.Pending,
 		Problems:         slices.Concat(out.Problems, faults.Texts()),

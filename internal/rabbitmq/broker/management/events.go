@@ -46,3 +46,17 @@ func (c *client) eventOutlet(ctx context.Context, vhost string) (broker.EventOut
 	}
 	return broker.EventOutlet{VHost: vhost, Bindings: bindingsFrom(replies)}, err
 }
+
+// BindingIDs implements broker.Linker.
+func (c *client) BindingIDs(ctx context.Context) (map[broker.BindingID]bool, error) {
+	var replies []bindingReply
+	if err := c.list(ctx, "list all bindings", at("bindings"), columns("vhost,source,destination,properties_key"), &replies); err != nil {
+		return nil, err
+	}
+
+	all := make(map[broker.BindingID]bool, len(replies))
+	for _, r := range replies {
+		all[broker.BindingID{VHost: r.VHost, Source: r.Source, Destination: r.Destination, Properties: r.PropertiesKey}] = true
+	}
+	return all, nil
+}

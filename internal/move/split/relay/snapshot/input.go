@@ -50,8 +50,8 @@ type Cluster struct {
 	Relaxed bool
 	// Former: it was a target of an earlier plan.
 	Former bool
-	// Federation, Shovelling and Events: all its nodes have the plugins for that.
-	Federation, Shovelling, Events bool
+	// Federation and Shovelling: all its nodes have the plugins for that.
+	Federation, Shovelling bool
 	// Untrusted is why its nodes cannot verify the certificate of another cluster, by that cluster's key.
 	Untrusted map[string]string
 	// ProvenTLS are the keys of the clusters to which its links are known to be able to connect with TLS.

@@ -120,10 +120,6 @@ func (r *Result) Subscribe(s *snapshot.Site, linker *links.Result, out *effects.
 	r.dropBuffers(s, out)
 	r.writeHelpers(s, out)
 	r.writeTaps(s, out)
-
-	if len(r.helpers[s]) > 0 && !s.Events {
-		r.NeedsPolling = true
-	}
 }
 
 func (r *Result) writeHelpers(s *snapshot.Site, out *effects.List) {

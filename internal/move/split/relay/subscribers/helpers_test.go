@@ -48,9 +48,6 @@ func TestATapHasTheBindingOfItsSubscriber(t *testing.T) {
 	if len(writes) != 3 || writes[1].Verb != broker.BindExclusive || writes[2].Binding.Arguments["kind"] != "order" {
 		t.Errorf("want the tap, its binding to the queue, and then that of the helper: %+v", writes)
 	}
-	if !w.Last.Subscribed {
-		t.Error("a cluster without events is not polled for its subscribers")
-	}
 }
 
 func TestWhenAHelperAndItsLinksAreNotCreated(t *testing.T) {

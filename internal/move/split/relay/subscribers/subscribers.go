@@ -23,8 +23,6 @@ type Memory struct{ uncopied map[snapshot.Place]time.Time }
 // Result is what the subscribers and callers of each site need.
 type Result struct {
 	Memory Memory
-	// NeedsPolling: a cluster without events has helpers, so only readings find its subscribers.
-	NeedsPolling bool
 
 	snap     *snapshot.Snapshot
 	previous Memory
