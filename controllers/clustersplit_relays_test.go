@@ -223,6 +223,10 @@ func TestASplitWithRelays(t *testing.T) {
 	for cluster, want := range map[string][]string{"outside": nil, "runtime": {"runtime.a"}, "rest": {"mail"}} {
 		queues, err := r.apis[cluster].Queues(t.Context(), "/")
 		must(t, err)
+		if len(queues) != 2 {
+			t.Errorf("%s lacks a placeholder: %+v", cluster, queues)
+		}
+		queues = slices.DeleteFunc(queues, broker.IsPlaceholder)
 		if !slices.EqualFunc(queues, want, func(q broker.Queue, name string) bool { return q.Name == name && !ownership.IsRelay(&q) }) {
 			t.Errorf("%s has %+v", cluster, queues)
 		}

@@ -422,8 +422,8 @@ func TestOldQueuesAreDeletedAfterTheirTime(t *testing.T) {
 	removed(v1alpha1.ReasonStillUsed, name+": it has consumers")
 	old.SetCounts("/", name, 0, 0, 0)
 	removed(v1alpha1.ReasonAsExpected, "all source queues are deleted")
-	if _, err := admin(t, old).Queue(t.Context(), "/", name); !broker.IsNotFound(err) {
-		t.Errorf("the old queue is there: %v", err)
+	if q, err := admin(t, old).Queue(t.Context(), "/", name); err != nil || !broker.IsPlaceholder(q) {
+		t.Errorf("the old queue is %+v: %v", q, err)
 	}
 	if _, err := admin(t, old).Queue(t.Context(), "/", other); err != nil {
 		t.Errorf("another queue went with it: %v", err)

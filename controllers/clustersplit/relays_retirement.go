@@ -45,7 +45,7 @@ func deniesLimits(err error) bool {
 	return broker.KindOf(err) == broker.Unauthorized || broker.IsInvalid(err) || broker.IsNotFound(err)
 }
 
-// closeSource sets the limits of retiring vhosts to 0. A denial is no failure: the status names the vhosts that stay open.
+// closeSource sets the limits of retiring vhosts to 0. A denial is no failure: such a vhost gets placeholders.
 func (w *relayWrites) closeSource(recorded *writes.Write) bySite {
 	closed := bySite{}
 	for _, vhost := range w.decision.Retirement.Close {

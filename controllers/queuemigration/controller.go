@@ -301,8 +301,8 @@ func (r *Reconciler) remove(ctx context.Context, m *v1alpha1.QueueMigration, act
 		case err != nil:
 			return err
 		default:
-			if m.Spec.InPlace() {
-				continue // it was Warren's own
+			if action.Verb != broker.DisplaceQueue {
+				continue // it concerns an object of Warren's own
 			}
 			r.Events.Eventf(m, nil, corev1.EventTypeNormal, "OldQueueRemoved", "Delete", "%s", reconciler.Note(fmt.Sprintf("deleted queue %q on %s: %s", action.Queue.Name, source.Where.Name, action.Why)))
 		}

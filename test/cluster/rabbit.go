@@ -217,6 +217,7 @@ type Queue struct {
 	Members    []string       `json:"members"`
 	Online     []string       `json:"online"`
 	Messages   int            `json:"messages"`
+	Arguments  map[string]any `json:"arguments"`
 	LeaderNode string         `json:"node"`
 }
 

@@ -22,6 +22,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/move/migration"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/test/bench/figures"
 	"github.com/warren-mq/warren/test/cluster"
 )
@@ -305,8 +306,10 @@ func (s *wholeSplit) removeOld() {
 		}
 		return "", err
 	})
-	if queues := s.queuesOf(s.old); len(queues) > 0 {
-		s.t.Errorf("the old cluster still has %d queues", len(queues))
+	for name, q := range s.queuesOf(s.old) {
+		if !broker.IsPlaceholder(broker.Queue{Arguments: q.Arguments}) {
+			s.t.Errorf("the old cluster still has queue %s", name)
+		}
 	}
 	s.kubectl("delete", "csplit", splitName, "--timeout", "3m")
 	s.nothingLeft(s.old)

@@ -252,7 +252,7 @@ func (v *tenant) putShovel(name string, definition table) {
 // A finished migration is deleted and applied again: while the old queue exists, after it was removed, and without the routes.
 func appliedAgain(t *testing.T) {
 	from, to := tenants(t, old, now)
-	from.queue("q", nil)
+	from.queue("q", nil, "amq.direct", "key")
 	m := newMove(from, to, "q")
 	m.apply()
 	m.finishes()
@@ -275,6 +275,7 @@ func appliedAgain(t *testing.T) {
 		return meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionOldQueuesRemoved)
 	})
 	m.remove()
+	from.refuses(letter{key: "q"}, letter{exchange: "amq.direct", key: "key"})
 	routes := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: m.object.Namespace, Name: migration.RoutesName(m.object)}}
 	must(t, lab.Kube.Delete(t.Context(), routes))
 	again()

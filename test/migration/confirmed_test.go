@@ -3,6 +3,7 @@
 package migration
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/cluster/desired"
@@ -56,10 +58,12 @@ func TestVersionsOfWhatASplitConfirms(t *testing.T) {
 			s.awaitTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionReady)
 
 			s.reachesQueuesByName()
+			s.copiesBindingsWithoutEvents()
 			s.outlastsAnOutage()
 			s.recoversFromACrashedPlugin()
 			s.rollsBackUnderAnotherName()
 			s.retiresAfterItsShovels()
+			s.refusesLatePublishers()
 		})
 	}
 }
@@ -72,6 +76,7 @@ func (s confirmedScene) declare(vhost string) *tenant {
 	v.queue("a.jobs", nil)
 	v.queue("a.work", map[string]any{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "b.dead"})
 	v.queue("b.jobs", nil)
+	v.queue("stays", nil) // so the source cannot be closed
 	v.queue("b.deleted", nil, "amq.fanout", "")
 	for name, arguments := range limitedQueues {
 		v.queue(name, arguments)
@@ -115,10 +120,32 @@ func (s confirmedScene) awaitQueue(name string, exists bool, clusters ...string)
 	for _, cluster := range clusters {
 		until(s.t, fmt.Sprintf("queue %s exists on %s: %t", name, cluster, exists), func() bool {
 			_, err := admin(s.t, s.brokers[cluster]).Queue(s.t.Context(), s.from.vhost, name)
-			must(s.t, broker.UnlessGone(err))
-			return (err == nil) == exists
+			if exists {
+				return err == nil
+			}
+			return broker.IsNotFound(err) // while it is being deleted, the broker can answer with status 500
 		})
 	}
+}
+
+// copiesBindingsWithoutEvents logs how long a new binding takes to reach another cluster.
+func (s confirmedScene) copiesBindingsWithoutEvents() {
+	var delays []time.Duration
+	for i := range 10 {
+		key := fmt.Sprint("jobs-", i)
+		s.on("b", s.from).queue("b.jobs", nil, "amq.direct", key)
+		began := time.Now()
+
+		api := s.on("a", s.from).api
+		must(s.t, wait.PollUntilContextTimeout(s.t.Context(), 50*time.Millisecond, patience, true, func(ctx context.Context) (bool, error) {
+			bindings, err := api.BindingsTo(ctx, s.from.vhost, "b.jobs")
+			return len(bindings) > i, err
+		}))
+		delays = append(delays, time.Since(began).Round(100*time.Millisecond))
+		sleep(s.t.Context(), time.Duration(i)*300*time.Millisecond) // so that the bindings meet the listings at different times
+	}
+	s.t.Logf("without events, bindings were copied after %v", delays)
+	s.awaitTrue(v1alpha1.ConditionReady)
 }
 
 // outlastsAnOutage cuts the links from cluster a. Meanwhile an application deletes a queue whose relay has a backlog.
@@ -131,6 +158,8 @@ func (s confirmedScene) outlastsAnOutage() {
 	}
 
 	s.lines["a"].Cut()
+	_, err := s.brokers["a"].Run("rabbitmqctl", "close_all_connections", "--vhost", away.vhost, "an outage")
+	must(s.t, err)
 	confirmed, confirmedUntouched := away.offerToLimited(), s.untouched.offerToLimited()
 	away.send(letters(20, "amq.fanout", "", ""))
 	must(s.t, home.api.DeleteQueue(s.t.Context(), home.vhost, "b.deleted"))
@@ -159,14 +188,11 @@ func (v *tenant) offerToLimited() (confirmed int) {
 
 	for _, queue := range []string{"b.length", "b.drophead", "b.ttl", "a.work"} {
 		for _, l := range lettersFrom("a", queue, 30) {
-			l.DeliveryMode = amqp.Persistent
 			if queue == "a.work" {
 				l.Expiration = "0"
 			}
 
-			confirm, err := channel.PublishWithDeferredConfirm("", queue, false, false, l.Publishing)
-			must(v.t, err)
-			if confirm.Wait() {
+			if confirms(v.t, channel, l) {
 				confirmed++
 			}
 		}
@@ -209,6 +235,7 @@ func (s confirmedScene) rollsBackUnderAnotherName() {
 
 // retiresAfterItsShovels feeds the source by a shovel of another vhost, which only its connection shows.
 func (s confirmedScene) retiresAfterItsShovels() {
+	must(s.t, admin(s.t, s.brokers[source]).Disconnect(s.t.Context(), s.from.target.Username))
 	s.untouched.queue("outgoing", nil)
 	definition := fmt.Sprintf(`{"src-uri": "amqp:///%s", "src-queue": "outgoing", "dest-uri": "amqp:///%s", "dest-queue": "b.jobs"}`,
 		s.untouched.vhost, s.from.vhost)
@@ -227,5 +254,46 @@ func (s confirmedScene) retiresAfterItsShovels() {
 	s.on("b", s.from).gets("b.jobs", 20, "b.jobs")
 
 	must(s.t, s.untouched.api.DeleteShovel(s.t.Context(), s.untouched.vhost, "import"))
-	s.awaitQueue("b.jobs", false, source)
+	s.awaitPlaceholder("b.jobs", source)
+}
+
+func (s confirmedScene) awaitPlaceholder(name, cluster string) {
+	until(s.t, "queue "+name+" is a placeholder on "+cluster, func() bool {
+		q, err := admin(s.t, s.brokers[cluster]).Queue(s.t.Context(), s.from.vhost, name)
+		return err == nil && broker.IsPlaceholder(q)
+	})
+}
+
+// refusesLatePublishers publishes on the retired source until its relays are back, and on a target after all relays are removed.
+func (s confirmedScene) refusesLatePublishers() {
+	channel, done := s.from.channel()
+	must(s.t, channel.Confirm(false))
+
+	var confirmed []string
+	refused := 0
+	for i := 0; len(confirmed) < 200 && sleep(s.t.Context(), 5*time.Millisecond); i++ {
+		if id := fmt.Sprint("late-", i); confirms(s.t, channel, letter{"amq.direct", "jobs-0", amqp.Publishing{MessageId: id}}) {
+			confirmed = append(confirmed, id)
+		} else {
+			refused++
+		}
+	}
+	done()
+	s.t.Logf("the retired source refused %d messages before its relays were back", refused)
+
+	home := s.on("b", s.from)
+	until(s.t, "the confirmed messages of the late publisher arrive", func() bool {
+		for _, d := range home.take("b.jobs", nil) {
+			confirmed = slices.DeleteFunc(confirmed, func(id string) bool { return id == d.MessageId })
+		}
+		return len(confirmed) == 0
+	})
+
+	s.edit(func(o *v1alpha1.ClusterSplit) {
+		o.Annotations = map[string]string{v1alpha1.AnnotationRemoveRelays: "true"}
+	})
+	s.remove()
+	for _, cluster := range []string{source, "a"} {
+		s.on(cluster, s.from).refuses(letter{"", "b.jobs", amqp.Publishing{}}, letter{"amq.direct", "jobs-0", amqp.Publishing{}})
+	}
 }

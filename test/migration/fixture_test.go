@@ -137,6 +137,29 @@ func (v *tenant) send(all []letter) {
 	}
 }
 
+// confirms publishes a persistent message on a channel in confirm mode, and reports whether the broker has accepted it.
+func confirms(t *testing.T, channel *amqp.Channel, l letter) bool {
+	t.Helper()
+	l.DeliveryMode = amqp.Persistent
+	confirm, err := channel.PublishWithDeferredConfirm(l.exchange, l.key, false, false, l.Publishing)
+	must(t, err)
+	return confirm.Wait()
+}
+
+// refuses expects a nack for each message.
+func (v *tenant) refuses(all ...letter) {
+	v.t.Helper()
+	channel, done := v.channel()
+	defer done()
+	must(v.t, channel.Confirm(false))
+
+	for _, l := range all {
+		if confirms(v.t, channel, l) || channel.IsClosed() {
+			v.t.Errorf("a message for exchange %q with key %q gets no nack", l.exchange, l.key)
+		}
+	}
+}
+
 func (v *tenant) ready(queue string) int {
 	v.t.Helper()
 	channel, done := v.channel()

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -66,7 +67,7 @@ func TestAClusterIsSplitUnderItsApplications(t *testing.T) {
 	removed := time.Since(began)
 	queues, err := admin(t, old).Queues(t.Context(), s.object.Namespace)
 	must(t, err)
-	if len(queues) > 0 {
+	if queues = slices.DeleteFunc(queues, broker.IsPlaceholder); len(queues) > 0 {
 		t.Errorf("the old cluster has %+v", queues)
 	}
 	s.fill(router, "after", 10, a)

@@ -35,6 +35,10 @@ func (w *World) send(key string, a broker.Action) {
 
 func (w *World) sendTopology(key string, a broker.Action) {
 	v := w.On(key)
+	if w.sendToPlaceholder(key, a) {
+		return
+	}
+
 	switch a.Verb {
 	case broker.DeclareQueue:
 		if w.Queue(key, a.Queue.Name) != nil {

@@ -19,8 +19,10 @@ type cluster struct {
 	policies  [2][]broker.Policy
 	// shovels are the links that it runs, by name.
 	shovels map[string]relay.Link
-	booted  [2]time.Time
-	down    [2]bool
+	// placeholders are the bindings of each, by its name.
+	placeholders map[string][]broker.Binding
+	booted       [2]time.Time
+	down         [2]bool
 	// resets counts how often each node has lost its volume.
 	resets [2]int
 
@@ -94,7 +96,7 @@ func (c *cluster) read(now time.Time) *relay.Cluster {
 		c.describe(&has.Queues[i], rankings)
 	}
 	v := &relay.VHost{Shovels: map[string]relay.Shovel{}, Vhost: &topology.Vhost{Capabilities: c.can, AlarmsKnown: true,
-		Queues: has.Queues, Exchanges: has.Exchanges, Bindings: has.Bindings,
+		Queues: has.Queues, Exchanges: has.Exchanges, Bindings: has.Bindings, Placeholders: c.readPlaceholders(),
 		Policies: slices.Clone(c.policies[0]), OperatorPolicies: slices.Clone(c.policies[1])}}
 	for name, in := range c.contents {
 		if in.consumed {
@@ -155,6 +157,7 @@ func (c *cluster) send(a broker.Action) {
 
 func (c *cluster) sendToQueue(a broker.Action) {
 	switch {
+	case c.sendToPlaceholder(a):
 	case a.Verb == broker.DeclareQueue:
 		c.declare(a.Queue)
 	case a.Verb == broker.DropQueue, a.Verb == broker.DeleteQueue && len(c.content(a.Queue.Name).messages) == 0:

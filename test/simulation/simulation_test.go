@@ -16,7 +16,10 @@ func play(seed uint64, s Sequence) error {
 	var run Run
 	m := newModel(&run, SourceVersion(seed))
 	m.withoutServices = seed%5 < 2
-	return run.Play(m, s)
+	if err := run.Play(m, s); err != nil {
+		return err
+	}
+	return m.refusesLatePublishers()
 }
 
 // After any sequence, every cluster has what the untouched broker has, and routes as it does.

@@ -37,6 +37,7 @@ func (p *pass) remove() {
 		return
 	}
 	delayed := delayedFor(p.in.Source)
+	p.completePlaceholders()
 	for i := range p.ledger {
 		old := p.source[p.name(i)]
 		if old == nil {
@@ -47,7 +48,7 @@ func (p *pass) remove() {
 		if why := cmp.Or(p.needed(old), delayed[old.Name]); why != "" {
 			p.out.Old.Kept = append(p.out.Old.Kept, v1alpha1.BlockedQueue{Name: old.Name, Why: why})
 		} else if !p.in.Object.Spec.Paused {
-			p.out.Remove = append(p.out.Remove, broker.Action{Verb: broker.DeleteQueue, Queue: broker.Queue{VHost: old.VHost, Name: old.Name}, Why: "it has moved and is unused"})
+			p.out.Remove = append(p.out.Remove, broker.Action{Verb: broker.DisplaceQueue, Queue: broker.Queue{VHost: old.VHost, Name: old.Name}, Why: "it has moved and is unused"})
 		}
 	}
 }

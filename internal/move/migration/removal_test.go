@@ -2,6 +2,7 @@ package migration
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -24,12 +25,15 @@ func TestOldQueuesAreRemoved(t *testing.T) {
 		m           *v1alpha1.QueueMigration
 		old, target *broker.Queue
 		heard       map[string]Silence
+		delayed     int64
 	}
 	for _, c := range []struct {
 		name   string
 		change func(*state)
 		goes   bool
 		says   string
+		// placeholder: it is declared, and bound as on the target.
+		placeholder bool
 	}{
 		{name: "nobody uses it", change: func(*state) {}, goes: true, says: "&{0001-01-01 00:00:00 +0000 UTC 1 []}"},
 		{name: "not asked for", change: func(s *state) { s.m.Spec.SourceRetention = nil }, says: "<nil>"},
@@ -52,7 +56,9 @@ func TestOldQueuesAreRemoved(t *testing.T) {
 		{name: "slow statistics", change: func(s *state) { s.statistics = time.Hour }, says: "collect_statistics_interval"},
 		{name: "nothing on the target", change: func(s *state) { s.target.Name = "x" }, says: "the queue does not exist on the target"},
 		{name: "no leader on the target", change: func(s *state) { s.target.State = "down" }, says: "the queue on the target is not running"},
-		{name: "it is gone", change: func(s *state) { s.old.Name = "x" }, says: "0 []"},
+		{name: "it is gone", change: func(s *state) { s.old.Name = "x" }, says: "0 []", placeholder: true},
+		{name: "it is gone, and paused", change: func(s *state) { s.old.Name, s.m.Spec.Paused = "x", true }, says: "0 []"},
+		{name: "delayed messages", change: func(s *state) { s.delayed = 1 }, says: "delayed messages in exchange later"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			m := &v1alpha1.QueueMigration{Spec: v1alpha1.QueueMigrationSpec{Target: elsewhere}}
@@ -65,9 +71,18 @@ func TestOldQueuesAreRemoved(t *testing.T) {
 			}
 			s.old, s.target = queue(), queue()
 			c.change(s)
-			d, err := Next(Input{Object: m, Now: now, Heard: s.heard, Target: &topology.Vhost{Queues: []broker.Queue{*s.target}},
-				Source: &topology.Vhost{Queues: []broker.Queue{*s.old}, ReadAt: now, SlowStatistics: s.statistics}})
-			if err != nil || len(d.Remove) > 0 != c.goes || !strings.Contains(fmt.Sprint(d.Old), c.says) {
+			bindings := []broker.Binding{{VHost: "/", Source: "later", Destination: "a"}}
+			d, err := Next(Input{Object: m, Now: now, Heard: s.heard, Target: &topology.Vhost{Queues: []broker.Queue{*s.target}, Bindings: bindings},
+				Source: &topology.Vhost{Queues: []broker.Queue{*s.old}, ReadAt: now, SlowStatistics: s.statistics, RunningNodes: 1, Settled: true,
+					Bindings: bindings, Exchanges: []broker.Exchange{{VHost: "/", Name: "later", Type: broker.DelayedType, Delayed: &s.delayed}}}})
+
+			has := func(verb broker.ActionVerb) bool {
+				return slices.ContainsFunc(d.Remove, func(a broker.Action) bool { return a.Verb == verb })
+			}
+			if (has(broker.DeclareQueue) && has(broker.Bind)) != c.placeholder {
+				t.Errorf("the writes are %+v", d.Remove)
+			}
+			if err != nil || has(broker.DisplaceQueue) != c.goes || !strings.Contains(fmt.Sprint(d.Old), c.says) {
 				t.Errorf("%v is removed, and of old queues it says %v (%v)", d.Remove, d.Old, err)
 			}
 		})

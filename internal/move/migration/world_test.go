@@ -553,7 +553,9 @@ func (w *world) pass() {
 		if dead() {
 			return
 		}
-		w.remove(a.Queue.Name)
+		if a.RemovesRoute() {
+			w.remove(a.Queue.Name)
+		}
 	}
 	for _, order := range d.Shovels {
 		if dead() {

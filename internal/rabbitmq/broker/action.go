@@ -23,6 +23,8 @@ const (
 	DeleteQueue    ActionVerb = "DeleteQueue"
 	DeleteExchange ActionVerb = "DeleteExchange"
 	Unbind         ActionVerb = "Unbind"
+	// DisplaceQueue is DeleteQueue that leaves a Placeholder.
+	DisplaceQueue ActionVerb = "DisplaceQueue"
 	// BindExclusive binds exclusive queues of other connections.
 	BindExclusive ActionVerb = "BindExclusive"
 	// DropExchange deletes an exchange with its bindings.
@@ -72,7 +74,7 @@ func (a Action) AddsRoute() bool {
 
 // RemovesRoute reports whether the action deletes an exchange, a queue or a binding.
 func (a Action) RemovesRoute() bool {
-	return slices.Contains([]ActionVerb{DeleteExchange, DropExchange, DeleteQueue, DropQueue, Unbind}, a.Verb)
+	return slices.Contains([]ActionVerb{DeleteExchange, DropExchange, DeleteQueue, DisplaceQueue, DropQueue, Unbind}, a.Verb)
 }
 
 // Send executes one action.
@@ -102,7 +104,7 @@ func Send(ctx context.Context, api Client, a Action) error {
 
 func declareQueue(ctx context.Context, api Client, a Action) error {
 	if !a.Untyped {
-		return api.PutQueue(ctx, a.Queue)
+		return putOverPlaceholder(ctx, api, a.Queue)
 	}
 
 	defaultType, err := api.DefaultQueueType(ctx, a.Queue.VHost)
@@ -112,7 +114,7 @@ func declareQueue(ctx context.Context, api Client, a Action) error {
 	if defaultType == "" {
 		a.Queue.Type = ""
 	}
-	return api.PutQueue(ctx, a.Queue)
+	return putOverPlaceholder(ctx, api, a.Queue)
 }
 
 // remove executes an action that deletes something.
@@ -126,6 +128,8 @@ func remove(ctx context.Context, api Client, a Action) error {
 		return api.DeleteBinding(ctx, a.Binding)
 	case DeleteQueue:
 		return api.DeleteEmptyQueue(ctx, a.Queue.VHost, a.Queue.Name)
+	case DisplaceQueue:
+		return swap(ctx, api, Placeholder(a.Queue.VHost, a.Queue.Name), api.DeleteEmptyQueue)
 	case DeleteExchange:
 		return api.DeleteUnusedExchange(ctx, a.Exchange.VHost, a.Exchange.Name)
 	case DropQueue:
@@ -162,7 +166,7 @@ func Subject(a Action) string {
 		what = "operator policy"
 	case DeclareExchange, DeleteExchange, DropExchange:
 		what, name, vhost = "exchange", a.Exchange.Name, a.Exchange.VHost
-	case DeclareQueue, DeleteQueue, DropQueue:
+	case DeclareQueue, DeleteQueue, DisplaceQueue, DropQueue:
 		what, name, vhost = "queue", a.Queue.Name, a.Queue.VHost
 	case GrowQueue:
 		what, name, vhost = "member on "+a.Node+" of queue", a.Queue.Name, a.Queue.VHost

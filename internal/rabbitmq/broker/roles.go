@@ -85,6 +85,8 @@ type Topology interface {
 	PutExchange(ctx context.Context, exchange Exchange) error
 	// Bindings lists those of vhost but for the default exchange's own.
 	Bindings(ctx context.Context, vhost string) ([]Binding, error)
+	// BindingsTo lists those of them that lead to one queue.
+	BindingsTo(ctx context.Context, vhost, queue string) ([]Binding, error)
 	// PutBinding makes one; one that is there already is success. A missing end is an error of kind NotFound.
 	PutBinding(ctx context.Context, binding Binding) error
 	// DeleteBinding answers an error of kind NotFound when there is none with this key and these arguments.

@@ -105,7 +105,9 @@ func (f ClusterFacts) ofOne(other ClusterFacts) bool {
 
 // listing is the queues of a vhost, and which of them patterns match.
 type listing struct {
+	// queues leave out the placeholders, which only stand where a queue has been.
 	queues         []broker.Queue
+	placeholders   []string
 	counted, sized bool
 	mu             sync.Mutex
 	matches        map[string]*topology.Matches
@@ -362,6 +364,7 @@ func (b Broker) Vhost(ctx context.Context, name string, parts Parts, notOlderTha
 	}
 	older(begun)
 	out.Queues, out.Counted, out.Match = queues.queues, queues.counted, queues.match
+	out.SetPlaceholders(queues.placeholders)
 	if parts.Bytes {
 		if err := b.statisticsInto(ctx, out, notOlderThan); err != nil {
 			return nil, err
@@ -411,8 +414,16 @@ func (b Broker) list(ctx context.Context, name string, parts Parts, previous *li
 }
 
 func newListing(queues []broker.Queue, parts broker.InventoryParts) *listing {
+	var placeholders []string
+	for _, q := range queues {
+		if broker.IsPlaceholder(q) {
+			placeholders = append(placeholders, q.Name)
+		}
+	}
+	queues = slices.DeleteFunc(queues, broker.IsPlaceholder)
+
 	compact(queues)
-	return &listing{queues: queues, counted: parts.Counts, sized: parts.Statistics, matches: map[string]*topology.Matches{}}
+	return &listing{queues: queues, placeholders: placeholders, counted: parts.Counts, sized: parts.Statistics, matches: map[string]*topology.Matches{}}
 }
 
 // settledAfter is how long every node has to run before a cluster counts as settled, in milliseconds.

@@ -200,7 +200,7 @@ func (p results) decision(snap *snapshot.Snapshot, out *effects.List) Decision {
 		Pending:          out.Pending,
 		Problems:         slices.Concat(out.Problems, faults.Texts()),
 		Warnings:         slices.Compact(warnings),
-		Urgent:           slices.Concat(p.budgets.Urgent, p.delays.Warnings(), p.retirement.Warnings),
+		Urgent:           slices.Concat(p.budgets.Urgent, p.delays.Warnings()),
 		RehearsalFailure: p.cutover.Rehearsal.Failure,
 		Missing:          p.cutover.Missing,
 		Cutovers:         p.cutover.Traffic,

@@ -107,6 +107,7 @@ func (s *Server) actions() []action {
 		{http.MethodGet, "channels", s.ofAllVHosts(s.listChannels)},
 		{http.MethodGet, "exchanges", s.ofAllVHosts(s.listExchanges)},
 		{http.MethodGet, "bindings", s.ofAllVHosts(s.listBindings)},
+		{http.MethodGet, "queues/*/*/bindings", s.listBindingsTo},
 		{http.MethodGet, "exchanges/*/*/bindings/source", s.listBindingsFrom},
 		{http.MethodGet, "vhosts/*/channels", s.listChannels},
 		{http.MethodDelete, "connections/username/*", s.disconnect},

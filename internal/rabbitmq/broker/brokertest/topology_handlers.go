@@ -198,6 +198,20 @@ func (s *Server) listBindings(r exchange) (reply, *refusal) {
 	return reply{http.StatusOK, replies}, nil
 }
 
+// listBindingsTo is GET /api/queues/VHOST/NAME/bindings.
+func (s *Server) listBindingsTo(r exchange) (reply, *refusal) {
+	all, refused := s.listBindings(exchange{Request: r.Request, names: r.names[:1]})
+	if refused != nil {
+		return reply{}, refused
+	}
+
+	toAnother := func(row map[string]any) bool {
+		return row["destination"] != r.names[1] || row["destination_type"] != "queue"
+	}
+	all.body = slices.DeleteFunc(all.body.([]map[string]any), toAnother)
+	return all, nil
+}
+
 func bindingRow(b broker.Binding) map[string]any {
 	kind := "queue"
 	if b.ToExchange {

@@ -120,6 +120,16 @@ func (c *client) Bindings(ctx context.Context, vhost string) ([]broker.Binding, 
 	return bindingsFrom(replies), nil
 }
 
+// BindingsTo implements broker.Topology.
+func (c *client) BindingsTo(ctx context.Context, vhost, queue string) ([]broker.Binding, error) {
+	op := fmt.Sprintf("list bindings of queue %q in vhost %q", queue, vhost)
+	var replies []bindingReply
+	if err := c.list(ctx, op, at("queues").named(vhost, queue).and("bindings"), columns(bindingColumns), &replies); err != nil {
+		return nil, err
+	}
+	return bindingsFrom(replies), nil
+}
+
 func bindingsFrom(replies []bindingReply) []broker.Binding {
 	bindings := make([]broker.Binding, 0, len(replies))
 	for _, r := range replies {

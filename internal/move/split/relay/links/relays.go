@@ -65,7 +65,7 @@ func (r *Result) retire(q *snapshot.Queue, s *snapshot.Site, out *effects.List) 
 	}
 
 	if unused && !linked && snapshot.IsZero(q.On(s).Consumers) {
-		r.in.Copies.DeleteQueue(q, s, "the relay is empty and unused", out)
+		r.in.Copies.RemoveRelay(q, s, out)
 	}
 }
 

@@ -1,6 +1,7 @@
-// Package retirement closes the vhosts of the source before their relays are deleted, and names the vhosts that stay open.
+// Package retirement closes the vhosts of the source before their relays are deleted.
 //
-// Exchanges and logins outlast the relays, so RabbitMQ would confirm and drop the messages of a publisher that connects only now and then.
+// Exchanges and logins outlast the relays. A publisher that connects only now and then learns of that most clearly if it is refused: the
+// placeholders of a vhost that stays open reject only the messages that it sends with confirms.
 package retirement
 
 import (
@@ -23,8 +24,8 @@ type Result struct {
 	Close, Open []string
 	// Closures are those of the next Record; nil for none.
 	Closures map[string]record.Closure
-	// Warnings name the clusters that drop late messages.
-	Warnings []string
+	// AllClosed: no vhost of the source takes clients.
+	AllClosed bool
 
 	closed, waiting map[snapshot.Place]bool
 }
@@ -37,9 +38,10 @@ func (r *Result) KeepsRelays(s *snapshot.Site) bool { return r.waiting[s.Place("
 
 // Decide returns the vhosts to close and to open.
 func Decide(snap *snapshot.Snapshot, copied *copies.Result, use *traffic.Result, out *effects.List) Result {
-	r := Result{Warnings: warnings(snap), closed: map[snapshot.Place]bool{}, waiting: map[snapshot.Place]bool{}}
+	r := Result{AllClosed: true, closed: map[snapshot.Place]bool{}, waiting: map[snapshot.Place]bool{}}
 	for _, v := range snap.VHosts {
 		s := site{Site: v.Site(snapshot.Source), snap: snap, copies: copied, idle: use.Idle(snapshot.Source)}
+		r.AllClosed = r.AllClosed && s.Admission.Refuses(v.Name)
 		if closure, begun := snap.Record.Closures[v.Name]; begun {
 			r.advance(s, closure, out)
 		} else {

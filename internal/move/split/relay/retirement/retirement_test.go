@@ -58,7 +58,7 @@ func (s *scene) run(d time.Duration) {
 
 type state struct {
 	limit           int
-	relays, warning bool
+	relays, rejects bool
 }
 
 func (s *scene) expectAfter(d time.Duration, want state) {
@@ -68,7 +68,7 @@ func (s *scene) expectAfter(d time.Duration, want state) {
 	got := state{
 		limit:   *s.source.Admission.Limits["/"],
 		relays:  s.Queue(relay.Source, "a.q") != nil,
-		warning: strings.Contains(strings.Join(s.Last.Urgent, " "), "old has retired"),
+		rejects: len(s.On(relay.Source).Placeholders["a.q"]) > 0,
 	}
 	if got != want {
 		s.t.Fatalf("got %+v, want %+v; pending %q, problems %q", got, want, s.Last.Pending, s.Last.Problems)
@@ -134,7 +134,7 @@ func TestTheSourceOpensWhenItIsNeeded(t *testing.T) {
 	}
 }
 
-func TestASourceThatStaysOpenRetiresWithAWarning(t *testing.T) {
+func TestASourceThatStaysOpenRejectsLateMessages(t *testing.T) {
 	for name, prepare := range map[string]func(*scene){
 		"it rejects the limit":    func(s *scene) { s.hosted = true },
 		"its spec sets the limit": func(s *scene) { s.source.Admission.Pinned = map[string]bool{"/": true} },
@@ -148,6 +148,7 @@ func TestASourceThatStaysOpenRetiresWithAWarning(t *testing.T) {
 		"an earlier release has retired it": func(s *scene) {
 			s.Settle()
 			s.Record.Closures = nil
+			clear(s.On(relay.Source).Placeholders)
 		},
 		"a user has opened and reused it": func(s *scene) {
 			s.expectAfter(time.Minute, state{})
@@ -162,7 +163,7 @@ func TestASourceThatStaysOpenRetiresWithAWarning(t *testing.T) {
 			s := newScene(t)
 			prepare(s)
 
-			s.expectAfter(5*time.Minute, state{limit: ownLimit, warning: true})
+			s.expectAfter(5*time.Minute, state{limit: ownLimit, rejects: true})
 			if len(s.dropped) > 0 {
 				t.Errorf("%q are deleted without a poll", s.dropped)
 			}
@@ -183,15 +184,22 @@ func TestTheRelaysStayWhileTheOwnLimitIsUnknown(t *testing.T) {
 	}
 }
 
-func TestAFormerTargetStaysOpenWithAWarning(t *testing.T) {
+func TestAFormerTargetRejectsLateMessages(t *testing.T) {
 	s := newScene(t)
 	former := relaytest.NewCluster(t, "c", "4.3.6")
 	former.Former = true
 	s.Clusters = append(s.Clusters, former)
 
 	s.expectAfter(time.Minute, state{})
-	if got := s.Last.Retirement.Warnings; len(got) != 1 || !strings.HasPrefix(got[0], "c has retired") {
-		t.Errorf("the warnings are %q", got)
+	if got := s.On("c").Placeholders; len(got) != 2 || len(got["a.q"]) > 0 {
+		t.Errorf("without the exchange, the placeholders are %v", got)
+	}
+
+	s.DeclareExchange("c", broker.Exchange{Name: "events", Type: "topic"})
+	s.Bind("a", "events", "a.q", "later")
+	s.Settle()
+	if got := s.On("c").Placeholders["a.q"]; len(got) != 2 {
+		t.Errorf("the placeholder has the bindings %v", got)
 	}
 }
 

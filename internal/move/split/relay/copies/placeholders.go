@@ -1,0 +1,51 @@
+package copies
+
+import (
+	"github.com/warren-mq/warren/internal/move/split/relay/effects"
+	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+)
+
+// needsPlaceholder reports whether a late publisher could send to a queue on a site that has no relay for it any more.
+func (r *Result) needsPlaceholder(q *snapshot.Queue, s *snapshot.Site) bool {
+	open := !s.Admission.Refuses(s.Parent.Name)
+
+	// A placeholder would outlive a queue that expires.
+	lasting := r.entry(q).Wanted() && !r.leases.Expires(q)
+	return open && lasting && s != q.Home
+}
+
+// RemoveRelay deletes a relay that is empty and unused.
+func (r *Result) RemoveRelay(q *snapshot.Queue, s *snapshot.Site, out *effects.List) {
+	const why = "the relay is empty and unused"
+	if !r.needsPlaceholder(q, s) {
+		r.DeleteQueue(q, s, why, out)
+		return
+	}
+
+	out.Write(s, broker.Action{Verb: broker.DisplaceQueue, Queue: *q.On(s), Why: why})
+	r.graphs[q.VHost].announceDeletion(s, r.entry(q))
+}
+
+// writePlaceholders covers the queues and bindings that are newer than the removal of a site's relays, and repairs an interrupted one.
+func (r *Result) writePlaceholders(s *snapshot.Site, out *effects.List) {
+	if !r.snap.Dismantles(s) || s.Admission.Failure != "" {
+		return
+	}
+	g := r.graphs[s.Parent]
+	hasExchange := func(name string) bool { return s.Exchange(name) != nil }
+
+	for _, q := range s.Parent.Queues {
+		if q.On(s) != nil || !r.needsPlaceholder(q, s) {
+			continue
+		}
+
+		var bindings []broker.Binding
+		for _, b := range g.attached[r.entry(q)] {
+			if b.Wanted() && !s.Rejects(b.Binding) {
+				bindings = append(bindings, b.Binding)
+			}
+		}
+		out.Write(s, s.CompletePlaceholder(q.Name, bindings, hasExchange)...)
+	}
+}
