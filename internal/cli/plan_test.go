@@ -23,6 +23,7 @@ kind: ClusterSplit
 metadata: {name: s, namespace: messaging}
 spec:
   source: {connectionSecretRef: {name: old}}
+  relays: Never
   classes:
     - {name: runtime, queues: ['^runtime'], target: {clusterRef: {name: runtime}}}
     - {name: rest, queues: [.*], target: {clusterRef: {name: rest}}, queueType: Classic}
@@ -139,5 +140,18 @@ func TestPlanOfALargeExport(t *testing.T) {
 	var p split.Plan
 	if err := json.Unmarshal(out.Bytes(), &p); err != nil || p.Totals.Queues != n || p.Totals.Move != n {
 		t.Errorf("%v; totals are %+v", err, p.Totals)
+	}
+}
+
+func TestAPlanOfAnExportLeavesOutPlaceholders(t *testing.T) {
+	export := strings.Replace(anExport, `"x-max-priority":3`, `"x-warren-placeholder":true`, 1)
+	var out bytes.Buffer
+	if err := runPlan(t.Context(), planStreams{out: &out, log: io.Discard}, files(t, export, aSplit), time.Now()); err != nil {
+		t.Fatalf("%v\n%s", err, out.String())
+	}
+
+	var p split.Plan
+	if err := json.Unmarshal(out.Bytes(), &p); err != nil || len(p.Queues) != 1 || p.Queues[0].Name != "runtime.a" {
+		t.Errorf("the plan has the queues %+v: %v", p.Queues, err)
 	}
 }

@@ -77,7 +77,7 @@ func readExport(stdin io.Reader, f planFlags) (planSource, error) {
 		return planSource{}, fmt.Errorf("%s: %w", textfile.Name(f.definitions), err)
 	}
 	return planSource{Source: split.Source{
-		Name: filepath.Base(f.definitions), Has: file.Document, Export: split.Export{VHost: file.VHost, VHostAssumed: file.VHostAssumed},
+		Name: filepath.Base(f.definitions), Has: file.Document.WithoutPlaceholders(), Export: split.Export{VHost: file.VHost, VHostAssumed: file.VHostAssumed},
 	}}, nil
 }
 

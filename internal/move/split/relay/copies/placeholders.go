@@ -8,7 +8,7 @@ import (
 
 // needsPlaceholder reports whether a late publisher could send to a queue on a site that has no relay for it any more.
 func (r *Result) needsPlaceholder(q *snapshot.Queue, s *snapshot.Site) bool {
-	open := !s.Admission.Refuses(s.Parent.Name)
+	open := !s.Admission.Refuses(s.Parent.Name) || s.Fed
 
 	// A placeholder would outlive a queue that expires.
 	lasting := r.entry(q).Wanted() && !r.leases.Expires(q)

@@ -256,3 +256,11 @@ func TestTheSourceWaitsForWhatFeedsItFromWithin(t *testing.T) {
 		})
 	}
 }
+
+func TestAClosedSourceRejectsTheMessagesOfALaterShovel(t *testing.T) {
+	s := newScene(t)
+	s.expectAfter(5*time.Minute, state{})
+
+	s.On(relay.Source).Shovels["import"] = relay.Shovel{}
+	s.expectAfter(time.Minute, state{rejects: true})
+}

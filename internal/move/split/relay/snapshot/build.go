@@ -70,7 +70,7 @@ func (b Builder) readVHost(name string, losses map[string]Losses) *VHost {
 	for _, s := range v.Readable() {
 		s.index()
 		s.checkMarkers()
-		s.Retired = s.Retired && len(s.Feeders()) == 0
+		b.awaitFeeders(s)
 	}
 
 	// An outbox can outlive its relay, and then only another site has the name of its queue.

@@ -33,6 +33,15 @@ func (s *Site) Feeders() (all []string) {
 	return all
 }
 
+// awaitFeeders keeps the relays of a site that is fed from within. One that has been closed could get no link back.
+func (b Builder) awaitFeeders(s *Site) {
+	s.Fed = s.Retired && len(s.Feeders()) > 0
+	closedForGood := s.Key == Source && b.Record.Closures[s.Parent.Name].Done
+	if s.Fed && !closedForGood {
+		s.Retired = false
+	}
+}
+
 func ofUser(name string) bool { return ownership.OfName(name) == ownership.Application }
 
 func (s *Site) declaredByUsers() (links []string) {
