@@ -30,6 +30,7 @@ func (r *relayedSplit) recreate(change func(*v1alpha1.ClusterSplitSpec)) {
 	change(&next.Spec)
 
 	r.collectGarbage()
+	edit(r.t, r.s, func() { metav1.SetMetaDataAnnotation(&r.s.ObjectMeta, v1alpha1.AnnotationOrphan, "true") })
 	must(r.t, kube.Delete(r.t.Context(), r.s))
 	r.until("the split is gone", func() error { return gone(r.t, r.s) })
 	r.collectGarbage()

@@ -186,3 +186,6 @@ const AnnotationAcceptMissing = "rabbitmq.warren.dev/accept-missing-clients"
 
 // ReasonClientsMissing means that clients have not returned two minutes after their class changed its home.
 const ReasonClientsMissing = "ClientsMissing"
+
+// ReasonRelaysNeeded means that a deleted ClusterSplit stays, because several of its clusters are in use.
+const ReasonRelaysNeeded = "RelaysNeeded"

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"sync"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -21,7 +22,6 @@ import (
 	"github.com/warren-mq/warren/internal/base/writelog"
 	"github.com/warren-mq/warren/internal/kube/target"
 	"github.com/warren-mq/warren/internal/move/split"
-	"github.com/warren-mq/warren/internal/move/split/execution"
 	"github.com/warren-mq/warren/internal/reconciler"
 )
 
@@ -41,6 +41,9 @@ type Reconciler struct {
 	relays reconciler.Memo[types.UID, remembered]
 	// following is what each split has seen of users and policies.
 	following reconciler.Memo[types.UID, *following]
+
+	// released is since when the deletion of a split has been allowed to proceed.
+	released reconciler.Memo[types.UID, time.Time]
 
 	listeners listeners
 	meters    meters
@@ -77,10 +80,24 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		r.meters.stop(request.NamespacedName, nil)
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
-	if !s.DeletionTimestamp.IsZero() {
-		return r.finalize(ctx, &s)
+
+	deleted := !s.DeletionTimestamp.IsZero()
+	if deleted {
+		waits, err := r.deletionWaits(ctx, &s)
+		if err != nil {
+			return ctrl.Result{}, err
+		}
+		if !waits {
+			return r.finalize(ctx, &s)
+		}
+
+		// While its deletion waits, every step treats the split like any other.
+		s.DeletionTimestamp = nil
+		r.released.Delete(s.UID)
 	}
+
 	st := r.recall(&s)
+	st.DeletionWaits = deleted
 	for _, step := range steps {
 		if st.failure = step(r, ctx, st); st.failure != nil {
 			break
@@ -121,27 +138,10 @@ func (r *Reconciler) report(ctx context.Context, st *state) (ctrl.Result, error)
 	return ctrl.Result{RequeueAfter: reconciler.Later(max(wait, reconciler.CacheDelay))}, nil
 }
 
-// finalize has both engines leave the brokers. Queues, messages, clusters and the routes of applications stay.
-func (r *Reconciler) finalize(ctx context.Context, s *v1alpha1.ClusterSplit) (ctrl.Result, error) {
-	ctx = writelog.WithReason(ctx, "the ClusterSplit is being deleted")
-	if err := r.abandonHolds(ctx, s); err != nil {
-		return ctrl.Result{}, err
-	}
-	for _, name := range []execution.Engine{execution.Migrations, execution.Relays} {
-		if done, result, err := r.engine(name).Finalize(ctx, s); !done {
-			return result, err
-		}
-	}
-	r.known.Delete(s.UID)
-	r.following.Delete(s.UID)
-	r.forgetRelays(s)
-	return reconciler.AfterWrite(r.Writer.RemoveFinalizer(ctx, s, v1alpha1.FinalizerClusterSplit))
-}
-
 // SetupWithManager registers the reconciler.
 func (r *Reconciler) SetupWithManager(manager ctrl.Manager) error {
 	return ctrl.NewControllerManagedBy(manager).
-		For(&v1alpha1.ClusterSplit{}, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
+		For(&v1alpha1.ClusterSplit{}, builder.WithPredicates(edited)).
 		Owns(&corev1.ConfigMap{}, builder.WithPredicates(onlyGone)).
 		Owns(&v1alpha1.QueueMigration{}, builder.WithPredicates(stepsMoved)).
 		Watches(&corev1.ConfigMap{}, handler.EnqueueRequestsFromMapFunc(r.splitOf), builder.WithPredicates(predicate.ResourceVersionChangedPredicate{})).
@@ -188,6 +188,9 @@ func (r *Reconciler) splitsOf(ctx context.Context, cluster client.Object) []reco
 	}
 	return out
 }
+
+// edited lets through changes of the spec, deletions, and the annotations that end a wait.
+var edited = predicate.Or[client.Object](predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{})
 
 // stepsMoved lets through migrations that vanish, whose queues made a step, or that have seen what their split wrote.
 var stepsMoved = predicate.Funcs{

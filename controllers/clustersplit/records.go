@@ -39,6 +39,9 @@ func (r *Reconciler) updateRecords(ctx context.Context, st *state) error {
 	if err := r.Writer.AddFinalizer(ctx, s, v1alpha1.FinalizerClusterSplit); err != nil {
 		return err
 	}
+	if err := r.Writer.Annotate(writelog.WithReason(ctx, "its relays need it"), s, execution.Retained(s)); err != nil {
+		return err
+	}
 	if err := r.keepRecords(ctx, s); err != nil {
 		return err
 	}

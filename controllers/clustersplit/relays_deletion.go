@@ -19,12 +19,19 @@ func (r relayEngine) Finalize(ctx context.Context, s *v1alpha1.ClusterSplit) (do
 	const incomplete = "a cutover may be incomplete, with messages waiting in relays; "
 	plan, err := ApprovedPlan(ctx, r.Reader, s)
 	removing := s.Annotations[v1alpha1.AnnotationRemoveRelays] == "true"
+
+	// Relays that stay first get all their links, within a time limit. A removal takes as long as it needs, unless the user ends it.
+	givesUp := r.Now().Sub(r.released.Get(s.UID)) >= target.OrphanAfter
+	if removing {
+		givesUp = s.Annotations[v1alpha1.AnnotationOrphan] == "true"
+	}
+
 	switch relayed := plan != nil && plan.Relays != nil; {
 	case err != nil || (!relayed && len(s.Status.Classes) == 0):
 		return err == nil, result, err
 	case execution.DroppedEarly(s, plan) != "":
 		return true, result, nil
-	case !relayed, s.Annotations[v1alpha1.AnnotationOrphan] == "true", !removing && r.Now().Sub(s.DeletionTimestamp.Time) >= target.OrphanAfter:
+	case !relayed, givesUp:
 		err = r.leaveRunning(ctx, s, incomplete)
 		return err == nil, result, err
 	}

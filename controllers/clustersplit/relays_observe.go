@@ -66,7 +66,7 @@ func (r *Reconciler) observeMembers(ctx context.Context, s *v1alpha1.ClusterSpli
 		reads.Go(func() {
 			if err := r.read(ctx, s, plan, m); err != nil {
 				m.seen.Unreadable, m.seen.VHosts = err.Error(), nil
-				m.seen.Gone = m.At.Reason == v1alpha1.ReasonClusterNotFound || errors.Is(err, target.ErrNoSecret)
+				m.seen.Gone = isGone(m.At, err)
 			}
 		})
 	}

@@ -34,6 +34,8 @@ type Split struct {
 	Relayed *Relayed
 	// Targets is nil until a plan is approved.
 	Targets *Targets
+	// DeletionWaits: the split is deleted, and stays for its relays.
+	DeletionWaits bool
 }
 
 // Execution is how far an approved plan is.
@@ -85,6 +87,12 @@ func ForSplit(in Split, now time.Time) v1alpha1.ClusterSplitStatus {
 	}
 	forProgress(in, &out, set)
 	types = append(types, forTargets(in.Targets, set)...)
+	set.Drop(v1alpha1.ConditionDeletionBlocked)
+	if in.DeletionWaits {
+		set.Set(v1alpha1.ConditionDeletionBlocked, status.Yes(v1alpha1.ReasonRelaysNeeded, execution.DeletionBlocker))
+		set.Set(v1alpha1.ConditionReady, status.No(v1alpha1.ReasonRelaysNeeded, execution.DeletionBlocker))
+		return out
+	}
 	set.Summarize(status.Yes(v1alpha1.ReasonReady, ready), types...)
 	return out
 }

@@ -42,8 +42,8 @@ conditions:
     - "the last scheduled definitions backup succeeded; *informational*"
     - "WorkloadCluster"
   DeletionBlocked:
-    - "the object is being deleted, and the broker cannot be cleaned up"
-    - "QueuePolicy, QueueMigration, WorkloadUser"
+    - "the object is being deleted, and the broker cannot be cleaned up or still needs it"
+    - "QueuePolicy, QueueMigration, WorkloadUser, ClusterSplit"
   Executable:
     - "the plan has no blocker; it affects Ready only while queues lack a QueueMigration"
     - "ClusterSplit"
@@ -437,6 +437,9 @@ reasons:
   RelaysDegraded:
     - "A link is down, a cluster cannot be read, or a queue cannot get relays. Messages wait in their relays, or miss that queue."
     - "Correct the cause that the message names."
+  RelaysNeeded:
+    - "The ClusterSplit is deleted, but several of its clusters are in use, so it keeps managing their relays."
+    - "Merge the classes, or [remove the relays or leave them unmanaged](../migration/living-with-a-split.md#deleting-the-clustersplit)."
   Removing:
     - "Source queues are being deleted, or the source of a split still has what the message names."
     - "Wait for the queues. Move or delete what else the message names, and point its clients at their class."

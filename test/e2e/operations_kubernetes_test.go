@@ -112,10 +112,14 @@ func (d *dayTwo) pauseAndResume(t *testing.T) {
 	d.wantTraffic(t)
 }
 
-// recreateSplit requires the same of a split that is pruned, and applied again with its earlier approval.
+// recreateSplit requires the same of a split that is pruned. It is then let go, and applied again with its earlier approval.
 func (d *dayTwo) recreateSplit(t *testing.T) {
-	pruneInForeground(t, "ClusterSplit/shop")
+	const shop = "ClusterSplit/shop"
+	kubectlIn(t, dayTwoNamespace, "delete", shop, "--cascade=foreground", "--wait=false")
+	kubectlIn(t, dayTwoNamespace, "wait", shop, "--for=condition="+v1alpha1.ConditionDeletionBlocked, "--timeout="+rollsWithin.String())
 	defer func() {
+		kubectlIn(t, dayTwoNamespace, "annotate", shop, v1alpha1.AnnotationOrphan+"=true")
+		kubectlIn(t, dayTwoNamespace, "wait", shop, "--for=delete", "--timeout="+rollsWithin.String())
 		d.applyLayout(t)
 		d.awaitSpread(t)
 	}()

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
@@ -115,13 +116,13 @@ func (w Writer) Orphan(ctx context.Context, object client.Object) error {
 // nothing is added to an object that somebody began to delete.
 func (w Writer) AddFinalizer(ctx context.Context, object client.Object, finalizer string) error {
 	ctx = writelog.WithReason(ctx, "its deletion needs cleanup")
-	return w.patchMetadata(ctx, object, func(o client.Object) bool { return controllerutil.AddFinalizer(o, finalizer) })
+	return w.patchMetadata(ctx, object, "update finalizers", func(o client.Object) bool { return controllerutil.AddFinalizer(o, finalizer) })
 }
 
 // RemoveFinalizer takes finalizers off an object that may be gone already.
 func (w Writer) RemoveFinalizer(ctx context.Context, object client.Object, finalizers ...string) error {
 	ctx = writelog.WithReason(ctx, "its cleanup is complete or not needed")
-	return client.IgnoreNotFound(w.patchMetadata(ctx, object, func(o client.Object) (changed bool) {
+	return client.IgnoreNotFound(w.patchMetadata(ctx, object, "update finalizers", func(o client.Object) (changed bool) {
 		for _, finalizer := range finalizers {
 			changed = controllerutil.RemoveFinalizer(o, finalizer) || changed
 		}
@@ -129,7 +130,15 @@ func (w Writer) RemoveFinalizer(ctx context.Context, object client.Object, final
 	}))
 }
 
-func (w Writer) patchMetadata(ctx context.Context, object client.Object, change func(client.Object) bool) error {
+// Annotate adds annotations to an object.
+func (w Writer) Annotate(ctx context.Context, object client.Object, annotations map[string]string) error {
+	return w.patchMetadata(ctx, object, "annotate", func(o client.Object) bool {
+		o.SetAnnotations(labels.Merge(o.GetAnnotations(), annotations))
+		return len(annotations) > 0
+	})
+}
+
+func (w Writer) patchMetadata(ctx context.Context, object client.Object, action string, change func(client.Object) bool) error {
 	before := object.DeepCopyObject().(client.Object)
 	if !change(object) {
 		return nil
@@ -141,7 +150,7 @@ func (w Writer) patchMetadata(ctx context.Context, object client.Object, change 
 	err := w.Client.Patch(ctx, written, patch, client.FieldOwner(FieldManager))
 	object.SetResourceVersion(written.GetResourceVersion())
 	object.SetFinalizers(written.GetFinalizers())
-	return w.logged(ctx, "update finalizers", object, err)
+	return w.logged(ctx, action, object, err)
 }
 
 // ClusterStatus writes the status if it differs, and says whether it did.

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -145,6 +146,10 @@ func (p *pair) pollSplit(ctx context.Context, s *v1alpha1.ClusterSplit, what str
 
 // endSplit deletes a split. Its relays go with their vhost.
 func (p *pair) endSplit(ctx context.Context, s *v1alpha1.ClusterSplit) error {
+	orphan := fmt.Sprintf(`{"metadata": {"annotations": {%q: "true"}}}`, v1alpha1.AnnotationOrphan)
+	if err := p.Kube.Patch(ctx, s, client.RawPatch(types.MergePatchType, []byte(orphan))); err != nil {
+		return err
+	}
 	if err := p.Kube.Delete(ctx, s); err != nil {
 		return err
 	}
