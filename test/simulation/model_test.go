@@ -32,6 +32,8 @@ type model struct {
 	failure error
 	// withoutServices: no publisher is expected on another cluster, so links start on demand.
 	withoutServices bool
+	// crowded: the plan has no room for the links of bound queues either.
+	crowded bool
 	// edits is nil unless the classes are edited.
 	edits *edits
 }
@@ -74,6 +76,7 @@ func (m *model) Split() error {
 	if m.in.Plan = planner.Make(in); len(m.in.Plan.VHosts()) == 0 {
 		return errNothingToSplit
 	}
+	m.in.Plan.Relays.OnDemand = m.crowded
 	return nil
 }
 
@@ -261,7 +264,7 @@ func (m *model) Probe(name string, all []Address) (map[Address][]string, error) 
 
 // demandLinks has a message for every queue arrive on a cluster, and gives the operator one poll to start their links.
 func (m *model) demandLinks(name string) {
-	if !m.withoutServices {
+	if !m.withoutServices && !m.crowded {
 		return
 	}
 

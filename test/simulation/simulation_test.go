@@ -16,6 +16,7 @@ func play(seed uint64, s Sequence) error {
 	var run Run
 	m := newModel(&run, SourceVersion(seed))
 	m.withoutServices = seed%5 < 2
+	m.crowded = seed%7 < 2
 	if err := run.Play(m, s); err != nil {
 		return err
 	}

@@ -55,6 +55,8 @@ type Relays struct {
 	Left     map[string]time.Time `json:"left,omitempty"`
 	// Links is the number of relays whose link always runs. Each has one shovel and one connection.
 	Links int `json:"links"`
+	// OnDemand: there would be too many of them, so the links of bound queues and those between a queue's homes start on demand too.
+	OnDemand bool `json:"onDemand,omitempty"`
 	// MemoryBytes is their estimated memory on all clusters together, for one replica each.
 	MemoryBytes int64 `json:"estimatedMemoryBytes"`
 	// Directions are the links after all classes have moved.
@@ -153,6 +155,12 @@ func (r RelayRules) ExpectedEverywhere(queues []broker.Queue, bindings []broker.
 		}
 	}
 	return func(queue string) bool { return all || named[queue] }
+}
+
+// CannotWait reports whether the arguments of a relay would act on the messages that wait for its link, or on its consumers.
+func CannotWait(relay *broker.Queue) bool {
+	hasTimers := relay.Arguments["x-message-ttl"] != nil || relay.Arguments["x-expires"] != nil
+	return hasTimers || LimitsLength(relay) || definitions.SingleActive(relay)
 }
 
 // SharedReach is the reach of a queue in sharedQueues.

@@ -203,6 +203,10 @@ func (v *vhost) linkDemand(i int) (d demand) {
 	}
 	targets := len(v.plan.Targets)
 	for at, q := range v.queues {
+		if v.dormant[q.Object()] {
+			continue
+		}
+
 		links := linksOn(q, i, targets)
 		if d.links += links; links > 0 && (split.NeedsOutbox(&v.has.Queues[at]) != "" || (i == onSource && hasMirrorOutbox(q))) { // its outbox, with both ends of a shovel
 			d.links, d.helpers = d.links+2, d.helpers+1

@@ -247,6 +247,7 @@ func (e *editor) merge(departure *planner) {
 	plan.Applications, plan.MessageSize = departure.plan.Applications, max(plan.MessageSize, departure.plan.MessageSize)
 	plan.Differences = append(plan.Differences, departure.plan.Differences...)
 	plan.Protocols, plan.Features = append(plan.Protocols, departure.plan.Protocols...), append(plan.Features, departure.plan.Features...)
+	plan.Relays.OnDemand = plan.Relays.OnDemand || departure.plan.Relays.OnDemand
 	if r, of := plan.Relays, departure.plan.Relays; e.NoSource && of.Links > r.Links {
 		r.Links, r.MemoryBytes, r.Directions, r.Budgets, r.Federation = of.Links, of.MemoryBytes, of.Directions, of.Budgets, of.Federation
 	}

@@ -55,10 +55,23 @@ func withRelays(in split.Input) *split.Plan {
 func placed(in split.Input, relayed bool) *planner { return placedFrom(in, relayed, nil) }
 
 func placedFrom(in split.Input, relayed bool, from *origin) *planner {
+	if !relayed {
+		return placedWith(in, nil, from)
+	}
+
+	p := placedWith(in, &split.Relays{}, from)
+	if p.plan.Relays.Links > MostLinks {
+		return placedWith(in, &split.Relays{OnDemand: true}, from)
+	}
+	return p
+}
+
+// placedWith completes the relays that it is given; nil for none.
+func placedWith(in split.Input, relays *split.Relays, from *origin) *planner {
 	p := &planner{in: in, from: from, plan: &split.Plan{Source: in.Source.Name, Live: in.Source.Live, Begun: in.Begun}, found: map[split.Code]*split.Finding{}, bits: map[string]int{}, byName: map[string]*vhost{}}
 	p.matchers, p.inventories = map[string]topology.Matcher{}, inventoriesOf(in.Source)
-	if relayed {
-		p.beginRelays()
+	if relays != nil {
+		p.beginRelays(relays)
 	}
 	p.targets()
 	for _, name := range p.names() {
@@ -105,6 +118,9 @@ type planner struct {
 	links map[split.Direction]int
 	// onDemand counts the relays whose link starts with their first message.
 	onDemand int
+	// dormant are the queues all of whose links do, and awake the classes that have a queue with a running link.
+	dormant map[split.Object]bool
+	awake   map[string]bool
 }
 
 // onSource is the bit of what stays on the source and still wants its messages. There are fewer targets than that.

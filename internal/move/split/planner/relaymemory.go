@@ -93,7 +93,7 @@ func (p *planner) relayMemoryOn(i int, nodes float64) float64 {
 		if q.Relay == split.Everywhere && !relayOn(q, i) { // its home runs the links from all other clusters
 			shovels = len(p.plan.Targets)
 		}
-		if q.Relay == split.SourceAndTarget && relayOn(q, i) {
+		if p.dormant[q.Object()] || (q.Relay == split.SourceAndTarget && relayOn(q, i)) {
 			shovels = 0
 		}
 		replicas := 1.0

@@ -29,7 +29,7 @@ var relayMeanings = map[split.Code]meaning{
 		"published on their own cluster, because federation cannot serve them. Fix the named cause, make the queues durable, or put " +
 		"all queues of each exchange into one class."},
 	split.TooManyRelays: {split.AboutClusters, split.Blocks, fmt.Sprintf("The split needs more than %d relays, or more than %d with a running link. "+
-		"Use fewer targets, split fewer vhosts at a time, unset service, or set relays: Never.", MostRelays, MostLinks)},
+		"Use fewer targets, split fewer vhosts at a time, or set relays: Never.", MostRelays, MostLinks)},
 
 	split.UsesRelays: {split.AboutClusters, split.Notes, "Every cluster gets all exchanges and a relay for each queue of another cluster, so publishers can " +
 		"connect anywhere. A relayed message arrives with another exchange name, its TTL restarts, and its BCC keys are dropped. A " +

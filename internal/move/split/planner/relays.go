@@ -30,9 +30,14 @@ func (p *planner) excess() string {
 }
 
 // beginRelays adds the rules to the plan, and reports the settings that relays cannot honour.
-func (p *planner) beginRelays() {
-	r := &split.Relays{Source: p.in.Source.Identity, RelayRules: p.in.Rules()}
-	p.plan.Relays, p.links = r, map[split.Direction]int{}
+func (p *planner) beginRelays(r *split.Relays) {
+	r.Source = p.in.Source.Identity
+	r.RelayRules = p.in.Rules()
+	p.plan.Relays = r
+	p.links = map[split.Direction]int{}
+	p.dormant = map[split.Object]bool{}
+	p.awake = map[string]bool{}
+
 	for _, c := range p.in.Classes {
 		if c.Strict {
 			p.find(split.RelaysUnsupported, "ordering Strict of class "+c.Name)
@@ -96,6 +101,14 @@ func (v *vhost) judgeRelay(q *split.Queue, has *broker.Queue) {
 	if q.Relay == "" || q.Relay == split.LocalCopies {
 		return
 	}
+
+	// One queue of each class keeps its links, which record the class's home.
+	mayWait := v.plan.Relays.OnDemand && q.Relay.HasOneHome() && !split.CannotWait(has) && split.NeedsOutbox(has) == ""
+	if mayWait && v.awake[q.Class] {
+		v.dormant[q.Object()] = true
+	}
+	v.awake[q.Class] = true
+
 	v.count(q)
 	v.judgeArguments(q, has)
 }
@@ -120,19 +133,22 @@ func (v *vhost) count(q *split.Queue) {
 	if q.Fate != split.Stays {
 		link.Class, link.To = q.Class, v.plan.Targets[q.TargetIndex].Name
 	}
-	if q.Fate != split.Stays && !v.fromTarget() {
-		v.links[split.Direction{From: v.plan.Source, Class: link.Class, To: link.To}]++
+	add := func(from string, expected bool) {
+		if !expected || v.dormant[q.Object()] {
+			v.onDemand++
+			return
+		}
+		link.From = from
+		v.links[link]++
 		v.plan.Relays.Links++
 	}
+
+	if q.Fate != split.Stays && !v.fromTarget() {
+		add(v.plan.Source, true)
+	}
 	for i, t := range v.plan.Targets {
-		link.From = t.Name
-		switch {
-		case !relayOn(q, i):
-		case q.Relay == split.Everywhere:
-			v.links[link]++
-			v.plan.Relays.Links++
-		default:
-			v.onDemand++
+		if relayOn(q, i) {
+			add(t.Name, q.Relay == split.Everywhere)
 		}
 	}
 }

@@ -211,14 +211,35 @@ func TestUnmirroredHomesBlockRelays(t *testing.T) {
 	}
 }
 
-func TestTooManyRelays(t *testing.T) {
+// withBoundQueues has two targets, and so two relays for each queue.
+func withBoundQueues(t *testing.T, n int, arguments map[string]any) split.Input {
+	t.Helper()
 	var more definitions.Document
-	for i := range MostLinks / 2 {
+	for i := range n {
 		name := fmt.Sprint("worker.", i)
-		more.Queues, more.Bindings = append(more.Queues, queue(name)), append(more.Bindings, bind("events", name, name))
+		more.Queues = append(more.Queues, queue(name, func(q *broker.Queue) { q.Arguments = arguments }))
+		more.Bindings = append(more.Bindings, bind("events", name, name))
 	}
-	if p := Make(crossing(t, more)); finding(p, split.TooManyRelays) != "old (10006 relays, 10005 with a running link)" || p.Executable {
-		t.Errorf("blockers: %s", codes(p, split.Blocks))
+	return crossing(t, more)
+}
+
+func TestBeyondTheLimitOfLinksTheyStartOnDemand(t *testing.T) {
+	if p := Make(withBoundQueues(t, MostLinks/2-10, nil)); p.Relays.OnDemand || !p.Executable {
+		t.Errorf("within the limit, %d links run; blockers: %s", p.Relays.Links, codes(p, split.Blocks))
+	}
+	if p := Make(withBoundQueues(t, MostLinks/2, nil)); !p.Relays.OnDemand || p.Relays.Links > 4 || !p.Executable {
+		t.Errorf("beyond the limit, %d links run; blockers: %s", p.Relays.Links, codes(p, split.Blocks))
+	}
+}
+
+func TestTooManyRelays(t *testing.T) {
+	for name, in := range map[string]split.Input{
+		"relays":                 withBoundQueues(t, MostRelays/2, nil),
+		"links that cannot wait": withBoundQueues(t, MostLinks/2, map[string]any{"x-max-length": int64(9)}),
+	} {
+		if p := Make(in); finding(p, split.TooManyRelays) == "" || p.Executable {
+			t.Errorf("%s: the blockers are %s", name, codes(p, split.Blocks))
+		}
 	}
 }
 

@@ -125,8 +125,7 @@ func TestLaterQueues(t *testing.T) {
 	declare("a", "other")
 	w.On("a").Consumers["b.stray"] = relaytest.App
 	w.Settle()
-	w.Expect(relaytest.Moved, "a.new:b>a a.new:old>a "+relaytest.LinksMoved+" other:b>a other:old>a")
-	w.Reports("queue b.stray has no relays")
+	w.Expect(relaytest.Moved, "a.new:b>a a.new:old>a "+relaytest.LinksMoved+" b.stray:b>a b.stray:old>a other:b>a other:old>a")
 }
 
 func TestTheRelayOfADeletedQueueGoesWithItsMessages(t *testing.T) {

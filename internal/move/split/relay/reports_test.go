@@ -29,16 +29,15 @@ func TestAClusterThatCannotBeUsedIsReported(t *testing.T) {
 }
 
 func TestAQueueWithoutRelaysIsReported(t *testing.T) {
-	declare := func(w *relaytest.World, name string) *broker.Queue {
+	declare := func(w *relaytest.World, name string) {
 		w.Bind("a", "events", name, "k")
-		return w.Declare("a", name)
+		w.Declare("a", name)
 	}
 	relaytest.Run(t, []relaytest.Case{
 		{Name: "without a class, on a shared cluster", Want: "warning: queue other has no relays", Do: func(w *relaytest.World) {
 			declare(w, "other")
 			w.Shared = map[string]bool{"a": true}
 		}},
-		{Name: "a stream", Want: "problem: queue a.log has no relays", Do: func(w *relaytest.World) { declare(w, "a.log").Type = broker.Stream }},
 		{Name: "of another application", Not: "has no relays", Do: func(w *relaytest.World) {
 			declare(w, "other")
 			w.Plan.Relays.Foreign = []split.Object{{VHost: "/", Name: "other"}}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/internal/move/link"
+	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/relay/effects"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
@@ -104,8 +105,7 @@ func (r *Result) closed(q *snapshot.Queue, s *snapshot.Site) bool {
 	}
 	h := r.holder(outbox.Name, s)
 	nearlyFull := h.limit > 0 && !h.fixed && h.used >= h.limit-h.limit/8
-	overflow, _ := r.overflowOf(q, outbox, s)
-	return nearlyFull && overflow != dropHead
+	return nearlyFull && !split.AlwaysDropsHead(outbox)
 }
 
 // closedLength is the limit of a closed relay. With 1, it accepts messages for as long as its link takes them.

@@ -17,7 +17,6 @@ const (
 	maxBytes    = "max-length-bytes"
 	overflowKey = "overflow"
 
-	dropHead      = "drop-head"
 	rejectPublish = "reject-publish"
 	rejectToDead  = "reject-publish-dlx"
 )
@@ -43,16 +42,16 @@ func (r *Result) AddLimits(definition map[string]any, q *snapshot.Queue, buffer 
 	switch {
 	case buffer.Type == broker.Classic && q.GetsDeadLettersOn(s):
 		// It gets no limit, because nobody would learn of a rejected dead letter. A quorum queue accepts those beyond its limit.
-	case overflow == dropHead:
-		h.enforce(definition)
 	case buffer.Type == broker.Classic && !r.existing[s].rejectsAlready(h):
 		// A classic queue applies a new limit before a new overflow, so one policy with both would drop its oldest messages.
 		// The limit follows in a later decision.
 		r.Filling = true
 	case split.AlwaysDropsHead(buffer):
-		// Its queue at home drops nothing.
-		out.Warn("the budget of %s does not bound the relay of %s, whose x-overflow would drop messages: give the queue a length limit",
-			s.Name, q)
+		// It gets no limit, because no policy can make it reject.
+		if !isOutbox && s.HoldsMessages(q.Name) {
+			out.Warn("the budget of %s does not bound the relay of %s, whose x-overflow would drop messages: declare the queue without "+
+				"that argument, which is the default", s.Name, q)
+		}
 	case isOutbox && r.outboxMustAccept(q, s):
 		// It gets no limit.
 	case !isOutbox && r.closed(q, s):
@@ -184,11 +183,8 @@ func (r *Result) overflowOf(q *snapshot.Queue, buffer *broker.Queue, s *snapshot
 
 	limited := settings[maxLength] != nil || settings[maxBytes] != nil
 	classicRelay := buffer.Type == broker.Classic && buffer.Name == q.Name
-	switch {
-	case limited && settings[overflowKey] == rejectToDead && classicRelay:
+	if limited && settings[overflowKey] == rejectToDead && classicRelay {
 		return rejectToDead, settings
-	case limited && !rejecting(settings) && split.AlwaysDropsHead(buffer):
-		return dropHead, settings
 	}
 	return rejectPublish, settings
 }

@@ -22,7 +22,7 @@ func TestHowAClassicRelayOverflows(t *testing.T) {
 			map[string]any{"overflow": "reject-publish-dlx"}},
 		{"only the home drops", nil, map[string]any{"max-length": int64(9)}, map[string]any{"overflow": "reject-publish"}},
 		{"a limit as an argument", map[string]any{"x-max-length": int64(9)}, map[string]any{}, map[string]any{"overflow": "reject-publish"}},
-		{"an argument drops", dropsHead, map[string]any{"max-length": int64(1e9)}, map[string]any{"overflow": "drop-head"}},
+		{"an argument would drop at the budget", dropsHead, map[string]any{"max-length": int64(1e9)}, map[string]any{"max-length": nil}},
 		{"an argument would drop what the home keeps", dropsHead, map[string]any{}, map[string]any{"max-length": nil}},
 	} {
 		t.Run(c.name, func(t *testing.T) {

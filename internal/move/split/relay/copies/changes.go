@@ -42,7 +42,7 @@ func (g *graph) readChanges() {
 // addEntry adds the next entry of an object. It also returns the sites on which an application has declared the object.
 func (g *graph) addEntry(o object) (entry *record.Entry, declaredOn []*snapshot.Site) {
 	previous := cmp.Or(g.recorded[o.id], &record.Entry{})
-	entry = &record.Entry{Want: previous.Want, Home: previous.Home, Transient: o.transient, Copies: map[string]record.Copy{}}
+	entry = &record.Entry{Want: previous.Want, Home: previous.Home, Apart: previous.Apart, Transient: o.transient, Copies: map[string]record.Copy{}}
 	g.entries[o.id] = entry
 
 	for _, s := range g.vhost.Sites {
@@ -99,7 +99,7 @@ func queueShape(q *snapshot.Queue, s *snapshot.Site) record.Shape {
 	if q.On(s) == nil {
 		return ""
 	}
-	if q.Planned != nil && q.Planned.Type == broker.Stream {
+	if q.Stream {
 		return record.AnyShape // the relay of a stream has no properties in common with it
 	}
 	return record.QueueShape(q.On(s), converted(q))
@@ -114,6 +114,7 @@ func (g *graph) readQueue(q *snapshot.Queue) {
 		queue:     q.Name,
 	})
 	recordHosts(q, entry)
+	entry.Apart = q.Apart
 	if q.Class == nil {
 		entry.Home = q.Home.Key
 	}

@@ -18,11 +18,24 @@ func (r *Result) needsPlaceholder(q *snapshot.Queue, s *snapshot.Site) bool {
 // RemoveRelay deletes a relay that is empty and unused.
 func (r *Result) RemoveRelay(q *snapshot.Queue, s *snapshot.Site, out *effects.List) {
 	const why = "the relay is empty and unused"
-	if !r.needsPlaceholder(q, s) {
+	if r.needsPlaceholder(q, s) {
+		r.displace(q, s, why, out)
+	} else {
 		r.DeleteQueue(q, s, why, out)
-		return
 	}
+}
 
+// removeOutdated leaves a placeholder if another declaration is to follow, so that a message in between is rejected.
+func (r *Result) removeOutdated(q *snapshot.Queue, s *snapshot.Site, out *effects.List) {
+	replaced := r.entry(q).Wanted() && !r.leases.Expires(q) && !s.Retired
+	if replaced {
+		r.displace(q, s, whyRemoved, out)
+	} else {
+		r.DeleteQueue(q, s, whyRemoved, out)
+	}
+}
+
+func (r *Result) displace(q *snapshot.Queue, s *snapshot.Site, why string, out *effects.List) {
 	out.Write(s, broker.Action{Verb: broker.DisplaceQueue, Queue: *q.On(s), Why: why})
 	r.graphs[q.VHost].announceDeletion(s, r.entry(q))
 }

@@ -106,7 +106,7 @@ func (r *Result) dropOutdated(q *snapshot.Queue, s *snapshot.Site, use *traffic.
 	droppable := r.Droppable(q, s, use)
 	switch {
 	case droppable && !q.HasLink(s, q.Home) && snapshot.IsZero(q.On(s).Consumers):
-		r.DeleteQueue(q, s, whyRemoved, out)
+		r.removeOutdated(q, s, out)
 	case r.Deleted(q) && snapshot.HasMessages(q.On(s)):
 		r.discardBacklog(q, s, use, out)
 	case !r.Deleted(q) && !droppable:

@@ -61,7 +61,7 @@ func TestWhatIsNotTakenForARemoval(t *testing.T) {
 			w.Step()
 			w.Bind("b", "events", "a.q", "new")
 		}},
-		{Name: "the relay of a stream, which has other arguments", Not: "DeleteQueue", Do: func(w *relaytest.World) {
+		{Name: "the relay of a stream, which has other arguments", Not: "DisplaceQueue", Do: func(w *relaytest.World) {
 			w.Plan.Queues[0].Type = broker.Stream
 			w.Step()
 			w.Queue(relay.Source, "a.q").Arguments = map[string]any{"x-max-length-bytes": int64(1e9)}
@@ -99,7 +99,7 @@ func TestHowExchangesAndTheirBindingsAreFollowed(t *testing.T) {
 			w.Unbind(w.On("a"), between)
 			w.Settle()
 		}},
-		{Name: "an auto-delete exchange returns with a replaced relay", Want: "DeleteQueue a.q on b\nDeclareExchange x on b", Do: func(w *relaytest.World) {
+		{Name: "an auto-delete exchange returns with a replaced relay", Want: "DisplaceQueue a.q on b\nDeclareExchange x on b", Do: func(w *relaytest.World) {
 			w.DeclareExchange("a", broker.Exchange{Name: "x", Type: "topic", AutoDelete: true})
 			w.Bind("a", "x", "a.q", "k")
 			w.Settle()

@@ -170,7 +170,7 @@ func linkDestinations(snap *snapshot.Snapshot) map[string]homes {
 func classOfLink(snap *snapshot.Snapshot, v *snapshot.VHost, l snapshot.Link) *split.RelayClass {
 	planned := v.Planned(l.Queue)
 	stays := planned != nil && planned.Fate == split.Stays
-	if l.Queue == "" || l.From == l.To || stays {
+	if l.Queue == "" || l.From == l.To || stays || snap.KeptApart(v, l.Queue) {
 		return nil
 	}
 	return snap.Classify(v, l.Queue)

@@ -99,11 +99,11 @@ func TestHowLongDelayedMessagesStay(t *testing.T) {
 		{Name: "a poller", Want: shovelled, Do: func(w *relaytest.World) { w.Queue("a", "a.q").Polled = new(int64(1)) }},
 		{Name: "a relay stays one", Want: "a.q:b>a", Not: "b is needed", Do: func(w *relaytest.World) { w.Fill("b", "a.q", 5, 10) }},
 		{Name: "the source does not retire", Want: "remains: messages in queue a.q", Not: "Delete", Do: retire},
-		{Name: "it retires afterwards", Want: "DeleteQueue a.q on old", Do: func(w *relaytest.World) {
+		{Name: "it retires afterwards", Want: "DisplaceQueue a.q on old", Do: func(w *relaytest.World) {
 			retire(w)
 			empty(w)
 		}},
-		{Name: "a deletion waits", Want: "b.q:old>b", Not: "DeleteQueue b.q on old", Do: (*relaytest.World).Leave},
+		{Name: "a deletion waits", Want: "b.q:old>b", Not: "Queue b.q on old", Do: (*relaytest.World).Leave},
 		{Name: "a rollback", Want: "urgent: a is needed", Not: "a.q:a>old", Do: func(w *relaytest.World) {
 			w.Fill("a", "a.q", 5, 10)
 			w.Split.Spec.Classes[0].RollBack = true

@@ -5,17 +5,19 @@ import (
 
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
-	"github.com/warren-mq/warren/internal/rabbitmq/broker"
-	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
 )
 
-// IdleAfter is how long a relay has to be unused to count as idle. It then loses a link that was started on demand.
-const IdleAfter = time.Hour
+const (
+	// IdleAfter is how long a relay has to be unused to count as idle. It then loses a link that was started on demand.
+	IdleAfter = time.Hour
+	// crowdedAfter takes its place in a split that has no room for all its links.
+	crowdedAfter = 5 * time.Minute
+)
 
 // inDemand reports whether a relay is to have a link now. One that nothing is expected to use gets it with its first message.
 func (r *Result) inDemand(q *snapshot.Queue, s *snapshot.Site) bool {
 	// Without the operator, nothing would start the link.
-	if q.ExpectedOn(s) || r.snap.Unattended() {
+	if r.snap.Expects(q, s) || r.snap.Unattended() {
 		return true
 	}
 
@@ -24,14 +26,13 @@ func (r *Result) inDemand(q *snapshot.Queue, s *snapshot.Site) bool {
 		return q.HasLink(s, q.Home)
 	}
 
-	// A message with an expiration can be gone before the next reading.
-	used := snapshot.HasMessages(relay) || r.in.Traffic.ArrivedWithin(q, s, IdleAfter)
-	lingers := q.HasLink(s, q.Home) && r.in.Traffic.UnusedFor(q, s) < IdleAfter
-	return used || lingers || cannotWait(relay)
-}
+	idleAfter := IdleAfter
+	if r.snap.Plan.Relays.OnDemand {
+		idleAfter = crowdedAfter
+	}
 
-// cannotWait reports whether the arguments of a relay would act on the messages that wait for its link, or on its consumers.
-func cannotWait(relay *broker.Queue) bool {
-	hasTimers := relay.Arguments["x-message-ttl"] != nil || relay.Arguments["x-expires"] != nil
-	return hasTimers || split.LimitsLength(relay) || definitions.SingleActive(relay)
+	// A message with an expiration can be gone before the next reading.
+	used := snapshot.HasMessages(relay) || r.in.Traffic.ArrivedWithin(q, s, idleAfter)
+	lingers := q.HasLink(s, q.Home) && r.in.Traffic.UnusedFor(q, s) < idleAfter
+	return used || lingers || split.CannotWait(relay)
 }

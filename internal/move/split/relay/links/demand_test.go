@@ -64,3 +64,27 @@ func TestALinkThatNothingIsExpectedToUseStartsOnDemand(t *testing.T) {
 		})
 	}
 }
+
+func TestInACrowdedSplitBoundQueuesGetTheirLinksOnDemand(t *testing.T) {
+	w := relaytest.New(t, false)
+	w.Plan.Relays.OnDemand = true
+	w.MoveAll()
+	w.Declare("a", "a.zz")
+	w.Bind("a", "events", "a.zz", "k")
+	w.Settle()
+	if links := w.Links(); strings.Contains(links, "a.zz:") || strings.Count(links, ":old>") != len(w.Plan.Relays.Classes) {
+		t.Fatalf("without a message, the links are %s", links)
+	}
+
+	w.Fill("b", "a.zz", 1, 1)
+	w.Step()
+	if !strings.Contains(w.Links(), "a.zz:b>a") {
+		t.Fatalf("after a message, the links are %s", w.Links())
+	}
+
+	w.Fill("b", "a.zz", 0, 0)
+	w.Pass(10 * time.Minute)
+	if strings.Contains(w.Links(), "a.zz:") {
+		t.Errorf("ten minutes later, the links are %s", w.Links())
+	}
+}

@@ -10,6 +10,8 @@ type Entry struct {
 	Transient bool `json:"transient,omitempty"`
 	// Home is the key of the cluster on which a queue without a class is consumed.
 	Home string `json:"home,omitempty"`
+	// Apart: a class matches the queue, but Home applies.
+	Apart bool `json:"apart,omitempty"`
 	// Copies by cluster key.
 	Copies map[string]Copy `json:"copies"`
 }

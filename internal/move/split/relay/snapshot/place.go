@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/warren-mq/warren/internal/move/split"
-	"github.com/warren-mq/warren/internal/move/split/relay/record"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
@@ -113,7 +112,7 @@ func (p *placer) place(name string) {
 	v := p.vhost
 	q := p.locate(name)
 
-	recorded := p.snap.Record.VHosts[v.Name][record.QueueID(name)] != nil
+	recorded := p.snap.entry(v, name) != nil
 	adopted := q.Planned != nil || len(q.linked) > 0 || recorded
 	if why := unadoptable(q); !adopted && why != "" {
 		if p.missesMessages(q) {
@@ -135,18 +134,21 @@ func (p *placer) locate(name string) *Queue {
 	q := &Queue{Name: name, VHost: v, Planned: v.Planned(name), Home: v.Sites[0], linked: p.linked[name]}
 
 	rules, shared := p.snap.classify(q.Object())
-	stays := q.Planned != nil && q.Planned.Fate == split.Stays
-	if rules != nil && !stays {
-		at := slices.IndexFunc(p.snap.Classes, func(c *Class) bool { return c.Name == rules.Name })
-		q.join(p.snap.Classes[at])
-	} else if q.Planned == nil {
-		q.Home = p.declaredOn(q)
-	}
-
+	q.Stream = p.isStream(q)
 	for _, s := range v.Sites {
 		if s.Protected(q.On(s)) {
 			q.linked = append(q.linked, s.Key)
 		}
+	}
+
+	switch {
+	case q.Planned != nil && q.Planned.Fate == split.Stays:
+		// Its home is the source.
+	case q.Stream || (rules == nil && q.Planned == nil):
+		q.Apart = rules != nil
+		q.Home = p.declaredOn(q)
+	case rules != nil:
+		p.assign(q, rules.Name, shared)
 	}
 
 	q.Reach = initialReach(q, shared)
@@ -199,14 +201,8 @@ func unadoptable(q *Queue) string {
 	switch {
 	case q.AnyCopy() == nil || q.foreign():
 		return "no class matches it. Add it to a class, and approve the new plan if there is one"
-	case q.AnyCopy().Type == broker.Stream:
-		return "it is a stream that is not in the approved plan"
-	}
-
-	for _, s := range q.VHost.Sites {
-		if q.Relayed(s) && s.Consumed(q.Name) {
-			return "it has consumers on " + s.Name + ", but its home is " + q.Home.Name + ". Move them there"
-		}
+	case q.Stream && len(q.VHost.SitesWhere(func(s *Site) bool { return q.On(s) != nil })) > 1:
+		return "it is a stream on one cluster, and exists on another one too. Delete all but one"
 	}
 	return ""
 }

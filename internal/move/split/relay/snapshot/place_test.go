@@ -25,12 +25,13 @@ func TestWhichClustersALaterQueueReaches(t *testing.T) {
 		w.Declare(relay.Source, "a.new")
 		c.do(w)
 
-		v := w.Snapshot().VHost("/")
+		snap := w.Snapshot()
+		v := snap.VHost("/")
 		q := v.Queue("a.new")
 		if q.Reach != c.want {
 			t.Errorf("%s: its reach is %s, want %s", c.name, q.Reach, c.want)
 		}
-		if got := q.ExpectedOn(v.Site("b")); got == (c.want == split.SourceAndTarget) {
+		if got := snap.Expects(q, v.Site("b")); got == (c.want == split.SourceAndTarget) {
 			t.Errorf("%s: it is expected on the target of another class: %t", c.name, got)
 		}
 	}

@@ -18,6 +18,10 @@ type Queue struct {
 	// Class is nil for a queue that stays where it was declared.
 	Class *Class
 	Reach split.Reach
+	// Apart: a class matches it, but it has a home of its own, and so no Class.
+	Apart bool
+	// Stream: it is one at home. It cannot move, and its relays are quorum queues.
+	Stream bool
 	// From is the key of the cluster that it comes from.
 	From string
 	// Home is where it is consumed. Away is the other cluster of its move; nil without a class.
@@ -81,17 +85,6 @@ func (q *Queue) SiteAt(home v1alpha1.SplitHome) *Site {
 	}
 	return q.VHost.Site(q.From)
 }
-
-// onItsWay reports whether a site is the source, or one of its homes.
-func (q *Queue) onItsWay(s *Site) bool {
-	if s.Key == Source {
-		return true
-	}
-	return q.Class != nil && (s.Key == q.Class.Target || s.Key == q.From)
-}
-
-// ExpectedOn reports whether messages for it are to be expected on a site, before any has been seen.
-func (q *Queue) ExpectedOn(s *Site) bool { return q.Reach != split.SourceAndTarget || q.onItsWay(s) }
 
 // Relayed reports whether the copy on a site is a relay.
 func (q *Queue) Relayed(s *Site) bool { return q.RelayedTo(s, q.Home) && !q.ExpiresOn(s) }
