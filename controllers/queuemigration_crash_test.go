@@ -253,7 +253,10 @@ func (g *moving) move(guest broker.Guest) error {
 	ctx := g.t.Context()
 	done := func() bool {
 		queues, err := g.oldAPI.Queues(ctx, "/")
-		return err == nil && len(queues) == 0 && strings.Trim(g.m.Status.Ledger, "M") == "" && g.m.Status.Ledger != ""
+		displaced := func(name string) bool {
+			return slices.ContainsFunc(queues, func(q broker.Queue) bool { return q.Name == name && broker.IsPlaceholder(q) })
+		}
+		return err == nil && displaced(movingQueues[0]) && displaced(movingQueues[1]) && strings.Trim(g.m.Status.Ledger, "M") == "" && g.m.Status.Ledger != ""
 	}
 	if err := g.until(done); err != nil {
 		return err

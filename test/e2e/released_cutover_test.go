@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -47,6 +48,7 @@ func upgradeUnderCutover(t *testing.T, upgrade func()) {
 
 	upgrade()
 	for _, object := range stored {
+		dropRelayEverywhere(object)
 		wantDecodes(t, object)
 	}
 	reconcileSplit(t, split, v1alpha1.ConditionRelaysHealthy)
@@ -149,5 +151,14 @@ func createWithRelays(t *testing.T, s *v1alpha1.ClusterSplit) {
 		if err := k.Client.Patch(t.Context(), s, client.RawPatch(types.JSONPatchType, patch)); err != nil {
 			t.Fatal(err)
 		}
+	}
+}
+
+// dropRelayEverywhere removes that field from the classes of a split, as the API server does since every queue has relays.
+func dropRelayEverywhere(object unstructured.Unstructured) {
+	field, _, _ := unstructured.NestedFieldNoCopy(object.Object, "spec", "classes")
+	classes, _ := field.([]any)
+	for _, class := range classes {
+		delete(class.(map[string]any), "relayEverywhere")
 	}
 }

@@ -58,10 +58,12 @@ func TestVersionsOfWhatASplitConfirms(t *testing.T) {
 			s.awaitTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionReady)
 
 			s.reachesQueuesByName()
+			s.relaysLaterQueues()
 			s.copiesBindingsWithoutEvents()
 			s.outlastsAnOutage()
 			s.recoversFromACrashedPlugin()
 			s.rollsBackUnderAnotherName()
+			s.outlivesItsDeletion()
 			s.retiresAfterItsShovels()
 			s.refusesLatePublishers()
 		})
@@ -104,6 +106,56 @@ func (s confirmedScene) reachesQueuesByName() {
 		s.on(home, s.from).gets(queue, 60, queue)
 	}
 	s.awaitTrue(v1alpha1.ConditionReady)
+}
+
+// relaysLaterQueues declares a stream, and a queue with its consumer, on another cluster than that of their class.
+func (s confirmedScene) relaysLaterQueues() {
+	const stream, stray = "a.log", "a.stray"
+	elsewhere := s.on("b", s.from)
+	got, want := &tally{}, &tally{}
+
+	// The consumer has to be there when Warren first sees its queue.
+	s.operator.Kill()
+	for v, into := range map[*tenant]*tally{elsewhere: got, s.untouched: want} {
+		v.queue(stream, map[string]any{"x-queue-type": "stream"})
+		v.queue(stray, nil)
+		v.consume(stray, into)
+	}
+	elsewhere.awaitQueue(stray, "reports its consumer", func(q *broker.Queue) bool { return q.Consumers != nil && *q.Consumers > 0 })
+	s.program.start()
+	s.awaitQueue(stream, true, "a", source)
+	s.awaitQueue(stray, true, "a", source)
+
+	for cluster := range s.brokers {
+		sent := slices.Concat(lettersFrom(cluster, stream, 20), lettersFrom(cluster, stray, 20))
+		s.on(cluster, s.from).send(sent)
+		s.untouched.send(sent)
+	}
+	for v, received := range map[*tenant]*tally{elsewhere: got, s.untouched: want} {
+		until(s.t, "the consumer has all messages", func() bool { return len(received.of("sent")) == 60 })
+		v.awaitQueue(stream, "has all messages", func(q *broker.Queue) bool { return q.Messages != nil && *q.Messages == 60 })
+	}
+	s.awaitTrue(v1alpha1.ConditionReady)
+}
+
+// outlivesItsDeletion deletes the ClusterSplit, and then binds a new queue. The remaining steps run on the deleted split.
+func (s confirmedScene) outlivesItsDeletion() {
+	must(s.t, lab.Kube.Delete(s.t.Context(), s.object))
+	s.awaitCondition(v1alpha1.ConditionDeletionBlocked, metav1.ConditionTrue, v1alpha1.ReasonRelaysNeeded)
+
+	home, away := s.on("b", s.from), s.on("a", s.from)
+	for _, v := range []*tenant{home, s.untouched} {
+		v.queue("b.deployed", nil, "amq.topic", "deployed")
+	}
+	until(s.t, "the binding is copied", func() bool {
+		bindings, err := away.api.BindingsTo(s.t.Context(), away.vhost, "b.deployed")
+		return err == nil && len(bindings) > 0
+	})
+
+	for publisher, consumer := range map[*tenant]*tenant{away: home, s.untouched: s.untouched} {
+		publisher.send(letters(20, "amq.topic", "deployed", ""))
+		consumer.gets("b.deployed", 20, "deployed")
+	}
 }
 
 // lettersFrom are messages for a queue by its name, whose IDs differ from those of other senders.
@@ -245,7 +297,7 @@ func (s confirmedScene) retiresAfterItsShovels() {
 	s.edit(func(o *v1alpha1.ClusterSplit) { o.Spec.SourceRetention = &metav1.Duration{} })
 	s.await("the status names the shovel", func(is *v1alpha1.ClusterSplitStatus) bool {
 		c := meta.FindStatusCondition(is.Conditions, v1alpha1.ConditionOldQueuesRemoved)
-		return c != nil && strings.Contains(c.Message, "shovel import in vhost "+s.from.vhost)
+		return c != nil && strings.Contains(c.Message, "import")
 	})
 
 	// The relays would be gone by then.

@@ -13,8 +13,8 @@ import (
 const deleteAShovelTwice = `[Supervisor] = [P || {mirroring, P, _, _} <- supervisor:which_children(rabbit_shovel_dyn_worker_sup_sup)],
 	catch gen_server2:call(Supervisor, {delete_child, {<<"/">>, <<"gone">>}}).`
 
-// The supervisor of a target's shovels crashes, and RabbitMQ does not start it again. The status advises a restart, after which the
-// messages that waited in the relay arrive.
+// The supervisor of a target's shovels crashes, and RabbitMQ does not start it again. The status names the link. No Job runs here, so the
+// messages that waited in the relay arrive after a restart.
 func TestVersionsOfACrashedShovelSupervisor(t *testing.T) {
 	versionsLong(t)
 	for _, version := range []string{"3.13.7", "4.1.3"} {
@@ -33,7 +33,7 @@ func TestVersionsOfACrashedShovelSupervisor(t *testing.T) {
 			_, err := target.Run("rabbitmqctl", "eval", deleteAShovelTwice)
 			must(t, err)
 			from.send(letters(50, "ev", "key", ""))
-			m.degraded("q", "restart its nodes one at a time")
+			m.degraded("q", "no node reports its shovel")
 			if arrived := m.on("a", from).ready("q"); arrived != 0 {
 				t.Fatalf("%d messages have arrived, so the link has survived the crash", arrived)
 			}

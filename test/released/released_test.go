@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -164,6 +165,10 @@ func wantValues(t *testing.T, stored, encoded []byte, atLeast int) {
 	leaves("", stored, want)
 	leaves("", encoded, got)
 	delete(want, ".clustersCompared") // every plan is compared now, so the flag has no meaning left
+
+	// Every queue has relays on all clusters now.
+	maps.DeleteFunc(want, func(path, _ string) bool { return strings.HasSuffix(path, ".relayEverywhere") })
+
 	if len(want) < atLeast {
 		t.Fatalf("the fixture has only %d values", len(want))
 	}
