@@ -164,6 +164,7 @@ func TestAFinishedSplitIsRebuiltWithItsUser(t *testing.T) {
 	t.Parallel()
 	s := newSplit(newNamespace(t))
 	s.Spec.Source = v1alpha1.SplitSource{}
+	s.Spec.Relays = v1alpha1.RelaysAuto
 	s.Spec.ApprovedPlan = "0123abcd"
 	s.Spec.Classes[0].LoginSecretRef = &v1alpha1.LocalSecretReference{Name: "app-binding"}
 	must(t, kube.Create(t.Context(), s))
@@ -198,6 +199,7 @@ func TestAFinishedSplitCreatesItsTargetsBeforeTheirLoginExists(t *testing.T) {
 	t.Parallel()
 	s := newSplit(newNamespace(t))
 	s.Spec.Source = v1alpha1.SplitSource{}
+	s.Spec.Relays = v1alpha1.RelaysAuto
 	s.Spec.ApprovedPlan = "0123abcd"
 	s.Spec.Classes = []v1alpha1.SplitClass{{
 		Name: "orders", Queues: []string{".*"}, LoginSecretRef: &v1alpha1.LocalSecretReference{Name: "app-binding"},
