@@ -102,7 +102,7 @@ func droppedMessages(c *check) {
 	for _, d := range drops {
 		counted, complete := c.counted(d.counter)
 		if !complete {
-			c.skip("only the nodes count every dropped message: set --prometheus for each node")
+			c.skip(c.flagged("only the nodes count every dropped message", "set --prometheus for each node"))
 		} else if counted == 0 {
 			continue
 		}

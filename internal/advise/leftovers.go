@@ -67,7 +67,7 @@ func untruncatedLog(c *check) {
 	for _, n := range c.nodes {
 		least := min(entries(n.before.Metrics), entries(n.Metrics))
 		if !n.before.Metrics.RaftSnapshot.Known || !n.Metrics.RaftSnapshot.Known {
-			c.skip("the length of the quorum queues' logs needs --prometheus, and RabbitMQ 4.1 or earlier")
+			c.skip(c.flagged("only the metrics of RabbitMQ 4.1 and earlier have the length of the quorum queues' logs", "set --prometheus"))
 		} else if least > logEntriesOfNode+logEntriesPerQueue*queues+logEntriesPerMessage*messages {
 			subjects = append(subjects, n.subject(least, "%.0f log entries for %s", least, count(int(messages), "message")))
 		}

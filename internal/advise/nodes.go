@@ -19,8 +19,8 @@ const (
 	maxLeaderShare   = 1.5
 	minExcessLeaders = 5
 
-	noCPULimit   = "RabbitMQ does not report the CPU limit of its container: set --cpus"
-	noSchedulers = "the management API reports the schedulers of one node only: set --prometheus for each node"
+	noCPULimit   = "RabbitMQ does not report the CPU limit of its container"
+	noSchedulers = "the management API reports the schedulers of one node only"
 )
 
 // cpus returns the CPUs that a node may use. If exact is false, they are those of the machine, and so an upper bound.
@@ -42,7 +42,7 @@ func runQueue(c *check) {
 		case !n.RunQueue.Known || !n.before.RunQueue.Known:
 			c.skip(unreported(n))
 		case !online.Known:
-			c.skip(noSchedulers)
+			c.skip(c.flagged(noSchedulers, "set --prometheus for each node"))
 		case least > maxRunQueuePerScheduler*online.Value:
 			subjects = append(subjects, n.subject(least, "run queue %.0f, then %.0f; schedulers: %.0f",
 				n.before.RunQueue.Value, n.RunQueue.Value, online.Value))
@@ -60,8 +60,8 @@ func cpuThrottling(c *check) {
 	for _, n := range c.nodes {
 		before, after := n.before.Kernel, n.Kernel
 		if !before.ThrottledPeriods.Known || !after.ThrottledPeriods.Known {
-			c.skip("RabbitMQ does not report CPU throttling: run warren advise on the node's machine with --cgroup or --pid, " +
-				"or check container_cpu_cfs_throttled_periods_total")
+			c.skip(c.flagged("RabbitMQ does not report CPU throttling, which container_cpu_cfs_throttled_periods_total shows",
+				"run warren advise on the node's machine with --cgroup or --pid"))
 			continue
 		}
 		periods, throttled := increase(before.Periods, after.Periods), increase(before.ThrottledPeriods, after.ThrottledPeriods)
@@ -94,11 +94,11 @@ func cpuHeadroom(c *check) {
 		cpus, exact := c.cpus(n)
 		switch used := n.cpuUsed(); {
 		case !used.Known:
-			c.skip("the management API does not report CPU time: set --prometheus for each node")
+			c.skip(c.flagged("the management API does not report CPU time", "set --prometheus for each node"))
 		case cpus.Known && used.Value > maxUse*cpus.Value:
 			subjects = append(subjects, n.subject(used.Value, "uses %s of %s CPUs", numbers.Three(used.Value), numbers.Three(cpus.Value)))
 		case !exact:
-			c.skip(noCPULimit)
+			c.skip(c.flagged(noCPULimit, "set --cpus"))
 		}
 	}
 	c.report(Finding{
@@ -197,7 +197,7 @@ func connectionLimit(c *check) {
 	for _, n := range c.nodes {
 		limit := float64(c.target.MaxConnections)
 		if limit == 0 {
-			c.skip("RabbitMQ does not report connection_max: set --max-connections")
+			c.skip(c.flagged("RabbitMQ does not report connection_max", "set --max-connections"))
 		}
 		if add("node", n.Name, onNode[n.Name], limit) {
 			remedy = c.rollingPatch(fmt.Sprintf(`{"connections":{"maxPerNode":%.0f}}`, min(math.Ceil(limit/maxUse), math.MaxInt32)), text)

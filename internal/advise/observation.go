@@ -142,4 +142,6 @@ type Target struct {
 	MemoryBytes, VolumeBytes, WALBytes, MaxConnections int64
 	// Bound reports, by the name of a node, whether its schedulers are bound to CPUs. The name AllNodes stands for each node.
 	Bound map[string]bool
+	// FromSpec: all this comes from a WorkloadCluster, so the command has no flags that describe the cluster.
+	FromSpec bool
 }

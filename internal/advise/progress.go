@@ -75,7 +75,7 @@ func failingConsumers(c *check) {
 			}
 			subjects = append(subjects, q.subject(q.failed(), "%s", detail))
 		default:
-			c.skip("some deliveries were rejected, or are too recent for the statistics: set --prometheus for each node, or raise --sample")
+			c.skip(c.flagged("some deliveries were rejected, or are too recent for the statistics", "set --prometheus for each node, or raise --sample"))
 		}
 	})
 	c.report(Finding{

@@ -299,7 +299,7 @@ func largeMessages(c *check) {
 				subjects = append(subjects, q.subject(mean, "%s of %s on average", count(int(q.Messages.Value), "message"), size(mean)))
 			}
 		case !allNodes && (!q.Messages.Known || increase(q.before.Stats.Published, q.Stats.Published) > 0):
-			c.skip("the management API reports message sizes only for queues with a backlog: from RabbitMQ 4.1, set --prometheus")
+			c.skip(c.flagged("the management API reports message sizes only for queues with a backlog", "from RabbitMQ 4.1, set --prometheus"))
 		}
 	}
 	c.report(Finding{

@@ -157,6 +157,14 @@ func (c *check) skip(reason string) {
 	}
 }
 
+// flagged returns a text with the flags of warren advise that would help, unless the command lacks them.
+func (c *check) flagged(text, flags string) string {
+	if c.target.FromSpec {
+		return text
+	}
+	return text + ": " + flags
+}
+
 // report records a finding, unless it has no subjects.
 func (c *check) report(f Finding) {
 	if len(f.Subjects) == 0 {

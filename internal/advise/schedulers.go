@@ -18,13 +18,13 @@ func schedulers(c *check) {
 		cpus, exact := c.cpus(n)
 		switch online := n.Metrics.Schedulers; {
 		case !online.Known:
-			c.skip(noSchedulers)
+			c.skip(c.flagged(noSchedulers, "set --prometheus for each node"))
 		case cpus.Known && online.Value > max(1, maxSchedulersPerCPU*cpus.Value):
 			subjects = append(subjects,
 				n.subject(online.Value, "%.0f schedulers online, CPUs: %s", online.Value, numbers.Three(cpus.Value)))
 			whole = max(1, math.Floor(cpus.Value))
 		case !exact:
-			c.skip(noCPULimit)
+			c.skip(c.flagged(noCPULimit, "set --cpus"))
 		}
 	}
 	c.report(Finding{
@@ -49,13 +49,13 @@ func boundSchedulers(c *check) {
 		visible := cmp.Or(n.Metrics.ProcessorsAvailable, n.Processors)
 		switch {
 		case !known:
-			c.skip("RabbitMQ binds its schedulers to CPUs by default, and does not report whether it did: " +
-				"run warren advise on the node's machine with --pid")
+			c.skip(c.flagged("RabbitMQ binds its schedulers to CPUs by default, and does not report whether it did",
+				"run warren advise on the node's machine with --pid"))
 		case !bound:
 		case len(c.target.Bound) > 1:
 			subjects = append(subjects, n.subject(0, "shares its machine with another node"))
 		case !exact || (!n.Metrics.ProcessorsAvailable.Known && n.Kernel.At.IsZero()):
-			c.skip("the management API does not report which CPUs a node may use: set --cpus, and --prometheus for each node")
+			c.skip(c.flagged("the management API does not report which CPUs a node may use", "set --cpus, and --prometheus for each node"))
 		case cpus.Value < visible.Value:
 			subjects = append(subjects, n.subject(0, "may use %s of %.0f CPUs", numbers.Three(cpus.Value), visible.Value))
 		}

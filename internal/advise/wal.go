@@ -45,8 +45,8 @@ func walSize(c *check) {
 	}
 	severity, assumed := c.causeOf(memoryAlarm), ""
 	if c.target.WALBytes == 0 {
-		c.skip("RabbitMQ does not report " + c.Capabilities.WALSizeKey + ": set --wal-size")
-		severity, assumed = Notice, " This assumes the default WAL size: set --wal-size if you changed it."
+		c.skip(c.flagged("RabbitMQ does not report "+c.Capabilities.WALSizeKey, "set --wal-size"))
+		severity, assumed = Notice, c.flagged(" This assumes the default WAL size", "set --wal-size if you changed it")+"."
 	}
 	for _, n := range c.nodes {
 		if !n.MemoryLimit.Known {

@@ -56,7 +56,7 @@ func summary(r advise.Report) string {
 			incomplete[rule] = true
 		}
 	}
-	return fmt.Sprintf("%s Rules passed: %d. Rules not fully checked: %d.", found, len(r.Passed), len(incomplete))
+	return fmt.Sprintf("%s %s Rules passed: %d. Rules not fully checked: %d.", r.Overload(), found, len(r.Passed), len(incomplete))
 }
 
 func subject(s advise.Subject) string {

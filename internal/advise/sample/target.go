@@ -11,7 +11,7 @@ import (
 
 // TargetOf holds the limits that the spec gives each node.
 func TargetOf(c *v1alpha1.WorkloadCluster) advise.Target {
-	t := advise.Target{Cluster: c.Name, Namespace: c.Namespace}
+	t := advise.Target{Cluster: c.Name, Namespace: c.Namespace, FromSpec: true}
 	settings := tuning.Decide(c.Spec)
 	t.Bound = map[string]bool{advise.AllNodes: settings.BindFlag != "u"}
 	if settings.CPULimit != nil {
