@@ -58,8 +58,8 @@ func (f *sampleFlags) whySkipped(source *split.Source) string {
 		return source.Clients.Unknown
 	case source.Reader != "":
 		return "the user lacks the administrator tag, and may not see all traffic"
-	case !f.requested && rate < flow.LightRate:
-		return fmt.Sprintf("the broker reports fewer than %d messages per second; plan at a busy time, or set --sample", flow.LightRate)
+	case !f.requested && rate == 0:
+		return "the broker reports no traffic; plan at a busy time, or set --sample"
 	}
 	return ""
 }

@@ -12,10 +12,6 @@ import (
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
-// LightRate is the number of messages per second, in all queues together, below which a broker counts as idle. It is about an eighth
-// of what a node with half a CPU carries.
-const LightRate = 200
-
 // Model is the traffic of a cluster during a sample. All rates are per second.
 type Model struct {
 	// Unknown is why there is no sample; "" if there is one.

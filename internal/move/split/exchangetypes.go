@@ -21,8 +21,24 @@ var PluginOf = map[string]string{
 	"x-message-deduplication": "rabbitmq_message_deduplication",
 }
 
-// PluginsFor returns the plugins that the types of these exchanges need.
-func PluginsFor(exchanges []broker.Exchange) (plugins []string) {
+// PluginOfPolicy returns the plugin without which a broker rejects a policy definition; "" for none.
+func PluginOfPolicy(definition map[string]any) string {
+	switch {
+	case FederationKey(definition) != "":
+		return "rabbitmq_federation"
+	case definition["shards-per-node"] != nil:
+		return "rabbitmq_sharding"
+	}
+	return ""
+}
+
+// PluginsFor returns the plugins that these exchanges and policies need.
+func PluginsFor(exchanges []broker.Exchange, policies []broker.Policy) (plugins []string) {
+	for _, p := range policies {
+		if name := PluginOfPolicy(p.Definition); name != "" {
+			plugins = append(plugins, name)
+		}
+	}
 	for _, e := range exchanges {
 		if name := PluginOf[e.Type]; name != "" {
 			plugins = append(plugins, name)

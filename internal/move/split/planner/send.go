@@ -166,13 +166,7 @@ func (p *planner) refused(sent *split.Sent, plugins []string, emptied map[defini
 		if one.Definition == nil && !emptied[objectOfPolicy(one)] {
 			p.find(split.PolicyRefused, one.Name+" ("+strings.Join(one.Changes, "; ")+")")
 		}
-		plugin := ""
-		switch {
-		case split.FederationKey(one.Definition) != "":
-			plugin = "rabbitmq_federation"
-		case one.Definition["shards-per-node"] != nil:
-			plugin = "rabbitmq_sharding"
-		}
+		plugin := split.PluginOfPolicy(one.Definition)
 		if plugin != "" && plugins != nil && !slices.Contains(plugins, plugin) {
 			p.find(split.PolicyRefused, one.Name+" (needs "+plugin+" on "+sent.Name+")")
 		}

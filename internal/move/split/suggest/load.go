@@ -25,8 +25,8 @@ func whyNoLoad(source split.Source) string {
 		return "the traffic was not sampled"
 	case model.Unknown != "":
 		return model.Unknown
-	case model.Rate() < flow.LightRate:
-		return fmt.Sprintf("the sample has fewer than %d messages per second", flow.LightRate)
+	case model.Rate() == 0:
+		return "no message reached a queue during the sample"
 	}
 	return ""
 }
@@ -44,6 +44,9 @@ func divisionOf(t *graph, groups []*group, load rates, match matcher) division {
 	units := busyUnits(ties, collectors, load)
 	return division{t, ties, units[:min(len(units), mostUnits)], match}
 }
+
+// leavesUnitsOut reports whether some busy queues may be too light to be placed.
+func (d division) leavesUnitsOut() bool { return len(d.units) == mostUnits }
 
 // divisionsOf a broker, from the coarsest to the finest.
 func divisionsOf(in Input, allQueues *graph, load rates) []division {
@@ -63,7 +66,11 @@ func divisionsOf(in Input, allQueues *graph, load rates) []division {
 	for _, most := range []float64{total, total / float64(2*in.MaxClasses)} {
 		t := topologyOf(in, func(vhost string) bool { return vhost == busiest })
 		groups := apartFromTheirOrigins(t, load.refine(byPrefix(t.queues, 0), most))
-		divisions = append(divisions, divisionOf(t, companionsApart(groups), load, matchNames))
+		d := divisionOf(t, companionsApart(groups), load, matchNames)
+		if d.leavesUnitsOut() {
+			d = divisionOf(t, d.ties.bundled(load.of, in.MaxClasses), load, matchNames)
+		}
+		divisions = append(divisions, d)
 	}
 	return divisions
 }
@@ -77,6 +84,7 @@ func byLoad(in Input, allQueues *graph) Suggestion {
 	sizes := sizerOf(in, allQueues.queues, load)
 
 	undivided := newSearch(in, nil, allQueues.queues, load).evaluate(nil, 1)
+	need := demand{rate: model.Rate(), nodes: sizes.targets.Nodes, cpus: sizes.cpusOf(allQueues.queues, undivided.forecast, 0)}
 	unsplit := Suggestion{
 		Classes: []Class{restOf(allQueues.queues, undivided.forecast, sizes)},
 		Basis:   "No split would add capacity. " + remedy(divisions[len(divisions)-1].units, load, model.Rate()),
@@ -112,8 +120,14 @@ func byLoad(in Input, allQueues *graph) Suggestion {
 		}
 	}
 
-	if in.Upgrade && best != &unsplit {
-		best.Basis += " " + split.ConversionCaveat
+	if best == &unsplit {
+		unsplit.Basis = sentences(unsplit.Basis, need.ofOneCluster(), uncertaintyOf(model))
+		return unsplit
+	}
+
+	best.Basis = sentences(need.verdict(), best.Basis, uncertaintyOf(model))
+	if in.Upgrade {
+		best.Basis = sentences(best.Basis, split.ConversionCaveat)
 	}
 	return *best
 }
@@ -136,7 +150,7 @@ func basisOf(model *flow.Model, lowest, gain float64) string {
 
 // restWorks reports whether the last class would have more than idle, delay and error queues.
 func (d division) restWorks(found assignment, allQueues *graph, load rates) bool {
-	if slices.Contains(found.clusters, 0) || len(d.units) == mostUnits {
+	if slices.Contains(found.clusters, 0) || d.leavesUnitsOut() {
 		return true
 	}
 
@@ -191,29 +205,28 @@ func restOf(queues []*queue, forecast flow.Forecast, sizes sizer) Class {
 	return Class{Name: restName, Patterns: []string{".*"}, Queues: len(queues), Size: sizes.of(queues, forecast, 0)}
 }
 
-// remedy names what keeps the load together, and what would help instead of a split.
+// remedy names what keeps the load together, and what a split would need.
 func remedy(units []unit, load rates, total float64) string {
-	const scaleUp = ", or give the broker more CPUs."
-
 	movable := 0.0
 	for _, u := range units {
 		movable += u.rate
 	}
 	if movable < total/2 {
 		return "Most messages go to temporary, delay or error queues, or to streams, which get no class of their own. " +
-			"Move allQueues applications to another cluster" + scaleUp
+			"Only moving whole applications to another cluster would divide them."
 	}
 
 	busiest := units[0]
 	for _, q := range busiest.queues {
 		if rate := load[q.key()]; worthwhile*rate > total {
-			return fmt.Sprintf("Queue %q receives %.0f%% of the messages. Spread them over several queues%s", q.Name, 100*rate/total, scaleUp)
+			return fmt.Sprintf("Queue %q receives %.0f%% of the messages, which a split cannot divide unless you spread them over several queues.",
+				q.Name, 100*rate/total)
 		}
 	}
 	if worthwhile*busiest.rate > total && len(busiest.reasons) > 0 {
 		return "The busy queues are kept together by " + strings.Join(busiest.reasons, ", ") +
-			". Give each workload its own connections and retry queues" + scaleUp
+			". A split needs separate connections and retry queues for each workload."
 	}
 	return "The same publishers feed the busy queues, so their messages would cross clusters. " +
-		"Publish each workload on a named connection of its own, bind fewer queues to each event" + scaleUp
+		"A split pays only if each workload has its own publishers, on named connections."
 }

@@ -62,7 +62,12 @@ func TestClassesByLoad(t *testing.T) {
 		"few unknown publishers":     {input("a", "b").busy("a", "b").sends("", 100, "a"), "a=^a$ rest=.*", "it can fall to 1."},
 		"unknown ones in whole vhosts": {
 			input("v|a", "w|a").sends("", 500, "v|a").sends("", 500, "w|a"), "v=v,.* rest=.*", "gain of 2.00. The templates"},
-		"an idle broker": {input("a", "b").sends("p", 5, "a"), "a=^a$ b=^b$", "The load is unknown"},
+		"a light load":   {input("a", "b", "z").sends("p", 7, "a").sends("q", 7, "b"), "a=^a$ rest=.*", "would buy only isolation"},
+		"a small sample": {input("a", "b").sends("p", 7, "a").sends("q", 7, "b"), "a=^a$ rest=.*", "only 420 messages"},
+		"a heavy load":   {input("a", "b").sends("p", 9000, "a").sends("q", 9000, "b"), "a=^a$ rest=.*", "A split would buy capacity"},
+		"a heavy bus": {
+			input("a", "b", "c").sends("p", 9000, "a", "b", "c"), "rest=.*", "each of its 3 nodes 3 CPUs for the sampled load, or 6 for twice"},
+		"an idle broker": {input("a", "b").sends("p", 0, "a"), "a=^a$ b=^b$", "The load is unknown"},
 		"an export":      {input("a", "b"), "a=^a$ b=^b$", "The load is unknown"},
 	} {
 		s, err := Make(*c.in)

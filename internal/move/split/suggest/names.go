@@ -35,6 +35,8 @@ func endsWord(name string, i int) bool {
 type group struct {
 	prefix string
 	queues []*queue
+	// open: it has every queue whose name begins with the prefix, which need not end a word.
+	open bool
 }
 
 // byNextWord groups queues whose names have their first n bytes in common by the word that follows.
@@ -83,6 +85,10 @@ func byPrefix(queues []*queue, n int) []*group {
 
 // pattern matches the queues of the group and of no other, and queues that are named like them later.
 func (g *group) pattern() string {
+	if g.open {
+		return "^" + quote(g.prefix)
+	}
+
 	follows := map[string]bool{}
 	for _, q := range g.queues {
 		switch rest := q.Name[len(g.prefix):]; {

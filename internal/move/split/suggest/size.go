@@ -74,7 +74,7 @@ func backlogOf(queues []*queue) broker.Number {
 
 func (s sizer) of(queues []*queue, forecast flow.Forecast, cluster int) *Size {
 	today, after := forecast.Shares(cluster)
-	size := &Size{Share: today, CPUs: max(1, int(math.Ceil(headroom*forecast.After[cluster]*s.cpuPerMessage(queues))))}
+	size := &Size{Share: today, CPUs: max(1, int(math.Ceil(s.cpusOf(queues, forecast, cluster))))}
 
 	backlog := backlogOf(queues)
 	if backlog.Known {
@@ -95,6 +95,11 @@ func (s sizer) of(queues []*queue, forecast flow.Forecast, cluster int) *Size {
 	perNode := (share*s.memory.Value + float64(linkEnds)*relayBytes) / float64(s.targets.Nodes)
 	size.MemoryGiB = gibibytes((headroom*perNode + logBytes) / alarmShare)
 	return size
+}
+
+// cpusOf returns the CPUs that the busiest node of a cluster needs, with headroom.
+func (s sizer) cpusOf(queues []*queue, forecast flow.Forecast, cluster int) float64 {
+	return headroom * forecast.After[cluster] * s.cpuPerMessage(queues)
 }
 
 // cpuPerMessage returns the CPU seconds of the busiest node for an average message of some queues. A replicated queue loads every node.

@@ -3,7 +3,7 @@
 // Queues are grouped by vhost, or else by the first word of their names. Groups that one connection consumes from are merged, then groups
 // that dead letters or an exchange connect, as long as the result is still a split. The largest sets become classes.
 //
-// With a sample of a busy broker, load.go assigns the groups by their load instead.
+// With a sample of the traffic, load.go assigns the groups by their load instead.
 package suggest
 
 import (
@@ -30,7 +30,7 @@ type Suggestion struct {
 	Classes      []Class
 	SharedQueues []string
 	Targets      Targets
-	// Plugins are those that the types of the exchanges need.
+	// Plugins are those that the types of the exchanges and the keys of the policies need.
 	Plugins []string
 	// Basis states in sentences what the classes are based on.
 	Basis string
@@ -63,10 +63,11 @@ func Make(in Input) (Suggestion, error) {
 		s = byLoad(in, t)
 	} else {
 		s = byCount(in, t)
-		s.Basis = "The load is unknown, so the classes divide the queues by number: " + why + "."
+		s.Basis = "The load is unknown, and so is whether a split is needed: " + why + ". " +
+			"The classes divide the queues by number, which buys isolation but may buy no capacity."
 	}
 	s.Targets = targetsOf(in, t.queues)
-	s.Plugins = split.PluginsFor(in.Source.Has.Exchanges)
+	s.Plugins = split.PluginsFor(in.Source.Has.Exchanges, in.Source.Has.Policies)
 	return s, nil
 }
 
@@ -88,7 +89,12 @@ func byCount(in Input, t *graph) Suggestion {
 func divide(in Input, vhosts []*group, temporary bool) Suggestion {
 	largest := slices.MaxFunc(vhosts, func(a, b *group) int { return len(a.queues) - len(b.queues) })
 	t := topologyOf(in, func(vhost string) bool { return vhost == largest.prefix })
-	s := suggestionOf(t, apartFromTheirOrigins(t, byPrefix(t.queues, 0)), in.MaxClasses, matchPrefixes)
+	groups := apartFromTheirOrigins(t, byPrefix(t.queues, 0))
+	if p := partitionOf(t, groups); len(p.sets()) > maxPatterns {
+		groups = p.bundled(func(queues []*queue) float64 { return float64(len(queues)) }, in.MaxClasses)
+	}
+
+	s := suggestionOf(t, groups, in.MaxClasses, matchPrefixes)
 	for i := range s.Classes {
 		if (len(vhosts) > 1 || temporary) && s.Classes[i].Name != restName {
 			s.Classes[i].VHosts = []string{largest.prefix}
