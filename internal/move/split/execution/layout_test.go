@@ -348,3 +348,26 @@ func TestSplitsThatDoNotFitTogether(t *testing.T) {
 		t.Errorf("%+v", plan.Findings)
 	}
 }
+
+func TestAnEditFindsALaterQueueWithoutAClassWhereItIsNoRelay(t *testing.T) {
+	r := newRetired(t)
+	r.s.Spec.SourceRetention = nil
+	for name, c := range r.clusters {
+		q := broker.Queue{VHost: "/", Name: "later", Type: broker.Quorum, Durable: true}
+		if name != "n/b" {
+			q.Policy = new(relay.Owner(r.s) + "0123456789abcdef-relay")
+		}
+		c.Has.Queues = append(c.Has.Queues, q)
+	}
+
+	r.s.Spec.Classes[0].Name = "renamed"
+	listed := func(q split.Queue) bool { return q.Name == "later" }
+	if plan := r.plan(); !plan.Executable || slices.ContainsFunc(plan.Queues, listed) {
+		t.Errorf("an unrelated edit has the queues %+v and the findings %+v", plan.Queues, plan.Findings)
+	}
+
+	r.s.Spec.Classes[0].Queues = []string{"^a", "^later"}
+	if got := moving(r.plan()); !slices.Equal(got, []string{"later n/b>n/a"}) {
+		t.Errorf("with a class for it, the plan moves %v", got)
+	}
+}

@@ -136,7 +136,7 @@ func (e *editor) findHome(q *resident) bool {
 		q.home = q.was.Target
 	case q.was != nil:
 		q.home = e.approved.Relays.MoveOf(q.was.Name).Origin(q.planned)
-	case copies[split.SourceKey] != nil:
+	case copies[split.SourceKey] != nil && !ownership.IsRelay(copies[split.SourceKey]):
 		q.home = split.SourceKey
 	case q.class == nil:
 		return false

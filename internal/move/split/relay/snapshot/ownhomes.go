@@ -48,15 +48,16 @@ func (p *placer) assign(q *Queue, class string, shared bool) {
 
 // consumedApart returns the site on which a later queue was consumed from the start; nil once it has consumers at its class's home.
 func (p *placer) consumedApart(q *Queue) *Site {
-	if q.Planned != nil || q.Home.Consumed(q.Name) {
+	if q.Home.Consumed(q.Name) {
 		return nil
 	}
 
+	// The plan of an edit lists the later queues too, so only the record shows which they are.
 	entry := p.snap.entry(p.vhost, q.Name)
 	sites := p.vhost.SitesWhere(func(s *Site) bool {
 		if entry == nil {
 			// The consumers of a class in a cutover are on their way.
-			return q.Settled() && s.Consumed(q.Name) && !s.Protected(q.On(s))
+			return q.Planned == nil && q.Settled() && s.Consumed(q.Name) && !s.Protected(q.On(s))
 		}
 
 		abandoned := s.Gone || (p.snap.Retires(s.Cluster) && !s.Consumed(q.Name))

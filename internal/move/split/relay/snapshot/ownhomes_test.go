@@ -80,6 +80,10 @@ func TestALaterQueueStaysWithItsFirstConsumers(t *testing.T) {
 		"at first":           {func(*relaytest.World) {}, apart},
 		"while they restart": {func(w *relaytest.World) { delete(w.On("b").Consumers, "a.new") }, apart},
 		"after a restart":    {(*relaytest.World).Restart, apart},
+		"after an edit has listed it": {func(w *relaytest.World) {
+			w.Plan.Queues = append(w.Plan.Queues, split.Queue{VHost: "/", Name: "a.new", Type: broker.Classic, TargetType: broker.Classic,
+				Class: "a", Target: "a", From: "a", Fate: split.Moves, Relay: split.Everywhere})
+		}, apart},
 		"until it has consumers at the home of its class": {func(w *relaytest.World) {
 			w.On("a").Consumers["a.new"] = relaytest.App
 		}, inClass},
