@@ -41,7 +41,7 @@ type injector struct {
 	lasting bool
 
 	mu sync.Mutex
-	// seen are the calls so far.
+	// seen are the calls of this stage.
 	seen map[call]bool
 	// active: the fault has not ended. struck: this reconcile has sent the victim.
 	active, struck bool

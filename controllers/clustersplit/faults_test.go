@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
@@ -52,38 +53,85 @@ var life = []stage{
 	{"the edit", (*world).approve, (*world).hasMovedQueue},
 }
 
-// TestASplitSurvivesTheFailureOfEachCall takes a split through its life once for each kind of read and write, and fails that in every stage.
+// TestASplitSurvivesTheFailureOfEachCall fails each kind of read and write in every stage of a split's life that has it.
 func TestASplitSurvivesTheFailureOfEachCall(t *testing.T) {
-	healthy := &injector{seen: map[call]bool{}}
-	live(t, healthy)
+	defer debug.SetGCPercent(debug.SetGCPercent(800)) // the lives allocate much, and keep little
+
+	sent := live(t, make(schedule, len(life)), false)
 	if t.Failed() {
 		return
 	}
 
-	for _, victim := range slices.SortedFunc(maps.Keys(healthy.seen), func(a, b call) int { return cmp.Compare(a.name, b.name) }) {
-		// The other target has more happen to it, and gets the same kinds of request.
-		if strings.Contains(victim.name, rest) {
-			continue
-		}
+	for _, victims := range schedules(sent) {
 		for name, lasting := range map[string]bool{"once": false, "lasting": true} {
-			t.Run(strings.ReplaceAll(victim.name, "/", " ")+" "+name, func(t *testing.T) {
+			t.Run(victims.String()+" "+name, func(t *testing.T) {
 				t.Parallel()
-				live(t, &injector{victim: victim, lasting: lasting, seen: map[call]bool{}})
+				live(t, victims, lasting)
 			})
 		}
 	}
 }
 
-func live(t *testing.T, faults *injector) {
+// schedule has the call that fails in each stage.
+type schedule []call
+
+func (s schedule) String() string {
+	var names []string
+	for _, victim := range s {
+		if victim.name != "" && !slices.Contains(names, victim.name) {
+			names = append(names, victim.name)
+		}
+	}
+	return strings.ReplaceAll(strings.Join(names, ", "), "/", " ")
+}
+
+// schedules takes the stages of each call. Calls of different stages share a life, since a life takes seconds.
+func schedules(stagesOf map[call][]int) (all []schedule) {
+	commonFirst := func(a, b call) int {
+		return cmp.Or(cmp.Compare(len(stagesOf[b]), len(stagesOf[a])), cmp.Compare(a.name, b.name))
+	}
+
+	for _, victim := range slices.SortedFunc(maps.Keys(stagesOf), commonFirst) {
+		// The other target has more happen to it, and gets the same kinds of request.
+		if strings.Contains(victim.name, rest) {
+			continue
+		}
+
+		at := slices.IndexFunc(all, func(s schedule) bool {
+			return !slices.ContainsFunc(stagesOf[victim], func(stage int) bool { return s[stage] != call{} })
+		})
+		if at < 0 {
+			at = len(all)
+			all = append(all, make(schedule, len(life)))
+		}
+		for _, stage := range stagesOf[victim] {
+			all[at][stage] = victim
+		}
+	}
+	return all
+}
+
+// live returns the stages in which each call was sent.
+func live(t *testing.T, victims schedule, lasting bool) map[call][]int {
+	stagesOf := map[call][]int{}
 	brokers := startBrokers(t)
 	synctest.Test(t, func(t *testing.T) {
+		faults := &injector{lasting: lasting, seen: map[call]bool{}}
 		w := newWorld(t, brokers, faults)
-		for _, s := range life {
+		for i, s := range life {
+			// A stage without a victim keeps the previous one, which an earlier fault may have delayed until then.
+			faults.victim = cmp.Or(victims[i], faults.victim)
 			w.stage = s.name
 			s.begin(w)
 			w.finish(s)
+
+			for sent := range faults.seen {
+				stagesOf[sent] = append(stagesOf[sent], i)
+			}
+			clear(faults.seen)
 		}
 	})
+	return stagesOf
 }
 
 // finish reconciles until a stage is over. The fault begins with the stage.
