@@ -371,3 +371,23 @@ func TestAnEditFindsALaterQueueWithoutAClassWhereItIsNoRelay(t *testing.T) {
 		t.Errorf("with a class for it, the plan moves %v", got)
 	}
 }
+
+func TestALaterQueueWithAHomeOfItsOwnDoesNotBlockAPlan(t *testing.T) {
+	for _, kind := range []broker.QueueType{broker.Quorum, broker.Stream} {
+		r := newRetired(t)
+		r.s.Spec.SourceRetention = nil
+		for name, c := range r.clusters {
+			q := broker.Queue{VHost: "/", Name: "a.later", Type: kind, Durable: true, Consumers: new(int64(1))}
+			if name != "n/b" {
+				q.Type = broker.Quorum
+				q.Policy = new(relay.Owner(r.s) + "0123456789abcdef-relay")
+			}
+			c.Has.Queues = append(c.Has.Queues, q)
+		}
+
+		r.s.Spec.Classes[0].Name = "renamed"
+		if plan := r.approve(); slices.ContainsFunc(plan.Queues, func(q split.Queue) bool { return q.Name == "a.later" }) {
+			t.Errorf("the plan lists the %s queue", kind)
+		}
+	}
+}

@@ -150,7 +150,28 @@ func (e *editor) findHome(q *resident) bool {
 			q.has = cmp.Or(q.has, copies[key])
 		}
 	}
-	return q.has != nil && q.movable()
+	return q.has != nil && q.movable() && !e.livesApart(q)
+}
+
+// livesApart reports whether a later queue has a home of its own: a stream, or one that is consumed elsewhere than its class.
+// No edit moves it, so it stays out of the plan.
+func (e *editor) livesApart(q *resident) bool {
+	if q.planned != nil || q.was == nil {
+		return false
+	}
+
+	// In a cutover, the other cluster of the class is its home too.
+	ofClass := func(key string) bool {
+		inMove := key == q.was.Target || slices.Contains(e.approved.Relays.MoveOf(q.was.Name).Origins, key)
+		return key == q.home || (e.Busy[q.was.Name] && inMove)
+	}
+	for key, other := range e.copies[q.Object] {
+		isHome := !ofClass(key) && !ownership.IsRelay(other) && ownership.IsRelay(q.has)
+		if isHome || other.Type == broker.Stream {
+			return true
+		}
+	}
+	return false
 }
 
 // movable excludes streams, and the queues that a QueuePolicy has created on a target.
