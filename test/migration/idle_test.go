@@ -27,6 +27,10 @@ func TestVersionsOfASplitOfIdleQueues(t *testing.T) {
 			QueueType: v1alpha1.SplitToClassic})
 	}
 	m := layout{source: "4.1.3", target: "4.1.3", plugins: split.ShovelPlugins}.start(t, "idle", classes...)
+	for _, b := range m.brokers { // each has a copy of every queue
+		_, err := b.Run("rabbitmqctl", "set_vm_memory_high_watermark", "absolute", "4GiB")
+		must(t, err)
+	}
 	from := newTenant(t, m.brokers[source], "idle")
 	must(t, from.api.PermitAll(t.Context(), m.brokers[source].Username, from.vhost))
 
