@@ -36,18 +36,7 @@ It reads the administrator's Secret, and reaches the nodes by port forwarding.
 	}, func(command *cobra.Command, a access, c *v1alpha1.WorkloadCluster) error {
 		ctx, closeForwards := context.WithCancel(command.Context())
 		defer closeForwards()
-		var admin corev1.Secret
-		if err := a.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: desired.AdminSecretName(c.Name)}, &admin); err != nil {
-			return fmt.Errorf("read the administrator's credentials: %w", err)
-		}
-		pods, err := a.pods(ctx, c)
-		if err != nil {
-			return err
-		}
-		sampler, err := s.sampler(c, &admin, pods, func(pod corev1.Pod, port uint16) (string, error) {
-			open, err := a.forward(ctx, pod, 0, port)
-			return fmt.Sprintf("localhost:%d", open.port), err
-		})
+		sampler, err := s.reach(ctx, a, c)
 		if err != nil {
 			return err
 		}
@@ -55,6 +44,22 @@ It reads the administrator's Secret, and reaches the nodes by port forwarding.
 	})
 	flags.Add(command)
 	return command
+}
+
+// reach connects to a cluster as its administrator, by port forwards that end with the context.
+func (s session) reach(ctx context.Context, a access, c *v1alpha1.WorkloadCluster) (sample.Sampler, error) {
+	var admin corev1.Secret
+	if err := a.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: desired.AdminSecretName(c.Name)}, &admin); err != nil {
+		return sample.Sampler{}, fmt.Errorf("read the administrator's credentials: %w", err)
+	}
+	pods, err := a.pods(ctx, c)
+	if err != nil {
+		return sample.Sampler{}, err
+	}
+	return s.sampler(c, &admin, pods, func(pod corev1.Pod, port uint16) (string, error) {
+		open, err := a.forward(ctx, pod, 0, port)
+		return fmt.Sprintf("localhost:%d", open.port), err
+	})
 }
 
 // forwarder returns a local address that leads to a port of a pod.

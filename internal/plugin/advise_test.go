@@ -28,7 +28,7 @@ func TestAdviseTarget(t *testing.T) {
 	golden.Stored(t, []byte(`{metadata: {name: runtime, namespace: mq}, spec: {version: "4.3", connections: {maxPerNode: 900},
   resources: {limits: {cpu: 1500m, memory: 16Gi}}}}`), "../../config/crd/rabbitmq.warren.dev_workloadclusters.yaml", &c)
 	want := advise.Target{Cluster: "runtime", Namespace: "mq", CPUs: 1.5, MemoryBytes: 16 << 30, VolumeBytes: 10 << 30,
-		WALBytes: 512 << 20, MaxConnections: 900, Bound: map[string]bool{advise.AllNodes: false}}
+		WALBytes: 512 << 20, MaxConnections: 900, Bound: map[string]bool{advise.AllNodes: false}, FromSpec: true}
 	if got := sample.TargetOf(&c); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}

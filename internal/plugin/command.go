@@ -78,7 +78,7 @@ CLUSTER is a name from "kubectl get wlc". Every command uses your kubeconfig con
 		f.Hidden = f.Name != "namespace" && f.Name != "context" && f.Name != "kubeconfig"
 	})
 	root.AddCommand(s.statusCommand(), s.logsCommand(), s.manageCommand(), s.credentialsCommand(), s.approveCommand(),
-		s.restartCommand(), s.alsoOnSplit(s.pauseCommand(), true), s.alsoOnSplit(s.resumeCommand(), false), s.planCommand(),
+		s.restartCommand(), s.alsoOnSplit(s.pauseCommand(), true), s.alsoOnSplit(s.resumeCommand(), false), s.planCommand(), s.queueCommand(),
 		s.debugCommand(), s.adviseCommand(), s.backupCommand())
 	return root
 }

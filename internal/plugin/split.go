@@ -1,6 +1,7 @@
 package plugin
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -31,6 +32,23 @@ func (a access) split(ctx context.Context, name string) (*v1alpha1.ClusterSplit,
 		return nil, fmt.Errorf("namespace %s has no ClusterSplit %s: kubectl get csplit -A lists them all", a.namespace, name)
 	}
 	return s, err
+}
+
+// clustersOf returns the WorkloadClusters of a split that exist. One that the user may not read has no status.
+func (a access) clustersOf(ctx context.Context, s *v1alpha1.ClusterSplit) (clusters []v1alpha1.WorkloadCluster) {
+	for _, member := range split.Clusters(s) {
+		if member.ClusterRef == nil {
+			continue
+		}
+
+		c := v1alpha1.WorkloadCluster{}
+		key := client.ObjectKey{Namespace: cmp.Or(member.ClusterRef.Namespace, s.Namespace), Name: member.ClusterRef.Name}
+		if err := a.Get(ctx, key, &c); !apierrors.IsNotFound(err) {
+			c.Name = key.Name
+			clusters = append(clusters, c)
+		}
+	}
+	return clusters
 }
 
 // alsoOnSplit makes a command about a cluster set spec.paused of a ClusterSplit too.
@@ -110,11 +128,16 @@ func (s session) completeSplit(command *cobra.Command, args []string, _ string) 
 	return names, cobra.ShellCompDirectiveNoFileComp
 }
 
-// storedPlan also takes the name of a split alone.
-func (s session) storedPlan(ctx context.Context, name string) (*split.Plan, error) {
-	if bare, is := splitName(name); is {
-		name = bare
+// bareSplitName takes csplit/NAME, or the name alone.
+func bareSplitName(argument string) string {
+	if name, is := splitName(argument); is {
+		return name
 	}
+	return argument
+}
+
+func (s session) storedPlan(ctx context.Context, argument string) (*split.Plan, error) {
+	name := bareSplitName(argument)
 	a, err := s.open()
 	if err != nil {
 		return nil, err

@@ -84,7 +84,7 @@ func (a access) status(ctx context.Context, out io.Writer, subject, format strin
 		case err != nil:
 			return err
 		case format == output.Text:
-			return page.Split(out, s, now)
+			return page.Split(out, s, now, a.clustersOf(ctx, s)...)
 		}
 		s.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("ClusterSplit"))
 		s.ManagedFields = nil

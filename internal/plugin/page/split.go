@@ -19,8 +19,8 @@ import (
 	"github.com/warren-mq/warren/internal/base/shell"
 )
 
-// Split writes the status of a ClusterSplit for a terminal.
-func Split(into io.Writer, s *v1alpha1.ClusterSplit, now time.Time) error {
+// Split writes the status of a ClusterSplit and of its WorkloadClusters for a terminal.
+func Split(into io.Writer, s *v1alpha1.ClusterSplit, now time.Time, clusters ...v1alpha1.WorkloadCluster) error {
 	out, ready := &bytes.Buffer{}, condition(s.Status.Conditions, v1alpha1.ConditionReady)
 	rows := [][]string{
 		{"Split", fmt.Sprintf("%s/%s, %s old", s.Namespace, s.Name, duration.HumanDuration(now.Sub(s.CreationTimestamp.Time)))},
@@ -40,6 +40,7 @@ func Split(into io.Writer, s *v1alpha1.ClusterSplit, now time.Time) error {
 			rows = append(rows, []string{"Source", "no application uses it"})
 		}
 	}
+	splitAnswer(out, s, clusters)
 	table(out, rows...)
 	splitClasses(out, s, now)
 	splitBudgets(out, s)
@@ -48,7 +49,6 @@ func Split(into io.Writer, s *v1alpha1.ClusterSplit, now time.Time) error {
 		return c.Status == metav1.ConditionTrue || c.Message == ready.Message
 	}), now)
 	splitNotices(out, s)
-	fmt.Fprintf(out, "\nNext: %s\n", printable.Line(nextStep(s)))
 	return trimmed(into, out.String())
 }
 
@@ -132,13 +132,13 @@ func nextStep(s *v1alpha1.ClusterSplit) string {
 	case s.Status.ObservedGeneration != s.Generation:
 		return "wait for the operator to read the latest spec: " + call("status --watch")
 	case plan == nil || blockers(s) != nil:
-		return "fix what is named above: " + edit
+		return "fix what is named below: " + edit
 	case plan.Hash != s.Spec.ApprovedPlan:
 		return fmt.Sprintf("review the plan (%s), and approve it: %s %s", call("plan"), call("approve"), shell.Command(plan.Hash))
 	case s.Spec.Paused:
 		return call("resume")
 	case ready.Reason == v1alpha1.ReasonClientsMissing:
-		return "restart or fix the clients that are named above, or use a command above"
+		return "restart or fix the clients that are named below, or use a command below"
 	case ready.Reason == v1alpha1.ReasonRolledBack:
 		return "unset rollBack to move the class again: " + edit
 	case !is(v1alpha1.ConditionReady):
@@ -151,7 +151,7 @@ func nextStep(s *v1alpha1.ClusterSplit) string {
 func lastStep(s *v1alpha1.ClusterSplit, sourceEmpty bool) string {
 	switch {
 	case s.Status.Traffic != nil && len(s.Status.Traffic.Unconsumed) > 0:
-		return "start the consumers of the queues that are named above"
+		return "start the consumers of the queues that are named below"
 	case s.Spec.Source == v1alpha1.SplitSource{}:
 		return "nothing; keep this ClusterSplit"
 	case s.Spec.SourceRetention == nil:

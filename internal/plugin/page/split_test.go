@@ -60,3 +60,30 @@ func TestThePageOfASplitNamesTheNextStep(t *testing.T) {
 	shows("mail 120/s ? Awaited", `250/s from an unknown publisher on a to mail\x1b on b Remedy: point it at b`,
 		"Warning: jobs has a backlog", "Next: start the consumers")
 }
+
+func TestThePageOfASplitBeginsWithOneAnswer(t *testing.T) {
+	is := func(name string, status metav1.ConditionStatus, reason string) []metav1.Condition {
+		return []metav1.Condition{{Type: name, Status: status, Reason: reason, Message: "the cause"}}
+	}
+	ready := is(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady)
+	calm := is(v1alpha1.ConditionAlarmsClear, metav1.ConditionTrue, "")
+
+	for want, c := range map[string]struct{ ofSplit, ofCluster []metav1.Condition }{
+		"Messages flow. No WorkloadCluster has an alarm": {ready, calm},
+		"Messages flow. The load of a is unknown.":       {ready, nil},
+		"Messages flow. Cluster a is overloaded, and blocks its publishers: the cause.\nNext: find the cause: kubectl warren advise -n n a": {
+			ready, is(v1alpha1.ConditionAlarmsClear, metav1.ConditionFalse, v1alpha1.ReasonAlarm)},
+		"Some messages may not reach their consumers: the cause.": {
+			is(v1alpha1.ConditionRelaysHealthy, metav1.ConditionFalse, v1alpha1.ReasonRelaysDegraded), calm},
+		"Nothing has moved yet.": {nil, calm},
+	} {
+		s := &v1alpha1.ClusterSplit{Status: v1alpha1.ClusterSplitStatus{Conditions: c.ofSplit}}
+		cluster := v1alpha1.WorkloadCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "n", Name: "a"}}
+		cluster.Status.Conditions = c.ofCluster
+
+		var out strings.Builder
+		if err := Split(&out, s, time.Time{}, cluster); err != nil || !strings.HasPrefix(out.String(), want) {
+			t.Errorf("the page does not begin with %q (%v):\n%s", want, err, &out)
+		}
+	}
+}

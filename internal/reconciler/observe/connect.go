@@ -180,15 +180,21 @@ func (r Reader) readConnection(ctx context.Context, namespace, name string) (sec
 	case !found:
 		return secret{fault: fmt.Errorf("Secret %s of connectionSecretRef: %w", name, target.ErrNoSecret)}, nil
 	}
+	described, fault := ExternalTarget(&object)
+	return secret{target: described, fault: fault}, nil
+}
+
+// ExternalTarget returns the broker that a connection Secret describes.
+func ExternalTarget(object *corev1.Secret) (broker.Target, error) {
 	for _, key := range []string{keyManagementURI, keyUsername, keyPassword} {
 		if len(object.Data[key]) == 0 {
-			return secret{fault: fmt.Errorf("Secret %s has no %s: it needs managementUri, username and password, and ca.crt unless the system trusts "+
-				"the server's CA", name, key)}, nil
+			return broker.Target{}, fmt.Errorf("Secret %s has no %s: it needs managementUri, username and password, and ca.crt unless the system "+
+				"trusts the server's CA", object.Name, key)
 		}
 	}
 	hosts := hostsOf(strings.TrimSpace(string(object.Data[keyHosts])), string(object.Data[keyManagementURI]))
-	return secret{target: broker.Target{
-		Key:      namespace + "/" + name,
+	return broker.Target{
+		Key:      object.Namespace + "/" + object.Name,
 		URL:      strings.TrimSpace(string(object.Data[keyManagementURI])),
 		Username: string(object.Data[keyUsername]),
 		Password: string(object.Data[keyPassword]),
@@ -198,7 +204,7 @@ func (r Reader) readConnection(ctx context.Context, namespace, name string) (sec
 
 		AuthoritiesFile: strings.TrimSpace(string(object.Data[keyAuthorities])),
 		External:        true,
-	}}, nil
+	}, nil
 }
 
 // secure tells whether clients have to use TLS: what the Secret says, else the port does.

@@ -47,6 +47,11 @@ func DecodeRecord(packed []byte) (Record, error) { return record.Decode(packed) 
 // Owner begins the names of all that a split creates for its relays.
 func Owner(s *v1alpha1.ClusterSplit) string { return snapshot.Owner(s) }
 
+// NamesIn gives the names of what a split creates in a vhost.
+func NamesIn(s *v1alpha1.ClusterSplit, vhost string) snapshot.Names {
+	return snapshot.Names{Owner: Owner(s), VHost: vhost}
+}
+
 // Scratch is the prefix of the objects with which a split rehearses.
 func Scratch(s *v1alpha1.ClusterSplit) rehearsal.Prefix { return cutover.Scratch(s) }
 
