@@ -160,18 +160,9 @@ func (e *editor) livesApart(q *resident) bool {
 		return false
 	}
 
-	// In a cutover, the other cluster of the class is its home too.
-	ofClass := func(key string) bool {
-		inMove := key == q.was.Target || slices.Contains(e.approved.Relays.MoveOf(q.was.Name).Origins, key)
-		return key == q.home || (e.Busy[q.was.Name] && inMove)
-	}
-	for key, other := range e.copies[q.Object] {
-		isHome := !ofClass(key) && !ownership.IsRelay(other) && ownership.IsRelay(q.has)
-		if isHome || other.Type == broker.Stream {
-			return true
-		}
-	}
-	return false
+	// Only in a cutover is a queue of the class a relay at the home that the class has on record.
+	atHome := e.copies[q.Object][q.home]
+	return atHome != nil && ownership.IsRelay(atHome) && !e.Busy[q.was.Name]
 }
 
 // movable excludes streams, and the queues that a QueuePolicy has created on a target.
