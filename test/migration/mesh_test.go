@@ -74,6 +74,8 @@ type layout struct {
 	moreNodes int
 	// moreTargetNodes join the target of the only class.
 	moreTargetNodes int
+	// memory is the limit in the spec of each target; "" for the default.
+	memory string
 	// arguments are additional options of the broker of each cluster.
 	arguments map[string][]string
 	// front returns a broker as the operator is to see it; nil for as it is.
@@ -112,6 +114,9 @@ func (l layout) start(t *testing.T, namespace string, classes ...v1alpha1.SplitC
 		}
 		c := targetOf(namespace, class.Name, runs, l.plugins)
 		*c.Spec.Replicas += int32(l.moreTargetNodes)
+		if l.memory != "" {
+			c.Spec.Resources.Limits.Memory = resource.MustParse(l.memory)
+		}
 		m.start(class.Name, runs, network, l.plugins, l.arguments[class.Name]...)
 		kube := client.Client(lab.Kube)
 		if l.uncreated { // the cluster only gets its defaults
