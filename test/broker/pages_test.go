@@ -22,14 +22,14 @@ func testPages(t *testing.T, s *subject) {
 	})
 	const total = 1200
 	declareMany(t, client, vhost, total)
-	t.Run("G1-1200-queues-in-three-pages", func(t *testing.T) {
+	t.Run("G1-1200-queues-in-one-listing", func(t *testing.T) {
 		counted := 0
 		client := s.client(t, func(o *management.Options) { o.OnRequest = func(string, string) { counted++ } })
 		queues, err := client.Queues(context.Background(), vhost, broker.WithoutCounts)
 		must(t, err)
 		wantMany(t, queues, total)
-		// Three pages and the census; before 4.2 also both kinds of policies.
-		if counted > 6 {
+		// The first page and the whole list; before 4.2 also both kinds of policies.
+		if counted > 4 {
 			t.Errorf("%d requests for 1200 queues", counted)
 		}
 	})
@@ -55,7 +55,7 @@ func testPages(t *testing.T, s *subject) {
 	})
 	t.Run("G1-small-pages", func(t *testing.T) {
 		client := s.client(t, func(o *management.Options) { o.PageSize = 97 })
-		queues, err := client.Queues(context.Background(), vhost, broker.WithoutCounts)
+		queues, err := client.Queues(context.Background(), vhost, broker.WithStatistics)
 		must(t, err)
 		wantMany(t, queues, total)
 	})

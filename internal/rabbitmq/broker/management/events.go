@@ -14,7 +14,7 @@ func (c *client) EventOutlets(ctx context.Context) ([]broker.EventOutlet, error)
 		query: url.Values{"name": {broker.EventExchange}, "columns": {"vhost,name"}, "disable_stats": {"true"}}}
 
 	var outlets []broker.EventOutlet
-	for page, err := range pages[exchangeReply](ctx, c, listing, tolerant, maxSurveyed) {
+	for page, err := range pages[exchangeReply](ctx, c, listing, maxSurveyed) {
 		if err != nil {
 			return nil, err
 		}

@@ -3,7 +3,6 @@ package management
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"net/url"
 
@@ -13,77 +12,48 @@ import (
 // maxListed is the limit of queues in one vhost.
 const maxListed = 250_000
 
-// completeListing reads all queues of vhost without statistics. Pages that do not fit together are thrown away and
-// read anew. On a broker whose queues come and go faster than that, the last attempt asks for all in one answer,
-// which costs the broker more memory but is one moment's view; if that is too large, it is an error.
-func (c *client) completeListing(ctx context.Context, op, vhost string) ([]queueReply, error) {
-	query := url.Values{"disable_stats": {"true"}}
-	for attempt := 0; attempt <= c.options.Restarts; attempt++ {
-		items, err := c.consistentListing(ctx, op, vhost, query)
-		if err == nil {
-			return items, nil
-		}
-		if !errors.Is(err, errChanged) {
-			return nil, err
-		}
-	}
-	var items []queueReply
-	if err := c.get(ctx, op, at("queues").named(vhost), query, &items); err != nil {
+// listing reads the queues of a vhost without statistics, as of one moment. The broker would list them all again for each page, so a
+// list of several pages is read in one response.
+func (c *client) listing(ctx context.Context, op, vhost string, query url.Values) ([]queueReply, error) {
+	what := call{op: op, path: at("queues").named(vhost), query: query}
+
+	// Only the envelope of a page tells an empty vhost from the answer of a proxy.
+	first, err := readPage[queueReply](ctx, c, what, 1, maxListed)
+	if err != nil {
 		return nil, err
+	}
+	if len(*first.Items) == *first.Total {
+		return *first.Items, checkVHost(op, vhost, *first.Items)
+	}
+
+	var items []queueReply
+	if err := c.read(ctx, what, &items); err != nil {
+		return nil, err
+	}
+	if len(items) == 0 {
+		return nil, &broker.Error{Kind: broker.Unavailable, Op: op, Reason: fmt.Sprintf("the broker reports %d queues, and lists none", *first.Total)}
 	}
 	return items, checkVHost(op, vhost, items)
 }
 
-// consistentListing reads all pages once. errChanged means that they do not fit together.
-func (c *client) consistentListing(ctx context.Context, op, vhost string, query url.Values) (items []queueReply, err error) {
-	seen, total, several := map[string]bool{}, 0, false
-	for page, err := range pages[queueReply](ctx, c, call{op: op, path: at("queues").named(vhost), query: query}, strict, maxListed) {
-		if err = cmp.Or(err, checkVHost(op, vhost, page.Items)); err != nil {
-			return nil, err
-		}
-		for _, item := range page.Items {
-			seen[item.Name] = true
-		}
-		items, total, several = append(items, page.Items...), page.Total, several || page.Next > 0
+// totals returns the lengths that the queues report now. What it misses stays unknown.
+func (c *client) totals(ctx context.Context, op, vhost string) (map[string]queueReply, error) {
+	items, err := c.listing(ctx, op, vhost, withTotals())
+	if err != nil {
+		return nil, err
 	}
-	if len(items) != total || len(seen) != total {
-		return nil, errChanged
-	}
-	if several {
-		err = c.census(ctx, op, vhost, items)
-	}
-	return items, err
-}
 
-// census compares the pages with the names of all queues, read in one small answer: when one queue goes and another
-// comes between two pages, the totals stay equal and a queue at the border of the pages is missed.
-func (c *client) census(ctx context.Context, op, vhost string, items []queueReply) error {
-	var names []struct {
-		Name string `json:"name"`
-	}
-	query := url.Values{"disable_stats": {"true"}, "columns": {"name"}}
-	if err := c.get(ctx, op, at("queues").named(vhost), query, &names); err != nil {
-		return err
-	}
-	have := make(map[string]bool, len(items))
-	for _, item := range items {
-		have[item.Name] = true
-	}
-	for _, one := range names {
-		if !have[one.Name] {
-			return errChanged
-		}
-	}
-	if len(names) != len(items) {
-		return errChanged
-	}
-	return nil
-}
-
-// auxiliary reads a listing that only adds to queues already known: what it misses stays unknown.
-func (c *client) auxiliary(ctx context.Context, op, vhost string, query url.Values) (map[string]queueReply, error) {
 	known := map[string]queueReply{}
-	for page, err := range pages[queueReply](ctx, c, call{op: op, path: at("queues").named(vhost), query: query}, tolerant, maxListed) {
+	for _, item := range items {
+		known[item.Name] = item
+	}
+	return known, nil
+}
+
+// queueStatistics reads pages, because all statistics at once could raise the broker's memory alarm. What it misses stays unknown.
+func (c *client) queueStatistics(ctx context.Context, op, vhost string) (map[string]queueReply, error) {
+	known := map[string]queueReply{}
+	for page, err := range pages[queueReply](ctx, c, call{op: op, path: at("queues").named(vhost)}, maxListed) {
 		if err = cmp.Or(err, checkVHost(op, vhost, page.Items)); err != nil {
 			return nil, err
 		}

@@ -20,7 +20,7 @@ func filled(t *testing.T, version, vhost string, queues int) *brokertest.Server 
 	return server
 }
 
-// Case G1: 20,000 queues in three vhosts, complete, 500 at a time, over few connections.
+// Case G1: 20,000 queues in three vhosts, complete, over few connections.
 func TestTwentyThousandQueues(t *testing.T) {
 	for _, version := range []string{brokertest.V3, brokertest.V4} {
 		server := brokertest.New(t, version)
@@ -41,8 +41,8 @@ func TestTwentyThousandQueues(t *testing.T) {
 			if request.Method != http.MethodGet {
 				t.Errorf("a listing wrote: %+v", request)
 			}
-			if strings.Contains(request.Query, "page=") && !strings.Contains(request.Query, "page_size=500") {
-				t.Errorf("got %+v", request)
+			if strings.Contains(request.Query, "page=2") {
+				t.Errorf("the broker lists all queues for each page: %+v", request)
 			}
 		}
 	}
@@ -81,44 +81,6 @@ func onPage(server *brokertest.Server, n, times int, f func()) {
 	})
 }
 
-// Case G1: queues that come and go between two pages never make a listing that lacks one.
-func TestListingThatChangesIsReadAnew(t *testing.T) {
-	for name, change := range map[string]func(*brokertest.Server){
-		"one more": func(s *brokertest.Server) { s.AddQueue(broker.Queue{VHost: "v", Name: "aaa"}) },
-		"one less": func(s *brokertest.Server) { s.RemoveQueue("v", "q00000") },
-		"one goes and one comes, the total stays": func(s *brokertest.Server) {
-			s.RemoveQueue("v", "q00000")
-			s.AddQueue(broker.Queue{VHost: "v", Name: "zzz"})
-		},
-		"one comes in front and one goes behind, the total stays": func(s *brokertest.Server) {
-			s.AddQueue(broker.Queue{VHost: "v", Name: "aaa"})
-			s.RemoveQueue("v", "q00024")
-		},
-		"so many go that the page is out of range": func(s *brokertest.Server) {
-			for i := range 20 {
-				s.RemoveQueue("v", fmt.Sprintf("q%05d", i))
-			}
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			server := filled(t, brokertest.V4, "v", 25)
-			onPage(server, 2, 1, func() { change(server) })
-			got, err := clientOf(t, server, management.Options{PageSize: 10}).Queues(t.Context(), "v", broker.WithoutCounts)
-			if err != nil {
-				t.Fatal(err)
-			}
-			server.Observe(nil)
-			want, err := clientOf(t, server, management.Options{}).Queues(t.Context(), "v", broker.WithoutCounts)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if fmt.Sprint(names(got)) != fmt.Sprint(names(want)) {
-				t.Errorf("got %v, want %v", names(got), names(want))
-			}
-		})
-	}
-}
-
 func names(queues []broker.Queue) []string {
 	var out []string
 	for _, queue := range queues {
@@ -127,21 +89,24 @@ func names(queues []broker.Queue) []string {
 	return out
 }
 
-// Where queues never stop coming and going, the last attempt reads all in one answer; too large, it is an error.
-func TestListingThatNeverStandsStill(t *testing.T) {
+func TestAListingBeyondTheLimitIsAnError(t *testing.T) {
+	server := filled(t, brokertest.V4, "v", 50)
+	queues, err := clientOf(t, server, management.Options{PageSize: 10, MaxResponse: 6000}).Queues(t.Context(), "v", broker.WithoutCounts)
+	if broker.KindOf(err) != broker.Unavailable || queues != nil {
+		t.Errorf("got %d queues, %v", len(queues), err)
+	}
+}
+
+func TestAnEmptyAnswerAfterAFullPageIsNoListing(t *testing.T) {
 	server := filled(t, brokertest.V4, "v", 25)
-	n := 0
-	onPage(server, 2, 1000, func() { n++; server.AddQueue(broker.Queue{VHost: "v", Name: fmt.Sprintf("r%05d", n)}) })
-	queues, err := clientOf(t, server, management.Options{PageSize: 10, Restarts: 2}).Queues(t.Context(), "v", broker.WithoutCounts)
-	if err != nil || len(queues) != 25+n {
-		t.Errorf("got %d queues, %v, want %d", len(queues), err, 25+n)
-	}
-	if n != 3 {
-		t.Errorf("read %d times in pages, want 3", n)
-	}
-	_, err = clientOf(t, server, management.Options{PageSize: 10, Restarts: 1, MaxResponse: 6000}).Queues(t.Context(), "v", broker.WithoutCounts)
-	if broker.KindOf(err) != broker.Unavailable {
-		t.Errorf("too large: got %v", err)
+	server.Observe(func(request brokertest.Request) {
+		for i := 0; i < 25 && !strings.Contains(request.Query, "page="); i++ {
+			server.RemoveQueue("v", fmt.Sprintf("q%05d", i))
+		}
+	})
+
+	if queues, err := clientOf(t, server, management.Options{PageSize: 10}).Queues(t.Context(), "v"); broker.KindOf(err) != broker.Unavailable {
+		t.Errorf("got %d queues, %v", len(queues), err)
 	}
 }
 
@@ -150,7 +115,7 @@ func TestPartialListingIsAnError(t *testing.T) {
 	for _, status := range []int{http.StatusGatewayTimeout, http.StatusInternalServerError, http.StatusNotFound, http.StatusBadRequest} {
 		server := filled(t, brokertest.V4, "v", 25)
 		onPage(server, 2, 1, func() { server.FailNext(1, status) })
-		queues, err := clientOf(t, server, management.Options{PageSize: 10}).Queues(t.Context(), "v")
+		queues, err := clientOf(t, server, management.Options{PageSize: 10}).Queues(t.Context(), "v", broker.WithStatistics)
 		if broker.KindOf(err) != broker.Unavailable || queues != nil {
 			t.Errorf("status %d: got %d queues, %v", status, len(queues), err)
 		}

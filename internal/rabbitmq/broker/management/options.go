@@ -12,14 +12,12 @@ import (
 type Options struct {
 	// CallTimeout bounds one HTTP request with its answer; 0 means 10 s.
 	CallTimeout time.Duration
-	// ListTimeout bounds a whole listing with all its pages and restarts, and the deletion of a vhost; 0 means six times CallTimeout, and at least 60 s.
+	// ListTimeout bounds a whole listing with all its pages, and the deletion of a vhost; 0 means six times CallTimeout, and at least 60 s.
 	ListTimeout time.Duration
 	// MaxResponse bounds the body of one answer in bytes; 0 means 32 MiB. A page of 500 queues is under 1 MiB.
 	MaxResponse int64
 	// PageSize is the number of queues per page; 0 means 500, the most that the broker serves.
 	PageSize int
-	// Restarts is how often a listing that changed under the reader starts anew; 0 means 3.
-	Restarts int
 	// RuntimeRoots are what https addresses of Prometheus endpoints are checked against; nil means the system's.
 	RuntimeRoots *x509.CertPool
 	// Dial opens the connections, as through a tunnel; nil goes to the address itself.
@@ -53,9 +51,6 @@ func (o Options) withDefaults() Options {
 	}
 	if o.PageSize <= 0 || o.PageSize > maxPageSize {
 		o.PageSize = maxPageSize
-	}
-	if o.Restarts <= 0 {
-		o.Restarts = 3
 	}
 	if o.DialDirect == nil {
 		o.DialDirect = (&net.Dialer{KeepAlive: 30 * time.Second}).DialContext

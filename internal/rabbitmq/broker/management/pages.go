@@ -16,19 +16,6 @@ import (
 // maxSurveyed is the limit of objects in a list of statistics.
 const maxSurveyed = 10_000_000
 
-// mode decides what happens if a list changes between two pages.
-type mode int
-
-const (
-	// strict ends with errChanged if the total changes or a page is gone.
-	strict mode = iota
-	// tolerant continues, and ends without an error if a page is gone.
-	tolerant
-)
-
-// errChanged: the listing changed while it was read, so its pages do not fit together.
-var errChanged = errors.New("the listing changed while it was read")
-
 // pageReply is one page. Pointers tell a page from any other JSON object.
 type pageReply[T any] struct {
 	Items *[]T `json:"items"`
@@ -36,24 +23,19 @@ type pageReply[T any] struct {
 	Total *int `json:"total_count"`
 }
 
-// pages reads a list of at most limit objects, page by page.
-func pages[T any](ctx context.Context, c *client, what call, mode mode, limit int) broker.Pages[T] {
+// pages reads a list of at most limit objects, page by page. It can miss an object of a list that changes meanwhile.
+func pages[T any](ctx context.Context, c *client, what call, limit int) broker.Pages[T] {
 	return func(yield func(broker.Page[T], error) bool) {
-		total := 0
 		for number := 1; ; number++ {
 			reply, err := readPage[T](ctx, c, what, number, limit)
-			switch gone := number > 1 && outOfRange(err); {
-			case gone && mode == tolerant:
+			if number > 1 && outOfRange(err) {
 				return
-			case gone, (mode == strict && number > 1 && err == nil && *reply.Total != total):
-				err = errChanged
 			}
 			if err != nil {
 				yield(broker.Page[T]{}, err)
 				return
 			}
-			total = *reply.Total
-			page := broker.Page[T]{Items: *reply.Items, Total: total}
+			page := broker.Page[T]{Items: *reply.Items, Total: *reply.Total}
 			if number < *reply.Pages {
 				page.Next = number * c.options.PageSize
 			}
@@ -119,7 +101,7 @@ func (r *row[T]) UnmarshalJSON(text []byte) error {
 func paged[T any](ctx context.Context, c *client, what call) broker.Pages[T] {
 	return func(yield func(broker.Page[T], error) bool) {
 		seen := map[struct{ VHost, Name string }]bool{}
-		for rows, err := range pages[row[T]](ctx, c, what, tolerant, maxSurveyed) {
+		for rows, err := range pages[row[T]](ctx, c, what, maxSurveyed) {
 			page := broker.Page[T]{Total: rows.Total, Next: rows.Next}
 			for _, r := range rows.Items {
 				if r.reported && !seen[r.id] {

@@ -21,7 +21,7 @@ func (c *client) Queues(ctx context.Context, vhost string, options ...broker.Lis
 	ctx, cancel := context.WithTimeout(ctx, c.options.ListTimeout)
 	defer cancel()
 	op := listOp(vhost)
-	replies, err := c.completeListing(ctx, op, vhost)
+	replies, err := c.listing(ctx, op, vhost, url.Values{"disable_stats": {"true"}})
 	if err != nil {
 		return nil, err
 	}
@@ -56,7 +56,7 @@ func (c *client) addTotals(ctx context.Context, op, vhost string, queues []broke
 	if len(queues) == 0 {
 		return nil
 	}
-	totals, err := c.auxiliary(ctx, op, vhost, withTotals())
+	totals, err := c.totals(ctx, op, vhost)
 	if err != nil {
 		return err
 	}
@@ -79,7 +79,7 @@ func countTotals(queues []broker.Queue, totals map[string]queueReply) {
 
 // Depths implements broker.Fetcher.
 func (c *client) Depths(ctx context.Context, vhost string) (map[string]int64, error) {
-	totals, err := c.auxiliary(ctx, listOp(vhost), vhost, withTotals())
+	totals, err := c.totals(ctx, listOp(vhost), vhost)
 	if err != nil {
 		return nil, err
 	}
@@ -103,7 +103,7 @@ type statistics struct {
 
 func (s *statistics) get(ctx context.Context) (map[string]queueReply, error) {
 	if s.read == nil {
-		read, err := s.client.auxiliary(ctx, s.op, s.vhost, nil)
+		read, err := s.client.queueStatistics(ctx, s.op, s.vhost)
 		if err != nil {
 			return nil, err
 		}

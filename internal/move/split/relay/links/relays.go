@@ -112,6 +112,10 @@ func (r *Result) connect(l snapshot.Link, q *snapshot.Queue, s *snapshot.Site, o
 	case q.Home.Readable() && q.AtHome() == nil:
 		// The link cannot be mended before its queue is back.
 		r.Keep(q.VHost, l.Name)
+	case s.Readable() && q.On(s) == nil:
+		// The link is not down: its relay is yet to be declared, which takes many reconciles in a large split.
+		r.Keep(q.VHost, l.Name)
+		r.noteNotRunning(q, s)
 	case state.Running == nil:
 		// The cluster that runs it cannot be read, which is reported already.
 		r.Keep(q.VHost, l.Name)
