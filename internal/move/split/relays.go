@@ -157,6 +157,9 @@ func (r RelayRules) ExpectedEverywhere(queues []broker.Queue, bindings []broker.
 	return func(queue string) bool { return all || named[queue] }
 }
 
+// ManyQueues is the number of planned queues in a vhost above which its idle relays get no policies.
+const ManyQueues = 1000
+
 // CannotWait reports whether the arguments of a relay would act on the messages that wait for its link, or on its consumers.
 func CannotWait(relay *broker.Queue) bool {
 	hasTimers := relay.Arguments["x-message-ttl"] != nil || relay.Arguments["x-expires"] != nil

@@ -19,10 +19,45 @@ const atOnce = 8
 type run struct {
 	now   func() time.Time
 	began time.Time
-	// ready are the writes that wait for no other, in their order.
-	ready []*Write
+	// lanes have the writes that wait for no other, by their first broker.
+	lanes []*lane
 	// failed are the brokers that get no further write.
 	failed map[string]bool
+}
+
+// lane is the writes of one broker that may begin, in their order.
+type lane struct {
+	broker   string
+	ready    []*Write
+	underWay int
+}
+
+func (r *run) laneOf(w *Write) *lane {
+	name := ""
+	if len(w.brokers) > 0 {
+		name = w.brokers[0]
+	}
+
+	if at := slices.IndexFunc(r.lanes, func(l *lane) bool { return l.broker == name }); at >= 0 {
+		return r.lanes[at]
+	}
+	r.lanes = append(r.lanes, &lane{broker: name})
+	return r.lanes[len(r.lanes)-1]
+}
+
+func (r *run) release(w *Write) {
+	l := r.laneOf(w)
+	l.ready = append(l.ready, w)
+}
+
+// nextLane returns the least busy one with a write, so that thousands of writes to one broker do not hold up the others; nil for none.
+func (r *run) nextLane() (next *lane) {
+	for _, l := range r.lanes {
+		if len(l.ready) > 0 && (next == nil || l.underWay < next.underWay) {
+			next = l
+		}
+	}
+	return next
 }
 
 // Run executes the list once. It returns the failure of the earliest write that has one. A write that is left out is no failure.
@@ -30,27 +65,31 @@ func (l *List) Run(ctx context.Context, now func() time.Time) error {
 	r := &run{now: now, began: now(), failed: map[string]bool{}}
 	for _, w := range l.all {
 		if w.waitsFor == 0 {
-			r.ready = append(r.ready, w)
+			r.release(w)
 		}
 	}
 
 	ended := make(chan *Write)
 	underWay := 0
-	for underWay > 0 || len(r.ready) > 0 {
-		if underWay == atOnce || len(r.ready) == 0 {
-			r.end(<-ended)
+	for underWay > 0 || r.nextLane() != nil {
+		next := r.nextLane()
+		if underWay == atOnce || next == nil {
+			w := <-ended
+			r.laneOf(w).underWay--
 			underWay--
+			r.end(w)
 			continue
 		}
 
-		w := r.ready[0]
-		r.ready = r.ready[1:]
+		w := next.ready[0]
+		next.ready = next.ready[1:]
 		if !r.mayBegin(w) {
 			r.end(w)
 			continue
 		}
 
 		underWay++
+		next.underWay++
 		go func() {
 			w.execute(ctx)
 			ended <- w
@@ -84,7 +123,7 @@ func (r *run) end(w *Write) {
 	for _, next := range w.next {
 		next.waitsFor--
 		if next.waitsFor == 0 {
-			r.ready = append(r.ready, next)
+			r.release(next)
 		}
 	}
 }

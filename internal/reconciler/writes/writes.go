@@ -27,7 +27,7 @@ type Write struct {
 	failure   error
 }
 
-// Add adds a write. Among those that may begin, the earlier one goes first.
+// Add adds a write. Among those of a broker that may begin, the earlier one goes first.
 func (l *List) Add(send func(context.Context) error) *Write {
 	w := &Write{send: send}
 	l.all = append(l.all, w)

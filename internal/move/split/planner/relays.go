@@ -193,6 +193,8 @@ func (p *planner) existing(i int, queues []broker.Queue) {
 		case q == nil && definitions.Nature(there) == "" && !ownership.IsRelay(there) && !p.in.Relayed:
 			p.plan.Relays.Foreign = append(p.plan.Relays.Foreign, split.Object{VHost: there.VHost, Name: there.Name})
 		case p.keepsDelayed(i, there):
+		case q != nil && p.in.Relayed && len(v.queues) > split.ManyQueues:
+			// An idle relay gets its policy only after its first message.
 		case q != nil && relayOn(q, i) && used && !ownership.IsRelay(there):
 			v.block(q, split.RelayNameTaken, "on "+p.plan.Targets[i].Name)
 		}

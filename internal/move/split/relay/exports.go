@@ -11,6 +11,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/split/relay/links"
 	"github.com/warren-mq/warren/internal/move/split/relay/record"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
+	"github.com/warren-mq/warren/internal/move/split/relay/traffic"
 )
 
 // This file has what the controller needs of the parts, so that it imports only this package.
@@ -21,7 +22,7 @@ const (
 	// MostRecorded is how many exchanges, queues and bindings fit into a stored Record.
 	MostRecorded = record.MostEntries
 	// IdleAfter is how long a relay has to be unused to be reported as idle.
-	IdleAfter = links.IdleAfter
+	IdleAfter = traffic.IdleAfter
 )
 
 type (

@@ -71,7 +71,7 @@ func Next(in Input) Decision {
 		p.traffic.ReportStrays(v, out)
 	}
 	p.copies.ReportClassic(out)
-	p.budgets = budget.Divide(snap, memory.budget, p.copies, memory.links.Health, out)
+	p.budgets = budget.Divide(snap, memory.budget, p.copies, p.traffic, memory.links.Health, out)
 	p.subscribers = subscribers.Find(snap, memory.subscribers, p.copies, out)
 
 	// Decide the writes.

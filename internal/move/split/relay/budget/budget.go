@@ -13,6 +13,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/split/relay/effects"
 	"github.com/warren-mq/warren/internal/move/split/relay/record"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
+	"github.com/warren-mq/warren/internal/move/split/relay/traffic"
 )
 
 // Memory is what earlier decisions measured. Without it, the limits are read from the policies.
@@ -45,6 +46,7 @@ type Result struct {
 	snap     *snapshot.Snapshot
 	previous Memory
 	wanted   *copies.Result
+	used     *traffic.Result
 	health   map[string]link.Health
 	// spent are the clusters that have only the reserve of their budget left, and reported those whose overflow is a problem already.
 	spent, reported map[string]bool
@@ -52,7 +54,9 @@ type Result struct {
 }
 
 // Divide divides the budget of each cluster among its holders, and reports its use. health is that of the links at the previous decision.
-func Divide(snap *snapshot.Snapshot, previous Memory, wanted *copies.Result, health map[string]link.Health, out *effects.List) *Result {
+func Divide(snap *snapshot.Snapshot, previous Memory, wanted *copies.Result, used *traffic.Result, health map[string]link.Health,
+	out *effects.List,
+) *Result {
 	r := &Result{
 		Memory: Memory{holders: map[snapshot.Place]*holder{}, growth: map[string]gauge{}, pressure: map[string]pressure{},
 			delayed: map[snapshot.Place]bool{}, full: map[split.Object]fullness{}},
@@ -61,6 +65,7 @@ func Divide(snap *snapshot.Snapshot, previous Memory, wanted *copies.Result, hea
 		snap:       snap,
 		previous:   previous,
 		wanted:     wanted,
+		used:       used,
 		health:     health,
 		spent:      map[string]bool{},
 		reported:   map[string]bool{},

@@ -65,13 +65,23 @@ func (r *Result) holder(name string, s *snapshot.Site) *holder {
 	return cmp.Or(r.Memory.holders[s.Place(name)], &holder{})
 }
 
+// Buffers returns the relay and the outbox of a queue that need policies on a readable site.
+func (r *Result) Buffers(q *snapshot.Queue, s *snapshot.Site) []*broker.Queue {
+	buffers := r.wanted.RelayAndOutbox(q, s)
+	onlyRelay := len(buffers) == 1 && buffers[0].Name == q.Name
+	if onlyRelay && r.used.Dormant(q, s) {
+		return nil
+	}
+	return buffers
+}
+
 // addHolders remembers the holders of a site, and returns those that count for its budget.
 func (r *Result) addHolders(s *snapshot.Site) (counted []*holder) {
 	r.existing[s] = readOwnPolicies(s)
 	delayed := r.noteDelayed(s)
 
 	for _, q := range s.Parent.Queues {
-		for _, buffer := range r.wanted.RelayAndOutbox(q, s) {
+		for _, buffer := range r.Buffers(q, s) {
 			h := r.addHolder(s, buffer.Name, "queue "+q.String())
 			h.class = classOf(q)
 			h.delayed = delayed.reaching(q).peak(h.delayed)

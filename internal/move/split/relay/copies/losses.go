@@ -10,7 +10,7 @@ import (
 
 // mayBeLost reports whether an object that a site no longer lists can have gone with a node, an expired queue, or a return to older data.
 func (g *graph) mayBeLost(o object, s *snapshot.Site) bool {
-	if s.MayHaveLost(record.Replicated) || g.mayHaveLapsed(o.queue, s) {
+	if s.MayHaveLost(record.Replicated) || g.mayHaveLapsed(o.queue, s) || g.mayHaveExpired(o.queue, s) {
 		return true
 	}
 	onAllNodes := o.queue == "" && !o.unlisted
@@ -29,6 +29,19 @@ func (g *graph) mayBeLost(o object, s *snapshot.Site) bool {
 		host = entry.Copies[s.Key].Host
 	}
 	return s.MayHaveLost(host)
+}
+
+// mayHaveExpired reports whether a user's policy may have deleted an idle relay, before Warren gave that a policy of its own.
+func (g *graph) mayHaveExpired(queue string, s *snapshot.Site) bool {
+	q := g.vhost.Queue(queue)
+	if q == nil || !q.MayLackPolicies() || s == q.Home || !s.Readable() || q.AnyCopy() == nil {
+		return false
+	}
+
+	expires := func(kind snapshot.PolicyKind) bool {
+		return s.BasePolicy(kind, q.AnyCopy()).Definition["expires"] != nil
+	}
+	return expires(snapshot.Ordinary) || expires(snapshot.Operator)
 }
 
 func (g *graph) mayHaveLapsed(queue string, s *snapshot.Site) bool {

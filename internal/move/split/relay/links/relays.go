@@ -88,7 +88,7 @@ func (r *Result) forward(q *snapshot.Queue, s *snapshot.Site, out *effects.List)
 			strings.Join(split.ShovelPlugins, " and "))
 	}
 
-	if r.inDemand(q, s) {
+	if r.in.Traffic.InDemand(q, s) {
 		r.connect(l, q, s, out)
 	}
 }

@@ -47,7 +47,7 @@ func (w Writer) Write(s *snapshot.Site, additional []broker.Policy, out *effects
 func (w Writer) ordinaryPolicies(s *snapshot.Site, out *effects.List) []broker.Policy {
 	all := groups{}
 	for _, q := range s.Parent.Queues {
-		for _, buffer := range w.Copies.RelayAndOutbox(q, s) {
+		for _, buffer := range w.Budgets.Buffers(q, s) {
 			definition := Unlimited(snapshot.Ordinary, w.Copies.CopyOn(q, s), buffer.Type, s)
 			if buffer.Name == q.Name && showsCheckedLimit(q, s) {
 				definition[deliveryLimit] = movable.CheckedLimit
@@ -68,7 +68,7 @@ func (w Writer) ordinaryPolicies(s *snapshot.Site, out *effects.List) []broker.P
 func (w Writer) operatorPolicies(s *snapshot.Site) []broker.Policy {
 	all := groups{}
 	for _, q := range s.Parent.Queues {
-		for _, buffer := range w.Copies.RelayAndOutbox(q, s) {
+		for _, buffer := range w.Budgets.Buffers(q, s) {
 			definition := Unlimited(snapshot.Operator, w.Copies.CopyOn(q, s), buffer.Type, s)
 			all.add(q.Class, buffer.Name, link.ApplyTo(buffer.Type, s.Capabilities), definition)
 		}

@@ -136,7 +136,7 @@ func (p *placer) locate(name string) *Queue {
 	rules, shared := p.snap.classify(q.Object())
 	q.Stream = p.isStream(q)
 	for _, s := range v.Sites {
-		if s.Protected(q.On(s)) {
+		if s.Protected(q.On(s)) || (q.MayLackPolicies() && q.On(s) != nil) {
 			q.linked = append(q.linked, s.Key)
 		}
 	}

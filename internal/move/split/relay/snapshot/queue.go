@@ -102,6 +102,11 @@ func (q *Queue) RelayedTo(s, home *Site) bool {
 	return true
 }
 
+// MayLackPolicies reports whether only the plan tells its idle relays from other queues.
+func (q *Queue) MayLackPolicies() bool {
+	return q.Planned != nil && len(q.VHost.planned) > split.ManyQueues
+}
+
 // BackloggedRelays counts its relays that hold messages.
 func (q *Queue) BackloggedRelays() int {
 	return len(q.VHost.SitesWhere(func(s *Site) bool { return q.Relayed(s) && HasMessages(q.On(s)) }))
