@@ -3,6 +3,7 @@ package plugin
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -85,5 +86,26 @@ func TestTheQueueCommandShowsWhereMessagesWait(t *testing.T) {
 	plan.WithoutQueues = []string{"/", "billing"}
 	if _, err := page.QueueOf(s, plan, "", name); err == nil || !strings.Contains(err.Error(), "/, billing") {
 		t.Errorf("with two vhosts, the error is %v", err)
+	}
+}
+
+func TestTheQueueCommandKnowsIdleRelaysWithoutAPolicy(t *testing.T) {
+	s := &v1alpha1.ClusterSplit{Status: v1alpha1.ClusterSplitStatus{Classes: []v1alpha1.SplitClassStatus{{Name: "c", Home: v1alpha1.HomeTarget}}}}
+	plan := &split.Plan{Targets: []split.Sent{{Key: "n/a"}, {Key: "n/b"}}, Relays: &split.Relays{}}
+	for i := range split.ManyQueues + 1 {
+		plan.Queues = append(plan.Queues, split.Queue{VHost: "/", Name: fmt.Sprint(i), Class: "c", Target: "n/b", Relay: split.Everywhere})
+	}
+
+	q, err := page.QueueOf(s, plan, "", "7")
+	if err != nil {
+		t.Fatal(err)
+	}
+	readCopies(t.Context(), &q, func(context.Context, string) (queueReader, error) {
+		return &oneQueue{queue: &broker.Queue{Name: "7", Messages: new(int64)}}, nil
+	})
+
+	var out strings.Builder
+	if err := q.Text(&out); err != nil || !strings.Contains(out.String(), "wait on b.") {
+		t.Errorf("got %v\n%s", err, &out)
 	}
 }

@@ -34,6 +34,8 @@ type Copy struct {
 	Consumers     []broker.Consumer
 	// Shovels are all that the cluster runs in the vhost.
 	Shovels []broker.ShovelRun
+	// away: the status has the home of its class elsewhere, and idle relays of this vhost have no policy that shows them.
+	away bool
 }
 
 // QueueOf returns a queue whose copies are yet to be read. vhost may be "" if only one comes into question.
@@ -55,7 +57,32 @@ func QueueOf(s *v1alpha1.ClusterSplit, approved *split.Plan, vhost, name string)
 			q.Copies = append(q.Copies, Copy{Key: key, Cluster: approved.Source})
 		}
 	}
+
+	if home := plannedHome(s, approved, q.Object); home != "" {
+		for i := range q.Copies {
+			q.Copies[i].away = q.Copies[i].Key != home
+		}
+	}
 	return q, nil
+}
+
+// plannedHome returns the key of a queue's home if its idle relays may lack their policies; "" otherwise.
+func plannedHome(s *v1alpha1.ClusterSplit, plan *split.Plan, queue split.Object) string {
+	inVHost := slices.DeleteFunc(slices.Clone(plan.Queues), func(q split.Queue) bool { return q.VHost != queue.VHost || q.Relay == "" })
+	at := slices.IndexFunc(inVHost, func(q split.Queue) bool { return q.Name == queue.Name && q.Relay.HasOneHome() })
+	if at < 0 || len(inVHost) <= split.ManyQueues {
+		return ""
+	}
+
+	planned := &inVHost[at]
+	class := relay.Recorded(s, planned.Class)
+	switch {
+	case class == nil || planned.Fate == split.Stays:
+		return split.SourceKey
+	case class.Home == v1alpha1.HomeTarget:
+		return planned.Target
+	}
+	return plan.Relays.MoveOf(class.Name).Origin(planned)
 }
 
 // vhostsOfQueue returns those in which the plan has a queue of this name, or else all of the split.
@@ -95,11 +122,17 @@ func membersOf(plan *split.Plan) []string {
 
 // isHome goes by what the broker reports, and so also holds for a queue that no plan lists.
 func (c Copy) isHome() bool {
-	return c.Unreadable == nil && c.Queue != nil && !ownership.IsRelay(c.Queue) && !broker.IsPlaceholder(*c.Queue)
+	return c.Unreadable == nil && c.Queue != nil && !c.isRelay() && !broker.IsPlaceholder(*c.Queue)
 }
 
 func (c Copy) isRelay() bool {
-	return c.Unreadable == nil && c.Queue != nil && ownership.IsRelay(c.Queue)
+	if c.Unreadable != nil || c.Queue == nil || broker.IsPlaceholder(*c.Queue) {
+		return false
+	}
+
+	// A relay that is in use has its policy.
+	idle := len(c.users()) == 0
+	return ownership.IsRelay(c.Queue) || (c.away && idle)
 }
 
 func (c Copy) role() string {
