@@ -193,6 +193,8 @@ func (p *planner) names() []string {
 // vhost is one vhost of the source.
 type vhost struct {
 	*planner
+	// visiting are the queues that are relays on the cluster that is planned from.
+	visiting map[string]bool
 	has    topology.Vhost
 	router *topology.Router
 	// queues of the plan, in the order of has.Queues; at is their place by name.

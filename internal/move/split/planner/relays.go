@@ -195,6 +195,8 @@ func (p *planner) existing(i int, queues []broker.Queue) {
 		case p.keepsDelayed(i, there):
 		case q != nil && p.in.Relayed && len(v.queues) > split.ManyQueues:
 			// An idle relay gets its policy only after its first message.
+		case q != nil && v.visiting[q.Name]:
+			// It is in use on the cluster that has its consumers.
 		case q != nil && relayOn(q, i) && used && !ownership.IsRelay(there):
 			v.block(q, split.RelayNameTaken, "on "+p.plan.Targets[i].Name)
 		}
@@ -255,8 +257,10 @@ func (p *planner) concludeRelays() {
 // withoutRelays hides the policies that protect relays, so that a plan is the same before and after they exist.
 func (v *vhost) withoutRelays() {
 	ours := func(name *string) bool { return name != nil && ownership.OfName(*name) == ownership.Split }
+	v.visiting = map[string]bool{}
 	for i := range v.has.Queues {
 		if q := &v.has.Queues[i]; ours(q.Policy) || ours(q.OperatorPolicy) {
+			v.visiting[q.Name] = true
 			q.Policy, q.OperatorPolicy, q.EffectiveDefinition = nil, nil, nil
 		}
 	}

@@ -23,6 +23,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/split/relay/subscribers"
 	"github.com/warren-mq/warren/internal/move/split/relay/traffic"
 	"github.com/warren-mq/warren/internal/move/split/relay/vhosts"
+	"github.com/warren-mq/warren/internal/move/split/relay/visits"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
@@ -56,6 +57,7 @@ type Memory struct {
 	expiry      expiry.Memory
 	copies      copies.Memory
 	traffic     traffic.Memory
+	visits      visits.Memory
 	budget      budget.Memory
 	subscribers subscribers.Memory
 	links       links.Memory
@@ -158,6 +160,7 @@ func (p results) decision(snap *snapshot.Snapshot, out *effects.List) Decision {
 		expiry:      p.leases.Memory,
 		copies:      p.copies.Memory,
 		traffic:     p.traffic.Memory,
+		visits:      p.visits,
 		budget:      p.budgets.Memory,
 		subscribers: p.subscribers.Memory,
 		links:       p.links.Memory,

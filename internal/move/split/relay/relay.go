@@ -23,6 +23,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 	"github.com/warren-mq/warren/internal/move/split/relay/subscribers"
 	"github.com/warren-mq/warren/internal/move/split/relay/traffic"
+	"github.com/warren-mq/warren/internal/move/split/relay/visits"
 )
 
 // results are the results of one decision.
@@ -32,6 +33,7 @@ type results struct {
 	copies      *copies.Result
 	holds       holds.Result
 	traffic     *traffic.Result
+	visits      visits.Memory
 	retirement  retirement.Result
 	budgets     *budget.Result
 	subscribers *subscribers.Result
@@ -68,8 +70,8 @@ func Next(in Input) Decision {
 	reportUnreadable(snap, out)
 	for _, v := range snap.VHosts {
 		reportUnrelayed(v, out)
-		p.traffic.ReportStrays(v, out)
 	}
+	p.visits = visits.Decide(snap, memory.visits, p.copies, p.traffic, out)
 	p.copies.ReportClassic(out)
 	p.budgets = budget.Divide(snap, memory.budget, p.copies, p.traffic, memory.links.Health, out)
 	p.subscribers = subscribers.Find(snap, memory.subscribers, p.copies, out)

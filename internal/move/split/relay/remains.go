@@ -84,7 +84,7 @@ func remains(snap *snapshot.Snapshot, c *Cluster) []string {
 
 	moved := func(q *broker.Queue) bool {
 		v := snap.VHost(q.VHost)
-		return v != nil && v.Queue(q.Name) != nil && v.Queue(q.Name).Class != nil
+		return v != nil && v.Queue(q.Name) != nil && v.Queue(q.Name).Class != nil && v.Queue(q.Name).Home.Cluster != c
 	}
 	return slices.Concat(split.Remains(clientsOf(c.Connections), queues, moved), feeders, unread)
 }

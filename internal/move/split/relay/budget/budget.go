@@ -50,7 +50,11 @@ type Result struct {
 	health   map[string]link.Health
 	// spent are the clusters that have only the reserve of their budget left, and reported those whose overflow is a problem already.
 	spent, reported map[string]bool
-	existing        map[*snapshot.Site]ownPolicies
+	// accounts are those of the clusters that have a budget, by key.
+	accounts map[string]account
+	// visitors counts the visiting queues of each cluster.
+	visitors map[string]int
+	existing map[*snapshot.Site]ownPolicies
 }
 
 // Divide divides the budget of each cluster among its holders, and reports its use. health is that of the links at the previous decision.
@@ -67,6 +71,8 @@ func Divide(snap *snapshot.Snapshot, previous Memory, wanted *copies.Result, use
 		wanted:     wanted,
 		used:       used,
 		health:     health,
+		accounts:   map[string]account{},
+		visitors:   map[string]int{},
 		spent:      map[string]bool{},
 		reported:   map[string]bool{},
 		existing:   map[*snapshot.Site]ownPolicies{},
@@ -77,6 +83,9 @@ func Divide(snap *snapshot.Snapshot, previous Memory, wanted *copies.Result, use
 	for _, v := range snap.VHosts {
 		for _, q := range v.Queues {
 			r.watchHome(q)
+			if q.Visiting() {
+				r.visitors[q.Home.Key]++
+			}
 		}
 	}
 
@@ -115,6 +124,9 @@ func (r *Result) divideCluster(c *snapshot.Cluster, specified int64, out *effect
 	}
 	a.bytes = cmp.Or(specified, byDefault)
 
+	if a.bytes > 0 {
+		r.accounts[c.Key] = a
+	}
 	if len(a.holders) == 0 {
 		return
 	}

@@ -175,8 +175,10 @@ func (r *Result) exempt(q *snapshot.Queue, s *snapshot.Site, h *holder) bool {
 	if isPreviousHome(q, s) {
 		return !h.drained && r.homeTakes(q, s)
 	}
-	fetchesDelayed := r.Memory.delayed[s.Place(q.Name)] && r.homeTakes(q, s)
-	return s == q.Home || isNextHome(q, s) || fetchesDelayed
+
+	// The usual home keeps the backlog of a visiting queue, as it would without the visit.
+	keepsBacklog := s == q.Usual || r.Memory.delayed[s.Place(q.Name)]
+	return s == q.Home || isNextHome(q, s) || (keepsBacklog && r.homeTakes(q, s))
 }
 
 // homeTakes reports whether nothing keeps the messages of a relay from its home. A new link has some time to start.

@@ -42,7 +42,8 @@ func (g *graph) readChanges() {
 // addEntry adds the next entry of an object. It also returns the sites on which an application has declared the object.
 func (g *graph) addEntry(o object) (entry *record.Entry, declaredOn []*snapshot.Site) {
 	previous := cmp.Or(g.recorded[o.id], &record.Entry{})
-	entry = &record.Entry{Want: previous.Want, Home: previous.Home, Apart: previous.Apart, Transient: o.transient, Copies: map[string]record.Copy{}}
+	entry = &record.Entry{Want: previous.Want, Home: previous.Home, Apart: previous.Apart, Visits: previous.Visits, Returning: previous.Returning,
+		Transient: o.transient, Copies: map[string]record.Copy{}}
 	g.entries[o.id] = entry
 
 	for _, s := range g.vhost.Sites {
@@ -116,7 +117,7 @@ func (g *graph) readQueue(q *snapshot.Queue) {
 	recordHosts(q, entry)
 	entry.Apart = q.Apart
 	if q.Class == nil {
-		entry.Home = q.Home.Key
+		entry.Home = q.Usual.Key
 	}
 	g.queues[q] = entry
 

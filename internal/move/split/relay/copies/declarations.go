@@ -70,7 +70,7 @@ func plannedClassic(q *snapshot.Queue) bool {
 
 // convert gives a queue of such a class its type on a site: classic where it comes from, and quorum elsewhere.
 func (r *Result) convert(q *snapshot.Queue, want broker.Queue, s *snapshot.Site) broker.Queue {
-	comesFromHere := s.Key == snapshot.Source || (q.Moves() && s.Key == q.From)
+	comesFromHere := s.Key == snapshot.Source || (s.Key == q.From && q.From != q.Class.Target)
 
 	switch {
 	case LaterClassic(q) && !r.staysClassic(q):
@@ -103,7 +103,7 @@ func becomesQuorum(q *snapshot.Queue) bool {
 	if q.Planned != nil {
 		return q.Planned.TargetType == broker.Quorum
 	}
-	return q.Home.Key == snapshot.Source
+	return q.Usual.Key == snapshot.Source
 }
 
 // staysClassic reports whether a classic queue with x-expires keeps its type, because declaring a quorum queue does not renew it. Only the

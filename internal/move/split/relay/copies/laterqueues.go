@@ -28,7 +28,7 @@ func classicCopy(q *snapshot.Queue) *broker.Queue {
 
 // LaterClassic reports whether a queue of a Quorum class is a later one that was declared without a type, or as classic.
 func LaterClassic(q *snapshot.Queue) bool {
-	later := q.Planned == nil && q.Home.Key != snapshot.Source
+	later := q.Planned == nil && q.Usual.Key != snapshot.Source
 	return later && converted(q) && classicCopy(q) != nil
 }
 

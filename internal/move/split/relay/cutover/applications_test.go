@@ -32,7 +32,7 @@ func TestAPollerIsClosedAndNeverSilentlyLeftBehind(t *testing.T) {
 	if polls(10 * time.Second); len(w.Last.Problems) != 1 {
 		t.Fatalf("the problems are %q", w.Last.Problems)
 	}
-	w.Reports("the relay of a.q on old is polled by connection poller")
+	w.Reports("connection poller of poller (user app) polls the relay of a.q on old")
 }
 
 func TestAnExclusiveConsumerIsClosedAlthoughItLocksTheLinkOut(t *testing.T) {

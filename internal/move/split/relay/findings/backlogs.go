@@ -55,7 +55,7 @@ func (r *Result) watchBacklogs(snap *snapshot.Snapshot, v *snapshot.VHost, previ
 	for _, q := range overdue {
 		if needsConsumer(q, deadLetters) {
 			r.Unconsumed = append(r.Unconsumed, fmt.Sprintf("%s has a backlog and no consumer on %s: point its consumers and its autoscaler at %s",
-				q, q.Home.Name, addressOf(snap, q)))
+				q, q.Home.Name, snap.AddressOf(q)))
 		}
 	}
 }

@@ -25,6 +25,10 @@ const (
 
 // remedy returns the smallest change that ends a crossing, and makes fewer messages cross.
 func (c *crossing) remedy(snap *snapshot.Snapshot, w flow.Window) string {
+	if c.queue.Visiting() {
+		return "point the consumers of these queues at " + snap.AddressOf(c.queue)
+	}
+
 	p := c.publisher
 	who := cmp.Or(p.name(), "the publishers of these queues")
 
@@ -34,7 +38,7 @@ func (c *crossing) remedy(snap *snapshot.Snapshot, w flow.Window) string {
 
 	heaviest := slices.MaxFunc(p.crossings, func(a, b *crossing) int { return cmp.Compare(a.rate, b.rate) })
 	if !p.consumes && !deadLetters && heaviest.rate > clearlyMore*p.local {
-		return "point " + who + " at " + addressOf(snap, heaviest.queue)
+		return "point " + who + " at " + snap.AddressOf(heaviest.queue)
 	}
 
 	for _, m := range c.moves(snap) {
@@ -46,15 +50,7 @@ func (c *crossing) remedy(snap *snapshot.Snapshot, w flow.Window) string {
 	if c.fansOut || deadLetters {
 		return fmt.Sprintf("put these queues into a class on %s, whose queues have the same messages", p.from.Name)
 	}
-	return "give " + who + " a second connection for these messages, to " + addressOf(snap, c.queue)
-}
-
-// addressOf names where the clients of a queue connect.
-func addressOf(snap *snapshot.Snapshot, q *snapshot.Queue) string {
-	if q.Class != nil && q.Class.Service {
-		return "Service " + split.ServiceName(snap.Split.Name, q.Class.Name)
-	}
-	return "cluster " + q.Home.Name
+	return "give " + who + " a second connection for these messages, to " + snap.AddressOf(c.queue)
 }
 
 // move is an edit that gives patterns to another class.

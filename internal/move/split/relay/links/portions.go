@@ -95,12 +95,22 @@ func (r *Result) deliverPortion(l snapshot.Link, q *snapshot.Queue, fit int64, o
 		}
 	}
 	r.Memory.portions[from.Place(q.Name)] = began
+}
 
-	reportPortions(q, from, fit, backlog, out)
+// roomOfVisitor returns how many messages of a relay fit into the cluster that its queue visits. crowded: its link could exceed that.
+func (r *Result) roomOfVisitor(q *snapshot.Queue, s *snapshot.Site) (fit int64, crowded bool) {
+	if !q.Visiting() || q.On(s) == nil {
+		return 0, false
+	}
+
+	room, known := r.in.Budgets.RoomOfVisitor(q, s)
+	backlog := snapshot.OrZero(q.On(s).Messages)
+	return min(room, backlog), known && room < max(backlog, 1)
 }
 
 // reportPortions reports a problem if messages have to wait, and a warning otherwise.
-func reportPortions(q *snapshot.Queue, from *snapshot.Site, fit, backlog int64, out *effects.List) {
+func reportPortions(q *snapshot.Queue, from *snapshot.Site, fit int64, out *effects.List) {
+	backlog := snapshot.OrZero(q.On(from).Messages)
 	report := out.Warn
 	if fit == unknownFit {
 		if backlog > 0 {

@@ -97,11 +97,19 @@ func (r *Result) forward(q *snapshot.Queue, s *snapshot.Site, out *effects.List)
 func (r *Result) connect(l snapshot.Link, q *snapshot.Queue, s *snapshot.Site, out *effects.List) {
 	state := r.stateOf(l, q, s)
 	fit, tight := fitting(q.Home.WithDefinition(q.AtHome()), q.On(s))
+	room, crowded := r.roomOfVisitor(q, s)
 
 	switch {
+	case crowded && (!tight || room < fit):
+		out.NeedLink(l.Ends())
+		r.deliverPortion(l, q, room, out)
+		out.Warn("the backlog of %s reaches its consumers on %s in portions, to stay within the relay budget there", q, q.Home.Name)
+		state.Running = nil // it pauses, and is not down
+		state.Doubtful = true
 	case tight:
 		out.NeedLink(l.Ends())
 		r.deliverPortion(l, q, fit, out)
+		reportPortions(q, s, fit, out)
 		state.Doubtful = true
 	case r.in.Budgets.LinkWouldOverspend(q, s):
 		out.Warn("the links from %s to %s are removed until the end of the %s, to keep %[1]s within its relay budget", s.Name,

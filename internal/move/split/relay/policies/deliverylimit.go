@@ -35,6 +35,8 @@ func (w Writer) liftDeliveryLimit(s *snapshot.Site, out *effects.List) {
 		next := s.AsHome(w.Copies.CopyOn(q, s))
 		switch limit := next.DefaultLimit(); {
 		case limit == movable.NoDefaultLimit:
+		case q.Visiting() && (limit == movable.LiftMasked || limit == movable.LiftLocked):
+			// That ends the visit.
 		case limit == movable.LiftMasked:
 			out.Block(q.Class, "queue %s would drop a message after %d deliveries: set delivery-limit (-1 for none) in operator "+
 				"policy %s on %s", q, *byDefault, next.OperatorPolicy.Name, s.Name)
@@ -90,6 +92,9 @@ func deleteUnusedLifts(s *snapshot.Site, out *effects.List) {
 
 // arrivesUnlimited reports whether a site is about to become the home of a queue that has had no default delivery limit.
 func arrivesUnlimited(q *snapshot.Queue, s *snapshot.Site) bool {
+	if usual := q.On(q.Usual); q.Visiting() {
+		return s == q.Home && usual != nil && q.Usual.AsHome(usual).DefaultLimit() == movable.NoDefaultLimit
+	}
 	if q.AtHome() == nil {
 		return q.Home == s && copies.LaterClassic(q)
 	}

@@ -13,10 +13,33 @@ func (s *Snapshot) entry(v *VHost, queue string) *record.Entry {
 	return s.Record.VHosts[v.Name][record.QueueID(queue)]
 }
 
-// KeptApart reports whether a queue was last recorded with a home of its own, although a class matches it.
+// KeptApart reports whether the links of a queue may lead elsewhere than to the home of its class.
 func (s *Snapshot) KeptApart(v *VHost, queue string) bool {
 	entry := s.entry(v, queue)
-	return entry != nil && entry.Apart
+	return entry != nil && (entry.Apart || entry.Visits != "" || entry.Returning)
+}
+
+// visited returns the home that the record has given a queue for now, or else its usual one.
+func (p *placer) visited(q *Queue) *Site {
+	entry := p.snap.entry(p.vhost, q.Name)
+	if entry == nil || entry.Visits == "" {
+		return q.Usual
+	}
+	return firstOr(p.vhost.SitesWhere(func(s *Site) bool { return s.Key == entry.Visits && p.snap.MayVisit(q, s) }), q.Usual)
+}
+
+// MayVisit reports whether a site could be the home of a queue for a while.
+func (s *Snapshot) MayVisit(q *Queue, site *Site) bool {
+	stays := !site.Gone && !site.Former && !s.Dismantles(site)
+	return stays && q.Reach.HasOneHome() && !q.Stream
+}
+
+// AddressOf names where the clients of a queue connect to reach its usual home.
+func (s *Snapshot) AddressOf(q *Queue) string {
+	if q.Class != nil && q.Class.Service {
+		return "Service " + split.ServiceName(s.Split.Name, q.Class.Name)
+	}
+	return "cluster " + q.Usual.Name
 }
 
 // isStream also holds while the stream's cluster does not respond, and until the relays of a deleted one are gone.

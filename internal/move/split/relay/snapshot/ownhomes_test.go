@@ -87,11 +87,6 @@ func TestALaterQueueStaysWithItsFirstConsumers(t *testing.T) {
 		"until it has consumers at the home of its class": {func(w *relaytest.World) {
 			w.On("a").Consumers["a.new"] = relaytest.App
 		}, inClass},
-		"and does not return to them": {func(w *relaytest.World) {
-			w.On("a").Consumers["a.new"] = relaytest.App
-			w.Pass(time.Minute)
-			delete(w.On("a").Consumers, "a.new")
-		}, inClass},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := relaytest.New(t, true)

@@ -155,6 +155,9 @@ func (p *placer) locate(name string) *Queue {
 	if q.Reach == split.SourceAndTarget && p.expected(name) {
 		q.Reach = split.Everywhere
 	}
+
+	q.Usual = q.Home
+	q.Home = p.visited(q)
 	return q
 }
 
@@ -181,6 +184,7 @@ func (q *Queue) join(c *Class) {
 		q.Home = q.SiteAt(c.Other(c.Home))
 		q.Away = q.SiteAt(c.Home)
 	}
+	q.Usual = q.Home
 }
 
 // consumersHaveMoved reports whether the consumers of a queue are gone from its home, and have come to the other cluster of its move.

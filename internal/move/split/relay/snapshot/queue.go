@@ -26,6 +26,8 @@ type Queue struct {
 	From string
 	// Home is where it is consumed. Away is the other cluster of its move; nil without a class.
 	Home, Away *Site
+	// Usual is its home unless it visits its consumers on another cluster.
+	Usual *Site
 	// Unconsumed: it dead-letters and has no consumer, so with a TTL it is a delay queue.
 	Unconsumed bool
 
@@ -67,7 +69,10 @@ func (q *Queue) ConsumersUnknown(s *Site) bool { return q.On(s) != nil && q.On(s
 func (q *Queue) LengthUnknown(s *Site) bool { return LengthUnknown(cmp.Or(q.On(s), s.Outbox(q.Name))) }
 
 // Moves reports whether it changes its cluster when its class does.
-func (q *Queue) Moves() bool { return q.Class != nil && q.From != q.Class.Target }
+func (q *Queue) Moves() bool { return q.Class != nil && q.From != q.Class.Target && !q.Visiting() }
+
+// Visiting reports whether its messages go to consumers on another cluster than its usual home.
+func (q *Queue) Visiting() bool { return q.Home != q.Usual }
 
 // Settled reports whether it is not in a cutover.
 func (q *Queue) Settled() bool { return !q.Moves() || q.Class.Settled() }

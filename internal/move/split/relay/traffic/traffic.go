@@ -162,6 +162,7 @@ func (r *Result) mayBeInUse(s *snapshot.Site) bool {
 	return slices.ContainsFunc(s.Parent.Queues, func(q *snapshot.Queue) bool {
 		awayFromHome := s != q.Home && q.On(s) != nil
 		passesMessagesOn := q.Relayed(s) || q.ExpiresOn(s) || q.Reach == split.LocalCopies
-		return awayFromHome && passesMessagesOn && !r.Unused(q, s)
+		visits := q.Visiting() && s == q.Home
+		return visits || (awayFromHome && passesMessagesOn && !r.Unused(q, s))
 	})
 }

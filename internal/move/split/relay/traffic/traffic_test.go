@@ -5,8 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/warren-mq/warren/internal/move/split"
-	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 	"github.com/warren-mq/warren/internal/move/split/relay/traffic"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
@@ -57,23 +55,4 @@ func TestWhatTheReadingsOfARelayShow(t *testing.T) {
 			t.Errorf("%s: the rate is %v, want %v", c.name, rate, c.rate)
 		}
 	}
-}
-
-func TestApplicationsThatMissMessagesAreNamed(t *testing.T) {
-	poll := func(w *relaytest.World) {
-		w.Queue("a", "a.q").PolledLately = true
-		w.Step()
-	}
-	relaytest.Run(t, []relaytest.Case{
-		{Name: "a poller without a connection", Want: "polled by a client that has disconnected since", Do: poll},
-		{Name: "several pollers", Want: "polled by one of the polling connections", Do: func(w *relaytest.World) {
-			w.Connect("a", broker.ClientConnection{Name: "first", Polls: 1})
-			w.Connect("a", broker.ClientConnection{Name: "second", Polls: 1})
-			poll(w)
-		}},
-		{Name: "the consumer of a delay queue", Want: "warning: delay queue a.q has consumers", Do: func(w *relaytest.World) {
-			w.Plan.Queues[0].Relay = split.LocalCopies
-			w.On(relay.Source).Consumers["a.q"] = relaytest.App
-		}},
-	})
 }
