@@ -98,9 +98,10 @@ func (c *cluster) read(now time.Time) *relay.Cluster {
 	v := &relay.VHost{Shovels: map[string]relay.Shovel{}, Vhost: &topology.Vhost{Capabilities: c.can, AlarmsKnown: true,
 		Queues: has.Queues, Exchanges: has.Exchanges, Bindings: has.Bindings, Placeholders: c.readPlaceholders(),
 		Policies: slices.Clone(c.policies[0]), OperatorPolicies: slices.Clone(c.policies[1])}}
+	v.Consumers = map[string][]broker.Consumer{}
 	for name, in := range c.contents {
-		if in.consumed {
-			v.Consumers = map[string][]broker.Consumer{name: {{User: "app"}}}
+		if in.consumed && c.queue(name) != nil {
+			v.Consumers[name] = []broker.Consumer{{User: "app"}}
 		}
 	}
 	for name, l := range maps.All(c.shovels) {

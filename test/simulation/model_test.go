@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -34,6 +35,8 @@ type model struct {
 	withoutServices bool
 	// crowded: the plan has no room for the links of bound queues either.
 	crowded bool
+	// deploys: consumers come and go on any cluster.
+	deploys bool
 	// edits is nil unless the classes are edited.
 	edits *edits
 }
@@ -103,6 +106,13 @@ func (m *model) Do(e Event) error {
 		c.connected = e.Verb == Connect
 	case CutOver, RollBack, Retire:
 		Edit(m.in.Split, e)
+	case Deploy:
+		m.deploy(e.To, e.Variant)
+	case DeclareQueue, DeleteQueue:
+		if m.deploys { // one broker cancels the consumers of a queue that is deleted
+			m.deploy(e.Name, 0)
+		}
+		c.Do(e)
 	case Rearrange:
 		m.rearrange(e.Variant)
 	default:
@@ -218,6 +228,7 @@ func (m *model) link(l relay.Link) {
 	inlet, binding := l.Inlet()
 	home := m.clusters[l.To]
 	delete(m.clusters[runner].shovels, l.Name)
+	m.checkDirections(l)
 	home.send(broker.Action{Verb: broker.DeclareExchange, Exchange: inlet})
 	if home.send(broker.Action{Verb: broker.Bind, Binding: binding}); slices.ContainsFunc(home.Bindings, same(binding)) {
 		m.clusters[runner].shovels[l.Name] = l
@@ -238,16 +249,22 @@ func (m *model) Settle() (err error) {
 	}
 	for range mostPolls {
 		moved := Moved(m.in.Split)
+		m.leavePreviousHomes()
 		if m.poll(); m.failure != nil {
 			return m.failure
 		}
-		if m.last.Settled() && m.run.Confirmed(m.last.Record) && len(m.last.Problems) == 0 && moved && m.in.Obstacle == "" &&
+		if m.last.Settled() && m.run.Confirmed(m.last.Record) && len(m.problems()) == 0 && moved && m.in.Obstacle == "" &&
 			(m.last.Left == 0 || m.run.Removed) && m.run.Compare(m) == nil {
 			return nil
 		}
 	}
 	return errors.Join(m.run.Compare(m), fmt.Errorf("the split does not settle: it waits for %q, and %q, with problems %q and classes %+v",
 		m.last.Pending, m.in.Obstacle, m.last.Problems, m.last.Classes))
+}
+
+// problems leaves out the consumers that their messages cannot follow, which the probes check.
+func (m *model) problems() []string {
+	return slices.DeleteFunc(slices.Clone(m.last.Problems), func(p string) bool { return strings.Contains(p, "it is a classic queue there") })
 }
 
 func (m *model) Probe(name string, all []Address) (map[Address][]string, error) {
@@ -286,7 +303,7 @@ func (m *model) follow(name, queue string, hops int) []string {
 			}
 		}
 	}
-	if name != m.home(queue) {
+	if !slices.Contains(m.outlets(queue), name) {
 		return []string{queue + " stranded on " + name}
 	}
 	return []string{queue}

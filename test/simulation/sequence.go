@@ -50,6 +50,8 @@ const (
 	Remove Verb = "is removed"
 	// LoseVolume has a node rejoin without its classic queues. Only the model has it.
 	LoseVolume Verb = "loses a volume"
+	// Deploy gives the queue To its consumers. Only the model has it.
+	Deploy Verb = "deploys the consumers of"
 	// Rearrange edits the classes. Only the model has it.
 	Rearrange Verb = "gets another layout"
 )

@@ -16,8 +16,12 @@ import (
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
 )
 
-// Lingers is how long a visit outlasts its consumers, so that their restart moves no backlog.
-const Lingers = 10 * time.Minute
+const (
+	// Lingers is how long a visit outlasts its consumers, so that their restart moves no backlog.
+	Lingers = 10 * time.Minute
+	// leavesWithin covers the rounds in which a cutover closes a consumer that keeps returning to the previous home.
+	leavesWithin = time.Minute
+)
 
 // Memory has the queues that are to change their home. Without it, each waits its time again.
 type Memory map[split.Object]wish
@@ -108,11 +112,11 @@ func (d *decider) wanted(q *snapshot.Queue) (site *snapshot.Site, consumed bool)
 	switch {
 	case d.uses(q, q.Usual), !homeUnknown && d.becameUnsafe(q):
 		return q.Usual, true
-	case mayBeUsedAtHome || !q.Settled(): // the consumers of a class in a cutover are on their way
+	case mayBeUsedAtHome:
 		return q.Home, true
 	}
 
-	candidates := q.VHost.SitesWhere(func(s *snapshot.Site) bool { return d.isStray(q, s) && d.obstacle(q, s) == "" })
+	candidates := q.VHost.SitesWhere(func(s *snapshot.Site) bool { return d.isStray(q, s) && !d.inCutover(q, s) && d.obstacle(q, s) == "" })
 	if len(candidates) > 0 {
 		return candidates[0], true
 	}
@@ -120,6 +124,17 @@ func (d *decider) wanted(q *snapshot.Queue) (site *snapshot.Site, consumed bool)
 		return q.Home, false
 	}
 	return q.Usual, false
+}
+
+// inCutover reports whether the consumers on a site have just come with their class, or are about to leave with it.
+func (d *decider) inCutover(q *snapshot.Queue, s *snapshot.Site) bool {
+	if q.Settled() || s != q.Away {
+		return false
+	}
+
+	census := d.snap.Record.Census[q.Class.Name]
+	closed := q.Class.Draining() && census != nil && !census.Closed.IsZero()
+	return !closed || d.snap.Age(census.Closed) < leavesWithin
 }
 
 // becameUnsafe reports whether a visited cluster has lost what made it fit, as by the edit of a policy.

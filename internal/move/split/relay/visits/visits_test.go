@@ -90,7 +90,7 @@ func TestAVisitSurvivesARestartAndIsReported(t *testing.T) {
 	}
 
 	lifts := func(p broker.Policy) bool {
-		return strings.HasPrefix(p.Name, policy.CarriedPrefix) && strings.Contains(p.Pattern, `a\.q`)
+		return strings.HasPrefix(p.Name, policy.CarriedPrefix) && strings.Contains(p.Pattern, queue)
 	}
 	if policies := w.On("b").OperatorPolicies; !slices.ContainsFunc(policies, lifts) {
 		t.Errorf("the visited queue has the default delivery limit: %v", policies)
