@@ -264,7 +264,7 @@ func (m *model) Settle() (err error) {
 
 // problems leaves out the consumers that their messages cannot follow, which the probes check.
 func (m *model) problems() []string {
-	return slices.DeleteFunc(slices.Clone(m.last.Problems), func(p string) bool { return strings.Contains(p, "it is a classic queue there") })
+	return slices.DeleteFunc(slices.Clone(m.last.Problems), func(p string) bool { return strings.Contains(p, "it is a classic queue on") })
 }
 
 func (m *model) Probe(name string, all []Address) (map[Address][]string, error) {

@@ -1,6 +1,7 @@
 package split
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -13,6 +14,7 @@ import (
 type Straddler struct {
 	Connection, User string
 	Classes          []string
+	Queues           []Object
 }
 
 func (s Straddler) String() string {
@@ -25,15 +27,17 @@ func (r RelayRules) SharedConnections(consumers map[Object][]broker.Consumer, cl
 	all := map[string]Straddler{}
 	for queue, list := range consumers {
 		for _, c := range list {
-			if class, known := classes[queue], all[c.Connection].Classes; class != "" && !c.Relay && c.Connection != "" &&
-				!slices.Contains(known, class) {
-				all[c.Connection] = Straddler{c.Connection, c.User, append(known, class)}
+			if classes[queue] == "" || c.Relay || c.Connection == "" {
+				continue
 			}
+			known := all[c.Connection]
+			all[c.Connection] = Straddler{c.Connection, c.User, append(known.Classes, classes[queue]), append(known.Queues, queue)}
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		s := all[name]
-		slices.Sort(s.Classes)
+		s.Classes = slices.Compact(slices.Sorted(slices.Values(s.Classes)))
+		slices.SortFunc(s.Queues, func(a, b Object) int { return cmp.Or(cmp.Compare(a.VHost, b.VHost), cmp.Compare(a.Name, b.Name)) })
 		if len(s.Classes) > 1 && slices.ContainsFunc(r.Classes, func(c RelayClass) bool { return c.Service && slices.Contains(s.Classes, c.Name) }) {
 			out = append(out, s)
 		}

@@ -244,6 +244,7 @@ const (
 	RelaysUnsupported    Code = "RelaysUnsupported"
 	ServiceUnusable      Code = "ServiceUnusable"
 	SharedConnection     Code = "SharedConnection"
+	ConnectionCrosses    Code = "ConnectionCrosses"
 	SubscribersSplit     Code = "SubscribersSplit"
 	TooManyRelays        Code = "TooManyRelays"
 )

@@ -45,7 +45,7 @@ func (d Departure) MovingClients() []*Use {
 		onlyPublishes := u.ConsumesNothing() && u.Polls == 0 && !u.CallsDirectly() && (!serves || !u.MayCallDirectly())
 		switch {
 		case d.Partial:
-			return d.spares(u, moving[u.Host], serves)
+			return d.spares(u, serves)
 		case d.Consumes(u):
 			return false
 		case u.Wire.Family() == broker.ProtocolStream, slices.ContainsFunc(u.Consumes, func(q *broker.Queue) bool { return d.Stays(q.Name) }):
@@ -57,11 +57,12 @@ func (d Departure) MovingClients() []*Use {
 	return out
 }
 
-// spares reports whether a partial departure leaves a connection alone. It closes the consumers of its queues, the publishers at their
-// addresses, and callers if it has a server.
-func (d Departure) spares(u *Use, besideConsumer, serves bool) bool {
+// spares reports whether a partial departure leaves a connection alone. No Service changes, so it closes only the consumers of its
+// queues, and callers if it has a server.
+func (d Departure) spares(u *Use, serves bool) bool {
 	stays := slices.ContainsFunc(u.Consumes, func(q *broker.Queue) bool { return !d.Moves(q.Name) && d.Stays(q.Name) })
-	return stays || !(d.owns(u) || (besideConsumer && u.ConsumesNothing() && !d.KeepsPublishers) || (serves && u.Calls()))
+	followsServer := serves && u.Calls()
+	return stays || (!d.owns(u) && !followsServer)
 }
 
 // turn puts callers before their servers: a request waits for its server in the queue, but the reply to a caller that has not moved is

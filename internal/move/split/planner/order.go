@@ -17,7 +17,7 @@ var noteOrder = []split.Code{
 	split.LocalDelayQueue, split.DelaysKept, split.DelayMayRestart,
 	// Applications or the move can stop working.
 	split.CutoverWaits, split.ClientsToCheck,
-	split.ConsumersChangeService, split.ClientsNeedRestart, split.SeparationAllowed, split.CallersMustFollow, split.RepliesDoNotCross, split.LimitIsTight, split.MessageSizeDiffers, split.ExchangeTypeUnverified,
+	split.ConnectionCrosses, split.ConsumersChangeService, split.ClientsNeedRestart, split.SeparationAllowed, split.CallersMustFollow, split.RepliesDoNotCross, split.LimitIsTight, split.MessageSizeDiffers, split.ExchangeTypeUnverified,
 	split.CallersUncertain, split.NewCallersFail, split.RetriesUnchecked, split.RetriesPermitted,
 	split.IsStream, split.LeftOut, split.MirrorsMoveSlowly,
 	// Queues have no replicas, or other settings than the plan intends.

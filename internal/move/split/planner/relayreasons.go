@@ -23,8 +23,11 @@ var relayMeanings = map[split.Code]meaning{
 		"ordering, so remove these settings, or set relays: Never. With relays, a queue with a single active consumer does not need ordering: Strict."},
 	split.ServiceUnusable: {split.AboutClasses, split.Blocks, "The Service of these classes could not lead to both the source and the target. Fix the named " +
 		"cause, or unset service."},
-	split.SharedConnection: {split.AboutObjects, split.Blocks, "These connections consume from two classes. A connection follows one Service, so it would " +
-		"leave the queues of the other class. Give the client one connection per class, or merge the classes."},
+	split.SharedConnection: {split.AboutObjects, split.Blocks, "These connections consume from two classes, and can be on the cluster of only one. The " +
+		"named queue cannot follow them, because some cluster would keep its messages less safely. Give the client one connection per class, " +
+		"or merge the classes."},
+	split.ConnectionCrosses: {split.AboutObjects, split.Notes, "These connections consume from two classes, and can be on the cluster of only one. The " +
+		"messages of the other class follow them there within a minute, and so cross clusters. One connection per class would save that."},
 	split.SubscribersSplit: {split.AboutExchanges, split.Blocks, "The exclusive or auto-delete queues of these exchanges would get only the messages that are " +
 		"published on their own cluster, because federation cannot serve them. Fix the named cause, make the queues durable, or put " +
 		"all queues of each exchange into one class."},

@@ -241,17 +241,7 @@ func (p *planner) concludeRelays() {
 	if excess := p.excess(); excess != "" {
 		p.find(split.TooManyRelays, excess)
 	}
-	classes, moving := map[split.Object]string{}, map[string]bool{}
-	for i := range p.plan.Queues {
-		if q := &p.plan.Queues[i]; q.Relay != "" && q.Fate != split.Stays && !p.from.reclassifies(q) {
-			classes[q.Object()], moving[q.Class] = q.Class, moving[q.Class] || !q.Unchanged
-		}
-	}
-	for _, shared := range r.SharedConnections(p.in.Source.Consumers, classes) {
-		if slices.ContainsFunc(shared.Classes, func(class string) bool { return moving[class] }) {
-			p.find(split.SharedConnection, shared.String())
-		}
-	}
+	p.judgeSharedConnections()
 }
 
 // withoutRelays hides the policies that protect relays, so that a plan is the same before and after they exist.

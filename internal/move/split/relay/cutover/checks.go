@@ -9,6 +9,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/movable"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
+	"github.com/warren-mq/warren/internal/move/split/relay/visits"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
 )
@@ -24,7 +25,7 @@ func (d *decider) obstacleToBegin(c *snapshot.Class) string {
 	return cmp.Or(earlier.Pending, missingDeadLetterQueue(c), schedule.Outside(d.snap.Split.Spec.Migration.Window, d.snap.Now), d.unservedClient(c))
 }
 
-// sharedConnection names a connection that also consumes from another class, and would stop doing so after the cutover.
+// sharedConnection names a connection that also consumes from another class, and whose messages could not follow it after the cutover.
 func (d *decider) sharedConnection(c *snapshot.Class) string {
 	consumers := map[split.Object][]broker.Consumer{}
 	classes := map[split.Object]string{}
@@ -38,11 +39,29 @@ func (d *decider) sharedConnection(c *snapshot.Class) string {
 	}
 
 	for _, shared := range d.snap.Plan.Relays.SharedConnections(consumers, classes) {
-		if slices.Contains(shared.Classes, c.Name) {
-			return shared.String()
+		if !slices.Contains(shared.Classes, c.Name) {
+			continue
+		}
+		for _, at := range shared.Queues {
+			q := d.snap.VHost(at.VHost).Queue(at.Name)
+			if why := cannotFollow(q, c); why != "" {
+				return fmt.Sprintf("%s, and the messages of %s cannot follow it, because %s", shared, q, why)
+			}
 		}
 	}
 	return ""
+}
+
+// cannotFollow returns why a queue could not have its consumers on both ends of the move of a class; "" if it could.
+func cannotFollow(q *snapshot.Queue, c *snapshot.Class) string {
+	target := q.VHost.Site(c.Target)
+	if !q.Reach.HasOneHome() {
+		return "each cluster has its own"
+	}
+	if q.Class == c {
+		return visits.LessSafe(q, q.Home, target)
+	}
+	return visits.LessSafe(q, target, q.Home)
 }
 
 // globalPrefetch names a consumer that the quorum queue on the target would reject.

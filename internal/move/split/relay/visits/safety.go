@@ -14,25 +14,32 @@ import (
 // keptKeys decide where a rejected message goes. A visited cluster has to have the same.
 var keptKeys = []string{"dead-letter-exchange", "dead-letter-routing-key", "dead-letter-strategy"}
 
-// obstacle returns why a readable site cannot be the home of a queue for a while; "" if it can. A shovel hands a message over as soon as
-// the queue there confirms it, so no link can spare it the risks of that queue.
+// obstacle returns why a readable site cannot be the home of a queue for a while; "" if it can.
 func (d *decider) obstacle(q *snapshot.Queue, s *snapshot.Site) string {
-	usual, there := q.On(q.Usual), q.On(s)
 	switch {
 	case q.Stream:
 		return "a stream stays on its cluster"
 	case !d.snap.MayVisit(q, s):
 		return s.Name + " cannot be its home"
+	}
+	return LessSafe(q, s, q.Usual)
+}
+
+// LessSafe returns how a site would keep a queue less safely than its home does; "" if it would not. A shovel hands a message over as
+// soon as the queue there confirms it, so no link can spare it the risks of that queue.
+func LessSafe(q *snapshot.Queue, s, home *snapshot.Site) string {
+	usual, there := q.On(home), q.On(s)
+	switch {
 	case usual == nil || there == nil:
-		return q.Usual.Name + " does not report how it keeps the queue"
+		return fmt.Sprintf("%s or %s does not report the queue", home.Name, s.Name)
 	case usual.Type == broker.Quorum && there.Type != broker.Quorum:
-		return "it is a classic queue there, and a quorum queue on " + q.Usual.Name
-	case replicas(there, s) < min(replicas(usual, q.Usual), split.QuorumCopies):
-		return "it has fewer replicas there than on " + q.Usual.Name
+		return fmt.Sprintf("it is a classic queue on %s, and a quorum queue on %s", s.Name, home.Name)
+	case replicas(there, s) < min(replicas(usual, home), split.QuorumCopies):
+		return fmt.Sprintf("it has fewer replicas on %s than on %s", s.Name, home.Name)
 	}
 
-	if key := riskierKey(usual, q.Usual, there, s); key != "" {
-		return fmt.Sprintf("its %s there differs from that on %s", key, q.Usual.Name)
+	if key := riskierKey(usual, home, there, s); key != "" {
+		return fmt.Sprintf("its %s on %s differs from that on %s", key, s.Name, home.Name)
 	}
 	return ""
 }

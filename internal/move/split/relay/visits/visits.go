@@ -4,6 +4,7 @@
 package visits
 
 import (
+	"slices"
 	"time"
 
 	"github.com/warren-mq/warren/internal/move/link"
@@ -13,6 +14,7 @@ import (
 	"github.com/warren-mq/warren/internal/move/split/relay/record"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 	"github.com/warren-mq/warren/internal/move/split/relay/traffic"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
 )
 
@@ -134,7 +136,19 @@ func (d *decider) inCutover(q *snapshot.Queue, s *snapshot.Site) bool {
 
 	census := d.snap.Record.Census[q.Class.Name]
 	closed := q.Class.Draining() && census != nil && !census.Closed.IsZero()
-	return !closed || d.snap.Age(census.Closed) < leavesWithin
+	if !closed {
+		return true
+	}
+
+	// A connection that has come back for the queues of another class will not leave.
+	staysForOthers := slices.ContainsFunc(s.Uses, func(u *split.Use) bool {
+		consumes := func(other *broker.Queue) bool { return other.Name == q.Name }
+		atHome := func(other *broker.Queue) bool {
+			return q.VHost.Queue(other.Name) != nil && q.VHost.Queue(other.Name).Home == s
+		}
+		return u.Opened > census.LastOpened && slices.ContainsFunc(u.Consumes, consumes) && slices.ContainsFunc(u.Consumes, atHome)
+	})
+	return !staysForOthers && d.snap.Age(census.Closed) < leavesWithin
 }
 
 // becameUnsafe reports whether a visited cluster has lost what made it fit, as by the edit of a policy.
