@@ -26,7 +26,7 @@ func (p *pass) publish(ctx context.Context, visits []*visit) (*status.Problem, e
 			endpoints = append(endpoints, users.Endpoint{Cluster: v.target.Cluster, Admin: v.admin})
 		}
 	}
-	endpoints, err := p.withTopologyEntry(ctx, endpoints)
+	endpoints, err := p.withEntries(ctx, endpoints)
 	if err != nil {
 		return nil, err
 	}
@@ -45,13 +45,16 @@ func (p *pass) publish(ctx context.Context, visits []*visit) (*status.Problem, e
 	return nil, p.writeSecrets(ctx, plan)
 }
 
-func (p *pass) withTopologyEntry(ctx context.Context, endpoints []users.Endpoint) ([]users.Endpoint, error) {
-	if !p.object.Spec.TopologyOperatorSecret {
-		return endpoints, nil
-	}
+// withEntries marks the endpoints of the Secrets that follow a split.
+func (p *pass) withEntries(ctx context.Context, endpoints []users.Endpoint) ([]users.Endpoint, error) {
 	splits, err := p.splits(ctx)
 	if err != nil {
 		return nil, err
+	}
+
+	endpoints = users.WithBindingEntry(p.object, endpoints, splits)
+	if !p.object.Spec.TopologyOperatorSecret {
+		return endpoints, nil
 	}
 	live, err := p.liveSecrets(ctx, nil)
 	return users.WithTopologyEntry(p.object, endpoints, splits, live[users.TopologyName(p.object)]), err

@@ -100,8 +100,8 @@ type Endpoint struct {
 	Cluster *v1alpha1.WorkloadCluster
 	Admin   *corev1.Secret
 
-	// topologyEntry is set by WithTopologyEntry.
-	topologyEntry bool
+	// topologyEntry is set by WithTopologyEntry, and bindingEntry by WithBindingEntry.
+	topologyEntry, bindingEntry bool
 }
 
 // SecretNames lists the Secrets that u publishes.
@@ -201,14 +201,18 @@ func secrets(u *v1alpha1.WorkloadUser, password string, endpoints []Endpoint) []
 		binding["virtual-host"] = u.Spec.VHosts[0].Name
 	}
 	out := []*corev1.Secret{secret(u, BindingName(u), login, binding)}
+	hasEntry := slices.ContainsFunc(endpoints, func(e Endpoint) bool { return e.bindingEntry && len(e.Admin.Data["host"]) > 0 })
 	for _, e := range endpoints {
 		if len(e.Admin.Data["host"]) == 0 {
 			continue
 		}
 		addressed := secret(u, stem(u, e.Cluster)+bindingSuffix, login, binding, e.address(userinfo, binding["virtual-host"]))
-		if addressed.Name == out[0].Name {
-			out[0] = addressed
-		} else {
+		ofClusterRef := addressed.Name == BindingName(u)
+		if e.bindingEntry || (ofClusterRef && !hasEntry) {
+			out[0] = addressed.DeepCopy()
+			out[0].Name = BindingName(u)
+		}
+		if !ofClusterRef {
 			out = append(out, addressed)
 		}
 		for _, name := range topologyNames(u, e, endpoints) {

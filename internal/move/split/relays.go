@@ -189,12 +189,17 @@ func RelayOf(q broker.Queue) broker.Queue {
 	return definitions.Retype(q, broker.Classic).Queue
 }
 
+// RelayPlugins are those that a target needs for links, events and temporary subscribers.
+func RelayPlugins() []string {
+	return slices.Concat(ShovelPlugins, []string{broker.EventPlugin}, FederationPlugins)
+}
+
 // AddPlugins adds the plugins that the relays of a plan need to a cluster that is about to be created from a template.
 func (p *Plan) AddPlugins(c *v1alpha1.WorkloadCluster) {
 	if p.Relays == nil {
 		return
 	}
-	for _, name := range slices.Concat(ShovelPlugins, []string{broker.EventPlugin}, FederationPlugins) {
+	for _, name := range RelayPlugins() {
 		if !slices.Contains(c.Spec.AllPlugins(), name) {
 			c.Spec.Plugins = append(c.Spec.Plugins, name)
 		}

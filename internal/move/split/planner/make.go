@@ -144,12 +144,21 @@ func (p *planner) targets() {
 		}
 		relayed := p.plan.Relays != nil
 		if relayed && lacksPlugins(t, split.ShovelPlugins) || !relayed && p.in.Options.Shovel && t.Plugins != nil && !split.HasAll(t.Plugins, split.ShovelPlugins) {
-			p.find(split.ShovelPluginMissing, name)
+			p.find(split.ShovelPluginMissing, name+" ("+strings.Join(p.lackingPlugins(t), ", ")+")")
 		}
 		if p.in.Options.Shovel || relayed {
 			p.find(split.ShovelRepublishes, name)
 		}
 	}
+}
+
+// lackingPlugins returns all that a target needs for the links of this plan, so that one edit is enough.
+func (p *planner) lackingPlugins(t split.Target) []string {
+	needed := split.ShovelPlugins
+	if p.plan.Relays != nil {
+		needed = split.RelayPlugins()
+	}
+	return except(needed, func(name string) bool { return slices.Contains(t.Plugins, name) })
 }
 
 // mostExamples of a finding.
@@ -195,8 +204,8 @@ type vhost struct {
 	*planner
 	// visiting are the queues that are relays on the cluster that is planned from.
 	visiting map[string]bool
-	has    topology.Vhost
-	router *topology.Router
+	has      topology.Vhost
+	router   *topology.Router
 	// queues of the plan, in the order of has.Queues; at is their place by name.
 	queues []*split.Queue
 	at     map[string]int

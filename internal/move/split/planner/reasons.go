@@ -75,8 +75,8 @@ var meanings = map[split.Code]meaning{
 	split.TargetUnusable: {split.AboutClusters, split.Blocks, "These targets do not exist or are unreachable. Until they respond, the plan relies on their " +
 		"spec or on assumptions."},
 	split.SourceIsTarget: {split.AboutClusters, split.Blocks, "The source is also listed as a target. Queues that stay on the source need no class."},
-	split.ShovelPluginMissing: {split.AboutClusters, split.Blocks, "These targets lack the plugins rabbitmq_shovel and rabbitmq_shovel_management, which move " +
-		"messages between clusters. Add both to each target's spec.plugins."},
+	split.ShovelPluginMissing: {split.AboutClusters, split.Blocks, "These targets lack plugins that move messages between clusters. Add all named ones to " +
+		"spec.plugins. With " + broker.EventPlugin + ", also set " + broker.KeyEventVHost + " to " + broker.PrivateEventVHost + " in spec.config."},
 	split.TooManyTogether: {split.AboutExchanges, split.Blocks, fmt.Sprintf("More than %d queues with the same target, or queues whose names total more than "+
 		"%d KB, share publishers through these exchanges or fencedUsers and would have to move at once. First give some of the queues "+
 		"their own exchange, or split the class and its users.", MostTogether, mostNames/1000)},

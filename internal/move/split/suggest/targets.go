@@ -96,7 +96,7 @@ func (s Suggestion) later() string {
 
 	class := s.Classes[0].Name
 	shipped, _ := s.pluginsOf(split.Target{}.Suppose().Capabilities)
-	plugins := slices.Concat(split.ShovelPlugins, split.FederationPlugins, []string{broker.EventPlugin}, shipped)
+	plugins := slices.Concat(split.RelayPlugins(), shipped)
 	slices.Sort(plugins)
 
 	return fmt.Sprintf(laterSteps, broker.NewestLine, v1alpha1.GroupVersion, class+"-next", plain(class), s.Targets.Nodes,
