@@ -163,7 +163,17 @@ func TestWhatRelaysCannotKeep(t *testing.T) {
 			code: split.DiffersOnTarget, example: "runtime.a (exists with type classic instead of quorum)", blocked: true},
 		"a relay that an application has declared again": {change: classicOnTarget(new("warren-0123456789ab-0123456789abcdef-relay")),
 			code: split.RelayRedeclared, example: "runtime.a on runtime (exists with type classic instead of quorum)"},
-		"one connection for two classes": {code: split.SharedConnection, blocked: true, example: "connection c of user u consumes from classes runtime and worker",
+		"one connection for two classes that keep their type": {code: split.ConnectionCrosses,
+			example: "connection c of user u consumes from classes runtime and worker",
+			change: func(in *split.Input) {
+				one := []broker.Consumer{{Connection: "c", User: "u"}}
+				in.Source.Consumers = map[split.Object][]broker.Consumer{{VHost: "/", Name: "runtime.a"}: one, {VHost: "/", Name: "worker.a"}: one}
+				for i := range in.Classes {
+					in.Classes[i].Service = true
+					in.Classes[i].QueueType = broker.Classic
+				}
+			}},
+		"one connection for two classes": {code: split.SharedConnection, blocked: true, example: "connection c of user u consumes from classes runtime and worker (runtime.a)",
 			change: func(in *split.Input) {
 				one := []broker.Consumer{{Connection: "c", User: "u"}}
 				in.Classes[0].Service, in.Source.Consumers = true, map[split.Object][]broker.Consumer{{VHost: "/", Name: "runtime.a"}: one, {VHost: "/", Name: "worker.a"}: one}

@@ -195,7 +195,7 @@ func TestFates(t *testing.T) {
 				in.Source.Has.Bindings = []broker.Binding{bind("calls", "runtime.a", "a"), bind("calls", "runtime.b", "b")}
 				in.Source.Shovels = []broker.Shovel{broker.ShovelOf("/", "s", map[string]any{"src-address": "/queue/elsewhere", "dest-address": "/exchanges/calls/b"})}
 			}},
-		{name: "no shovel there", queues: []broker.Queue{queue("runtime.a"), queue("worker.a")}, blocks: "ShovelPluginMissing worker (rabbitmq_shovel, rabbitmq_shovel_management)",
+		{name: "no shovel there", queues: []broker.Queue{queue("runtime.a"), queue("worker.a")}, blocks: "ShovelPluginMissing worker (rabbitmq_shovel_management)",
 			notes: "ShovelRepublishes runtime, worker",
 			change: func(in *split.Input) {
 				t := in.Targets["worker"]

@@ -12,8 +12,8 @@ type Entry struct {
 	Home string `json:"home,omitempty"`
 	// Apart: a class matches the queue, but Home applies.
 	Apart bool `json:"apart,omitempty"`
-	// Visits is the key of the cluster that is the home of a queue for now, because its consumers are there.
-	Visits string `json:"visits,omitempty"`
+	// Visits is the key of the cluster that is the home of a queue for now, because its consumers are there. That of the source is "".
+	Visits *string `json:"visits,omitempty"`
 	// Returning: a visit has ended, and some links may still lead there.
 	Returning bool `json:"returning,omitempty"`
 	// Copies by cluster key.

@@ -16,16 +16,16 @@ func (s *Snapshot) entry(v *VHost, queue string) *record.Entry {
 // KeptApart reports whether the links of a queue may lead elsewhere than to the home of its class.
 func (s *Snapshot) KeptApart(v *VHost, queue string) bool {
 	entry := s.entry(v, queue)
-	return entry != nil && (entry.Apart || entry.Visits != "" || entry.Returning)
+	return entry != nil && (entry.Apart || entry.Visits != nil || entry.Returning)
 }
 
 // visited returns the home that the record has given a queue for now, or else its usual one.
 func (p *placer) visited(q *Queue) *Site {
 	entry := p.snap.entry(p.vhost, q.Name)
-	if entry == nil || entry.Visits == "" {
+	if entry == nil || entry.Visits == nil {
 		return q.Usual
 	}
-	return firstOr(p.vhost.SitesWhere(func(s *Site) bool { return s.Key == entry.Visits && p.snap.MayVisit(q, s) }), q.Usual)
+	return firstOr(p.vhost.SitesWhere(func(s *Site) bool { return s.Key == *entry.Visits && p.snap.MayVisit(q, s) }), q.Usual)
 }
 
 // MayVisit reports whether a site could be the home of a queue for a while.

@@ -62,10 +62,10 @@ func Decide(snap *snapshot.Snapshot, previous Memory, wanted *copies.Result, use
 }
 
 func recordHome(entry *record.Entry, q *snapshot.Queue, home *snapshot.Site) {
-	hasVisited := entry.Visits != "" || entry.Returning
-	entry.Visits = ""
+	hasVisited := entry.Visits != nil || entry.Returning
+	entry.Visits = nil
 	if home != q.Usual {
-		entry.Visits = home.Key
+		entry.Visits = new(home.Key)
 	}
 
 	// A link from the usual home would otherwise look like a sign that the class has moved.
@@ -85,7 +85,7 @@ func (d *decider) nextHome(q *snapshot.Queue, out *effects.List) *snapshot.Site 
 	}
 
 	current := wish{cluster: site.Key, consumed: consumed, since: d.snap.Now}
-	if earlier := d.previous[q.Object()]; earlier.cluster == current.cluster && earlier.consumed == consumed {
+	if earlier, known := d.previous[q.Object()]; known && earlier.cluster == current.cluster && earlier.consumed == consumed {
 		current = earlier
 	}
 	d.next[q.Object()] = current

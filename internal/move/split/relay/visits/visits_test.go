@@ -183,3 +183,30 @@ func TestABacklogBeyondTheBudgetOfTheVisitedClusterArrivesInPortions(t *testing.
 		t.Errorf("the link takes %d messages of 1 MiB into a budget of 1 GiB", portion)
 	}
 }
+
+func TestAConnectionForTwoClassesKeepsBothThroughACutover(t *testing.T) {
+	for _, returnsTo := range []string{relay.Source, "a"} {
+		w := relaytest.New(t, true)
+		w.On(relay.Source).Policies = nil
+		for _, key := range []string{relay.Source, "a", "b"} {
+			w.Queue(key, "a.q").Type = broker.Quorum
+			w.Queue(key, "b.q").Type = broker.Quorum
+		}
+		w.Connect(relay.Source, broker.ClientConnection{Name: "monolith/1", Opened: 1}, "a.q", "b.q")
+		w.Settle()
+
+		w.CutOver()
+		w.Connect(returnsTo, broker.ClientConnection{Name: "monolith/2", Opened: 2}, "a.q", "b.q")
+		w.Pass(45 * time.Second)
+
+		name := w.Cluster(returnsTo).Name
+		if links := w.Links(); strings.Count(links, ">"+name) != 4 {
+			t.Errorf("with the connection on %s, the links are %s", name, links)
+		}
+
+		w.Pass(5 * time.Minute)
+		if !w.Last.Settled() || len(w.Last.Problems) > 0 {
+			t.Errorf("with the connection on %s, the classes are %+v, and the problems %q", name, w.Last.Classes, w.Last.Problems)
+		}
+	}
+}
