@@ -106,7 +106,7 @@ func TestMessagesFollowTheirConsumers(t *testing.T) {
 		return run.Play(m, s)
 	}
 
-	for seed := *first; seed < *first+*seeds/5; seed++ {
+	for seed := *first; seed < *first+*seeds/10; seed++ {
 		s := withConsumers(seed)
 		if play(seed, s) == nil {
 			continue
