@@ -54,7 +54,9 @@ func TestClusterSplitSchema(t *testing.T) {
 	namespace := newNamespace(t)
 	for _, c := range []refusal[*v1alpha1.ClusterSplit]{
 		{"plain", func(*v1alpha1.ClusterSplit) {}, ""},
-		{"no source", func(s *v1alpha1.ClusterSplit) { s.Spec.Source, s.Spec.Relays = v1alpha1.SplitSource{}, v1alpha1.RelaysAuto }, ""},
+		{"no source", func(s *v1alpha1.ClusterSplit) {
+			s.Spec.Source, s.Spec.Relays = v1alpha1.SplitSource{}, v1alpha1.RelaysAuto
+		}, ""},
 		{"no source and no relays", func(s *v1alpha1.ClusterSplit) {
 			s.Spec.Source, s.Spec.Relays = v1alpha1.SplitSource{}, v1alpha1.RelaysNever
 		},

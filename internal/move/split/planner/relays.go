@@ -183,6 +183,13 @@ func (v *vhost) elsewhere(q *split.Queue, has *broker.Queue) {
 	}
 }
 
+// isOwnCopy reports whether a queue on a target belongs to this split. An idle relay of a large vhost gets its policy only after its
+// first message, and a queue has none on the cluster that it visits.
+func (v *vhost) isOwnCopy(there *broker.Queue) bool {
+	mayLackPolicy := v.in.Relayed && len(v.queues) > split.ManyQueues
+	return ownership.IsRelay(there) || mayLackPolicy || v.visiting[there.Name]
+}
+
 // existing checks the queues that target number i has already.
 func (p *planner) existing(i int, queues []broker.Queue) {
 	for at := range queues {
@@ -193,11 +200,7 @@ func (p *planner) existing(i int, queues []broker.Queue) {
 		case q == nil && definitions.Nature(there) == "" && !ownership.IsRelay(there) && !p.in.Relayed:
 			p.plan.Relays.Foreign = append(p.plan.Relays.Foreign, split.Object{VHost: there.VHost, Name: there.Name})
 		case p.keepsDelayed(i, there):
-		case q != nil && p.in.Relayed && len(v.queues) > split.ManyQueues:
-			// An idle relay gets its policy only after its first message.
-		case q != nil && v.visiting[q.Name]:
-			// It is in use on the cluster that has its consumers.
-		case q != nil && relayOn(q, i) && used && !ownership.IsRelay(there):
+		case q != nil && relayOn(q, i) && used && !v.isOwnCopy(there):
 			v.block(q, split.RelayNameTaken, "on "+p.plan.Targets[i].Name)
 		}
 	}
