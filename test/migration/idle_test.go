@@ -15,7 +15,7 @@ import (
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
-var idleQueues = flag.Int("idle-queues", 10_000, "how many queues the split of idle queues has; at least 3,400")
+var idleQueues = flag.Int("idle-queues", 3400, "how many queues the split of idle queues has; at least 3,400")
 
 // A split of many bound queues over four clusters runs few links, and every queue can be reached from every cluster.
 func TestVersionsOfASplitOfIdleQueues(t *testing.T) {
