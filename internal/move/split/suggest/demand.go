@@ -24,9 +24,12 @@ type demand struct {
 // light reports whether one CPU would do. RabbitMQ does not report how many its container may use.
 func (d demand) light() bool { return d.cpus <= 1 }
 
+// negligible reports whether even the smallest node could carry the load if all of it crossed clusters.
+func (d demand) negligible() bool { return d.cpus < 0.1 }
+
 func (d demand) String() string {
 	cpus := "less than 0.1"
-	if d.cpus >= 0.1 {
+	if !d.negligible() {
 		cpus = fmt.Sprintf("about %.1f", d.cpus)
 	}
 	return fmt.Sprintf("%s messages per second need %s CPUs on each node", numbers.Three(d.rate), cpus)

@@ -75,7 +75,8 @@ func divisionsOf(in Input, allQueues *graph, load rates) []division {
 	return divisions
 }
 
-// byLoad makes the busiest cluster as light as it can. It returns one class if no split is worthwhile.
+// byLoad makes the busiest cluster as light as it can. It returns one class if no split is worthwhile, unless crossings would
+// cost nothing to speak of.
 func byLoad(in Input, allQueues *graph) Suggestion {
 	in.Source.Traffic = in.Source.Traffic.WithDeadLetters(in.Source.Has.Queues, in.Source.Has.Bindings)
 	model := in.Source.Traffic
@@ -120,6 +121,11 @@ func byLoad(in Input, allQueues *graph) Suggestion {
 		}
 	}
 
+	if best == &unsplit && need.negligible() {
+		isolating := byCount(in, allQueues)
+		isolating.Basis = sentences(need.verdict(), "They divide the queues by number, because no split would add capacity.", uncertaintyOf(model))
+		return isolating
+	}
 	if best == &unsplit {
 		unsplit.Basis = sentences(unsplit.Basis, need.ofOneCluster(), uncertaintyOf(model))
 		return unsplit
