@@ -60,7 +60,7 @@ func TestTheGuideSplitsACluster(t *testing.T) {
 	}
 
 	g.wantPrinted(g.run("kubectl warren status csplit/split"), "Messages flow.")
-	g.wantPrinted(g.run("kubectl warren queue csplit/split "+springOrders.queue), "Its messages reach consumers on "+springOrders.class, "running, to ")
+	g.wantPrinted(g.run("kubectl warren queue csplit/split "+springOrders.queue), "Its messages reach consumers on "+springOrders.class, "relay")
 
 	outcome := g.run(allowFindings(g.next("kubectl warren advise")))
 	g.wantPrinted(outcome, "TRAFFIC OF "+springOrders.class, "TRAFFIC OF "+nodeNotify.class, adviceSummary)
