@@ -122,7 +122,8 @@ func membersOf(plan *split.Plan) []string {
 
 // isHome goes by what the broker reports, and so also holds for a queue that no plan lists.
 func (c Copy) isHome() bool {
-	return c.Unreadable == nil && c.Queue != nil && !c.isRelay() && !broker.IsPlaceholder(*c.Queue)
+	exists := c.Unreadable == nil && c.Queue != nil
+	return exists && !c.isRelay() && !broker.IsPlaceholder(*c.Queue)
 }
 
 func (c Copy) isRelay() bool {
@@ -159,7 +160,7 @@ func (c Copy) messages() *int64 {
 	for _, q := range []*broker.Queue{c.Queue, c.Outbox} {
 		switch {
 		case q == nil:
-		case q.Messages == nil || q.State == "down" || q.State == "crashed" || q.State == "stopped":
+		case q.Messages == nil || slices.Contains([]string{"down", "crashed", "stopped"}, q.State):
 			return nil
 		default:
 			sum += *q.Messages
@@ -234,7 +235,8 @@ func (q Queue) answer() string {
 	unreadable := q.clustersWhere(func(c Copy) bool { return c.Unreadable != nil })
 	unlinked := q.clustersWhere(func(c Copy) bool {
 		shovel, _ := q.linkOf(c)
-		return c.isRelay() && holds(c) && (shovel == nil || !relay.Shovel{State: shovel.State}.Runs())
+		runs := shovel != nil && relay.Shovel{State: shovel.State}.Runs()
+		return c.isRelay() && holds(c) && !runs
 	})
 	consumedAtHome := slices.ContainsFunc(q.Copies, func(c Copy) bool { return c.isHome() && consumed(c) })
 	check := Call("status", q.Split.Namespace, "csplit/"+q.Split.Name)
