@@ -47,7 +47,7 @@ func (m *model) leavePreviousHomes() {
 
 	for _, queue := range queues {
 		class := relay.Recorded(m.in.Split, queue[:1])
-		if class == nil {
+		if class == nil || m.run.Untouched.queue(queue) == nil {
 			continue
 		}
 
