@@ -111,3 +111,18 @@ func TestTheConnectionsOfADecisionAreClosed(t *testing.T) {
 		}
 	}
 }
+
+func TestAFailedClosingEndsItsWave(t *testing.T) {
+	first, second := &crowded{flaky: true}, &crowded{}
+	first.open.Store(501)
+	second.open.Store(1)
+	closing := &closer{
+		clusters: map[string]broker.Client{"a": first, "b": second},
+		progress: relay.Closing{Left: map[string][]string{"a": {"one"}, "b": {"two"}}},
+		now:      time.Now,
+	}
+
+	if err := closing.closeWave(t.Context(), 2, 1); err == nil || second.open.Load() != 1 {
+		t.Errorf("the failure is %v, and the other cluster has %d connections", err, second.open.Load())
+	}
+}

@@ -19,6 +19,11 @@ func TestAFollowedPermissionKeepsOnlyJustifiedGrants(t *testing.T) {
 			t.Errorf("%q keeps %q, want %q", write, got, want)
 		}
 	}
+
+	login.Permissions[0].Write = grant
+	if got := keptGrants(login, "v", ""); got != "" {
+		t.Errorf("an empty permission keeps %q, with which it would match every exchange", got)
+	}
 }
 
 func TestAFollowedUserIsNotQuoted(t *testing.T) {

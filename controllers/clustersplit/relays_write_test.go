@@ -7,6 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/execution"
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/move/split/relay/record"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
@@ -126,4 +129,24 @@ type slowDeclarations struct{ broker.Client }
 func (c slowDeclarations) PutQueue(ctx context.Context, q broker.Queue) error {
 	time.Sleep(20 * time.Millisecond)
 	return c.Client.PutQueue(ctx, q)
+}
+
+func TestACutoverBeginsOnlyAfterItsCensusIsStored(t *testing.T) {
+	for fails, want := range map[string]v1alpha1.CutoverPhase{"nothing": v1alpha1.CutoverSwitching, "apply": v1alpha1.CutoverSettled} {
+		s := someSplit()
+		s.Status.Classes = []v1alpha1.SplitClassStatus{{Name: "a", Home: v1alpha1.HomeSource, Phase: v1alpha1.CutoverSettled}}
+		out := &Relayed{Decision: relay.Decision{
+			Record:  recordOfExchanges(1),
+			Classes: []v1alpha1.SplitClassStatus{{Name: "a", Home: v1alpha1.HomeTarget, Phase: v1alpha1.CutoverSwitching}},
+		}}
+
+		k := newStorage(t)
+		k.fails = fails
+		m, _ := fakeMember(t, relay.Source)
+		_ = k.operator().writeRelays(t.Context(), s, &execution.Course{Plan: &split.Plan{}}, members{m}, followingDecision{unknown: errRefused}, out)
+
+		if got := out.Classes[0].Phase; got != want {
+			t.Errorf("when %s fails, the class is %s", fails, got)
+		}
+	}
 }
