@@ -88,7 +88,12 @@ func classOf(name string, rates map[int64]float64, ends []int64) class {
 }
 
 func mixedClasses(c *check) {
-	rates, ends := classRates(c.Histories)
+	// A relay keeps the history of a queue that has already moved to another cluster.
+	hasMoved := func(h History) bool {
+		q := c.queueByName[key{h.VHost, h.Queue}]
+		return q != nil && q.ofWarren()
+	}
+	rates, ends := classRates(slices.DeleteFunc(slices.Clone(c.Histories), hasMoved))
 	if len(rates) < 2 || len(ends) == 0 {
 		return
 	}

@@ -126,8 +126,8 @@ type Kernel struct {
 
 // History is the broker's record of a queue's publish counter.
 type History struct {
-	Queue  string
-	Points []broker.Point
+	VHost, Queue string
+	Points       []broker.Point
 }
 
 // AllNodes is a key of Target.Bound.

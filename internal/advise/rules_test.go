@@ -409,6 +409,10 @@ func ruleCases(t *testing.T) []ruleCase {
 			histories([]float64{100, 100, 100, 100, 100, 100, 100, 100}, []float64{0, 0, 0, 0, 0, 900, 900, 0}), "passed"},
 		{"mixed-classes", "a burst", v4, "healthy", histories([]float64{100, 200, 0, 100, 100, 100}, []float64{0, 0, 900, 0, 0, 0}),
 			"notice"},
+		{"mixed-classes", "a burst before its queue became a relay", v4, "healthy", func(o *advise.Observation, target *advise.Target) {
+			histories([]float64{100, 200, 0, 100, 100, 100}, []float64{0, 0, 900, 0, 0, 0})(o, target)
+			o.After.Queues = append(o.After.Queues, advise.Queue{Name: o.Histories[1].Queue, Policy: "warren-0123456789ab-0123456789abcdef-relay"})
+		}, "passed"},
 		{"mixed-classes", "a small burst", v4, "healthy",
 			histories([]float64{5000, 5000, 5000, 5000, 5000, 5000}, []float64{0, 0, 900, 0, 0, 0}), "passed"},
 	}...)

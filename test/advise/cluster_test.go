@@ -213,8 +213,7 @@ var mixedClasses = fault{rule: "mixed-classes", provoke: func(a *application) cu
 		a.must(l.lab.Kube.Create(a.lasting, split, client.FieldValidation("Strict")))
 		l.awaitCondition(split, v1alpha1.ConditionExecutable)
 		printed, _, _ := unstructured.NestedString(split.Object, "status", "plan", "hash")
-		edit(types.JSONPatchType, `[{"op": "replace", "path": "/spec/classes/0/target", "value": {"clusterRef": {"name": "target"}}},
-			{"op": "add", "path": "/spec/sourceRetention", "value": "0s"}]`)
+		edit(types.JSONPatchType, `[{"op": "replace", "path": "/spec/classes/0/target", "value": {"clusterRef": {"name": "target"}}}]`)
 		a.eventually(time.Minute, func() error {
 			l.awaitCondition(split, v1alpha1.ConditionExecutable)
 			hash, _, _ := unstructured.NestedString(split.Object, "status", "plan", "hash")
@@ -233,11 +232,6 @@ var mixedClasses = fault{rule: "mixed-classes", provoke: func(a *application) cu
 		})
 		l.on(1, "rabbitmqctl set_permissions -p "+a.vhost+" "+target.broker.Username+" .* .* .*")
 		target.handle(a.lasting, queue, 200, a.acknowledge)
-		draining, drained := context.WithCancel(a.lasting)
-		defer drained()
-		a.work(draining, queue)
 		l.awaitCondition(split, v1alpha1.ConditionMoved)
-		drained()
-		l.awaitCondition(split, v1alpha1.ConditionOldQueuesRemoved)
 	}
 }}

@@ -150,8 +150,7 @@ func TestThePrintedPatchGrowsAVolume(t *testing.T) {
 }
 
 // TestThePrintedSplitCreatesItsTarget applies the printed ClusterSplit, sizes its template as the remedy asks, and approves the plan.
-// A consumer empties the queue on the source, because the default strategy is Drain. The burst stays in that queue's history, so the
-// split deletes the queue without the default retention.
+// The burst stays in the history of the queue on the source, which becomes a relay.
 func TestThePrintedSplitCreatesItsTarget(t *testing.T) {
 	const namespace, rule, queue, burst = "e2e-advice-split", "mixed-classes", "reports.nightly", 9000
 	shareMachine(t, namespace)
@@ -163,8 +162,7 @@ func TestThePrintedSplitCreatesItsTarget(t *testing.T) {
 
 	name := strings.TrimSpace(runPrinted(t, "kubectl apply -o jsonpath={.metadata.name} -f -", remedy.Manifest))
 	kubectlIn(t, namespace, "patch", "clustersplit", name, "--type", "json", "-p", `[{"op": "add",
-		"path": "/spec/classes/0/target/template/spec/resources", "value": {"requests": {"cpu": "50m", "memory": "256Mi"}}},
-		{"op": "add", "path": "/spec/sourceRetention", "value": "0s"}]`)
+		"path": "/spec/classes/0/target/template/spec/resources", "value": {"requests": {"cpu": "50m", "memory": "256Mi"}}}]`)
 	kubectlIn(t, namespace, "patch", "clustersplit", name, "--type", "merge", "-p",
 		fmt.Sprintf(`{"spec": {"migration": {"quiet": %q}}}`, shortestQuiet.Duration))
 	split := &v1alpha1.ClusterSplit{}
@@ -176,18 +174,9 @@ func TestThePrintedSplitCreatesItsTarget(t *testing.T) {
 		return "", err
 	})
 	approvePlan(t, split)
-	eventually(t, patience, "the move waits for consumers", func(ctx context.Context) (string, error) {
-		err := k.Client.Get(ctx, client.ObjectKeyFromObject(split), split)
-		if said := condition(split, split.Status.Conditions, v1alpha1.ConditionMoved); !strings.Contains(said, queue) {
-			return said, err
-		}
-		return "", err
-	})
-	wantBacklog(t, r, burst, queue)
 	waitMoved(t, split, &split.Status.Conditions)
 	target := k.Rabbit(namespace, split.Status.Plan.Classes[0].Target)
-	publish(t, target, queue, advisedBacklog)
-	wantBacklog(t, target, advisedBacklog, queue)
+	wantBacklog(t, target, burst, queue)
 	awaitCure(t, r, rule, before)
 	flow.finish(t)
 	second.finish(t)

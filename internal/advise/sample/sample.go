@@ -271,7 +271,7 @@ func (o *session) histories(ctx context.Context) {
 	deadline := o.Now().Add(MaxListingTime)
 	for _, q := range busiest {
 		if points, err := o.API.PublishHistory(ctx, q.VHost, q.Name); err == nil && len(points) > 0 {
-			o.Histories = append(o.Histories, advise.History{Queue: q.Name, Points: points})
+			o.Histories = append(o.Histories, advise.History{VHost: q.VHost, Queue: q.Name, Points: points})
 		} else if !broker.IsNotFound(err) {
 			o.cover(advise.Histories, true, "the broker did not report the history of some queues")
 		}
