@@ -21,13 +21,16 @@ func (r *Reconciler) deletionWaits(ctx context.Context, s *v1alpha1.ClusterSplit
 		return false, err
 	}
 
-	var around execution.Surroundings
-	if around.NamespaceEnds, err = r.Reader.Terminating(ctx, s.Namespace); err != nil {
+	namespaceEnds, err := r.Reader.Terminating(ctx, s.Namespace)
+	if err != nil {
 		return false, err
 	}
-	if around.Gone, err = r.goneMembers(ctx, s, approved); err != nil {
+	gone, err := r.goneMembers(ctx, s, approved)
+	if err != nil {
 		return false, err
 	}
+
+	around := execution.Surroundings{NamespaceEnds: namespaceEnds, Gone: gone}
 	return execution.DeletionWaits(s, approved, around), nil
 }
 

@@ -24,12 +24,8 @@ func WithBindingEntry(u *v1alpha1.WorkloadUser, endpoints []Endpoint, splits []v
 	}
 
 	out := slices.Clone(endpoints)
-	for _, key := range preferred {
-		at := slices.IndexFunc(out, func(e Endpoint) bool { return e.key() == key })
-		if at >= 0 && !slices.Contains(retired, key) {
-			out[at].bindingEntry = true
-			break
-		}
+	if at := firstActive(out, preferred, retired); at >= 0 {
+		out[at].bindingEntry = true
 	}
 	return out
 }

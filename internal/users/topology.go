@@ -39,14 +39,21 @@ func WithTopologyEntry(u *v1alpha1.WorkloadUser, endpoints []Endpoint, splits []
 	}
 
 	out := slices.Clone(endpoints)
-	for _, key := range preferred {
-		at := slices.IndexFunc(out, func(e Endpoint) bool { return e.key() == key })
-		if at >= 0 && !slices.Contains(retired, key) {
-			out[at].topologyEntry = true
-			break
-		}
+	if at := firstActive(out, preferred, retired); at >= 0 {
+		out[at].topologyEntry = true
 	}
 	return out
+}
+
+// firstActive returns the index of the first preferred endpoint whose cluster is not retired; -1 for none.
+func firstActive(endpoints []Endpoint, preferred, retired []string) int {
+	for _, key := range preferred {
+		at := slices.IndexFunc(endpoints, func(e Endpoint) bool { return e.key() == key })
+		if at >= 0 && !slices.Contains(retired, key) {
+			return at
+		}
+	}
+	return -1
 }
 
 func (e Endpoint) key() string { return target.ClusterKey(e.Cluster.Namespace, e.Cluster.Name) }

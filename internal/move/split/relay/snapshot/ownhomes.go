@@ -16,7 +16,12 @@ func (s *Snapshot) entry(v *VHost, queue string) *record.Entry {
 // KeptApart reports whether the links of a queue may lead elsewhere than to the home of its class.
 func (s *Snapshot) KeptApart(v *VHost, queue string) bool {
 	entry := s.entry(v, queue)
-	return entry != nil && (entry.Apart || entry.Visits != nil || entry.Returning)
+	if entry == nil {
+		return false
+	}
+
+	travels := entry.Visits != nil || entry.Returning
+	return entry.Apart || travels
 }
 
 // visited returns the home that the record has given a queue for now, or else its usual one.
@@ -80,11 +85,13 @@ func (p *placer) consumedApart(q *Queue) *Site {
 	sites := p.vhost.SitesWhere(func(s *Site) bool {
 		if entry == nil {
 			// The consumers of a class in a cutover are on their way.
-			return q.Planned == nil && q.Settled() && s.Consumed(q.Name) && !s.Protected(q.On(s))
+			laterAndSettled := q.Planned == nil && q.Settled()
+			return laterAndSettled && s.Consumed(q.Name) && !s.Protected(q.On(s))
 		}
 
 		abandoned := s.Gone || (p.snap.Retires(s.Cluster) && !s.Consumed(q.Name))
-		return entry.Apart && s.Key == entry.Home && s != q.Home && !abandoned
+		recorded := entry.Apart && s.Key == entry.Home
+		return recorded && s != q.Home && !abandoned
 	})
 	return firstOr(sites, nil)
 }

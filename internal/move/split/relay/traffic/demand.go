@@ -41,7 +41,10 @@ func (r *Result) InDemand(q *snapshot.Queue, s *snapshot.Site) bool {
 // Dormant reports whether a relay on a readable site does without its policies until it is used. The broker matches all queues of a vhost
 // against all patterns whenever a policy changes, which would take minutes with thousands of names.
 func (r *Result) Dormant(q *snapshot.Queue, s *snapshot.Site) bool {
-	if !q.MayLackPolicies() || r.InDemand(q, s) || q.HasLink(s, q.Home) || s.Consumed(q.Name) {
+	if !q.MayLackPolicies() {
+		return false
+	}
+	if inUse := r.InDemand(q, s) || q.HasLink(s, q.Home) || s.Consumed(q.Name); inUse {
 		return false
 	}
 
