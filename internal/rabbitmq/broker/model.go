@@ -77,6 +77,8 @@ type Queue struct {
 	// Acknowledged is how many of them consumers have acknowledged, and AckRate how many per second lately; nil also before the first one.
 	Acknowledged *int64
 	AckRate      *float64
+	// AutoAcknowledged is how many deliveries went to consumers with automatic acknowledgement; nil also before the first delivery.
+	AutoAcknowledged *int64 `json:"-"`
 	// Polled counts basic.get, also on the empty queue; nil also before the first delivery or poll. PolledLately: its rate is above 0.
 	Polled       *int64
 	PolledLately bool

@@ -36,6 +36,7 @@ type queueReply struct {
 		Published json.RawMessage `json:"publish"`
 		Delivered json.RawMessage `json:"deliver_get"`
 		Acked     json.RawMessage `json:"ack"`
+		AutoAcked json.RawMessage `json:"deliver_no_ack"`
 		Ack       struct {
 			Rate *float64 `json:"rate"`
 		} `json:"ack_details"`
@@ -98,6 +99,7 @@ func (r queueReply) count(q *broker.Queue) {
 	fill(&q.Published, r.MessageStats.Published)
 	fill(&q.Delivered, r.MessageStats.Delivered)
 	fill(&q.Acknowledged, r.MessageStats.Acked)
+	fill(&q.AutoAcknowledged, r.MessageStats.AutoAcked)
 	q.AckRate = cmp.Or(q.AckRate, r.MessageStats.Ack.Rate)
 	q.PublishRate = cmp.Or(q.PublishRate, r.MessageStats.Publish.Rate)
 	r.MessageStats.addTo(q)

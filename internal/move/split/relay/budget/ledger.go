@@ -19,7 +19,7 @@ type counters struct {
 func countersOf(q *broker.Queue, now time.Time) counters {
 	return counters{
 		published:    snapshot.OrZero(q.Published),
-		acknowledged: snapshot.OrZero(q.Acknowledged),
+		acknowledged: snapshot.OrZero(q.Acknowledged) + snapshot.OrZero(q.AutoAcknowledged),
 		polled:       snapshot.OrZero(q.Polled),
 		length:       snapshot.OrZero(q.Messages),
 		at:           now,

@@ -78,7 +78,7 @@ func (r *Result) updateLedger(h *holder, q *snapshot.Queue, s *snapshot.Site) (r
 	reports := h.queue != nil && h.queue.Consumers != nil && !snapshot.LengthUnknown(h.queue)
 	unused := h.queue == nil || (reports && snapshot.OrZero(h.queue.Published) == 0)
 
-	// An application may consume without acknowledging, and each node keeps the counters of its own channels.
+	// An application may reject what it consumes, and each node keeps the counters of its own channels.
 	unaccountable := s.Consumed(q.Name) || s.Losses.Restarted
 
 	switch {

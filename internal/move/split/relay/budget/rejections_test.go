@@ -72,6 +72,10 @@ func TestRejectionsAreCounted(t *testing.T) {
 			w.Restart()
 			w.Pass(time.Minute)
 		}},
+		{Name: "not what it has consumed between two readings, with automatic acknowledgement", Not: some, Do: func(w *relaytest.World) {
+			w.Queue("a", "b.q").AutoAcknowledged = new(int64(100))
+			counted(w, 200, 100, time.Minute)
+		}},
 		{Name: "not what it has polled", Not: some, Do: func(w *relaytest.World) {
 			w.Queue("a", "b.q").Polled = new(int64(100))
 			counted(w, 200, 100, time.Minute)
