@@ -87,7 +87,7 @@ func Text(r advise.Report) []byte {
 		if unlisted(f) > 0 {
 			line("     - and %d more", unlisted(f))
 		}
-		line("   Effect:   %s", f.Effect)
+		line("   Benefit:  %s", f.Effect)
 		line("   Remedy:   %s", f.Remedy.Text)
 		if f.Remedy.Command != "" {
 			line("     %s", f.Remedy.Command)

@@ -26,7 +26,7 @@ const (
 
 // Help is the common part of both commands' help.
 const Help = `It only reads, for the duration of --sample. Run it under typical load, because most client rules need traffic.
-Findings are ranked, and each has its evidence, the expected effect and a remedy.
+Findings are ranked, and each has its evidence, a remedy and its benefit.
 What the broker does not report, or reports late, is listed as not checked.
 
 Exit codes: 0 no finding reaches --fail-on; 1 one does; 2 wrong arguments; 3 the cluster could not be read, or the report not written.`
