@@ -31,6 +31,7 @@ func Call(command, namespace, name string) string {
 // Text writes the page for a terminal.
 func Text(into io.Writer, p Page, now time.Time) error {
 	out := &bytes.Buffer{}
+	clusterAnswer(out, p.Cluster)
 	head(out, p, now)
 	adoption(out, p.Cluster.Status.Adoption)
 	nodes(out, p.Cluster)
