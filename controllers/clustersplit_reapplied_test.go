@@ -182,7 +182,7 @@ func TestAFinishedSplitIsRebuiltWithItsUser(t *testing.T) {
 	for _, class := range s.Spec.Classes {
 		c := oneNodeCluster(s.Namespace, class.Name)
 		c.Labels = labels
-		c.Spec.Plugins = split.ShovelPlugins
+		c.Spec.Plugins = split.LinkPlugins()
 		server := startCluster(t, c, brokertest.V4)
 		withShovel(t, server)
 		servers = append(servers, server)

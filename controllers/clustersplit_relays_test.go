@@ -36,7 +36,7 @@ func newRelayedSplit(t *testing.T) *relayedSplit {
 	namespace, other := createNamespace(t), createNamespace(t)
 	r := &relayedSplit{t: t, clock: &clock{}, apis: map[string]broker.Client{}}
 	r.rest = newCluster(other, "rest", "4.3", func(c *v1alpha1.WorkloadCluster) {
-		c.Spec.Plugins, c.Spec.Access.MigrationNamespaces = split.ShovelPlugins, []string{namespace}
+		c.Spec.Plugins, c.Spec.Access.MigrationNamespaces = split.LinkPlugins(), []string{namespace}
 	})
 	r.s = newSplit(namespace, func(s *v1alpha1.ClusterSplit) {
 		s.Spec.Migration.Quiet.Duration = 15 * time.Second
@@ -48,7 +48,7 @@ func newRelayedSplit(t *testing.T) *relayedSplit {
 	managers.reserved.Store(other, true)
 	r.start()
 	t.Cleanup(func() { must(t, r.stop()) })
-	runtime := newCluster(namespace, "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) { c.Spec.Plugins = split.ShovelPlugins })
+	runtime := newCluster(namespace, "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) { c.Spec.Plugins = split.LinkPlugins() })
 	r.servers = map[string]*brokertest.Server{"outside": outside(t, namespace, "outside", brokertest.V3),
 		"runtime": startCluster(t, runtime, brokertest.V4), "rest": startCluster(t, r.rest, brokertest.V4)}
 	for name, server := range r.servers {

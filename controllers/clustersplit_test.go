@@ -133,7 +133,7 @@ func withShovel(t *testing.T, server *brokertest.Server) {
 	must(t, err)
 	for i := range nodes {
 		for _, list := range []*[]string{&nodes[i].EnabledPlugins, &nodes[i].Applications} {
-			*list = append(*list, "rabbitmq_shovel", "rabbitmq_shovel_management")
+			*list = append(*list, split.LinkPlugins()...)
 		}
 	}
 	server.SetNodes(nodes...)

@@ -170,7 +170,7 @@ func (w *world) addTarget(name string) {
 	c := &v1alpha1.WorkloadCluster{}
 	manifest := fmt.Sprintf(`{"metadata": {"name": %q}, "spec": {"workloadClass": %[1]q, "version": "4.3", "replicas": 1}}`, name)
 	w.must(schemas()["workloadclusters"].Into([]byte(manifest), c))
-	c.Spec.Plugins = split.ShovelPlugins
+	c.Spec.Plugins = split.LinkPlugins()
 
 	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: desired.ClaimOfPod(c, name+"-0"),
 		Labels: desired.SelectorLabels(name), Finalizers: []string{"kubernetes.io/pvc-protection"}}}
@@ -191,8 +191,8 @@ func (w *world) reportNodes() {
 		node := brokertest.Node(desired.NodeName(w.namespace, name, name+"-0"))
 		*node.Uptime = time.Since(w.booted[name]).Milliseconds()
 		if name != source {
-			node.EnabledPlugins = append(node.EnabledPlugins, split.ShovelPlugins...)
-			node.Applications = append(node.Applications, split.ShovelPlugins...)
+			node.EnabledPlugins = append(node.EnabledPlugins, split.LinkPlugins()...)
+			node.Applications = append(node.Applications, split.LinkPlugins()...)
 		}
 		server.SetNodes(node)
 		server.ForgetRequests()

@@ -18,6 +18,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/advise"
+	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/test/brokers"
 	"github.com/warren-mq/warren/test/operator"
 )
@@ -173,14 +174,14 @@ var clusterRounds = [][]fault{
 func TestRemedyForMixedClasses(t *testing.T) {
 	t.Parallel()
 	onEachVersion(t, "classes", nil, func(l *loop) {
-		l.nodes = append(l.nodes, l.start("target", "--plugins", plugins+",rabbitmq_shovel,rabbitmq_shovel_management"))
+		l.nodes = append(l.nodes, l.start("target", "--plugins", plugins+","+strings.Join(split.LinkPlugins(), ",")))
 		l.withOperator(func() string {
 			network, err := operator.NewNetwork(0)
 			l.must(err)
 			l.Cleanup(network.Close)
 			c := &v1alpha1.WorkloadCluster{ObjectMeta: metav1.ObjectMeta{Namespace: l.namespace, Name: "target"}}
 			c.Spec = v1alpha1.WorkloadClusterSpec{WorkloadClass: "reports", Version: l.version[:strings.LastIndex(l.version, ".")],
-				Replicas: new(int32(1)), Plugins: []string{"rabbitmq_shovel", "rabbitmq_shovel_management"}}
+				Replicas: new(int32(1)), Plugins: split.LinkPlugins()}
 			l.must(l.lab.Kube.Create(l.Context(), c))
 			l.must(network.Front(c, l.nodes[1]))
 			pods, err := l.lab.Play(context.Background(), l.namespace)

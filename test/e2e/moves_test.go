@@ -14,6 +14,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/move/migration"
+	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/test/cluster"
 )
 
@@ -30,7 +31,7 @@ func sourceAndTarget(t *testing.T, namespace string, targetNodes int32) (source,
 	ownNamespace(t, namespace)
 	explainFailure(t, namespace)
 	from, to := single(namespace, "source", "3.10"), single(namespace, "target", "4.3")
-	to.Spec.Replicas, to.Spec.Plugins = &targetNodes, []string{"rabbitmq_shovel", "rabbitmq_shovel_management"}
+	to.Spec.Replicas, to.Spec.Plugins = &targetNodes, split.LinkPlugins()
 	to.Spec.Config = []v1alpha1.ConfigLine{{Key: "quorum_queue.property_equivalence.relaxed_checks_on_redeclaration", Value: "true"}}
 	for _, c := range []*v1alpha1.WorkloadCluster{from, to} {
 		policy := newPolicy(&line{namespace: namespace, cluster: c.Name}, c.Name, `^jobs\.`)

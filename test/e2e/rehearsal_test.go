@@ -17,6 +17,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/move/split"
 )
 
 // TestARehearsalFindsANetworkPolicy: the operator reaches both clusters, and the target cannot connect to the source. The split stops
@@ -28,7 +29,7 @@ func TestARehearsalFindsANetworkPolicy(t *testing.T) {
 	const namespace, backlog = "e2e-rehearsal", 20
 	shareMachine(t, namespace)
 	old, next := single(namespace, "legacy", "4.3"), single(namespace, "jobs", "4.3")
-	next.Spec.Plugins = []string{"rabbitmq_shovel", "rabbitmq_shovel_management"}
+	next.Spec.Plugins = split.LinkPlugins()
 	next.Spec.Config = []v1alpha1.ConfigLine{{Key: "quorum_queue.property_equivalence.relaxed_checks_on_redeclaration", Value: "true"}}
 	createAll(t, old, next)
 	source, target := k.Rabbit(namespace, old.Name), k.Rabbit(namespace, next.Name)

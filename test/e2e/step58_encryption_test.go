@@ -30,7 +30,7 @@ func TestLinksUseTheTLSThatTheirPeerOffers(t *testing.T) {
 	source, target := k.Rabbit(namespace, "legacy"), k.Rabbit(namespace, "jobs")
 	legacy, jobs := single(namespace, source.Name, "4.3"), single(namespace, target.Name, "4.3")
 	for _, c := range []*v1alpha1.WorkloadCluster{legacy, jobs} {
-		c.Spec.Plugins = slices.Concat(split.ShovelPlugins, split.FederationPlugins)
+		c.Spec.Plugins = split.LinkPlugins()
 		c.Spec.Config = append(c.Spec.Config, v1alpha1.ConfigLine{Key: broker.RelaxedRedeclarationKey, Value: "true"})
 		keepCertificate(t, authority.New(t, c.Name), namespace, c.Name, c.Name+"-certificate")
 	}

@@ -16,7 +16,7 @@ import (
 func TestAQueueMovesAgainWithoutRelays(t *testing.T) {
 	parallelInTurn(t)
 	const queue = "jobs.render"
-	m := layout{source: "3.13.7", target: "4.1.3", plugins: split.ShovelPlugins}.start(t, "again",
+	m := layout{source: "3.13.7", target: "4.1.3", plugins: split.LinkPlugins()}.start(t, "again",
 		v1alpha1.SplitClass{Name: "worker", Queues: []string{`^jobs\.`}}, v1alpha1.SplitClass{Name: "next", Queues: []string{`^mail$`}})
 	on := func(name string) *tenant {
 		return &tenant{t: t, at: m.brokers[name], vhost: "/", target: m.brokers[name].Target(), api: admin(t, m.brokers[name])}

@@ -64,7 +64,7 @@ func TestVersionsOfABudget(t *testing.T) {
 	}{{"3.10.8", "4.3.6", false}, {"3.13.7", "4.1.3", false}, {"3.13.7", "4.1.3", true}, {"4.1.3", "3.13.7", true}, {"4.1.3", "4.3.6", true}} {
 		t.Run(fmt.Sprintf("%s-%s-%.1s", c.source, c.target, fmt.Sprint(c.stays)), func(t *testing.T) {
 			t.Parallel()
-			plugins := slices.Concat(split.ShovelPlugins, split.FederationPlugins)
+			plugins := split.LinkPlugins()
 			s := newBudgetScene(t, layout{source: c.source, target: c.target, plugins: plugins, sourcePlugins: plugins}, c.stays)
 			defer s.subscribe()()
 			s.backPressure()

@@ -29,7 +29,7 @@ func TestVersionsOfACensus(t *testing.T) {
 		t.Run(pair[0]+" to "+pair[1], func(t *testing.T) {
 			t.Parallel()
 			namespace, stomp := "census-"+strings.ReplaceAll(pair[0], ".", "-"), freePort(t)
-			s := &wholeScene{mesh: layout{source: pair[0], target: pair[1], plugins: split.ShovelPlugins,
+			s := &wholeScene{mesh: layout{source: pair[0], target: pair[1], plugins: split.LinkPlugins(),
 				sourcePlugins: append([]string{"rabbitmq_stomp"}, split.ShovelPlugins...),
 				arguments:     map[string][]string{source: {"--erl-args", fmt.Sprintf("-rabbitmq_stomp tcp_listeners [{{127,0,0,1},%d}]", stomp)}},
 			}.start(t, namespace, v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, Service: true, QueueType: v1alpha1.SplitToClassic})}
@@ -89,7 +89,7 @@ func TestVersionsOfASharedVHost(t *testing.T) {
 		t.Run(pair[0]+" to "+pair[1], func(t *testing.T) {
 			t.Parallel()
 			namespace, closes := fmt.Sprint("shared-", i), int64(1)
-			s := &wholeScene{mesh: layout{source: pair[0], target: pair[1], plugins: split.ShovelPlugins, sourcePlugins: split.ShovelPlugins}.start(
+			s := &wholeScene{mesh: layout{source: pair[0], target: pair[1], plugins: split.LinkPlugins(), sourcePlugins: split.ShovelPlugins}.start(
 				t, namespace, v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, Service: true, QueueType: v1alpha1.SplitToClassic})}
 			t.Cleanup(s.running.Wait)
 			s.from = newTenant(t, s.brokers[source], namespace)

@@ -46,7 +46,7 @@ func TestVersionsOfWhatASplitConfirms(t *testing.T) {
 			class := func(name string) v1alpha1.SplitClass {
 				return v1alpha1.SplitClass{Name: name, Queues: []string{"^" + name + `\.`}, QueueType: v1alpha1.SplitToClassic}
 			}
-			clusters := layout{source: version, target: version, plugins: split.ShovelPlugins, sourcePlugins: split.ShovelPlugins}
+			clusters := layout{source: version, target: version, plugins: split.LinkPlugins(), sourcePlugins: split.ShovelPlugins}
 			s := confirmedScene{mesh: clusters.start(t, name, class("a"), class("b"))}
 
 			s.from, s.untouched = s.declare(name), s.declare(name+"-untouched")

@@ -52,7 +52,7 @@ func TestVersionsOfAConvertedPolicy(t *testing.T) {
 	for _, version := range []string{"3.13.7", "4.1.3", "4.3.6"} {
 		t.Run(version, func(t *testing.T) {
 			t.Parallel()
-			clusters := layout{source: version, target: version, plugins: split.ShovelPlugins}.
+			clusters := layout{source: version, target: version, plugins: split.LinkPlugins()}.
 				start(t, "converted-"+nameOf(t), v1alpha1.SplitClass{Name: convertedTarget})
 
 			overlap(t, map[string]func(*testing.T){

@@ -61,7 +61,7 @@ func TestVersionsOfADelay(t *testing.T) {
 }
 
 func newDelayScene(t *testing.T) *delayScene {
-	l := layout{source: "3.13.7", target: "4.1.3", targets: map[string]string{"b": "4.3.6"}, plugins: split.ShovelPlugins}
+	l := layout{source: "3.13.7", target: "4.1.3", targets: map[string]string{"b": "4.3.6"}, plugins: split.LinkPlugins()}
 	m := l.start(t, "delays", v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, RollBack: true},
 		v1alpha1.SplitClass{Name: "b"})
 	m.object.Spec.Classes = m.object.Spec.Classes[:1]

@@ -102,7 +102,7 @@ type expectingScene struct {
 
 func newExpectingScene(t *testing.T, from, to string) *expectingScene {
 	namespace := strings.ReplaceAll("expects-"+from+"-"+to, ".", "")
-	plugins := slices.Concat(split.ShovelPlugins, split.FederationPlugins)
+	plugins := split.LinkPlugins()
 	clusters := layout{source: from, target: to, plugins: plugins, sourcePlugins: plugins}
 	s := &expectingScene{workers: map[string]*plainApp{}, wholeScene: &wholeScene{
 		mesh: clusters.start(t, namespace, v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, Service: true})}}

@@ -63,7 +63,7 @@ func TestVersionsOfAQueueThatExpires(t *testing.T) {
 		t.Run(pair[0]+" to "+pair[1], func(t *testing.T) {
 			t.Parallel()
 			namespace := "expiry-" + strings.ReplaceAll(pair[0], ".", "-")
-			m := layout{source: pair[0], target: pair[1], plugins: split.ShovelPlugins, sourcePlugins: split.ShovelPlugins}.start(t, namespace,
+			m := layout{source: pair[0], target: pair[1], plugins: split.LinkPlugins(), sourcePlugins: split.ShovelPlugins}.start(t, namespace,
 				v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, Service: true, RollBack: true})
 			home := newTenant(t, m.brokers[source], namespace)
 			must(t, home.api.PermitAll(t.Context(), m.brokers[source].Username, home.vhost))

@@ -5,7 +5,6 @@ package migration
 import (
 	"fmt"
 	"reflect"
-	"slices"
 	"strings"
 	"testing"
 
@@ -26,7 +25,7 @@ type followScene struct {
 func TestUsersAndPoliciesFollowTheSourceAndSurviveALoss(t *testing.T) {
 	parallelInTurn(t)
 	clusters := layout{source: "3.13.7", target: "4.1.3", targets: map[string]string{"b": "4.3.6"},
-		plugins: slices.Concat(split.ShovelPlugins, split.FederationPlugins)}
+		plugins: split.LinkPlugins()}
 	clusters.sourcePlugins = clusters.plugins
 	m := clusters.start(t, "follow", v1alpha1.SplitClass{Name: "a", Queues: []string{"^q"}},
 		v1alpha1.SplitClass{Name: "b", Queues: []string{"^dead"}})

@@ -37,7 +37,7 @@ func TestVersionsOfAHealthyRelay(t *testing.T) {
 func newHealthyScene(t *testing.T, version string) *budgetScene {
 	class := v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, RollBack: true, QueueType: v1alpha1.SplitToClassic,
 		RelayBudget: resource.NewQuantity(smallBudget, resource.BinarySI)}
-	m := layout{source: version, target: version, plugins: split.ShovelPlugins}.start(t, "healthy-"+nameOf(t), class)
+	m := layout{source: version, target: version, plugins: split.LinkPlugins()}.start(t, "healthy-"+nameOf(t), class)
 
 	second := m.object.Spec.Classes[0]
 	second.Name = "b"

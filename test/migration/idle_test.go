@@ -26,7 +26,7 @@ func TestVersionsOfASplitOfIdleQueues(t *testing.T) {
 		classes = append(classes, v1alpha1.SplitClass{Name: name, Queues: []string{"^" + name + `\.`}, VHosts: []string{"idle"},
 			QueueType: v1alpha1.SplitToClassic})
 	}
-	m := layout{source: "4.1.3", target: "4.1.3", plugins: split.ShovelPlugins, memory: "8Gi"}.start(t, "idle", classes...)
+	m := layout{source: "4.1.3", target: "4.1.3", plugins: split.LinkPlugins(), memory: "8Gi"}.start(t, "idle", classes...)
 	for _, b := range m.brokers { // each has a copy of every queue
 		_, err := b.Run("rabbitmqctl", "set_vm_memory_high_watermark", "absolute", "4GiB")
 		must(t, err)
@@ -53,19 +53,21 @@ func TestVersionsOfASplitOfIdleQueues(t *testing.T) {
 	}
 	m.logMemory()
 
-	for i := range 10 {
-		at := i * (*idleQueues / 10)
-		began = time.Now()
+	const probed, each = 10, 5
+	began = time.Now()
+	for at := 0; at < *idleQueues; at += *idleQueues / probed {
 		for cluster := range m.brokers {
-			sent := lettersFrom(cluster, queueOf(at), 5)
+			sent := lettersFrom(cluster, queueOf(at), each)
 			for n := range sent {
 				sent[n].exchange = "amq.direct"
 			}
 			m.on(cluster, from).send(sent)
 		}
-		m.on(homeOf(at), from).gets(queueOf(at), 5*len(m.brokers), queueOf(at))
-		t.Logf("the first messages arrived after %s", time.Since(began).Round(time.Second))
 	}
+	for at := 0; at < *idleQueues; at += *idleQueues / probed {
+		m.on(homeOf(at), from).gets(queueOf(at), each*len(m.brokers), queueOf(at))
+	}
+	t.Logf("the first messages arrived after %s", time.Since(began).Round(time.Second))
 }
 
 // declareBoundQueues binds each to amq.direct by its name.

@@ -398,7 +398,7 @@ func pin(t *testing.T, b *brokers.Broker, core int) {
 const tooSmall = "has too little disk space for its relay budget"
 
 func splitNeighbours(t *testing.T, arguments ...string) (*neighbours, *mesh) {
-	l := layout{source: "4.3.6", target: "4.3.6", plugins: split.ShovelPlugins, sourcePlugins: split.ShovelPlugins,
+	l := layout{source: "4.3.6", target: "4.3.6", plugins: split.LinkPlugins(), sourcePlugins: split.ShovelPlugins,
 		arguments: map[string][]string{"a": slices.Concat(smallNode, arguments), "b": slices.Concat(cappedNode, arguments)}}
 	m := l.start(t, "iso-"+nameOf(t), v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}},
 		v1alpha1.SplitClass{Name: "b", Queues: []string{`^b\.`}})

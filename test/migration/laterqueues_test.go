@@ -29,7 +29,7 @@ func TestVersionsOfLaterQueues(t *testing.T) {
 	for name := range versions {
 		classes = append(classes, v1alpha1.SplitClass{Name: name, Queues: []string{"^" + name + `\.`}})
 	}
-	m := layout{source: "3.13.7", targets: versions, plugins: split.ShovelPlugins}.start(t, "later", classes...)
+	m := layout{source: "3.13.7", targets: versions, plugins: split.LinkPlugins()}.start(t, "later", classes...)
 
 	from := newTenant(t, m.brokers[source], "later")
 	must(t, from.api.PermitAll(t.Context(), m.brokers[source].Username, from.vhost))

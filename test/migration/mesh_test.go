@@ -76,6 +76,8 @@ type layout struct {
 	moreTargetNodes int
 	// memory is the limit in the spec of each target; "" for the default.
 	memory string
+	// poll is the operator's poll interval; 0 for five seconds.
+	poll time.Duration
 	// arguments are additional options of the broker of each cluster.
 	arguments map[string][]string
 	// front returns a broker as the operator is to see it; nil for as it is.
@@ -131,7 +133,7 @@ func (l layout) start(t *testing.T, namespace string, classes ...v1alpha1.SplitC
 	pods, err := lab.Play(context.Background(), namespace)
 	must(t, err)
 	t.Cleanup(func() { must(t, pods.Stop()) })
-	m.program = run(t, operator.Settings{Namespace: namespace, Poll: 5 * time.Second, HostsFile: hosts}, func() string {
+	m.program = run(t, operator.Settings{Namespace: namespace, Poll: cmp.Or(l.poll, 5*time.Second), HostsFile: hosts}, func() string {
 		return fmt.Sprintf("status: %+v\n%+v\n%+v", m.object.Status, m.object.Status.Plan, m.object.Status.Relays)
 	})
 	return m

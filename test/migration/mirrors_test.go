@@ -183,7 +183,7 @@ func TestVersionsOfAMoveWhenAMirrorTakesOver(t *testing.T) {
 			if plugins == nil {
 				backlog, note = 3000, split.MirrorsMoveSlowly
 			}
-			m := layout{source: "3.13.7", target: "4.1.3", moreNodes: 2, plugins: split.ShovelPlugins, sourcePlugins: plugins}.start(t, name,
+			m := layout{source: "3.13.7", target: "4.1.3", moreNodes: 2, plugins: split.LinkPlugins(), sourcePlugins: plugins}.start(t, name,
 				v1alpha1.SplitClass{Name: "a", Queues: []string{".*"}, VHosts: []string{name}, Service: true})
 			leader, from := m.others[0], newTenant(t, m.brokers[source], name)
 			must(t, from.api.PermitAll(t.Context(), from.at.Username, name))

@@ -18,7 +18,7 @@ import (
 
 func newClientScene(t *testing.T, namespace, from, to string) *wholeScene {
 	versionsLong(t)
-	s := &wholeScene{mesh: layout{source: from, target: to, plugins: split.ShovelPlugins, sourcePlugins: split.ShovelPlugins}.start(
+	s := &wholeScene{mesh: layout{source: from, target: to, plugins: split.LinkPlugins(), sourcePlugins: split.ShovelPlugins}.start(
 		t, namespace, v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, Service: true, QueueType: v1alpha1.SplitToClassic})}
 	s.from = newTenant(t, s.brokers[source], namespace)
 	must(t, s.from.api.PermitAll(t.Context(), s.brokers[source].Username, s.from.vhost))

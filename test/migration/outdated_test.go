@@ -32,7 +32,7 @@ import (
 // passwords. All are replaced under traffic.
 func TestVersionsReplaceOutdatedLinks(t *testing.T) {
 	versionsLong(t)
-	plugins := slices.Concat(split.ShovelPlugins, split.FederationPlugins)
+	plugins := split.LinkPlugins()
 	m := layout{source: "3.13.7", target: "4.1.3", plugins: plugins, sourcePlugins: plugins}.start(t, "outdated",
 		v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, RollBack: true})
 	from := newTenant(t, m.brokers[source], "outdated")

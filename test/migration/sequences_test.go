@@ -70,7 +70,7 @@ func newRealSplit(t *testing.T, seed uint64) *realSplit {
 		classes = append(classes, v1alpha1.SplitClass{Name: class, VHosts: []string{name}, Queues: []string{"^" + class + `\.`},
 			Service: true, RollBack: true, QueueType: kind[simulation.QueueTypes[class]]})
 	}
-	w := &realSplit{mesh: newMeshWith(t, name, version, split.ShovelPlugins, classes...), unreadable: map[string]bool{},
+	w := &realSplit{mesh: newMeshWith(t, name, version, split.LinkPlugins(), classes...), unreadable: map[string]bool{},
 		untouched: newTenant(t, old, name)}
 	w.apps = map[string]*tenant{source: newTenant(t, w.brokers[source], name)}
 	must(t, w.apps[source].api.PermitAll(t.Context(), w.brokers[source].Username, name))

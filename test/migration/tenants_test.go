@@ -43,7 +43,7 @@ func TestVersionsOfWhatASplitOpens(t *testing.T) {
 	for i, pair := range [][2]string{{"3.10.8", "3.10.8"}, {"3.13.7", "3.13.7"}, {"3.13.7", "4.1.3"}, {"4.1.3", "4.3.6"}} {
 		t.Run(pair[0]+" to "+pair[1], func(t *testing.T) {
 			clusters := layout{source: pair[0], target: pair[1], plugins: allPlugins,
-				sourcePlugins: slices.Concat(split.ShovelPlugins, split.FederationPlugins)}
+				sourcePlugins: split.LinkPlugins()}
 			class := v1alpha1.SplitClass{Name: "a", Queues: []string{".*"}, QueueType: v1alpha1.SplitToClassic, Service: true}
 			m := clusters.start(t, fmt.Sprint("opens-", i), class)
 			billing := m.addNeighbours()

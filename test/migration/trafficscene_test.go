@@ -7,7 +7,6 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -42,7 +41,7 @@ type steadyApp struct {
 type steadyWork func(ctx context.Context, connection *amqp.Connection, channel *amqp.Channel, done *atomic.Int64)
 
 func newTrafficScene(t *testing.T, namespace, from, to string, classes ...v1alpha1.SplitClass) *trafficScene {
-	plugins := slices.Concat(split.ShovelPlugins, split.FederationPlugins)
+	plugins := split.LinkPlugins()
 	m := layout{source: from, target: to, plugins: plugins, sourcePlugins: plugins}.start(t, namespace, classes...)
 	s := &trafficScene{mesh: m, from: newTenant(t, m.brokers[source], namespace), apps: map[string]*steadyApp{}}
 	t.Cleanup(s.running.Wait)

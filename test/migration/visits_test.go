@@ -12,6 +12,7 @@ import (
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/move/split"
@@ -19,6 +20,7 @@ import (
 
 var (
 	deploys    = flag.Int("deploys", 12, "how often the consumers of a split are deployed")
+	deployPoll = flag.Duration("deploy-poll", 30*time.Second, "the operator's poll interval during those deploys")
 	deploySeed = flag.Uint64("deploy-seed", 1, "the seed of those deploys")
 )
 
@@ -42,11 +44,12 @@ func TestVersionsOfConsumersOnAnyCluster(t *testing.T) {
 	versionsLong(t)
 	for i, version := range []string{"3.13.7", "4.1.3", "4.3.6"} {
 		t.Run(version, func(t *testing.T) {
+			t.Parallel()
 			name := fmt.Sprint("visits-", i)
 			class := func(class string) v1alpha1.SplitClass {
 				return v1alpha1.SplitClass{Name: class, Queues: []string{"^" + class + `\.`}, VHosts: []string{name}, QueueType: v1alpha1.SplitToClassic}
 			}
-			clusters := layout{source: version, target: version, plugins: split.ShovelPlugins, sourcePlugins: split.ShovelPlugins}
+			clusters := layout{source: version, target: version, plugins: split.LinkPlugins(), sourcePlugins: split.ShovelPlugins, poll: *deployPoll}
 			m := clusters.start(t, name, class("a"), class("b"))
 
 			from, untouched := newTenant(t, m.brokers[source], name), newTenant(t, m.brokers[source], name+"-untouched")
@@ -64,6 +67,42 @@ func TestVersionsOfConsumersOnAnyCluster(t *testing.T) {
 			m.awaitTrue(v1alpha1.ConditionReady)
 		})
 	}
+}
+
+// Messages follow their consumers to a cluster of three nodes, but never leave it for a single node.
+func TestVersionsOfConsumersOnASmallerCluster(t *testing.T) {
+	versionsLong(t)
+	const name, count = "smaller", 20
+	clusters := layout{source: "4.1.3", target: "4.1.3", plugins: split.LinkPlugins(), sourcePlugins: split.ShovelPlugins, moreTargetNodes: 2}
+	m := clusters.start(t, name, v1alpha1.SplitClass{Name: "a", Queues: []string{`^a\.`}, VHosts: []string{name}})
+
+	single := newTenant(t, m.brokers[source], name)
+	must(t, single.api.PermitAll(t.Context(), m.brokers[source].Username, single.vhost))
+	for _, queue := range []string{"a.replicated", "stays"} {
+		single.queue(queue, map[string]any{"x-queue-type": "quorum"}, "amq.direct", queue)
+	}
+	m.apply()
+	m.approve()
+	m.awaitTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionReady)
+	three := m.on("a", single)
+
+	followed := &tally{}
+	single.send(lettersFrom("backlog", "stays", count))
+	three.consumeUntilStopped("stays", followed)
+	until(t, "the backlog follows to three nodes", func() bool { return len(followed.of("sent")) == count })
+
+	kept := &tally{}
+	three.send(lettersFrom("backlog", "a.replicated", count))
+	stop := single.consumeUntilStopped("a.replicated", kept)
+	m.awaitCondition(v1alpha1.ConditionRelaysHealthy, metav1.ConditionFalse, v1alpha1.ReasonRelaysDegraded, "fewer replicas", "connect it to")
+	if got := len(kept.of("sent")); got > 0 {
+		t.Errorf("%d messages have left their replicas", got)
+	}
+
+	stop()
+	three.consumeUntilStopped("a.replicated", kept)
+	until(t, "the backlog is consumed at home", func() bool { return len(kept.of("sent")) == count })
+	m.awaitTrue(v1alpha1.ConditionReady)
 }
 
 func (m *mesh) deployAtRandom(from, untouched *tenant) {

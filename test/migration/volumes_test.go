@@ -74,7 +74,7 @@ func TestATargetLosesAVolume(t *testing.T) {
 }
 
 func newVolumeScene(t *testing.T) *volumeScene {
-	clusters := layout{source: "3.10.8", target: *volumeVersion, plugins: split.ShovelPlugins, moreTargetNodes: *volumeNodes - 1}
+	clusters := layout{source: "3.10.8", target: *volumeVersion, plugins: split.LinkPlugins(), moreTargetNodes: *volumeNodes - 1}
 	s := &volumeScene{mesh: clusters.start(t, "volume",
 		v1alpha1.SplitClass{Name: "a", Queues: []string{"^q"}, RollBack: true, Service: true, QueueType: v1alpha1.SplitToClassic})}
 

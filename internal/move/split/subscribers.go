@@ -12,6 +12,9 @@ import (
 // FederationPlugins are needed on a cluster whose subscribers get the messages of other clusters.
 var FederationPlugins = []string{"rabbitmq_federation", "rabbitmq_federation_management"}
 
+// LinkPlugins are those without which the target of a split with relays would miss messages.
+func LinkPlugins() []string { return slices.Concat(ShovelPlugins, FederationPlugins) }
+
 // HasAll reports whether a cluster with these plugins has all that are wanted.
 func HasAll(plugins, wanted []string) bool {
 	return !slices.ContainsFunc(wanted, func(name string) bool { return !slices.Contains(plugins, name) })

@@ -22,7 +22,7 @@ const (
 	queue      = "jobs"
 )
 
-var targetPlugins = append([]string{broker.EventPlugin}, split.ShovelPlugins...)
+var targetPlugins = append([]string{broker.EventPlugin}, split.LinkPlugins()...)
 
 // move is a ClusterSplit with one class for all queues.
 type move struct {

@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/test/bench/figures"
 	"github.com/warren-mq/warren/test/operator"
 )
@@ -49,7 +50,7 @@ func (l *lab) relayed(ctx context.Context, relayNamespace string, scene func(*pa
 	}
 	defer network.Close()
 	target := &v1alpha1.WorkloadCluster{ObjectMeta: metav1.ObjectMeta{Namespace: relayNamespace, Name: relayClass}, Spec: v1alpha1.WorkloadClusterSpec{
-		WorkloadClass: relayClass, Version: "4.3", Replicas: new(int32(1)), Plugins: []string{"rabbitmq_shovel", "rabbitmq_shovel_management"},
+		WorkloadClass: relayClass, Version: "4.3", Replicas: new(int32(1)), Plugins: split.LinkPlugins(),
 	}}
 	if err := errors.Join(l.Connect(ctx, relayNamespace, oldSecret, p.old.Target()), l.Kube.Create(ctx, target), network.Front(target, p.now.Broker)); err != nil {
 		return err

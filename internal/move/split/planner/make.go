@@ -143,13 +143,26 @@ func (p *planner) targets() {
 			p.find(split.SourceIsTarget, name)
 		}
 		relayed := p.plan.Relays != nil
-		if relayed && lacksPlugins(t, split.ShovelPlugins) || !relayed && p.in.Options.Shovel && t.Plugins != nil && !split.HasAll(t.Plugins, split.ShovelPlugins) {
+		if p.cannotLink(t) {
 			p.find(split.ShovelPluginMissing, name+" ("+strings.Join(p.lackingPlugins(t), ", ")+")")
 		}
 		if p.in.Options.Shovel || relayed {
 			p.find(split.ShovelRepublishes, name)
 		}
 	}
+}
+
+// cannotLink reports whether a target is known to lack a plugin without which it would miss messages.
+func (p *planner) cannotLink(t split.Target) bool {
+	if p.plan.Relays == nil {
+		return p.in.Options.Shovel && t.Plugins != nil && !split.HasAll(t.Plugins, split.ShovelPlugins)
+	}
+
+	// A temporary subscriber can appear at any time. A split that is under way reports one that misses messages in its status.
+	if p.executing() {
+		return lacksPlugins(t, split.ShovelPlugins)
+	}
+	return lacksPlugins(t, split.LinkPlugins())
 }
 
 // lackingPlugins returns all that a target needs for the links of this plan, so that one edit is enough.

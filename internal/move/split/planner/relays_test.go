@@ -137,23 +137,19 @@ func TestWhatRelaysCannotKeep(t *testing.T) {
 		"a caller": {code: split.RepliesForwarded, example: "rpc", more: definitions.Document{Queues: notices.Queues,
 			Exchanges: []broker.Exchange{exchange("rpc", "topic")},
 			Bindings:  []broker.Binding{bind("rpc", "runtime.a", "service.*"), bind("rpc", "worker.s", "reply.0b0ad1f4-55d9-4c4e")}}},
-		"a subscriber with a generated key": {code: split.RepliesForwarded, blocked: true, more: definitions.Document{Queues: notices.Queues,
+		"a subscriber with a generated key": {code: split.RepliesForwarded, more: definitions.Document{Queues: notices.Queues,
 			Exchanges: []broker.Exchange{exchange("rpc", "topic")},
 			Bindings:  []broker.Binding{bind("rpc", "runtime.a", "order.#"), bind("rpc", "worker.s", "order.0b0ad1f4-55d9-4c4e")}}},
 		"a TTL":   {more: queues(queue("worker.x", ttl(9))), code: split.UsesOutbox, example: "worker.x (x-message-ttl)"},
 		"unbound": {code: split.UsesRelays, example: "old (5 relays, each with a shovel and a connection, and 1 whose shovel starts on demand; about 5 MiB)"},
 		"replies": {more: queues(queue("amq.gen-1", exclusive)), code: split.RepliesDoNotCross, example: "direct reply-to, amq.gen-1"},
 		"strict":  {change: func(in *split.Input) { in.Classes[0].Strict = true }, code: split.RelaysUnsupported, example: "ordering Strict of class runtime", blocked: true},
-		"subscribers": {more: notices, code: split.SubscribersSplit, blocked: true,
-			example: "notices (runtime lacks rabbitmq_federation or rabbitmq_federation_management)"},
-		"federated": {more: notices, code: split.Federated, example: "notices", change: func(in *split.Input) {
-			for key, target := range in.Targets {
-				target.Plugins = slices.Concat(split.ShovelPlugins, split.FederationPlugins)
-				in.Targets[key] = target
-			}
-		}},
+		"subscribers": {more: notices, code: split.SubscribersSplit, blocked: true, change: sourceWithoutFederation,
+			example: "notices (old lacks rabbitmq_federation or rabbitmq_federation_management)"},
+		"federated": {more: notices, code: split.Federated, example: "notices"},
 		"subscribers beside relays": {more: definitions.Document{Queues: notices.Queues, Bindings: []broker.Binding{bind("events", "worker.s", "#")}},
-			code: split.SubscribersSplit, example: "events (runtime lacks rabbitmq_federation or rabbitmq_federation_management)", blocked: true},
+			code: split.SubscribersSplit, example: "events (old lacks rabbitmq_federation or rabbitmq_federation_management)", blocked: true,
+			change: sourceWithoutFederation},
 		"a queue of another target": {code: split.RelayNameTaken, example: "worker.a (on runtime)", blocked: true, change: func(in *split.Input) {
 			target := in.Targets["runtime"]
 			target.Has = &definitions.Document{Queues: in.Source.Has.Queues[1:2]}
@@ -256,10 +252,6 @@ func TestTooManyRelays(t *testing.T) {
 func TestSubscribersBesideRelaysAreServedAlsoBetweenNamesakes(t *testing.T) {
 	in := crossing(t, definitions.Document{Queues: []broker.Queue{queue("runtime.s", func(q *broker.Queue) { q.Exclusive = true })},
 		Bindings: []broker.Binding{bind("events", "runtime.s", "#")}})
-	for key, target := range in.Targets {
-		target.Plugins = slices.Concat(split.ShovelPlugins, split.FederationPlugins)
-		in.Targets[key] = target
-	}
 	if p := Make(in); !p.Executable || finding(p, split.Federated) != "events" {
 		t.Fatalf("blockers %q", codes(p, split.Blocks))
 	}
@@ -285,5 +277,24 @@ func TestAPlanWithRelaysAsksForEvents(t *testing.T) {
 	}
 	if in.Options.Relays = split.RelaysNever; finding(Make(in), split.EventsMissing) != "" {
 		t.Error("a plan without relays asks for events")
+	}
+}
+
+func sourceWithoutFederation(in *split.Input) { in.Source.Plugins = split.ShovelPlugins }
+
+func TestATargetNeedsFederationForLaterSubscribers(t *testing.T) {
+	in := crossing(t, definitions.Document{})
+	target := in.Targets["worker"]
+	target.Plugins = split.ShovelPlugins
+	in.Targets["worker"] = target
+
+	const lacking = "worker (rabbitmq_event_exchange, rabbitmq_federation, rabbitmq_federation_management)"
+	if p := Make(in); p.Executable || finding(p, split.ShovelPluginMissing) != lacking {
+		t.Errorf("the blockers are %q", codes(p, split.Blocks))
+	}
+
+	in.Relayed = true
+	if p := Make(in); finding(p, split.ShovelPluginMissing) != "" {
+		t.Errorf("a split that is under way has the blockers %q", codes(p, split.Blocks))
 	}
 }

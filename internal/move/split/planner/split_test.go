@@ -31,7 +31,7 @@ func pointerTo[T any](v T) *T { return &v }
 func two(t testing.TB, d definitions.Document) split.Input {
 	target := func(name string) split.Target {
 		return split.Target{Identity: name, Name: name, Capabilities: capabilities(t, "4.3.6"), Nodes: pointerTo(3), Disk: pointerTo(int64(50 << 30)), Memory: pointerTo(int64(4 << 30)),
-			Rate: pointerTo(1000.0), Plugins: split.ShovelPlugins}
+			Rate: pointerTo(1000.0), Plugins: split.LinkPlugins()}
 	}
 	for i := range d.Queues {
 		if q := &d.Queues[i]; q.Messages == nil {
@@ -133,6 +133,9 @@ func TestFates(t *testing.T) {
 			}},
 		{name: "federation", queues: []broker.Queue{queue("runtime.a"), queue("worker.a")}, blocks: "HasFederation worker.a (policy f); PolicyRefused f (needs rabbitmq_federation on worker)",
 			change: func(in *split.Input) {
+				target := in.Targets["worker"]
+				target.Plugins = split.ShovelPlugins
+				in.Targets["worker"] = target
 				in.Source.Has.Policies = []broker.Policy{policy("f", "^worker", "federation-upstream-set", "all")}
 			}},
 		{name: "dead letters to another cluster", queues: []broker.Queue{queue("runtime.a", with("x-dead-letter-exchange", ""), with("x-dead-letter-routing-key", "worker.dead")), queue("worker.dead")},
@@ -312,7 +315,7 @@ func TestExchanges(t *testing.T) {
 				Bindings:  []broker.Binding{bind("in", "runtime.a", "#")},
 				Policies:  []broker.Policy{{VHost: "/", Name: "f", Pattern: "^in$", ApplyTo: broker.ApplyToExchanges, Definition: map[string]any{"federation-upstream-set": "all"}}},
 			},
-			blocks: "PolicyRefused f (needs rabbitmq_federation on runtime)", notes: "FederatedExchange in (policy f)", runtime: "in",
+			notes: "FederatedExchange in (policy f)", runtime: "in",
 		}, {
 			name: "dead-lettered messages of all in one queue",
 			has: definitions.Document{

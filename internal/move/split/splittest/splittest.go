@@ -50,7 +50,8 @@ func ExampleInput() split.Input {
 func target(name string, rate *float64, disk int64) split.Target {
 	return split.Target{
 		Identity: name, Name: name, Capabilities: capabilities("4.3.6"), Nodes: ptr(3), Disk: &disk, Memory: ptr(int64(9 << 30)), Rate: rate,
-		Plugins: []string{"rabbitmq_management", "rabbitmq_shovel", "rabbitmq_shovel_management"},
+		Plugins: []string{"rabbitmq_management", "rabbitmq_shovel", "rabbitmq_shovel_management", "rabbitmq_federation",
+			"rabbitmq_federation_management"},
 	}
 }
 

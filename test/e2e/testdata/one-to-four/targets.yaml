@@ -6,7 +6,7 @@ spec:
   workloadClass: runtime
   replicas: 1
   version: "4.3"
-  plugins: [rabbitmq_shovel, rabbitmq_shovel_management]
+  plugins: [rabbitmq_shovel, rabbitmq_shovel_management, rabbitmq_federation, rabbitmq_federation_management]
   config: [{key: quorum_queue.property_equivalence.relaxed_checks_on_redeclaration, value: "true"}]
   resources:
     limits: {cpu: 300m, memory: 1Gi}
@@ -20,7 +20,7 @@ spec:
   workloadClass: worker
   replicas: 1
   version: "4.3"
-  plugins: [rabbitmq_shovel, rabbitmq_shovel_management]
+  plugins: [rabbitmq_shovel, rabbitmq_shovel_management, rabbitmq_federation, rabbitmq_federation_management]
   config: [{key: quorum_queue.property_equivalence.relaxed_checks_on_redeclaration, value: "true"}]
   resources:
     limits: {cpu: 300m, memory: 1Gi}
@@ -34,7 +34,7 @@ spec:
   workloadClass: analytics
   replicas: 1
   version: "4.3"
-  plugins: [rabbitmq_shovel, rabbitmq_shovel_management]
+  plugins: [rabbitmq_shovel, rabbitmq_shovel_management, rabbitmq_federation, rabbitmq_federation_management]
   config: [{key: quorum_queue.property_equivalence.relaxed_checks_on_redeclaration, value: "true"}]
   resources:
     limits: {cpu: 300m, memory: 1Gi}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/relay/effects"
 	"github.com/warren-mq/warren/internal/move/split/relay/links"
 	"github.com/warren-mq/warren/internal/move/split/relay/record"
@@ -74,7 +75,11 @@ func (r *Result) serve(s *snapshot.Site, sub subscription, out *effects.List) {
 	v := s.Parent
 
 	if why := unfederable(s, sub); why != "" {
-		if !r.replies[v].forwards(sub) {
+		switch {
+		case r.replies[v].forwards(sub):
+		case missesMessages(s, sub):
+			out.Problem(unserved+"%s", v.Describe(sub.Source), s.Name, why)
+		default:
 			out.Warn(unserved+"%s", v.Describe(sub.Source), s.Name, why)
 		}
 		return
@@ -99,6 +104,18 @@ func (r *Result) serve(s *snapshot.Site, sub subscription, out *effects.List) {
 		out.Warn("auto-delete queue %s exists on several clusters, and each copy gets every message: connect its consumers to one cluster",
 			v.Describe(sub.Destination))
 	}
+}
+
+// missesMessages reports whether an application on another cluster publishes to the exchange of an unserved subscription.
+func missesMessages(s *snapshot.Site, sub subscription) bool {
+	publishes := func(u *split.Use) bool {
+		if u.Detailed {
+			return slices.Contains(u.Exchanges, sub.Source)
+		}
+		// Without its exchanges, a publisher counts only where a plugin would remove all doubt.
+		return u.Published > 0 && !s.Federation
+	}
+	return s.Parent.AnySite(func(other *snapshot.Site) bool { return other != s && slices.ContainsFunc(other.Uses, publishes) })
 }
 
 // addTap adds the copy of a subscription.

@@ -139,3 +139,21 @@ func TestASieveRemembersTheKeysOfCallers(t *testing.T) {
 		t.Errorf("b has %+v", w.On("b").Queues)
 	}
 }
+
+func TestASubscriberThatMissesMessagesIsAProblem(t *testing.T) {
+	const problem = "problem: the subscribers of exchange events on a get only"
+	publishes := func(cluster string, publisher broker.ClientConnection) func(*relaytest.World) {
+		publisher.Name = "shop/1"
+		return func(w *relaytest.World) { w.Connect(cluster, publisher) }
+	}
+
+	relaytest.Run(t, []relaytest.Case{
+		{Name: "a publisher elsewhere", Want: problem, Do: publishes("b", broker.ClientConnection{Published: 1})},
+		{Name: "one to that exchange", Want: problem,
+			Do: publishes("b", broker.ClientConnection{Published: 1, Detailed: true, Exchanges: []string{"events"}})},
+		{Name: "one to another exchange", Not: problem,
+			Do: publishes("b", broker.ClientConnection{Published: 1, Detailed: true, Exchanges: []string{"other"}})},
+		{Name: "one beside the subscriber", Not: problem, Do: publishes("a", broker.ClientConnection{Published: 1})},
+		{Name: "a connection that publishes nothing", Not: problem, Do: publishes("b", broker.ClientConnection{})},
+	}, func(w *relaytest.World) { w.Subscribe("a", "amq.gen-1", "order.*") })
+}
