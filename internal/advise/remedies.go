@@ -261,7 +261,12 @@ var simpleLabel = regexp.MustCompile(`^[a-z][a-z0-9]{0,29}$`)
 
 // split moves each class to a new cluster, and leaves all other queues on the source.
 func (c *check) split(classes []class) Remedy {
-	template := fmt.Sprintf(`{"replicas":3,"version":%q}`, c.Capabilities.Version.Line())
+	// More nodes would add no copy to the classic queues of a single node, and old releases would drop their messages during a restart.
+	replicas := 3
+	if len(c.After.Nodes) == 1 {
+		replicas = 1
+	}
+	template := fmt.Sprintf(`{"replicas":%d,"version":%q}`, replicas, c.Capabilities.Version.Line())
 	spec := v1alpha1.ClusterSplitSpec{Source: c.source(), UnassignedQueues: v1alpha1.UnassignedLeave}
 	for _, one := range classes {
 		name := one.name
@@ -276,7 +281,19 @@ func (c *check) split(classes []class) Remedy {
 	}
 	return Remedy{
 		Text: "Move the bursty queues to a cluster of their own. Size the template first. " +
-			"A ClusterSplit only plans until you set approvedPlan.",
+			"A ClusterSplit only plans until you set approvedPlan." + c.beforeRelays(classes),
 		Manifest: document(c, "ClusterSplit", spec),
 	}
+}
+
+// beforeRelays names the step without which the plan of a split would be blocked.
+func (c *check) beforeRelays(classes []class) string {
+	dropsLinkedMessages := func(q *queue) bool {
+		moves := slices.ContainsFunc(classes, func(one class) bool { return one.name == ClassOf(q.Name) })
+		return moves && q.permanent() && q.Type == broker.Classic && !q.mirrored()
+	}
+	if c.Capabilities.HidesBindings && len(c.After.Nodes) > 1 && slices.ContainsFunc(c.queues, dropsLinkedMessages) {
+		return " First mirror these queues or upgrade RabbitMQ: this release drops messages for an unmirrored queue while its node is down."
+	}
+	return ""
 }

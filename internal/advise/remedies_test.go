@@ -1,6 +1,7 @@
 package advise_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -138,6 +139,23 @@ func TestRemediesMindTheFirstQuorumQueueOfSmallNodes(t *testing.T) {
 			if remedy := finding(result, rule).Remedy; strings.Contains(remedy.Text+remedy.Manifest, says) != want {
 				t.Errorf("with a watermark of %.0f, %s has the remedy %+v", watermark, rule, remedy)
 			}
+		}
+	}
+}
+
+// RabbitMQ 3.10 drops what a link delivers to an unmirrored queue while its node is down, which blocks a plan.
+func TestThePrintedSplitIsNotBlockedByUnmirroredQueues(t *testing.T) {
+	for nodes, want := range map[int]string{1: "replicas: 1", 3: "First mirror these queues"} {
+		o := advisetest.Load(t, v3, "applications").Observe(t)
+		histories([]float64{100, 100, 100, 100, 100, 100}, []float64{0, 0, 900, 0, 0, 0})(o, nil)
+		o.After.Nodes = slices.Repeat(o.After.Nodes[:1], nodes)
+		for _, h := range o.Histories {
+			o.After.Queues = append(o.After.Queues, advise.Queue{VHost: h.VHost, Name: h.Queue, Type: broker.Classic, Durable: true})
+		}
+
+		remedy := finding(advise.Evaluate(o, external), "mixed-classes").Remedy
+		if !strings.Contains(remedy.Text+remedy.Manifest, want) {
+			t.Errorf("with %d nodes, the remedy lacks %q: %+v", nodes, want, remedy)
 		}
 	}
 }

@@ -9,6 +9,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // TestTheGuideSplitsACluster runs the commands of docs/migration/splitting-a-cluster.md on a node of 3.13, under Spring AMQP and Node.js,
@@ -60,7 +62,8 @@ func TestTheGuideSplitsACluster(t *testing.T) {
 	}
 
 	g.wantPrinted(g.run("kubectl warren status csplit/split"), "Messages flow.")
-	g.wantPrinted(g.run("kubectl warren queue csplit/split "+springOrders.queue), "Its messages reach consumers on "+springOrders.class, "relay")
+	g.wantPrinted(g.run("kubectl warren queue csplit/split "+springOrders.queue), "Its messages reach consumers on "+springOrders.class,
+		fmt.Sprintf("%s, to %s", broker.ShovelRunning, springOrders.class))
 
 	outcome := g.run(allowFindings(g.next("kubectl warren advise")))
 	g.wantPrinted(outcome, "TRAFFIC OF "+springOrders.class, "TRAFFIC OF "+nodeNotify.class, adviceSummary)

@@ -253,7 +253,8 @@ func (q Queue) answer() string {
 	case consumedAtHome:
 		return "Its messages reach consumers on " + q.homes() + "."
 	case slices.ContainsFunc(q.Copies, consumed):
-		return fmt.Sprintf("Its messages go to %s, but its consumers are on %s. Connect them to %[1]s.", q.homes(), q.clustersWhere(consumed))
+		return fmt.Sprintf("Its messages go to %s, but its consumers are on %s. If the messages do not follow within a minute, "+
+			"connect the consumers to %[1]s, or find the cause with %[3]s", q.homes(), q.clustersWhere(consumed), check)
 	}
 	return "It has no consumer, so its messages wait on " + q.homes() + "."
 }
