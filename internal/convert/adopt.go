@@ -37,7 +37,6 @@ var inPlace = []reason{
 	{regexp.MustCompile(`^spec\.tls, with a new certificate`), Carried, "spec.tls"},
 	{regexp.MustCompile(`ClusterSplit copies|recreate it on the new cluster`), Redundant, "what it has declared stays in the broker"},
 	{regexp.MustCompile(`covers the new certificate`), Carried, "spec.tls.caSecretRef"},
-	{regexp.MustCompile(`both clusters`), Redundant, "there is only one cluster"},
 }
 
 // finishAdoption takes the place of the ClusterSplit.

@@ -177,7 +177,7 @@ func (c *conversion) bitnamiConfig(v *node) {
 	if own := v.get("configuration"); strings.Contains(own.text(), "extraConfiguration") {
 		c.readTemplate(own, func(line *node) {
 			line.path = own.path // one note for all
-			c.note(NotCarried, line, "its templates and conditional lines are taken for the chart's own, whose values are converted: "+
+			c.note(Action, line, "its templates and conditional lines are taken for the chart's own, whose values are converted: "+
 				"if you changed them, add the result to extraConfiguration, and convert again")
 		})
 	} else if own.set() {
@@ -186,7 +186,7 @@ func (c *conversion) bitnamiConfig(v *node) {
 	}
 	c.readConf(v.get("extraConfiguration"))
 	for _, key := range []string{"configurationExistingSecret", "extraConfigurationExistingSecret"} {
-		c.note(NotCarried, first(v.get(key)), "the Secret was not read: save its rabbitmq.conf to a file, and pass that too")
+		c.unread(first(v.get(key)), "the Secret was not read: save its rabbitmq.conf to a file, and pass that in place of this field")
 	}
 	if name := c.name(v.get("advancedConfigurationExistingSecret"), "spec.advancedConfigFrom"); name != "" {
 		c.spec.AdvancedConfigFrom = secretSource(name)
@@ -273,13 +273,17 @@ func (c *conversion) bitnamiDefinitions(v *node) {
 		return
 	}
 	secret := block.get("existingSecret")
-	from := fromSecret(secret.text(), path.Base(cmp.Or(block.get("file").text(), "load_definition.json")))
+	from := fromSecret(secret.text(), path.Base(cmp.Or(c.definitionsFile(), block.get("file").text(), "load_definition.json")))
 	if !secret.set() || c.templated(secret) {
 		from = origin{manual: "the definitions that the chart loads"}
 	}
 	c.definitionsFrom(from, !v.get("extraSecrets").set())
 	c.carry("spec.definitionsFrom", block.get("enabled"), block.get("file"), secret)
-	if copied := v.get("extraSecrets").field(from.name).field(from.key); copied != nil {
-		c.note(Carried, copied, "spec.definitionsFrom")
+
+	switch entries := v.get("extraSecrets").field(from.name); {
+	case entries.field(from.key) != nil:
+		c.note(Carried, entries.field(from.key), "spec.definitionsFrom")
+	case entries != nil:
+		c.note(Blocker, entries, "it has no entry %s, which the cluster loads: set loadDefinition.file, and convert again", from.key)
 	}
 }

@@ -40,6 +40,7 @@ func (c *conversion) applyLines() {
 		c.applyLine(l)
 	}
 	c.checkPairs()
+	c.checkLogins()
 }
 
 var (
@@ -118,19 +119,21 @@ func (c *conversion) lineFault(l line, unchecked bool) string {
 	return ""
 }
 
-// enableOwner enables the plugin that a line belongs to or names as a backend: a rabbitmq.conf has no list of plugins, and charts enable
+// enableOwner enables the plugin that a line belongs to or names for logins: a rabbitmq.conf has no list of plugins, and charts enable
 // some by default.
 func (c *conversion) enableOwner(l line) {
 	prefix, _, _ := strings.Cut(l.key, ".")
-	plugin := "rabbitmq_" + strings.Replace(prefix, "auth_", "auth_backend_", 1)
-	needed := c.lineFault(l, false) != "" && c.can.SecretConfigFault(l.key, append(c.spec.AllPlugins(), plugin), false) == ""
-	if prefix == "auth_backends" {
-		plugin = "rabbitmq_auth_backend_" + strings.TrimPrefix(l.plain(), "rabbit_auth_backend_")
-		needed = true
+	owner := "rabbitmq_" + strings.Replace(prefix, "auth_", "auth_backend_", 1)
+	if c.lineFault(l, false) != "" && c.can.SecretConfigFault(l.key, append(c.spec.AllPlugins(), owner), false) == "" {
+		c.enableFor(l.key, owner)
 	}
-	if needed && c.can.PluginFault(plugin) == "" && !slices.Contains(slices.Concat(ownPlugins, c.spec.Plugins), plugin) {
+	c.enableFor(l.key, loginPlugin(l.key, l.plain()))
+}
+
+func (c *conversion) enableFor(key, plugin string) {
+	if c.can.PluginFault(plugin) == "" && !slices.Contains(slices.Concat(ownPlugins, c.spec.Plugins), plugin) {
 		c.enable(plugin)
-		c.remark(Changed, "plugin "+plugin, "added to spec.plugins, because %s needs it", l.key)
+		c.remark(Changed, "plugin "+plugin, "added to spec.plugins, because %s needs it", key)
 	}
 }
 
@@ -165,7 +168,7 @@ func (c *conversion) advancedConfig(n *node) {
 	case text == "":
 		return
 	case c.templated(n):
-		c.note(NotCarried, n, noHelm)
+		c.unread(n, noHelm)
 		return
 	case erlangText.MatchString(text) || secretWord.MatchString(text) || c.passwords.in(text):
 		c.spec.AdvancedConfigFrom = secretSource(c.store("advanced", "advanced.config", valueOf(n)))

@@ -8,9 +8,22 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 )
 
+// definitionsKeys name the file that a node imports at boot.
+var definitionsKeys = []string{"load_definitions", "management.load_definitions", "definitions.local.path", "definitions.https.url"}
+
+// definitionsFile returns the file that the lines read so far import, or "".
+func (c *conversion) definitionsFile() string {
+	for _, l := range slices.Backward(c.lines) {
+		if slices.Contains(definitionsKeys, l.key) {
+			return l.plain()
+		}
+	}
+	return ""
+}
+
 // applyDefinitions turns an import at boot into spec.definitionsFrom. As a line it would keep RabbitMQ from creating the administrator.
 func (c *conversion) applyDefinitions() {
-	for _, key := range []string{"load_definitions", "management.load_definitions", "definitions.local.path", "definitions.https.url"} {
+	for _, key := range definitionsKeys {
 		l := c.takeLine(key)
 		if l.from == nil {
 			continue

@@ -109,7 +109,7 @@ func (c *conversion) applyVariable(v envVar) {
 	case v.name == "RABBITMQ_DEFAULT_PASS":
 		c.old.password, c.old.fixedLogin = from, true
 		c.carryVariable("spec.admin.secretRef", v.from)
-	case v.name == "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS":
+	case flagsVariable.MatchString(v.name):
 		c.erlangFlags(v)
 	case slices.Contains([]string{"RABBITMQ_LOGS=-", "RABBITMQ_USE_LONGNAME=true", "RABBITMQ_NODE_PORT=5672"}, v.name+"="+v.value):
 		c.note(Redundant, v.from, repeatsWarren)

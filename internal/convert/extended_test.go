@@ -37,13 +37,13 @@ func TestSettingsBecomeTheirFields(t *testing.T) {
 		"plugins from URLs": {input: "{communityPlugins: 'https://example.org/own-1.ez', extraPlugins: own}", never: "Not carried over",
 			want: []string{"- https://example.org/own-1.ez", "pluginsFrom: - volume: download-plugins", "uncheckedPlugins: - own"}},
 		"Ingress, Bitnami": {input: "{clustering: {}, ingress: {enabled: true, hostname: a.example, tls: true, ingressClassName: c}}",
-			want: []string{"host: a.example ingress: className: c tlsSecretRef: name: a.example-tls"}, never: "Not carried over"},
+			want: []string{"host: a-warren.example ingress: className: c tlsSecretRef: name: a-warren.example-tls"}, never: "Not carried over"},
 		"Ingress, CloudPirates": {input: "{config: {}, ingress: {enabled: true, hosts: [{host: a.example, paths: [{path: /mq, pathType: Prefix}]}], " +
 			"tls: [{secretName: s, hosts: [a.example]}]}}", want: []string{"ingress: tlsSecretRef: name: s path: /mq"}, never: "Not carried over"},
 		"Ingress whose authentication is withheld": {input: "{clustering: {}, ingress: {enabled: true, annotations: {example.org/auth-secret: s}}}",
 			want: []string{"write spec.managementUI yourself"}, never: "managementUI:"},
 		"HTTPRoute": {input: "{gatewayAPI: {httpRoute: {enabled: true, hostnames: [a.example, b.example], parentRefs: [{name: g, namespace: ns}]}}}",
-			want: []string{"host: a.example httpRoute: parentRefs: - name: g namespace: ns", "hostnames[1]"}},
+			want: []string{"host: a-warren.example httpRoute: parentRefs: - name: g namespace: ns", "hostnames[1]"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			result, output := converted(t, documentsOf(t, c.input), Options{})

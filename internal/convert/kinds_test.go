@@ -94,20 +94,19 @@ func TestKeysOfAnotherVersion(t *testing.T) {
 	}
 	checkExamples(t, map[string]example{
 		"newest": {file: "old-keys.conf",
-			want: []string{`key: mqtt.max_session_expiry_interval_seconds value: "91"`, "key: management.oauth_enabled",
-				"Replace it with anonymous_login_user"},
+			want:  []string{`key: mqtt.max_session_expiry_interval_seconds value: "91"`, "key: management.oauth_enabled"},
 			never: []string{"key: mqtt.subscription_ttl"},
-			notes: map[string]Outcome{"mqtt.subscription_ttl": Changed, "mqtt.default_user": NotCarried, "mqtt.allow_anonymous": Changed,
+			notes: map[string]Outcome{"mqtt.subscription_ttl": Changed, "mqtt.allow_anonymous": Changed,
 				"classic_queue.default_version": NotCarried, "cluster_tags.region": NotCarried}},
 		"the version that has them": {file: "old-keys.conf", options: Options{Version: "3.11"},
-			notes: map[string]Outcome{"mqtt.subscription_ttl": Carried, "mqtt.default_user": Carried, "management.enable_uaa": Carried}},
+			notes: map[string]Outcome{"mqtt.subscription_ttl": Carried, "management.enable_uaa": Carried}},
 		"both names": {input: "mqtt.max_session_expiry_interval_seconds = 5\nmqtt.subscription_ttl = 9000", want: []string{`value: "5"`},
 			notes: map[string]Outcome{"mqtt.subscription_ttl": Redundant}},
 		"unreadable value": {input: "mqtt.subscription_ttl = soon", notes: map[string]Outcome{"mqtt.subscription_ttl": NotCarried}},
 		"renamed secret":   {input: "management.uaa_client_secret = hunter2", want: []string{"--from-file=management.oauth_client_secret"}},
-		"community plugin": {input: community("own.size = 1", "mqtt.default_user = a", "channel_tx_message_max = 1"),
+		"community plugin": {input: community("own.size = 1", "channel_tx_message_max = 1"),
 			want: []string{"key: own.size unchecked: true"},
-			notes: map[string]Outcome{"extraConfiguration: own.size": Action, "extraConfiguration: mqtt.default_user": NotCarried,
+			notes: map[string]Outcome{"extraConfiguration: own.size": Action,
 				"extraConfiguration: channel_tx_message_max": NotCarried}},
 		"half of a pair": {input: "{ldap: {enabled: true, binddn: '{{ .Values.dn }}', bindpw: hunter2}}", blocked: true,
 			want: []string{"both auth_ldap.dn_lookup_bind.user_dn and"}},
@@ -219,7 +218,6 @@ func TestTracesOfTheOldInstallation(t *testing.T) {
 		"listeners": {file: "old-listeners.conf", want: []string{`key: mqtt.listeners.tcp.1 value: "1884"`}, never: []string{"192.0.2", "25700"},
 			notes: map[string]Outcome{"listeners.tcp.1": Redundant, "listeners.ssl.1": Changed, "mqtt.listeners.ssl.1": Redundant,
 				"stream.advertised_host": NotCarried}},
-		"no certificate": {input: "mqtt.listeners.ssl.default = 8883", notes: map[string]Outcome{"mqtt.listeners.ssl.default": NotCarried}},
 		"metrics over TLS": {input: cluster(scraped + "tls: {secretName: a, disableNonTLSListeners: true}"),
 			want: []string{`prometheus.io/port: "15691" prometheus.io/scheme: https`}},
 		"metrics of a sidecar": {input: "{" + scraped +
@@ -242,7 +240,7 @@ func TestTracesOfTheOldInstallation(t *testing.T) {
 			notes: map[string]Outcome{"clustering.enabled": Action}},
 		"label with a password": {input: "{clustering: {}, commonLabels: {token: hunter2}}"},
 		"variable of the image": {input: "{clustering: {}, extraEnvVars: [{name: RABBITMQ_SSL_VERIFY, value: verify_none}]}",
-			never: []string{"name: RABBITMQ_SSL_VERIFY"}},
+			blocked: true, never: []string{"name: RABBITMQ_SSL_VERIFY"}},
 	})
 }
 

@@ -50,6 +50,10 @@ type carriedField struct {
 func (l *ledger) note(outcome Outcome, n *node, format string, args ...any) {
 	if n != nil && (!n.implied || outcome < Redundant) {
 		n.noted = true
+		if outcome == NotCarried && essentialTopic(n) != "" {
+			outcome = Blocker
+			format += ". It concerns " + essentialTopic(n) + ": if the new cluster does not need it, remove it from the input"
+		}
 		l.notes = append(l.notes, Note{Outcome: outcome, Source: n.source, Path: n.path, Text: fmt.Sprintf(format, args...)})
 		if outcome == Carried {
 			l.carried = append(l.carried, carriedField{n, l.notes[len(l.notes)-1].Text})

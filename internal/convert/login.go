@@ -2,6 +2,7 @@ package convert
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -52,10 +53,13 @@ func admitsGuest(l line) bool {
 	return l.key == "loopback_users" || (l.key == "loopback_users."+guest && l.plain() == "false")
 }
 
+// plainName has none of the characters by which a template, a variable or a reference to a secret store is written.
+var plainName = regexp.MustCompile(`^[\pL\pN_.@+ -]*$`)
+
 // username is printed unless it is a password too. That of guest is no secret.
 func (c *conversion) username(name string, from *node) origin {
 	switch {
-	case strings.Contains(name, "$(") || c.templated(from) || placeholder.MatchString(name):
+	case !plainName.MatchString(name):
 		return valueOf(from)
 	case name != guest && c.passwords.in(name):
 		return origin{manual: valueOf(from).manual, known: name}

@@ -25,15 +25,43 @@ func (c *conversion) managementUI(block, host, path *node) *v1alpha1.ManagementU
 		c.note(NotCarried, block, "write %s yourself, because of an annotation, the host or the path: %s", toUI, why)
 		return nil
 	}
-	ui := &v1alpha1.ManagementUISpec{Host: v1alpha1.DNSName(cmp.Or(c.name(host, toUI), chartHost))}
+	oldHost := cmp.Or(c.name(host, toUI), chartHost)
+	ui := &v1alpha1.ManagementUISpec{Host: siblingHost(oldHost)}
 	if prefix := strings.TrimSuffix(c.name(path, toUI), "*"); prefix != "/" {
 		ui.Path = prefix
 	}
-	c.stringMap(&ui.Annotations, annotations, toUI, ownLabel)
+	c.stringMap(&ui.Annotations, annotations, toUI, func(key string) string {
+		if addressAnnotation.MatchString(key) {
+			return "the old cluster holds this name or address: add it to " + toUI + ".annotations when the queues have moved"
+		}
+		return ownLabel(key)
+	})
 	c.carry(toUI, block.get("enabled"))
-	c.remark(Action, "management UI", "the old cluster has the same host while both run: use another in %s.host until the queues have moved", toUI)
+	c.remark(Action, "management UI", "it has the host %s, because the old cluster holds %s: change %s.host when the queues have moved",
+		ui.Host, oldHost, toUI)
 	c.spec.ManagementUI = ui
 	return ui
+}
+
+// siblingHost is another name in the same domain, which a wildcard certificate or DNS record covers too.
+func siblingHost(host string) v1alpha1.DNSName {
+	label, _, _ := strings.Cut(host, ".")
+	return v1alpha1.DNSName(strings.Trim(label+"-warren", "*-") + host[len(label):])
+}
+
+// uiCertificate keeps the Secret of the old Ingress, unless an issuer writes to it: two hosts would overwrite each other's certificate.
+func (c *conversion) uiCertificate(ui *v1alpha1.ManagementUISpec, oldSecret string) *v1alpha1.LocalReference {
+	issued := slices.ContainsFunc(sortedKeys(ui.Annotations), func(key string) bool {
+		return strings.HasPrefix(key, "cert-manager.io/") || key == "kubernetes.io/tls-acme"
+	})
+	name := oldSecret
+	if issued || name == "" {
+		name = string(ui.Host) + "-tls"
+	}
+	if !issued {
+		c.remark(Action, "Secret "+name, "it needs a certificate for %s", ui.Host)
+	}
+	return &v1alpha1.LocalReference{Name: name}
 }
 
 // prefixType accounts for a path type that means a prefix.
@@ -51,7 +79,7 @@ func (c *conversion) bitnamiIngress(block *node) {
 	ui.Ingress = &v1alpha1.ManagementIngress{ClassName: c.name(block.get("ingressClassName"), toUI)}
 	c.prefixType(block.get("pathType"))
 	if c.carry(toUI, block.get("tls")); block.get("tls").on(false) {
-		ui.Ingress.TLSSecretRef = &v1alpha1.LocalReference{Name: cmp.Or(c.name(block.get("existingSecret"), toUI), string(ui.Host)+"-tls")}
+		ui.Ingress.TLSSecretRef = c.uiCertificate(ui, c.name(block.get("existingSecret"), toUI))
 	}
 }
 
@@ -66,8 +94,8 @@ func (c *conversion) cloudPiratesIngress(block *node) {
 	c.prefixType(path.get("pathType"))
 	tls := head(block.get("tls"))
 	if name := c.name(tls.get("secretName"), toUI); name != "" {
-		ui.Ingress.TLSSecretRef = &v1alpha1.LocalReference{Name: name}
-		if host := head(tls.get("hosts")); host.text() == string(ui.Host) {
+		ui.Ingress.TLSSecretRef = c.uiCertificate(ui, name)
+		if host := head(tls.get("hosts")); siblingHost(host.text()) == ui.Host {
 			c.carry(toUI, host)
 		}
 	}

@@ -22,6 +22,8 @@ type node struct {
 	noted bool
 	// implied: it is a default or a topic, and not in the input.
 	implied bool
+	// isPart: it is a line or a word of a text, such as a setting or a plugin.
+	isPart bool
 }
 
 // maxDepth is far more than any manifest needs, and bounds the work of walking the tree.
@@ -167,7 +169,7 @@ func (n *node) plain() any {
 
 // part adds a child to a text, such as a line or a word. From then on the parts have to be noted instead of the text.
 func (n *node) part(name, text string) *node {
-	child := &node{source: n.source, path: strings.TrimPrefix(n.path+": "+name, ": "), key: name, value: text}
+	child := &node{source: n.source, path: strings.TrimPrefix(n.path+": "+name, ": "), key: name, value: text, isPart: true}
 	n.value, n.items = nil, append(n.items, child)
 	return child
 }

@@ -21,6 +21,7 @@ func fromOperator(root *node, options Options, known passwords) *conversion {
 	c.old.partitions, c.old.diskLimit, c.old.headroom = "pause_minority", "2G", true
 	c.startAdoption(root)
 	c.identity(root, "the WorkloadCluster "+c.cluster.Name)
+	c.allowedNamespaces(root.get("metadata.annotations").field(allowedNamespacesKey))
 	c.metadata(root.get("metadata.labels"), root.get("metadata.annotations"))
 
 	spec := root.get("spec")
@@ -165,7 +166,7 @@ func (c *conversion) operatorConfig(config, rabbit *node) {
 		}
 	}
 	c.advancedConfig(config.get("advancedConfig"))
-	c.spec.Erlang.InetConfig, _ = decode[string](c, config.get("erlangInetConfig"), "spec.erlang.inetConfig")
+	c.inetConfig(config.get("erlangInetConfig"))
 	c.readEnvConf(config.get("envConfig"))
 	c.readEnv(rabbit.get("env"))
 	c.pluginDirectories()

@@ -61,12 +61,16 @@ func (c *conversion) volumes(list *node) {
 		} else if volume, ok := decode[v1alpha1.ExtraVolume](c, item, "spec.pod.volumes"); ok {
 			volume.Name = volumeName(volume.Name)
 			c.spec.Pod.Volumes = append(c.spec.Pod.Volumes, volume)
-			if volume.PersistentVolumeClaim != nil {
-				c.remark(Changed, "volume "+volume.Name, "the pods of both clusters mount its PersistentVolumeClaim while the queues move")
+			if claim := volume.PersistentVolumeClaim; claim != nil && !claim.ReadOnly && c.spec.Adopt == nil {
+				claim.ClaimName = c.cluster.Name + "-" + volume.Name
+				c.remark(Action, "PersistentVolumeClaim "+claim.ClaimName, "create it for the volume %s: the old pods still write to theirs", volume.Name)
 			}
 		}
 	}
 }
+
+// configPaths are where RabbitMQ reads its settings.
+var configPaths = []string{"/etc/rabbitmq/conf.d/", "/etc/rabbitmq/rabbitmq.conf/", "/etc/rabbitmq/advanced.config/", "/etc/rabbitmq/enabled_plugins/"}
 
 // mounts carries the mounts of carried volumes. Those of RabbitMQ's container must leave the image's and Warren's directories alone.
 func (c *conversion) mounts(list *node, to string, rabbitmq bool) (out []v1alpha1.ExtraMount) {
@@ -74,11 +78,13 @@ func (c *conversion) mounts(list *node, to string, rabbitmq bool) (out []v1alpha
 		name, directory := volumeName(item.get("name").text()), item.get("mountPath").text()+"/"
 		inside := func(own string) bool { return strings.HasPrefix(directory, own) }
 		switch {
+		case rabbitmq && slices.ContainsFunc(configPaths, inside):
+			c.unread(item, "Warren manages this path: pass the file in place of this mount, or reference it with spec.configFrom or "+
+				"spec.advancedConfigFrom")
 		case !slices.ContainsFunc(c.spec.Pod.Volumes, func(v v1alpha1.ExtraVolume) bool { return v.Name == name }):
 			c.note(NotCarried, item, "the new pods do not have this volume")
-		case rabbitmq && slices.ContainsFunc([]string{"/var/lib/rabbitmq/", "/etc/rabbitmq/conf.d/", "/etc/rabbitmq/rabbitmq.conf/",
-			"/etc/rabbitmq/advanced.config/", "/etc/rabbitmq/enabled_plugins/"}, inside):
-			c.note(NotCarried, item, "Warren manages this path: reference configuration with spec.configFrom or spec.advancedConfigFrom")
+		case rabbitmq && inside("/var/lib/rabbitmq/"):
+			c.note(NotCarried, item, "Warren manages this path")
 		default:
 			if mount, ok := decode[v1alpha1.ExtraMount](c, item, to); ok {
 				mount.Name = name

@@ -88,6 +88,7 @@ func (c *conversion) stringMap(into *map[string]string, n *node, to string, reje
 			why = c.hazard(&node{key: entry.key, value: entry.value}) // even if it has a note for another place
 		}
 		switch {
+		case entry.key == allowedNamespacesKey && entry.noted: // it is in spec.access
 		case entry.key == scrapeAnnotation:
 			entry.noted, c.scrapes = true, append(c.scrapes, scrape{carriedField{entry, to}, into})
 		case why != "":

@@ -3,6 +3,7 @@ package convert
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 )
@@ -72,4 +73,15 @@ func (c *conversion) vhost(spec *node) {
 		c.spec.Defaults.VHosts = append(c.spec.Defaults.VHosts, name)
 	}
 	c.carry("spec.defaults", kind)
+}
+
+const allowedNamespacesKey = "rabbitmq.com/topology-allowed-namespaces"
+
+// allowedNamespaces lets the namespaces that had users and policies on the old cluster have them on the new one.
+func (c *conversion) allowedNamespaces(list *node) {
+	access := &c.spec.Access
+	for namespace := range strings.FieldsSeq(strings.ReplaceAll(c.name(list, "spec.access"), ",", " ")) {
+		access.PolicyNamespaces = appendNew(access.PolicyNamespaces, namespace)
+		access.UserNamespaces = appendNew(access.UserNamespaces, namespace)
+	}
 }

@@ -16,6 +16,8 @@ var (
 	objectName = regexp.MustCompile(`((Ref|configMap|[pP]ullSecrets\[\d+\])\.name|[pP]ullSecrets\[\d+\]|secretName|Secret|CM)$`)
 	// placeholder is a variable of Flux's post-build substitution, of argocd-vault-plugin, or a value that SOPS has encrypted.
 	placeholder = regexp.MustCompile(`\$\{[A-Z_][A-Z0-9_]*[:=}]|<path:|^ENC\[`)
+	// storeReference is a value that the tool vals reads from a secret store, also for plain values files.
+	storeReference = regexp.MustCompile(`\b(secret)?ref\+\w+://`)
 	// chartPortName is a name of a port in the Service of a chart that Warren's Service does not have.
 	chartPortName = regexp.MustCompile(`\b(amqp-(ssl|tls)|http-stats|stats|mgmt|metrics)\b`)
 	bitnamiPath   = regexp.MustCompile(`(^|[^\w.-])(/opt)?/bitnami(/|$)`)
@@ -29,7 +31,7 @@ func (c *conversion) listTraces() {
 		text, isText := n.value.(string)
 		switch {
 		case !isText || n.key == "image" || passwordField.MatchString(n.key):
-		case c.deployed && placeholder.MatchString(text):
+		case c.deployed && placeholder.MatchString(text), storeReference.MatchString(text):
 			c.note(Action, n, "it has a placeholder that the deployment tool may fill in: check that the new cluster gets the same value")
 		case verbatim.MatchString(field.to):
 			if what := cmp.Or(c.nameTrace(field, host), c.portTrace(field)); what != "" {

@@ -5,8 +5,6 @@ package convert_test
 import (
 	"cmp"
 	"context"
-	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"flag"
 	"fmt"
@@ -117,6 +115,12 @@ func boot(t *testing.T, name, file string, own bool) {
 		t.Fatalf("%v\n%s", err, excerpt(node))
 	}
 	t.Logf("%s logs in on RabbitMQ %s", login.Username, node.Version)
+
+	old.keepsPromises(t, node)
+	p.connectsAsPublished(t, address.Hostname())
+	if strings.Contains(old.text, "= EXTERNAL") && own {
+		p.admitsCertificates(t, node, address.Hostname())
+	}
 }
 
 func isBlocker(n convert.Note) bool { return n.Outcome == convert.Blocker }
@@ -175,16 +179,13 @@ func admit(resource string, manifest []byte, into any) error {
 func (p pod) logIn(ctx context.Context, host string, login desired.Login) error {
 	api := url.URL{Scheme: "http", Host: fmt.Sprint(host, ":", desired.PortManagement)}
 	messaging := url.URL{Scheme: "amqp", Host: fmt.Sprint(host, ":", desired.PortAMQP), User: url.UserPassword(login.Username, login.Password)}
-	secure := &tls.Config{RootCAs: x509.NewCertPool(), ServerName: desired.ClientHost(p.cluster.Namespace, p.cluster.Name)}
+	secure, err := p.clientTLS()
+	if err != nil {
+		return err
+	}
 	if p.cluster.Spec.TLS != nil {
 		api.Scheme, api.Host = "https", fmt.Sprint(host, ":", desired.PortManagementTLS)
 		messaging.Scheme, messaging.Host = "amqps", fmt.Sprint(host, ":", desired.PortAMQPS)
-		pair, err := tls.X509KeyPair(p.certificate[corev1.TLSCertKey], p.certificate[corev1.TLSPrivateKeyKey])
-		if err != nil {
-			return err
-		}
-		secure.Certificates = []tls.Certificate{pair}
-		secure.RootCAs.AppendCertsFromPEM(p.certificate[desired.KeyCA])
 	}
 	// Only an administrator may list the users.
 	users := api.JoinPath(p.setting("management.path_prefix"), "api/users")
@@ -202,8 +203,7 @@ func (p pod) logIn(ctx context.Context, host string, login desired.Login) error 
 	if response.StatusCode != http.StatusOK {
 		return fmt.Errorf("the management API answers %s", response.Status)
 	}
-	vhost := cmp.Or(p.setting("default_vhost"), "/")
-	connection, err := amqp.DialConfig(messaging.String(), amqp.Config{TLSClientConfig: secure, Vhost: vhost})
+	connection, err := amqp.DialConfig(messaging.String(), amqp.Config{TLSClientConfig: secure, Vhost: p.vhost()})
 	if err != nil {
 		return err
 	}

@@ -18,6 +18,7 @@ import (
 
 // installation is the old cluster, as its owner knows it.
 type installation struct {
+	text      string
 	documents []convert.Document
 	// fields are the scalars of the input by path; the text of a rabbitmq.conf has the empty path.
 	fields map[string]string
@@ -40,7 +41,7 @@ func firstMatch(pattern *regexp.Regexp, text string) string {
 func readInstallation(t *testing.T, file string) installation {
 	raw, err := os.ReadFile(file)
 	must(t, err)
-	text, old := string(raw), installation{fields: map[string]string{}}
+	text, old := string(raw), installation{text: string(raw), fields: map[string]string{}}
 	unnamed := "guest" // the hardest case
 	if strings.Contains(text, "RabbitmqCluster") && !strings.Contains(text, "externalSecret") {
 		unnamed = "default_user_generated"

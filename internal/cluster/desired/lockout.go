@@ -88,6 +88,18 @@ func ownAdministrator(c *v1alpha1.WorkloadCluster) bool {
 // LockoutFaults describes the settings of config and advancedConfig, and of their sources, that would lock the operator out or put
 // data on no volume. It quotes no value.
 func LockoutFaults(c *v1alpha1.WorkloadCluster, sourced Sourced) []string {
+	values, advanced := effectiveSettings(c, sourced)
+	faults := faultsOfValues(c, values)
+	for i, fault := range faults {
+		if at := slices.IndexFunc(advanced, func(s broker.AdvancedSetting) bool { return strings.HasPrefix(fault, s.Key) }); at >= 0 {
+			faults[i] = fmt.Sprintf("advancedConfig: %s, in rabbitmq.conf terms: %s", advanced[at].Name, fault)
+		}
+	}
+	return faults
+}
+
+// effectiveSettings returns the user's settings by their keys in rabbitmq.conf, and those that come from advanced.config.
+func effectiveSettings(c *v1alpha1.WorkloadCluster, sourced Sourced) (map[string]string, []broker.AdvancedSetting) {
 	values := map[string]string{}
 	for _, line := range slices.Concat(withLines(broker.Capabilities{QuotedConfigValues: true}, nil, c.Spec.Config), sourced.Lines) {
 		value, _, _ := strings.Cut(line.Value, "#")
@@ -103,13 +115,7 @@ func LockoutFaults(c *v1alpha1.WorkloadCluster, sourced Sourced) []string {
 			values[line.Key] = line.Value
 		}
 	}
-	faults := faultsOfValues(c, values)
-	for i, fault := range faults {
-		if at := slices.IndexFunc(advanced, func(s broker.AdvancedSetting) bool { return strings.HasPrefix(fault, s.Key) }); at >= 0 {
-			faults[i] = fmt.Sprintf("advancedConfig: %s, in rabbitmq.conf terms: %s", advanced[at].Name, fault)
-		}
-	}
-	return faults
+	return values, advanced
 }
 
 func faultsOfValues(c *v1alpha1.WorkloadCluster, values map[string]string) (faults []string) {
@@ -133,8 +139,10 @@ func backendFaults(c *v1alpha1.WorkloadCluster, values map[string]string) []stri
 		if len(backends) == 0 {
 			continue
 		}
-		if ownAdministrator(c) || slices.ContainsFunc(backends,
-			oneOf("internal", "rabbit_auth_backend_internal", "cache", "rabbit_auth_backend_cache")) {
+		if slices.ContainsFunc(backends, oneOf("cache", "rabbit_auth_backend_cache")) {
+			backends = append(backends, cmp.Or(values["auth_cache.cached_backend.authn"], values["auth_cache.cached_backend"], "internal"))
+		}
+		if ownAdministrator(c) || slices.ContainsFunc(backends, oneOf("internal", "rabbit_auth_backend_internal")) {
 			return nil
 		}
 		return []string{key + " has no internal backend, so the operator could not log in: add one more line with the value internal, " +

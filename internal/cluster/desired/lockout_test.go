@@ -30,6 +30,8 @@ func TestLinesThatLockTheOperatorOut(t *testing.T) {
 		"raft.data_dir = /var/lib/rabbitmq/mnesia/raft":                    "",
 		"stream.data_dir = /var/lib/rabbitmq/mnesia/../streams":            "not on a volume",
 		"auth_backends.1 = ldap":                                           "admin.secretRef",
+		"auth_backends.1 = cache":                                          "",
+		"auth_backends.1 = cache\nauth_cache.cached_backend = http":        "admin.secretRef",
 		"auth_backends.1 = ldap\nauth_backends.2 = internal":               "",
 		"auth_backends.1 = internal\nhttp_dispatch.auth_backends.1 = ldap": "http_dispatch.auth_backends has no",
 		"auth_backends.1 = ldap\nhttp_dispatch.auth_backends.1 = internal": "",

@@ -1,6 +1,7 @@
 package desired
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"net/url"
@@ -35,6 +36,11 @@ func adminSecret(in Input) *corev1.Secret {
 		scheme, port, management = "amqps", PortAMQPS, PortManagementTLS
 	}
 	address := url.URL{Scheme: scheme, Host: fmt.Sprintf("%s:%d", host, port), Path: "/"}
+	if settings, _ := effectiveSettings(in.Cluster, in.Sourced); cmp.Or(settings["default_vhost"], "/") != "/" {
+		// RabbitMQ then creates no vhost "/".
+		address.Path = "/" + settings["default_vhost"]
+		address.RawPath = "/" + url.PathEscape(settings["default_vhost"])
+	}
 	data := map[string]string{
 		"type":            "rabbitmq",
 		"provider":        "rabbitmq",

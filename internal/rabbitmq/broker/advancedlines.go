@@ -9,6 +9,7 @@ import (
 var advancedKeys = map[string]string{
 	"rabbit.auth_backends":                   "auth_backends",
 	"rabbit.auth_mechanisms":                 "auth_mechanisms",
+	"rabbit.default_vhost":                   "default_vhost",
 	"rabbit.channel_max":                     "channel_max",
 	"rabbit.consumer_timeout":                "consumer_timeout",
 	"rabbit.ssl_cert_login_from":             "ssl_cert_login_from",
