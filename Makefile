@@ -137,8 +137,15 @@ undeploy: ## Remove the operator and the CRDs, unless they have objects
 ##@ Check
 
 .PHONY: verify
-verify: verify-generate verify-tidy verify-text verify-docs verify-slow-tests vet lint verify-rules verify-scripts verify-chart verify-manifests verify-image verify-platforms verify-modules ## Run all checks that need no cluster: generated files, format, lint, chart, samples, installation
+verify: verify-sources verify-builds ## Run all checks that need no cluster: generated files, format, lint, chart, samples, installation
 	@echo "verify: all is well"
+
+.PHONY: verify-sources
+verify-sources: verify-generate verify-tidy verify-text verify-docs verify-slow-tests lint verify-rules verify-scripts verify-chart verify-manifests
+
+# These only compile, and write nothing to the checkout, so they can use the CPU time for which the tests of brokers wait.
+.PHONY: verify-builds
+verify-builds: vet verify-image verify-platforms verify-modules
 
 .PHONY: lint
 lint: ## Run golangci-lint
@@ -215,7 +222,7 @@ test: ## Run the unit tests, the linter and the API-server tests; needs no root,
 
 .PHONY: test-integration
 test-integration: ## Run the rest of the gate: verify, the race detector, the broker contract and one end-to-end path; needs Debian and root
-	@hack/verify/suites verify test-race test-smoke+test-contract
+	@hack/verify/suites verify-sources test-race verify-builds+test-smoke+test-contract
 
 .PHONY: test-all
 test-all: ## Run the gate's checks and all other tests but the long ones; continues after a failure
@@ -236,7 +243,7 @@ test-releases: ## Run test-upgrade from each released commit (RELEASES)
 .PHONY: test-unit
 test-unit: ## Run the unit tests
 	@mkdir -p $(OUT)
-	@$(call TEST,$(RACE)) -vet off $(call PACKAGES,$(MODULES)) $(ARGS) 2>&1 | tee $(OUT)/test-unit.log
+	@$(call TEST,$(RACE)) -vet off -timeout 20m $(call PACKAGES,$(MODULES)) $(ARGS) 2>&1 | tee $(OUT)/test-unit.log
 
 .PHONY: test-race
 test-race: ## Run the unit tests of the concurrent packages with the race detector

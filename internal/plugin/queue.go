@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"slices"
 	"sync"
 	"time"
 
@@ -93,6 +94,7 @@ type queueReader interface {
 	Queue(ctx context.Context, vhost, name string) (broker.Queue, error)
 	ConsumersOf(ctx context.Context, vhost, queue string) ([]broker.Consumer, error)
 	RunningShovels(ctx context.Context, vhost string) ([]broker.ShovelRun, error)
+	Nodes(ctx context.Context) ([]broker.Node, error)
 }
 
 // member connects to a cluster of a split.
@@ -146,8 +148,11 @@ func readCopy(ctx context.Context, api queueReader, q *page.Queue, into *page.Co
 	into.Outbox, outboxErr = optionalQueue(ctx, api, q.VHost, relay.NamesIn(q.Split, q.VHost).Outbox(q.Name))
 	into.Consumers, consumersErr = api.ConsumersOf(ctx, q.VHost, q.Name)
 	into.Shovels, shovelsErr = api.RunningShovels(ctx, q.VHost)
+	if shovelsErr != nil && lacksShovels(ctx, api) {
+		shovelsErr = nil
+	}
 
-	// A cluster can lack the queue, and a source the shovel plugins.
+	// A cluster can lack the queue.
 	for _, err := range []error{queueErr, outboxErr, consumersErr, shovelsErr} {
 		if err != nil && !broker.IsNotFound(err) {
 			return err
@@ -162,4 +167,12 @@ func optionalQueue(ctx context.Context, api queueReader, vhost, name string) (*b
 		return nil, err
 	}
 	return &q, nil
+}
+
+// lacksShovels reports whether a cluster is known to lack the shovel plugins, as a source may. Its error then depends on its version.
+func lacksShovels(ctx context.Context, api queueReader) bool {
+	nodes, err := api.Nodes(ctx)
+	return err == nil && slices.ContainsFunc(nodes, func(n broker.Node) bool {
+		return n.EnabledPlugins != nil && !slices.Contains(n.EnabledPlugins, "rabbitmq_shovel_management")
+	})
 }

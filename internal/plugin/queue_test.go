@@ -18,10 +18,11 @@ import (
 
 // oneQueue is a cluster with at most one queue.
 type oneQueue struct {
-	queue     *broker.Queue
-	consumers []broker.Consumer
-	shovels   []broker.ShovelRun
-	err       error
+	lacksShovels bool
+	queue        *broker.Queue
+	consumers    []broker.Consumer
+	shovels      []broker.ShovelRun
+	err          error
 }
 
 func (c *oneQueue) Queue(_ context.Context, _, name string) (broker.Queue, error) {
@@ -36,7 +37,14 @@ func (c *oneQueue) ConsumersOf(context.Context, string, string) ([]broker.Consum
 }
 
 func (c *oneQueue) RunningShovels(context.Context, string) ([]broker.ShovelRun, error) {
+	if c.lacksShovels {
+		return nil, &broker.Error{Kind: broker.Unavailable}
+	}
 	return c.shovels, nil
+}
+
+func (c *oneQueue) Nodes(context.Context) ([]broker.Node, error) {
+	return []broker.Node{{EnabledPlugins: []string{"rabbitmq_management"}}}, nil
 }
 
 func TestTheQueueCommandShowsWhereMessagesWait(t *testing.T) {
@@ -53,7 +61,9 @@ func TestTheQueueCommandShowsWhereMessagesWait(t *testing.T) {
 		"It has no consumer, so its messages wait on a.":                                    func(home, _ *oneQueue) { home.consumers = nil },
 		"Messages wait on b, whose link does not run.":                                      func(home, _ *oneQueue) { home.shovels = nil },
 		"Its home is unknown, because a cannot be read.":                                    func(home, _ *oneQueue) { home.err = errors.New("down") },
-		"b relay ? 0": func(_, away *oneQueue) { away.queue.Messages = nil },
+		"b relay 7 0 running":                                                               func(_, away *oneQueue) { away.lacksShovels = true },
+		"b relay 7 0 not started yet":                                                       func(home, _ *oneQueue) { home.shovels = nil },
+		"b relay ? 0":                                                                       func(_, away *oneQueue) { away.queue.Messages = nil },
 		"Its messages go to a, but its consumers are on b.": func(home, away *oneQueue) {
 			home.consumers = nil
 			away.consumers = app

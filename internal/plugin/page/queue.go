@@ -169,6 +169,8 @@ func (c Copy) messages() *int64 {
 	return &sum
 }
 
+func (c Copy) holdsMessages() bool { return c.messages() != nil && *c.messages() > 0 }
+
 // users has one entry for each consumer of an application.
 func (c Copy) users() (users []string) {
 	for _, consumer := range c.Consumers {
@@ -212,6 +214,8 @@ func (q Queue) describeLink(from Copy) string {
 		return ""
 	case q.homes() == "":
 		return "?" // a shovel runs at home
+	case from.holdsMessages():
+		return "not started yet"
 	}
 	return "none; it starts with the first message"
 }
@@ -230,13 +234,12 @@ func (q Queue) clustersWhere(matches func(Copy) bool) string {
 
 // answer states in a sentence whether its messages reach a consumer, and otherwise where they wait.
 func (q Queue) answer() string {
-	holds := func(c Copy) bool { return c.messages() != nil && *c.messages() > 0 }
 	consumed := func(c Copy) bool { return len(c.users()) > 0 }
 	unreadable := q.clustersWhere(func(c Copy) bool { return c.Unreadable != nil })
 	unlinked := q.clustersWhere(func(c Copy) bool {
 		shovel, _ := q.linkOf(c)
 		runs := shovel != nil && relay.Shovel{State: shovel.State}.Runs()
-		return c.isRelay() && holds(c) && !runs
+		return c.isRelay() && c.holdsMessages() && !runs
 	})
 	consumedAtHome := slices.ContainsFunc(q.Copies, func(c Copy) bool { return c.isHome() && consumed(c) })
 	check := Call("status", q.Split.Namespace, "csplit/"+q.Split.Name)
@@ -253,8 +256,8 @@ func (q Queue) answer() string {
 	case consumedAtHome:
 		return "Its messages reach consumers on " + q.homes() + "."
 	case slices.ContainsFunc(q.Copies, consumed):
-		return fmt.Sprintf("Its messages go to %s, but its consumers are on %s. If the messages do not follow within a minute, "+
-			"connect the consumers to %[1]s, or find the cause with %[3]s", q.homes(), q.clustersWhere(consumed), check)
+		return fmt.Sprintf("Its messages go to %s, but its consumers are on %s. If the messages do not follow within a minute, check %s",
+			q.homes(), q.clustersWhere(consumed), check)
 	}
 	return "It has no consumer, so its messages wait on " + q.homes() + "."
 }

@@ -101,7 +101,7 @@ func (r *Result) ReportClassic(out *effects.List) {
 				continue
 			}
 
-			advice := cmp.Or(obstacle(*q.AtHome(), q.Home), "convert it with a QueueMigration that has this source and no target")
+			advice := cmp.Or(obstacle(*q.AtHome(), q.Home), "convert it with a QueueMigration that has that cluster as its source, and no target")
 			message := fmt.Sprintf("is a classic queue on %s, although its class has queueType Quorum: %s", q.Home.Name, advice)
 			byMessage[message] = append(byMessage[message], q)
 		}
