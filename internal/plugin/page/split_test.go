@@ -69,8 +69,8 @@ func TestThePageOfASplitBeginsWithOneAnswer(t *testing.T) {
 	calm := is(v1alpha1.ConditionAlarmsClear, metav1.ConditionTrue, "")
 
 	for want, c := range map[string]struct{ ofSplit, ofCluster []metav1.Condition }{
-		"Messages flow. Cluster a has no alarm": {ready, calm},
-		"Messages flow. The load of a is unknown.":       {ready, nil},
+		"Messages flow. Cluster a has no alarm":    {ready, calm},
+		"Messages flow. The load of a is unknown.": {ready, nil},
 		"Messages flow. Cluster a is overloaded: the cause.\nNext: find the cause: kubectl warren advise -n n a": {
 			ready, is(v1alpha1.ConditionAlarmsClear, metav1.ConditionFalse, v1alpha1.ReasonAlarm)},
 		"Some messages may not reach their consumers: the cause.": {
