@@ -57,8 +57,11 @@ func render(t *testing.T, c *v1alpha1.WorkloadCluster, created secrets) pod {
 		t.Fatal(fault)
 	}
 	ca, now := authority.New(t, "ca"), time.Now()
-	certificate, key := ca.Certificate(t, now, now.Add(time.Hour),
-		desired.ClientHost(c.Namespace, c.Name), desired.NodeHost(c.Namespace, c.Name, "*"))
+	names := []string{desired.ClientHost(c.Namespace, c.Name), desired.NodeHost(c.Namespace, c.Name, "*")}
+	if c.Spec.TLS != nil && c.Spec.TLS.Internode {
+		names = append(names, "*."+desired.NodesServiceName(c.Name)+"."+c.Namespace)
+	}
+	certificate, key := ca.Certificate(t, now, now.Add(time.Hour), names...)
 	p := pod{
 		cluster: c, series: resolved.Capabilities.Version.Line(), admin: own.Admin, needsAPI: resolved.Capabilities.PeerDiscoveryNeedsAPI,
 		certificate: map[string][]byte{corev1.TLSCertKey: certificate, corev1.TLSPrivateKeyKey: key, desired.KeyCA: ca.PEM},
@@ -173,7 +176,7 @@ func (p pod) write(t *testing.T) string {
 	}
 	out.Hostname = name
 	// The line in the node's hosts file stands in for DNS.
-	const start = `POD_IPS=$(hostname -i) sh -ec "$0"; echo "$(hostname -i) $1" >> ~/.hosts; exec docker-entrypoint.sh rabbitmq-server`
+	const start = `POD_IPS=$(hostname -i) sh -ec "$0"; echo "$(hostname -i) $1 ${1%.svc}" >> ~/.hosts; exec docker-entrypoint.sh rabbitmq-server`
 	out.Command = []string{"/bin/sh", "-ec", start, expand(setup.Command[2], name), desired.NodeHost(p.cluster.Namespace, p.cluster.Name, name)}
 	for _, v := range rabbit.Env {
 		switch from := v.ValueFrom; {
