@@ -26,7 +26,7 @@ func (w *relayWrites) writeFollowed(followed followingDecision, recorded *writes
 
 		// The relays get their turn whatever happens here, so these writes have half of the time, and a failure stops only them.
 		add := func(reason string, send func(context.Context) error) *writes.Write {
-			ended[c.Key] = w.add(reason, send).To("the users of " + c.Key).Within(writeFor / 2).After(ended[c.Key])
+			ended[c.Key] = w.add(reason, send).To("the users of " + c.Key).Within(w.writeFor / 2).After(ended[c.Key])
 			return ended[c.Key]
 		}
 

@@ -151,7 +151,7 @@ func (r *Reconciler) copyIn(ctx context.Context, between *interval, vhosts []str
 	}
 
 	r.rememberRelays(in.Split, previous, d)
-	w := &relayWrites{split: in.Split, members: between.members, decision: &d}
+	w := &relayWrites{split: in.Split, members: between.members, decision: &d, writeFor: shortestWriting}
 	w.writeTopology(prerequisites{recorded: r.storeRecord(w)})
 	failure := w.run(ctx, r.Now)
 	for _, vhost := range touched {

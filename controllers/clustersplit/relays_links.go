@@ -18,7 +18,7 @@ func (w *relayWrites) writeLinks(after *writes.Write) *writes.Write {
 	for _, l := range w.decision.Unlink {
 		runner, _ := l.Ends()
 		removal := w.add("the link is no longer needed", func(ctx context.Context) error { return w.members.unlink(ctx, l) })
-		removal.To(runner).Within(writeFor).After(after)
+		removal.To(runner).Within(w.writeFor).After(after)
 		unlinked.After(removal)
 
 		queue := split.Object{VHost: l.VHost, Name: l.Queue}
@@ -33,7 +33,7 @@ func (w *relayWrites) writeLinks(after *writes.Write) *writes.Write {
 	for i, l := range slices.Concat(restarts, others) {
 		runner, _ := l.Ends()
 		creation := w.add("a link is missing, down or outdated", func(ctx context.Context) error { return w.members.link(ctx, l) })
-		creation.To(l.From, l.To).Within(writeFor).After(unlinked, lastRestart[runner])
+		creation.To(l.From, l.To).Within(w.writeFor).After(unlinked, lastRestart[runner])
 		linked.After(creation)
 		if i < len(restarts) {
 			lastRestart[runner] = creation

@@ -32,7 +32,7 @@ func (w *relayWrites) writeTopology(needs prerequisites) topologyWrites {
 		last := w.writeActions(m, needs, out.routes)
 		for _, a := range w.decision.Subscriptions[m.seen.Key] {
 			send := func(ctx context.Context) error { return unlessRejected(broker.Send(ctx, m.Client, a)) }
-			last = w.add(a.Why, send).To(m.seen.Key).Within(writeFor).After(last)
+			last = w.add(a.Why, send).To(m.seen.Key).Within(w.writeFor).After(last)
 		}
 		out.ended.After(last)
 	}
@@ -58,7 +58,7 @@ func (w *relayWrites) writeActions(m *member, needs prerequisites, routes map[si
 
 		at := site{key, a.VHost()}
 		write := w.add(a.Why, func(ctx context.Context) error { return broker.Send(ctx, m.Client, a) })
-		write.To(key).Within(writeFor).After(previous, needs.closed[at])
+		write.To(key).Within(w.writeFor).After(previous, needs.closed[at])
 
 		switch {
 		case relay.DeclaresMarker(w.split, key, a):

@@ -14,8 +14,13 @@ import (
 	"github.com/warren-mq/warren/internal/reconciler/writes"
 )
 
-// writeFor is how long one reconcile writes topology and links. The next one continues from what the brokers have then.
-const writeFor = 20 * time.Second
+// A reconcile writes topology and links for a limited time. The next one continues from what the brokers have then.
+const shortestWriting, longestWriting = 20 * time.Second, 2 * time.Minute
+
+// writingAfter returns that time. It grows with the time of the reading, or a large split would do little but read.
+func writingAfter(reading time.Duration) time.Duration {
+	return min(max(3*reading, shortestWriting), longestWriting)
+}
 
 // site is one vhost of a member.
 type site struct{ cluster, vhost string }
@@ -29,6 +34,8 @@ type relayWrites struct {
 	split    *v1alpha1.ClusterSplit
 	members  members
 	decision *relay.Decision
+	// writeFor is the result of writingAfter.
+	writeFor time.Duration
 	// actions are the writes of the decision's Actions.
 	actions []actionWrite
 }
@@ -57,9 +64,9 @@ func (w *relayWrites) run(ctx context.Context, now func() time.Time) error {
 
 // writeRelays executes a decision on relays and the one on users and policies that builds on it. It returns the first failure.
 func (r *Reconciler) writeRelays(ctx context.Context, s *v1alpha1.ClusterSplit, approved *execution.Course, all members,
-	followed followingDecision, out *Relayed,
+	followed followingDecision, reading time.Duration, out *Relayed,
 ) error {
-	w := &relayWrites{split: s, members: all, decision: &out.Decision}
+	w := &relayWrites{split: s, members: all, decision: &out.Decision, writeFor: writingAfter(reading)}
 
 	// Messages are dropped until a vhost is held, so that waits for nothing. The limit of a retiring one is kept only in the record.
 	closed := w.beginHolds()

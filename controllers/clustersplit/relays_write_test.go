@@ -143,10 +143,18 @@ func TestACutoverBeginsOnlyAfterItsCensusIsStored(t *testing.T) {
 		k := newStorage(t)
 		k.fails = fails
 		m, _ := fakeMember(t, relay.Source)
-		_ = k.operator().writeRelays(t.Context(), s, &execution.Course{Plan: &split.Plan{}}, members{m}, followingDecision{unknown: errRefused}, out)
+		_ = k.operator().writeRelays(t.Context(), s, &execution.Course{Plan: &split.Plan{}}, members{m}, followingDecision{unknown: errRefused}, 0, out)
 
 		if got := out.Classes[0].Phase; got != want {
 			t.Errorf("when %s fails, the class is %s", fails, got)
+		}
+	}
+}
+
+func TestASlowReadingLeavesMoreTimeForWrites(t *testing.T) {
+	for reading, want := range map[time.Duration]time.Duration{time.Second: shortestWriting, 30 * time.Second: 90 * time.Second, time.Hour: longestWriting} {
+		if got := writingAfter(reading); got != want {
+			t.Errorf("after %s of reading, the writes get %s", reading, got)
 		}
 	}
 }

@@ -26,19 +26,29 @@ func (c *client) listing(ctx context.Context, op, vhost string, query url.Values
 		return *first.Items, checkVHost(op, vhost, *first.Items)
 	}
 
+	return c.longListing(ctx, op, vhost, query, *first.Total)
+}
+
+// longListing is listing for a vhost that is known to have more queues than a page.
+func (c *client) longListing(ctx context.Context, op, vhost string, query url.Values, known int) ([]queueReply, error) {
 	var items []queueReply
-	if err := c.read(ctx, what, &items); err != nil {
+	if err := c.list(ctx, op, at("queues").named(vhost), query, &items); err != nil {
 		return nil, err
 	}
 	if len(items) == 0 {
-		return nil, &broker.Error{Kind: broker.Unavailable, Op: op, Reason: fmt.Sprintf("the broker reports %d queues, and lists none", *first.Total)}
+		return nil, &broker.Error{Kind: broker.Unavailable, Op: op, Reason: fmt.Sprintf("the broker reports %d queues, and lists none", known)}
 	}
 	return items, checkVHost(op, vhost, items)
 }
 
-// totals returns the lengths that the queues report now. What it misses stays unknown.
-func (c *client) totals(ctx context.Context, op, vhost string) (map[string]queueReply, error) {
-	items, err := c.listing(ctx, op, vhost, withTotals())
+// totals returns the lengths that the queues report now. What it misses stays unknown. listed is their number, or 0 if that is unknown.
+func (c *client) totals(ctx context.Context, op, vhost string, listed int) (_ map[string]queueReply, err error) {
+	var items []queueReply
+	if listed > c.options.PageSize { // the broker would ask every queue for the first page, and then again
+		items, err = c.longListing(ctx, op, vhost, withTotals(), listed)
+	} else {
+		items, err = c.listing(ctx, op, vhost, withTotals())
+	}
 	if err != nil {
 		return nil, err
 	}

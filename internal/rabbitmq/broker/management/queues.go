@@ -56,7 +56,7 @@ func (c *client) addTotals(ctx context.Context, op, vhost string, queues []broke
 	if len(queues) == 0 {
 		return nil
 	}
-	totals, err := c.totals(ctx, op, vhost)
+	totals, err := c.totals(ctx, op, vhost, len(queues))
 	if err != nil {
 		return err
 	}
@@ -79,7 +79,7 @@ func countTotals(queues []broker.Queue, totals map[string]queueReply) {
 
 // Depths implements broker.Fetcher.
 func (c *client) Depths(ctx context.Context, vhost string) (map[string]int64, error) {
-	totals, err := c.totals(ctx, listOp(vhost), vhost)
+	totals, err := c.totals(ctx, listOp(vhost), vhost, 0)
 	if err != nil {
 		return nil, err
 	}
