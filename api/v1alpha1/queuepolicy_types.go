@@ -205,8 +205,8 @@ type DeadLetterSpec struct {
 	// +optional
 	RoutingKey string `json:"routingKey,omitempty"`
 
-	// Strategy is AtMostOnce (the default), which can lose a message when a node fails, or AtLeastOnce, which keeps a message in its quorum
-	// queue until the dead-letter queue confirms it. With a length limit, AtLeastOnce requires overflow RejectPublish.
+	// Strategy is AtLeastOnce, which keeps a message in its quorum queue until the dead-letter queue confirms it, or AtMostOnce, which can
+	// lose a message when a node fails. AtLeastOnce requires a policy for quorum queues with overflow RejectPublish, and is then the default.
 	// +optional
 	Strategy DeadLetterStrategy `json:"strategy,omitempty"`
 

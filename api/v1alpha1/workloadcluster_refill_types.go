@@ -13,4 +13,11 @@ type NodeVolume struct {
 	// streams have caught up. Until then the cluster is not Ready, and no pod can be evicted.
 	// +optional
 	RefillingSince *metav1.Time `json:"refillingSince,omitempty"`
+	// UnreplicatedQueues names the durable queues whose only copy is on this volume. Warren checks every ten poll intervals, and when a pod
+	// becomes unready.
+	// +optional
+	UnreplicatedQueues string `json:"unreplicatedQueues,omitempty"`
+	// LostQueues names the queues whose only copy was on the volume when the node last lost its data.
+	// +optional
+	LostQueues string `json:"lostQueues,omitempty"`
 }

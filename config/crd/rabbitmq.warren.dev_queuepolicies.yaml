@@ -224,10 +224,11 @@ spec:
                     maxLength: 255
                     type: string
                   strategy:
-                    description: Strategy is AtMostOnce (the default), which can lose
-                      a message when a node fails, or AtLeastOnce, which keeps a message
-                      in its quorum queue until the dead-letter queue confirms it.
-                      With a length limit, AtLeastOnce requires overflow RejectPublish.
+                    description: Strategy is AtLeastOnce, which keeps a message in
+                      its quorum queue until the dead-letter queue confirms it, or
+                      AtMostOnce, which can lose a message when a node fails. AtLeastOnce
+                      requires a policy for quorum queues with overflow RejectPublish,
+                      and is then the default.
                     enum:
                     - AtMostOnce
                     - AtLeastOnce

@@ -22,6 +22,12 @@ func (v *visit) read(ctx context.Context, parts observe.Parts, notOlderThan time
 		return err
 	}
 
+	if !parts.Topology && v.want.MayLimitDeadLetters(reported) {
+		parts.Topology = true
+		return v.read(ctx, parts, notOlderThan)
+	}
+
+	reported.Capabilities.PermitsMasterLocator = v.capabilities.PermitsMasterLocator
 	v.reported = reported
 	v.seen = policy.FoldExemptions(reported)
 	v.want = v.want.ForVhost(v.object, reported)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/cluster/desired"
 	"github.com/warren-mq/warren/internal/kube/status"
 	"github.com/warren-mq/warren/internal/kube/target"
 	"github.com/warren-mq/warren/internal/move/split/queuepolicies"
@@ -126,6 +127,8 @@ func (v *visit) render(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	// The settings of an external broker are unknown, so it decides itself.
+	capabilities.PermitsMasterLocator = v.target.Cluster == nil || desired.MayPermit(v.target.Cluster, "queue_master_locator")
 	v.capabilities = capabilities
 	adapted, omitted := policy.Adapted(v.object, policy.FollowedTo(v.object, v.target.Key), capabilities)
 	v.object = adapted

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -94,8 +95,14 @@ func observeDefaults(ctx context.Context, r observe.Reader, c *v1alpha1.Workload
 		}
 		return out, err
 	}
-	if policy.WantsQuorum(c) && out.QueueType == broker.Quorum {
-		if out.Queues, err = defaultQueues(ctx, r, c, vhost); err != nil {
+	wanted := policy.DefaultTypeOf(c)
+	if changes := wanted != "" && wanted != out.QueueType; changes || wanted == broker.Quorum {
+		// A change depends on the queues that exist now.
+		age := r.Snapshots.Poll()
+		if changes {
+			age = 0
+		}
+		if out.Queues, err = defaultQueues(ctx, r, c, vhost, age); err != nil {
 			return out, err
 		}
 	}
@@ -136,12 +143,12 @@ func observeDeadLetters(ctx context.Context, api broker.Client, vhost topology.V
 }
 
 // defaultQueues are the queues of the vhost, from a listing that QueuePolicies share.
-func defaultQueues(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, vhost string) ([]broker.Queue, error) {
+func defaultQueues(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster, vhost string, age time.Duration) ([]broker.Queue, error) {
 	b, err := r.Open(ctx, c.Namespace, target.Target{Cluster: c}, false)
 	if err != nil {
 		return nil, err
 	}
-	v, err := b.Vhost(ctx, vhost, observe.Parts{}, r.Snapshots.Now().Add(-r.Snapshots.Poll()))
+	v, err := b.Vhost(ctx, vhost, observe.Parts{}, r.Snapshots.Now().Add(-age))
 	if err != nil {
 		return nil, err
 	}

@@ -124,6 +124,7 @@ func Spreading(ctx context.Context, r observe.Reader, s *state, now time.Time) (
 		Rested:   recorded == nil || recorded.SteppedAt == nil || now.Sub(recorded.SteppedAt.Time) >= spreadPause,
 		// Members do not move around in a cluster to which nobody has added a node.
 		GrowOnly: c.Spec.ScaleOut.QuorumQueues == v1alpha1.QuorumQueuesGrow || recorded != nil && recorded.From == recorded.To,
+		Joined:   recorded != nil && recorded.From < recorded.To,
 		Node:     func(i int) string { return desired.NodeName(c.Namespace, c.Name, desired.PodAt(c, i)) },
 		Asked:    policy.MembersAsked(policies),
 
@@ -132,6 +133,7 @@ func Spreading(ctx context.Context, r observe.Reader, s *state, now time.Time) (
 	if version, err := broker.ParseVersion(s.Broker.Overview.RabbitMQVersion); err == nil {
 		if capabilities, err := broker.CapabilitiesOf(version); err == nil {
 			out.Others = capabilities.GrowsOnRequest
+			out.StreamMembers = capabilities.ReportsStreamMembers
 		}
 	}
 	return out, nil

@@ -17,6 +17,12 @@ func refilling(in state) string {
 	if len(pods) == 0 || len(in.Strays) > 0 {
 		return ""
 	}
-	return strings.TrimSuffix("the nodes in these pods returned without their data, and no pod can be evicted until their members of quorum "+
+	var lost string
+	for _, record := range in.Volumes {
+		if slices.Contains(pods, record.Name) && record.LostQueues != "" {
+			lost += lostQueues(record) + "; "
+		}
+	}
+	return strings.TrimSuffix(lost+"the nodes in these pods returned without their data, and no pod can be evicted until their members of quorum "+
 		"queues and streams have caught up: "+gate.List(pods)+"; "+in.Refill, "; ")
 }

@@ -1,6 +1,7 @@
 package workloadcluster
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -60,6 +61,7 @@ func ForCluster(in state, now time.Time) v1alpha1.WorkloadClusterStatus {
 		Definitions:        definitionsStatus(in, now),
 		DefinitionsBackup:  backupStatus(in, now),
 		Upgrade:            ahead(in),
+		DefaultQueueType:   cmp.Or(in.DefaultQueueType, before.DefaultQueueType),
 		UpgradedFrom:       in.Kept.From,
 		KeptConfig:         in.Kept.lines(),
 		SplitRecord:        desired.SplitRecordOf(in.Object),

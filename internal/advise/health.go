@@ -43,7 +43,9 @@ func quorumMembers(c *check) {
 				slices.Contains(q.Online, member) || slices.Contains(q.before.Online, member)
 		})
 		switch {
-		case q.Type != broker.Quorum || q.ofWarren():
+		case (q.Type != broker.Quorum && q.Type != broker.Stream) || q.ofWarren():
+		case q.Type == broker.Stream && !c.Capabilities.ReportsStreamMembers:
+			c.skip("this release of RabbitMQ does not report the members of streams")
 		case len(q.Members) == 0:
 			c.skip("the broker did not report the members of some quorum queues")
 		case len(q.Members) < wanted:
@@ -56,12 +58,12 @@ func quorumMembers(c *check) {
 		}
 	}
 	c.report(Finding{
-		Severity: Warning, Title: "Quorum queues have too few members", Subjects: subjects,
+		Severity: Warning, Title: "Quorum queues or streams have too few members", Subjects: subjects,
 		Evidence: fmt.Sprintf("On a cluster of %s, %s had fewer than %d members, or a member that is not running.",
-			count(len(c.After.Nodes), "node"), count(len(subjects), "quorum queue"), wanted),
+			count(len(c.After.Nodes), "node"), count(len(subjects), "queue"), wanted),
 		Effect: "With three members, a queue stays available and keeps its messages when one node fails.",
-		Remedy: Remedy{Text: "For each missing member, run rabbitmq-queues add_member -p VHOST QUEUE NODE with a node that has none; " +
-			"the new member copies the queue. If a member is not running, correct the error in the log of its node, " +
+		Remedy: Remedy{Text: "For each missing member, run rabbitmq-queues add_member -p VHOST QUEUE NODE with a node that has none, " +
+			"or for a stream rabbitmq-streams add_replica; the new member copies the queue. If a member is not running, correct the error in the log of its node, " +
 			"and restart that node."},
 	})
 }

@@ -70,6 +70,23 @@ func isDefaultDeliveryLimit(definition map[string]any, c broker.Capabilities) bo
 // Equivalents are the policies that the same spec stands for in any vhost and release of Warren. A broker that has one of them has
 // this QueuePolicy's policy, and the step from one to another is a repair, not an edit.
 func (r Rendered) Equivalents(p *v1alpha1.QueuePolicy) []broker.Policy {
+	if !addsStrategy(p) {
+		return r.routeEquivalents(p)
+	}
+
+	// Releases up to 6368d913 dead-letter at most once by default.
+	earlier := r
+	earlier.Policy.Definition = maps.Clone(r.Policy.Definition)
+	delete(earlier.Policy.Definition, keyStrategy)
+	limited := limitsLength(r.Policy.Definition) || limitsLength(r.operator())
+	if !limited && !specifies(p, keyOverflow) {
+		delete(earlier.Policy.Definition, keyOverflow)
+	}
+	return append(r.routeEquivalents(p), earlier.routeEquivalents(p)...)
+}
+
+// routeEquivalents differ in the delivery limit, and in the route of dead letters.
+func (r Rendered) routeEquivalents(p *v1alpha1.QueuePolicy) []broker.Policy {
 	equivalents := []broker.Policy{r.Policy}
 	if r.DeadLetter == nil || r.DeadLetter.Queue == nil {
 		return equivalents

@@ -119,6 +119,7 @@ func (a *assessment) addConflicts(dangers *Dangers) {
 	if definition[keyOverflow] == rejectPublish {
 		a.addRejections(dangers, definition)
 	}
+	a.addDroppedDeadLetters(dangers)
 	a.addRoutingKeyWarnings(dangers)
 }
 
@@ -163,12 +164,13 @@ func (a *assessment) addRejections(dangers *Dangers, definition map[string]any) 
 
 	// At-least-once dead-lettering and a lower hard limit leave no room for an exemption, so the user has to choose.
 	unconfirmed := !specifies(a.p, keyOverflow)
+	chosenStrategy := definition[keyStrategy] == atLeastOnce && !addsStrategy(a.p)
 	rejection.affects = func(queue *broker.Queue, _ map[string]any) bool {
 		if !dropsAtOwnLimit(queue) {
 			return false
 		}
 		rejectsNow := queue.EffectiveDefinition[keyOverflow] == rejectPublish
-		unavoidable := definition[keyStrategy] == atLeastOnce || belowOwnLimits(queue, a.want.operator())
+		unavoidable := chosenStrategy || belowOwnLimits(queue, a.want.operator())
 		return rejectsNow || (unconfirmed && unavoidable)
 	}
 	a.addConflict(dangers, rejection, definition)

@@ -40,6 +40,25 @@ func deadLetterKeys(spec *v1alpha1.QueuePolicySpec, c broker.Capabilities) ([]se
 	return keys, nil
 }
 
+// addsStrategy reports whether Warren makes the dead-lettering at least once by default. RabbitMQ allows that only for quorum queues that
+// reject messages at their length limit.
+func addsStrategy(p *v1alpha1.QueuePolicy) bool {
+	dead := p.Spec.DeadLetter
+	if dead == nil || dead.Strategy != "" || !quorumOnly(&p.Spec) {
+		return false
+	}
+
+	raw, err := extraKeys(p)
+	if err != nil || raw[keyStrategy] != nil {
+		return false
+	}
+	if limits := p.Spec.Limits; limits != nil && limits.Overflow != "" {
+		return limits.Overflow == v1alpha1.RejectPublish
+	}
+	// A raw length limit drops the oldest messages, unless it has an overflow too.
+	return raw[keyOverflow] == rejectPublish || (raw[keyOverflow] == nil && !limitsLength(raw))
+}
+
 // quorumOnly tells whether the spec is about quorum queues and no others.
 func quorumOnly(spec *v1alpha1.QueuePolicySpec) bool {
 	return spec.Replication.Mode == v1alpha1.ReplicationQuorum || spec.ApplyTo == v1alpha1.TargetQuorumQueues

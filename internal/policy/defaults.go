@@ -19,7 +19,7 @@ type DefaultsSeen struct {
 	Absent bool
 	// QueueType that the vhost has by default; "" if it has none, as a new vhost before RabbitMQ 4.0.
 	QueueType broker.QueueType
-	// Queues of the vhost; nil unless new ones are to be quorum queues and are.
+	// Queues of the vhost; nil unless the default type is quorum, or is to change.
 	Queues []broker.Queue
 	// Vhost with the dead-letter queue, if it exists, and with all exchanges and bindings; from RabbitMQ 4.0 also with all policies.
 	Vhost topology.Vhost
@@ -92,7 +92,10 @@ func PlanDefaults(c *v1alpha1.WorkloadCluster, seen DefaultsSeen) DefaultsPlan {
 		return out
 	}
 	if kind := DefaultTypeOf(c); kind != "" && kind != seen.QueueType {
-		switch {
+		switch rejected := rejectedBy(kind, c, seen); {
+		case rejected != "":
+			out.refuse(v1alpha1.ReasonNeedsMigration, "with the default queue type %s, RabbitMQ would reject the applications that declare %s of "+
+				"vhost %q without a type: %s", kind, rejected, vhost, beforeDefault[kind])
 		case seen.QueueType != "" || seen.Vhost.Capabilities.DefaultQueueType:
 			out.Actions = append(out.Actions, broker.Action{
 				Verb: broker.SetDefaultQueueType, Queue: broker.Queue{VHost: vhost, Type: kind},
@@ -103,7 +106,11 @@ func PlanDefaults(c *v1alpha1.WorkloadCluster, seen DefaultsSeen) DefaultsPlan {
 				"3.11.12 or later: until then, clients must set x-queue-type")
 		}
 	}
-	for _, warning := range othersThan(broker.Quorum, seen.Queues) {
+	var others []string
+	if WantsQuorum(c) && seen.QueueType == broker.Quorum {
+		others = othersThan(broker.Quorum, seen.Queues)
+	}
+	for _, warning := range others {
 		if vhost != firstVHost {
 			warning = fmt.Sprintf("in vhost %q %s", vhost, warning)
 		}

@@ -103,6 +103,9 @@ func judges(p *v1alpha1.QueuePolicy, want Rendered, v *topology.Vhost) (j judge,
 		copies: copies(p.Spec.Replication), manualSync: p.Spec.Replication.Sync == v1alpha1.SyncManual,
 		migrates: p.Spec.Replication.Mode == v1alpha1.ReplicationQuorum, deadLetters: p.Spec.DeadLetter,
 	}
+	if want.MayLimitDeadLetters(v) {
+		j.receivers = unconfirmedReceivers(v)
+	}
 	if want.Operator == nil {
 		return j, nil
 	}
@@ -121,6 +124,7 @@ type judge struct {
 	policies     []broker.Policy
 	capabilities broker.Capabilities
 	deadLetters  *v1alpha1.DeadLetterSpec
+	receivers    map[string]bool // of dead letters that are sent at most once
 	copies       int
 	nodes        int
 	manualSync   bool
@@ -196,6 +200,9 @@ func (j judge) fault(q *broker.Queue) (reason, message string) {
 		return v1alpha1.ReasonNotYetApplied, "the broker has not applied the latest definition to the queue yet"
 	}
 	if reason, message := j.replicas(q); reason != "" {
+		return reason, message
+	}
+	if reason, message := j.unlimitedByDeadLetters(q); reason != "" {
 		return reason, message
 	}
 	return j.overridden(q)

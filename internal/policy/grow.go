@@ -18,7 +18,7 @@ func GrowQueues(p *v1alpha1.QueuePolicy, want Rendered, v topology.Vhost, most i
 	}
 	var out []broker.Action
 	for _, m := range broker.Grow(v.Queues, v.Nodes, broker.LoadOf(v.Queues), func(q *broker.Queue) int {
-		if q.Policy == nil || *q.Policy != want.Policy.Name {
+		if q.Type != broker.Quorum || q.Policy == nil || *q.Policy != want.Policy.Name {
 			return 0
 		}
 		return wanted

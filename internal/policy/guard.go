@@ -54,7 +54,7 @@ func addedKeys(p *v1alpha1.QueuePolicy, want Rendered) []string {
 	var keys []string
 
 	hasOverflow := want.Policy.Definition[keyOverflow] != nil || want.operator()[keyOverflow] != nil
-	required := specifies(p, keyOverflow) || want.Policy.Definition[keyStrategy] == atLeastOnce
+	required := specifies(p, keyOverflow) || (want.Policy.Definition[keyStrategy] == atLeastOnce && !addsStrategy(p))
 	if hasOverflow && !required {
 		keys = append(keys, keyOverflow)
 	}

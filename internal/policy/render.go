@@ -108,6 +108,9 @@ func definitionOf(p *v1alpha1.QueuePolicy, c broker.Capabilities) (map[string]an
 			definition[s.key] = s.value
 		}
 	}
+	if addsStrategy(p) {
+		definition[keyStrategy] = atLeastOnce
+	}
 	if _, given := definition["delivery-limit"]; !given && returnsToDeadLetters(&p.Spec) {
 		definition["delivery-limit"] = int64(usualDeliveryLimit)
 	}

@@ -15,6 +15,9 @@ import (
 	"github.com/warren-mq/warren/internal/rabbitmq/broker/management"
 )
 
+// neverWithinTheTest is a grace period in seconds, so that a node that waits in vain fails the test.
+const neverWithinTheTest = 24 * 60 * 60
+
 // Nodes are asked what Warren's pods ask them when they are to stop. One waits while a queue needs it, hands over when none does, and goes at once when all
 // others stop too; who was started anew does not.
 func TestNodesSeeWhetherAllOfThemStop(t *testing.T) {
@@ -32,15 +35,20 @@ func TestNodesSeeWhetherAllOfThemStop(t *testing.T) {
 			stop := func(node int) <-chan string {
 				answer := make(chan string, 1)
 				go func() {
-					out, err := nodes[node].Run("rabbitmqctl", "-q", "eval", desired.HowToStop(can, 600))
+					out, err := nodes[node].Run("rabbitmqctl", "-q", "eval", desired.HowToStop(can, neverWithinTheTest))
 					answer <- strings.TrimSpace(string(out)) + fmt.Sprint(err)
 				}()
 				return answer
 			}
 			says := func(answer <-chan string, want string) {
 				t.Helper()
-				if got := <-answer; got != want+"<nil>" {
-					t.Errorf("%s, want %s", got, want)
+				select {
+				case got := <-answer:
+					if got != want+"<nil>" {
+						t.Errorf("%s, want %s", got, want)
+					}
+				case <-time.After(5 * time.Minute):
+					t.Fatalf("the node still waits, want %s", want)
 				}
 			}
 
@@ -54,18 +62,22 @@ func TestNodesSeeWhetherAllOfThemStop(t *testing.T) {
 			must(t, nodes[2].Restart())
 			says(first, "hand_over")
 
+			// A queue or stream with one member can never spare its node, so the node does not wait for it.
 			must(t, nodes[0].Restart())
+			for kind, size := range map[string]string{"quorum": "x-quorum-initial-group-size", "stream": "x-initial-cluster-size"} {
+				_, err = dial(t, nodes[1].AMQP, "/").QueueDeclare("one-"+kind, true, false, false, false, amqp.Table{
+					"x-queue-type": kind, size: 1, "x-queue-leader-locator": "client-local",
+				})
+				must(t, err)
+			}
 			asked := time.Now()
 			says(stop(1), "hand_over")
 			if waited := time.Since(asked); waited < 2*time.Second { // it counts three whole seconds; a slow machine only adds to them
 				t.Errorf("after %s it has not waited to hear whether the others stop too", waited)
 			}
 
-			// A queue of two members can spare neither, so the first node waits for the word of the last, however late that is asked.
-			_, err = dial(t, nodes[0].AMQP, "/").QueueDeclare("two", true, false, false, false, amqp.Table{
-				"x-queue-type": "quorum", "x-quorum-initial-group-size": 2, "x-queue-leader-locator": "client-local",
-			})
-			must(t, err)
+			// A queue without one of its members can spare no other, so the first node waits for the word of the last, however late that is asked.
+			evaluate(t, nodes[2], "ra:stop_server(quorum_queues, {'%2F_q', node()}).")
 			first = stop(0)
 			within(t, time.Minute, func() (bool, string) {
 				return evaluate(t, nodes[0], "persistent_term:get(warren_stops, false).") == "true", "the first node was not asked yet"

@@ -59,6 +59,12 @@ var declarations = []declaration{
 		"x-dead-letter-exchange": ownExchange, "x-dead-letter-strategy": "at-least-once", "x-overflow": "reject-publish"}, rejected},
 }
 
+var streams = []declaration{
+	{"stream.plain", "stream", "", nil, streamed},
+	{"stream.age", "stream", "", amqp.Table{"x-max-age": "2h"}, streamed},
+	{"stream.bytes", "stream", "", amqp.Table{"x-max-length-bytes": 1 << 20}, streamed},
+}
+
 // policyCase is a part of a spec.
 type policyCase struct {
 	name, series, spec string
@@ -115,7 +121,7 @@ func TestQueueArguments(t *testing.T) {
 
 			cases := map[string]func(*testing.T){
 				"defaults": m.testDefaults, "inspection": m.testInspection, "repair": m.testRepair, "exception": m.testException,
-				"edits": m.testEdits,
+				"edits": m.testEdits, "dead-letter-limits": m.testLimitsOfDeadLetterQueues,
 			}
 			for _, one := range policyCases[:size(3, len(policyCases))] {
 				if strings.HasPrefix(version, one.series) {
@@ -163,7 +169,7 @@ func declarationsOn(version string) []declaration {
 			}
 		}
 	}
-	return all
+	return append(all, streams...)
 }
 
 func (m matrix) scene(t *testing.T, name string) (*scene, application) {

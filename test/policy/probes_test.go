@@ -167,3 +167,24 @@ func consumed(a application, queue string) string {
 		return ""
 	}
 }
+
+// streamed lists the five messages of a stream, from its first offset.
+func streamed(a application, queue string) string {
+	a.publish(queue, 5)
+	must(a.t, a.channel.Qos(10, 0, false))
+	deliveries, err := a.channel.Consume(queue, queue, false, false, false, false, amqp.Table{"x-stream-offset": "first"})
+	must(a.t, err)
+
+	bodies := ""
+	for len(bodies) < 5 {
+		select {
+		case delivery := <-deliveries:
+			bodies += string(delivery.Body)
+			must(a.t, delivery.Ack(false))
+		case <-time.After(time.Minute):
+			a.t.Fatalf("the stream %s has only %q", queue, bodies)
+		}
+	}
+	must(a.t, a.channel.Cancel(queue, false))
+	return bodies
+}

@@ -137,6 +137,9 @@ func sizeHint(in Input) string {
 	if privateEventsByDefault(in.Cluster) {
 		lines = append(lines, privateEventsLine)
 	}
+	if in.QuorumByDefault {
+		lines = append(lines, quorumDefaultLines...)
+	}
 	return render(lines)
 }
 

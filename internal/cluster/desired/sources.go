@@ -137,7 +137,7 @@ func (s Source) Definitions() (definitions.Document, error) {
 	if err != nil {
 		return definitions.Document{}, err
 	}
-	return definitions.Parse([]byte(text))
+	return definitions.ParseForImport([]byte(text))
 }
 
 // ReadsSources tells whether something of sources is wanted, or pods are made with some.

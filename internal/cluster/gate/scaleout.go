@@ -29,6 +29,8 @@ type Spreading struct {
 	Rested bool
 	// GrowOnly: members that are there stay where they are.
 	GrowOnly bool
+	// Joined: nodes were added, which the streams are to reach too.
+	Joined bool
 	// Rollout as it was decided in this pass.
 	Rollout      Decision
 	Node         func(index int) string
@@ -40,6 +42,8 @@ type Spreading struct {
 	// Asked is how many members a policy or an argument asks for; 0 if none does. Others: somebody else grows those queues.
 	Asked  func(q *broker.Queue) int
 	Others bool
+	// StreamMembers: the broker's version reports the members of streams.
+	StreamMembers bool
 	// InitialSize is the number of members that the nodes are configured to give a new queue; 0 for RabbitMQ's default.
 	InitialSize int
 }
@@ -81,11 +85,20 @@ func (f Spreading) nextStep() ScaleDecision {
 		return f.begin(d, len(missing))
 	}
 	moves := f.balance(nodes, load)
+	var ofStreams []Move
 	for _, m := range missing {
-		moves = append(moves, Move{VHost: m.Queue.VHost, Queue: m.Queue.Name, Node: m.Node, Add: true})
+		move := Move{VHost: m.Queue.VHost, Queue: m.Queue.Name, Node: m.Node, Add: true}
+		if m.Queue.Type == broker.Stream {
+			ofStreams = append(ofStreams, move)
+		} else {
+			moves = append(moves, move)
+		}
 	}
 	leaders := f.leaders()
-	d.Left = len(moves) + len(leaders)
+	d.Left = len(moves) + len(ofStreams) + len(leaders)
+	if len(moves) == 0 && len(ofStreams) > 0 { // streams last: a new member may copy for hours
+		moves, d.Streams = ofStreams, true
+	}
 	unreported := f.unreported()
 	switch away := f.away(nodes); {
 	case d.Left == 0 && unreported != "":
@@ -172,6 +185,8 @@ func (f Spreading) missing(nodes int) func(q *broker.Queue) int {
 		switch {
 		case q.EffectiveDefinition == nil: // a policy may keep it small; unreported names it
 			return 0
+		case q.Type == broker.Stream:
+			return min(f.streamSize(q), nodes)
 		case asked > 0 && f.Others && !ofSplit(q): // a relay inherits the size of a QueuePolicy, which does not grow it
 			return 0
 		case asked > 0:
@@ -184,6 +199,19 @@ func (f Spreading) missing(nodes int) func(q *broker.Queue) int {
 // usualSize is the number of members of a queue without a target size: three, unless it was meant to start with fewer.
 func (f Spreading) usualSize(q *broker.Queue) int {
 	return min(cmp.Or(declared(q), f.InitialSize, smallest), smallest)
+}
+
+// streamSize is the number of members that a stream was declared for. Without one, RabbitMQ gives it a member on every node, because a
+// consumer can read only where there is one. Only a scale-out goes that far: old nodes may lack the disk space for another copy.
+func (f Spreading) streamSize(q *broker.Queue) int {
+	ofPolicy, _ := q.EffectiveDefinition["initial-cluster-size"].(int64)
+	if size := cmp.Or(declared(q), int(ofPolicy)); size > 0 {
+		return size
+	}
+	if f.Joined {
+		return f.Wanted
+	}
+	return smallest
 }
 
 // declared is how many members a queue was declared with; 0 if that was left to the broker.
@@ -271,11 +299,11 @@ func (f Spreading) leaders() (out []Move) {
 	return out
 }
 
-// away names a quorum queue with a member that does not run on a node that does.
+// away names a quorum queue or stream with a member that does not run on a node that does.
 func (f Spreading) away(nodes []string) string {
 	for i := range f.Queues {
 		q := &f.Queues[i]
-		if q.Type == broker.Quorum && slices.ContainsFunc(q.Members, func(m string) bool { return slices.Contains(nodes, m) && !slices.Contains(q.Online, m) }) {
+		if q.HasMembers() && slices.ContainsFunc(q.Members, func(m string) bool { return slices.Contains(nodes, m) && !slices.Contains(q.Online, m) }) {
 			return Name(q)
 		}
 	}

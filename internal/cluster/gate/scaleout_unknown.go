@@ -8,7 +8,7 @@ func (f Spreading) unreported() string {
 	for i := range f.Queues {
 		q := &f.Queues[i]
 		switch {
-		case q.Type != broker.Quorum:
+		case !f.reportsMembers(q):
 		case len(q.Members) == 0 || q.Online == nil:
 			withoutMembers = append(withoutMembers, Name(q))
 		case q.EffectiveDefinition == nil && f.mayGetMember(q):
@@ -18,13 +18,18 @@ func (f Spreading) unreported() string {
 
 	switch {
 	case len(withoutMembers) > 0:
-		return "the broker does not report the members of these quorum queues, so they may have too few: " + List(withoutMembers) +
+		return "the broker does not report the members of these queues, so they may have too few: " + List(withoutMembers) +
 			". Check them with rabbitmq-queues quorum_status"
 	case len(withoutPolicy) > 0:
-		return "these quorum queues get no further members, because the broker does not report their policies: " + List(withoutPolicy) +
+		return "these queues get no further members, because the broker does not report their policies: " + List(withoutPolicy) +
 			". If that lasts, enable its statistics, or give the operator policies distinct priorities and patterns in RE2 syntax"
 	}
 	return ""
+}
+
+// reportsMembers reports whether the broker is expected to list the members of a queue.
+func (f Spreading) reportsMembers(q *broker.Queue) bool {
+	return q.Type == broker.Quorum || (q.Type == broker.Stream && f.StreamMembers)
 }
 
 // mayGetMember reports whether a queue would grow or could move, unless its policy says otherwise.
@@ -60,7 +65,7 @@ func (f Spreading) replication() Replication {
 	for i := range f.Queues {
 		q := &f.Queues[i]
 		unreported := len(q.Members) == 0 || q.Online == nil || q.EffectiveDefinition == nil
-		if q.Type == broker.Quorum && unreported && len(q.Members) < min(f.usualSize(q), f.Wanted) {
+		if f.reportsMembers(q) && unreported && len(q.Members) < min(f.usualSize(q), f.Wanted) {
 			return ReplicationUnknown
 		}
 	}

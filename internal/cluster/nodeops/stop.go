@@ -10,6 +10,8 @@ import (
 // Nobody in the list of members, not even the node itself, is a list that cannot be read now.
 // One that has said that it stops does so when it is silent, too; one that was never heard of may only be starting, or cut off for a moment.
 //
+// A queue or stream with fewer than three members can never do without a node, so the node does not wait for it.
+//
 // Nodes of a cluster that goes as a whole are told within moments of one another, so that the first waits for the word of the others.
 //
 // While RabbitMQ stops, a node that finds itself in a minority would pause, and both then wait for one another without end. So partitions

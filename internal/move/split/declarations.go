@@ -25,14 +25,9 @@ type Declarations struct {
 // DeclarationsOf a cluster by its spec.
 func DeclarationsOf(c *v1alpha1.WorkloadCluster, can broker.Capabilities) *Declarations {
 	referenced := len(c.Spec.ConfigFrom) > 0 || c.Spec.AdvancedConfigFrom != nil
-	out := &Declarations{Relaxed: sets(c, broker.RelaxedRedeclarationKey, "true"), Transient: MayPermit(c, FeatureTransient)}
+	out := &Declarations{Relaxed: desired.Sets(c, broker.RelaxedRedeclarationKey, "true"), Transient: desired.MayPermit(c, FeatureTransient)}
 	out.MaybeRelaxed = !out.Relaxed && can.RelaxedDeclarations && (referenced || c.Spec.AdvancedConfig != "")
 	return out
-}
-
-func sets(c *v1alpha1.WorkloadCluster, key, value string) bool {
-	lines := slices.Concat(c.Spec.Config, c.Status.KeptConfig)
-	return slices.ContainsFunc(lines, func(line v1alpha1.ConfigLine) bool { return line.Key == key && line.Value == value })
 }
 
 // enable sets a key of rabbitmq.conf to true, unless the cluster sets it.

@@ -1,7 +1,6 @@
 package split
 
 import (
-	"regexp"
 	"slices"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
@@ -40,13 +39,6 @@ func (p *Plan) AcceptClients(c *v1alpha1.WorkloadCluster) {
 func deniedBy(c *v1alpha1.WorkloadCluster, can broker.Capabilities) []string {
 	return slices.DeleteFunc([]string{FeatureOldAddresses, FeatureOldFilters, FeatureOldLocator}, func(feature string) bool {
 		denied, _ := can.Denies(feature)
-		return !denied || MayPermit(c, feature)
+		return !denied || desired.MayPermit(c, feature)
 	})
-}
-
-// MayPermit reports whether a cluster permits a deprecated feature, or may do so in configuration that its spec only references.
-func MayPermit(c *v1alpha1.WorkloadCluster, feature string) bool {
-	referenced, key := len(c.Spec.ConfigFrom) > 0 || c.Spec.AdvancedConfigFrom != nil, broker.PermitKey(feature)
-	advanced := regexp.MustCompile(`(?m)^[^%\n]*\b` + feature + `'?\s*=>\s*true`) // % begins a comment
-	return sets(c, key, "true") || advanced.MatchString(c.Spec.AdvancedConfig) || (referenced && !sets(c, key, "false"))
 }

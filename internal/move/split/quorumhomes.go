@@ -2,12 +2,13 @@ package split
 
 import (
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/cluster/desired"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // Relaxed reports whether a cluster is known to accept the declaration of a quorum queue without a type. It is nil for an external broker.
 func Relaxed(c *v1alpha1.WorkloadCluster) bool {
-	return c != nil && sets(c, broker.RelaxedRedeclarationKey, "true")
+	return c != nil && desired.Sets(c, broker.RelaxedRedeclarationKey, "true")
 }
 
 // QuorumHomes returns a test of whether a queue belongs to a Quorum class that has settled on the cluster with this key. The split takes

@@ -35,6 +35,7 @@ func Text(into io.Writer, p Page, now time.Time) error {
 	head(out, p, now)
 	adoption(out, p.Cluster.Status.Adoption)
 	nodes(out, p.Cluster)
+	unreplicated(out, p.Cluster.Status.NodeVolumes)
 	tuning(out, p.Cluster.Status.Tuning)
 	conditions(out, p.Cluster.Status.Conditions, now)
 	findings(out, p.Cluster, now)

@@ -66,6 +66,10 @@ type Capabilities struct {
 	RelaxedDeclarations bool
 	// UntypedIsClassic: a declaration without x-queue-type counts as classic even in a vhost without a default queue type (4.0).
 	UntypedIsClassic bool
+	// ReportsStreamMembers: the management API lists the members of a stream (3.13).
+	ReportsStreamMembers bool
+	// ProtectsVHosts: a vhost can be protected from deletion (4.0.6).
+	ProtectsVHosts bool
 	// NativeAMQP10: the broker speaks AMQP 1.0 without a plugin (4.0).
 	NativeAMQP10 bool
 	// GlobalQoS: basic.qos with global=true takes effect, and quorum queues then reject the consumer. From 4.3 the limit applies per
@@ -97,6 +101,8 @@ type Capabilities struct {
 	// OperatorPoliciesLocked: the management API rejects every write of an operator policy. This is a setting of the broker, so only
 	// the capabilities of a running cluster have it.
 	OperatorPoliciesLocked bool
+	// PermitsMasterLocator: the cluster may accept the policy key queue-master-locator, which 4.3 otherwise rejects. This is a setting too.
+	PermitsMasterLocator bool
 }
 
 // The values of WALSizeKey.
@@ -149,6 +155,8 @@ func CapabilitiesOf(v Version) (Capabilities, error) {
 		ShovelDeletionsRace:      !v.atLeast(4, 1, 8) || (v.atLeast(4, 2, 0) && !v.atLeast(4, 2, 3)),
 		RelaxedDeclarations:      v.atLeast(3, 11, 16),
 		UntypedIsClassic:         v.atLeast(4, 0, 0),
+		ReportsStreamMembers:     v.atLeast(3, 13, 0),
+		ProtectsVHosts:           v.atLeast(4, 0, 6),
 		NativeAMQP10:             v.atLeast(4, 0, 0),
 		GlobalQoS:                !v.atLeast(4, 3, 0),
 		TransientQueues:          !v.atLeast(4, 3, 0),

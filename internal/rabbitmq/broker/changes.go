@@ -129,6 +129,9 @@ var changes = []Change{
 	{Name: "queue-version-1", Since: firstOf(4, 3), Breaks: true, queue: declaresVersionOne,
 		Effect: "The broker rejects a declaration with x-queue-version 1.",
 		Remedy: "Recreate each queue without that argument."},
+	{Name: "consumer-timeout-argument", Since: firstOf(4, 3), Breaks: true, queue: declaresClassicConsumerTimeout,
+		Effect: "From 4.3.2, the broker rejects a declaration of a classic queue with x-consumer-timeout.",
+		Remedy: "Recreate each queue without that argument, or convert it to a quorum queue."},
 	{Name: "consumer-timeout", Since: firstOf(4, 3), queue: hasClassicConsumerTimeout, policyKey: "consumer-timeout",
 		Effect: "Classic queues and streams have no consumer timeout, so a hung consumer keeps its messages.",
 		Remedy: "Use quorum queues where you rely on the timeout."},
@@ -193,6 +196,10 @@ func lacksDeliveryLimit(q *Queue) bool {
 func deadLetters(q *Queue) bool { return q.sets("dead-letter-exchange") }
 
 func declaresVersionOne(q *Queue) bool { return EqualValues(q.Arguments["x-queue-version"], 1) }
+
+func declaresClassicConsumerTimeout(q *Queue) bool {
+	return q.Type == Classic && q.Arguments["x-consumer-timeout"] != nil
+}
 
 func hasClassicConsumerTimeout(q *Queue) bool { return !isQuorum(q) && q.sets("consumer-timeout") }
 

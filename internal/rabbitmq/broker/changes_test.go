@@ -40,6 +40,7 @@ func TestWhatAChangeAffects(t *testing.T) {
 		{Queue{Type: Classic}, Wire{"AMQP 0-9-1", Known(4096)}, "frame-max"},
 		{Queue{Type: Classic}, Wire{"AMQP 1-0", Known(4096)}, ""},
 		{Queue{Type: Classic, Arguments: table{"x-queue-version": int64(1)}}, Wire{}, "queue-version-1"},
+		{Queue{Type: Classic, Arguments: table{"x-consumer-timeout": int64(1)}}, Wire{}, "consumer-timeout-argument"},
 		{Queue{Type: Quorum}, Wire{}, "delivery-limit"},
 		{Queue{Type: Quorum, EffectiveDefinition: table{"delivery-limit": InterimDeliveryLimit}}, Wire{}, "delivery-limit"},
 		{Queue{Type: Quorum, EffectiveDefinition: table{"delivery-limit": int64(0)}}, Wire{}, ""},

@@ -38,12 +38,23 @@ type Member struct {
 	Node  string
 }
 
-// Grow answers the next members for quorum queues that have fewer than wanted, one for each queue, on the nodes with the least
+// HasMembers reports whether a queue is a quorum queue or a stream.
+func (q *Queue) HasMembers() bool { return q.Type == Quorum || q.Type == Stream }
+
+// HasOneCopy reports whether a durable queue is known to be on its node alone.
+func (q *Queue) HasOneCopy() bool {
+	if q.HasMembers() {
+		return len(q.Members) == 1
+	}
+	return q.Type == Classic && q.Durable && !q.Exclusive && len(q.Mirrors) == 0
+}
+
+// Grow answers the next members for quorum queues and streams that have fewer than wanted, one for each queue, on the nodes with the least
 // load, which it adds to. A queue with a member that is away is left alone: it needs that member, not more of them.
 func Grow(queues []Queue, nodes []string, load Load, wanted func(*Queue) int) (out []Member) {
 	for i := range queues {
 		q := &queues[i]
-		if q.Type != Quorum || !q.Whole() || len(q.Members) >= wanted(q) {
+		if !q.HasMembers() || !q.Whole() || len(q.Members) >= wanted(q) {
 			continue
 		}
 		if node := load.Least(nodes, q.Members); node != "" {

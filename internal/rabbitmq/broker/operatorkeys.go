@@ -49,7 +49,8 @@ func (k operatorKey) existsIn(v Version) bool {
 // KnowsPolicyKey tells whether key may stand in a policy of this version.
 func (c Capabilities) KnowsPolicyKey(key string) bool {
 	known, ok := policyKeys[key]
-	return ok && known.existsIn(c.Version)
+	permitted := key == "queue-master-locator" && c.PermitsMasterLocator
+	return permitted || ok && known.existsIn(c.Version)
 }
 
 // KnowsOperatorKey tells whether key may stand in an operator policy of this version.

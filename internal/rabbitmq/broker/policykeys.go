@@ -126,7 +126,7 @@ func (c Capabilities) ValidateDefinition(definition map[string]any) []string {
 		switch {
 		case !ok:
 			faults = append(faults, fmt.Sprintf("%q is not a policy key of any supported RabbitMQ%s", key, suggestion(key, slices.Sorted(maps.Keys(policyKeys)))))
-		case !known.existsIn(c.Version):
+		case !c.KnowsPolicyKey(key):
 			faults = append(faults, fmt.Sprintf("%q is not a policy key of RabbitMQ %s%s", key, c.Version, known.lifetime()))
 		default:
 			if fault := known.value(definition[key], c); fault != "" {

@@ -27,7 +27,7 @@ type Difference struct {
 
 // Compare says what has to be put so that a broker with have has all of want.
 func Compare(want, have Document) Difference {
-	out := Difference{Put: Document{Version: want.Version}}
+	out := Difference{Put: Document{Version: want.Version, unknown: want.unknown}}
 	for _, s := range sections {
 		s.compare(want, have, &out)
 	}
@@ -152,6 +152,9 @@ func sameWords(a, b []string) bool {
 func vhostDiffers(want, have VHost) string {
 	if want.DefaultQueueType != "" && have.DefaultQueueType != "" && want.DefaultQueueType != have.DefaultQueueType {
 		return fmt.Sprintf("has the default queue type %s, not %s", have.DefaultQueueType, want.DefaultQueueType)
+	}
+	if want.Protected && !have.Protected {
+		return "is not protected from deletion"
 	}
 	return ""
 }

@@ -26,6 +26,9 @@ type Document struct {
 	Parameters []Parameter
 	Queues     []broker.Queue
 	Bindings   []broker.Binding
+
+	// unknown is set by ParseForImport.
+	unknown unknownFields
 }
 
 // User of a broker. Its password is known by its hash; a document that a person wrote may have the password itself.
@@ -42,6 +45,8 @@ type VHost struct {
 	Tags              []string
 	// DefaultQueueType is "" when the document does not say.
 	DefaultQueueType broker.QueueType
+	// Protected: RabbitMQ refuses to delete it.
+	Protected bool `json:",omitempty"`
 }
 
 // Permission of a user in a vhost, as regular expressions on names.
@@ -232,7 +237,7 @@ func (s section[T]) without(d *Document, reason func(Object) string) (left []Fin
 
 func (s section[T]) batches(d Document, size int) (out []Document) {
 	for items := range slices.Chunk(*s.of(&d), max(size, 1)) {
-		batch := Document{Version: d.Version}
+		batch := Document{Version: d.Version, unknown: d.unknown}
 		*s.of(&batch) = items
 		out = append(out, batch)
 	}

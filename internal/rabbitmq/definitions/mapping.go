@@ -25,6 +25,12 @@ func Map(d Document, to broker.Capabilities) (Document, []Finding) {
 	d.Queues = queues
 	d.Bindings = slices.DeleteFunc(slices.Clone(d.Bindings), m.binding)
 	d.GlobalParameters = slices.DeleteFunc(slices.Clone(d.GlobalParameters), func(p GlobalParameter) bool { return slices.Contains(ofCluster, p.Name) })
+	if !to.ProtectsVHosts {
+		d.VHosts = slices.Clone(d.VHosts)
+		for i := range d.VHosts {
+			d.VHosts[i].Protected = false
+		}
+	}
 	if !to.DefaultQueueType {
 		d.VHosts = slices.Clone(d.VHosts)
 		for i := range d.VHosts {

@@ -95,6 +95,7 @@ type wireMetadata struct {
 	Description      string `json:"description"`
 	Tags             words  `json:"tags"`
 	DefaultQueueType string `json:"default_queue_type,omitempty"`
+	Protected        bool   `json:"protected_from_deletion,omitempty"`
 }
 
 type wirePermission struct {
@@ -252,6 +253,7 @@ func value(v any) any { return broker.NormalizeDefinition(map[string]any{"": v})
 func (v wireVHost) vhost() VHost {
 	out := VHost{Name: v.Name, Description: v.Description, Tags: v.Tags, DefaultQueueType: broker.QueueType(v.DefaultQueueType)}
 	if m := v.Metadata; m != nil {
+		out.Protected = m.Protected
 		if out.Description == "" {
 			out.Description = m.Description
 		}

@@ -16,7 +16,7 @@ func (d Document) JSON() ([]byte, error) {
 	}
 	for _, v := range d.VHosts {
 		w.VHosts = append(w.VHosts, wireVHost{Name: v.Name, Description: v.Description, Tags: notNil(v.Tags), DefaultQueueType: string(v.DefaultQueueType),
-			Metadata: &wireMetadata{Description: v.Description, Tags: notNil(v.Tags), DefaultQueueType: string(v.DefaultQueueType)}})
+			Metadata: &wireMetadata{Description: v.Description, Tags: notNil(v.Tags), DefaultQueueType: string(v.DefaultQueueType), Protected: v.Protected}})
 	}
 	for _, p := range d.Permissions {
 		w.Permissions = append(w.Permissions, wirePermission(p))
@@ -57,7 +57,11 @@ func (d Document) JSON() ([]byte, error) {
 		w.Bindings = append(w.Bindings, wireBinding{VHost: b.VHost, Source: b.Source, Destination: b.Destination, DestinationType: string(kind),
 			RoutingKey: b.RoutingKey, Arguments: tableOf(b.Arguments)})
 	}
-	return json.Marshal(w)
+	text, err := json.Marshal(w)
+	if err != nil || len(d.unknown) == 0 {
+		return text, err
+	}
+	return d.unknown.addTo(text)
 }
 
 func wireOf(p broker.Policy) wirePolicy {

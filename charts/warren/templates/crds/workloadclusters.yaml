@@ -5833,6 +5833,15 @@ spec:
                 required:
                 - revision
                 type: object
+              defaultQueueType:
+                description: DefaultQueueType is Quorum if the cluster was created
+                  with quorum queues as its default type, in all vhosts and without
+                  a delivery limit. The key default_queue_type in spec.config takes
+                  precedence.
+                enum:
+                - Quorum
+                - Classic
+                type: string
               definitions:
                 description: Definitions is the result of applying definitionsFrom.
                 properties:
@@ -5986,6 +5995,10 @@ spec:
                 items:
                   description: NodeVolume identifies the volume of a RabbitMQ node.
                   properties:
+                    lostQueues:
+                      description: LostQueues names the queues whose only copy was
+                        on the volume when the node last lost its data.
+                      type: string
                     name:
                       description: Name of the pod.
                       type: string
@@ -6000,6 +6013,11 @@ spec:
                     uid:
                       description: UID of the PersistentVolumeClaim or, with ephemeral
                         storage, of the pod. Absent while that object does not exist.
+                      type: string
+                    unreplicatedQueues:
+                      description: UnreplicatedQueues names the durable queues whose
+                        only copy is on this volume. Warren checks every ten poll
+                        intervals, and when a pod becomes unready.
                       type: string
                   required:
                   - name

@@ -315,7 +315,16 @@ spec:
               - |
                 if [ "$(rabbitmqctl -q eval 'persistent_term:put(warren_stops, true),
                 Began = erlang:monotonic_time(second),
-                Spared = fun(Check) -> rpc:call(node(), rabbit_upgrade_preparation, Check, [1], 10000) =:= true end,
+                Listed = fun(Module, Function) -> try Module:Function() catch error:undef -> [] end end,
+                OnlySmall = fun() ->
+                  Queues = Listed(rabbit_quorum_queue, list_with_minimum_quorum) ++ Listed(rabbit_stream_queue, list_with_minimum_quorum),
+                  Components = [C || #{<<"type">> := process} = C <- Listed(rabbit_upgrade_preparation, list_with_minimum_quorum_for_cli)],
+                  Components =:= [] andalso lists:all(fun(Q) -> length(rabbit_amqqueue:get_quorum_nodes(Q)) < 3 end, Queues)
+                end,
+                Spared = fun(Check) ->
+                  rpc:call(node(), rabbit_upgrade_preparation, Check, [1], 10000) =:= true orelse
+                    Check =:= await_online_quorum_plus_one andalso length(rabbit_nodes:all()) > 2 andalso rpc:call(node(), erlang, apply, [OnlySmall, []], 10000) =:= true
+                end,
                 Wait = fun Wait(Known, Heard) ->
                   Now = erlang:monotonic_time(second),
                   All = rabbit_nodes:all(),

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/cluster/desired"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
@@ -110,7 +111,7 @@ func TestAdvancedConfigPermitsAFeatureOnlyWithTrue(t *testing.T) {
 		"amqp_address_v1 => true": true, "'amqp_address_v1'=>\n true": true, "amqp_address_v1 => false": false, "% amqp_address_v1 => true\n": false,
 	} {
 		c := templateOf("4.3")
-		if c.Spec.AdvancedConfig = "[{rabbit, [{permit_deprecated_features, #{" + entry + "}}]}]."; split.MayPermit(c, split.FeatureOldAddresses) != want {
+		if c.Spec.AdvancedConfig = "[{rabbit, [{permit_deprecated_features, #{" + entry + "}}]}]."; desired.MayPermit(c, split.FeatureOldAddresses) != want {
 			t.Errorf("%q: want %t", entry, want)
 		}
 	}
