@@ -751,11 +751,6 @@ type WorkloadClusterStatus struct {
 	// +optional
 	Upgrade *UpgradeStatus `json:"upgrade,omitempty"`
 
-	// DefaultQueueType is Quorum if the cluster was created with quorum queues as its default type, in all vhosts and without a delivery
-	// limit. The key default_queue_type in spec.config takes precedence.
-	// +optional
-	DefaultQueueType DefaultQueueType `json:"defaultQueueType,omitempty"`
-
 	// UpgradedFrom is the oldest release series that the cluster has run, and whose behaviour Warren keeps. Absent if it was never upgraded.
 	// +optional
 	UpgradedFrom string `json:"upgradedFrom,omitempty"`

@@ -5830,15 +5830,6 @@ spec:
                 required:
                 - revision
                 type: object
-              defaultQueueType:
-                description: DefaultQueueType is Quorum if the cluster was created
-                  with quorum queues as its default type, in all vhosts and without
-                  a delivery limit. The key default_queue_type in spec.config takes
-                  precedence.
-                enum:
-                - Quorum
-                - Classic
-                type: string
               definitions:
                 description: Definitions is the result of applying definitionsFrom.
                 properties:

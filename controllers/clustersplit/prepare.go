@@ -100,11 +100,6 @@ func (r *Reconciler) fill(ctx context.Context, s *v1alpha1.ClusterSplit, plan *s
 	if waits, err = r.give(ctx, s, i); err != nil || waits != "" {
 		return waits, err
 	}
-	if split.KeepsClassic(s.Spec) {
-		if err := keepClassicDefault(ctx, i); err != nil {
-			return "", err
-		}
-	}
 
 	// A QueueMigration compares the settings of each queue before it moves it. Relays rely on the plan's policies being there.
 	if plan.Relays != nil && len(s.Status.Classes) == 0 {

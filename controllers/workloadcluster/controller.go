@@ -73,7 +73,6 @@ var steps = []struct {
 	{(*Reconciler).permissions, "the vhost was imported at boot"},
 	{(*Reconciler).events, "only the administrator may read the events"},
 	{(*Reconciler).deliveryLimits, "quorum queues keep their unlimited deliveries"},
-	{(*Reconciler).unlimitedDeliveries, "quorum queues are the default type, and must not drop messages that classic queues would keep"},
 	{(*Reconciler).defaults, "spec.defaults"},
 	{(*Reconciler).limits, "spec.limits"},
 	{(*Reconciler).definitions, "spec.definitionsFrom"},

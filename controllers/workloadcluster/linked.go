@@ -35,3 +35,16 @@ func linkedClusters(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadC
 	}
 	return targets.Linked(c, splits.Items, migrations.Items, clusters), nil
 }
+
+// hasRelays reports whether c is a cluster of a split with relays.
+func hasRelays(ctx context.Context, r observe.Reader, c *v1alpha1.WorkloadCluster) (bool, error) {
+	if !r.Kinds.Has("ClusterSplit") {
+		return false, nil
+	}
+
+	var splits v1alpha1.ClusterSplitList
+	if err := r.Cached.List(ctx, &splits, client.UnsafeDisableDeepCopy); err != nil {
+		return false, fmt.Errorf("list ClusterSplits: %w", err)
+	}
+	return targets.HasRelays(c, splits.Items), nil
+}

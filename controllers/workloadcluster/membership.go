@@ -24,8 +24,13 @@ func (r *Reconciler) membership(ctx context.Context, s *state) error {
 		return nil
 	}
 	r.LookSoon(s.Object) // members that it had are gone
-	var err error
-	s.Joining, err = r.act(ctx, s, desired.Join(s.Strays[0].Through, s.Strays[0].Node))
+
+	// A split restores the queues itself, while it keeps clients away, and reports what its relays have lost.
+	restoredBySplit, err := hasRelays(ctx, r.Reader, s.Object)
+	if err != nil {
+		return err
+	}
+	s.Joining, err = r.act(ctx, s, desired.Join(s.Strays[0].Through, s.Strays[0].Node, !restoredBySplit))
 	return err
 }
 

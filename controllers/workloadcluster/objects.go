@@ -109,10 +109,6 @@ func (r *Reconciler) applyObjects(ctx context.Context, s *state, resolved desire
 		Linked:      linked,
 	}
 	in.ScrapedThroughNodes = desired.ScrapedThroughNodes(c, s.Live)
-	in.QuorumByDefault = desired.QuorumByDefault(c, resolved, s.Claims, s.Live)
-	if in.QuorumByDefault {
-		s.DefaultQueueType = v1alpha1.DefaultQuorum
-	}
 	s.Kept = kept(s, resolved)
 	in.Kept = s.Kept.Config
 	in = withSnapshots(s, in)

@@ -95,8 +95,6 @@ type state struct {
 	StoppedVHosts map[string][]string
 	// Joining describes the Job for the first of Strays.
 	Joining string
-	// DefaultQueueType is that of the status; "" if this reconcile has not rendered the configuration.
-	DefaultQueueType v1alpha1.DefaultQueueType
 	// Volumes are the records of the nodes' volumes. Refill describes the Job for the first one that needs it.
 	Volumes []v1alpha1.NodeVolume
 	Refill  string

@@ -1,7 +1,6 @@
 package workloadcluster
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -61,7 +60,6 @@ func ForCluster(in state, now time.Time) v1alpha1.WorkloadClusterStatus {
 		Definitions:        definitionsStatus(in, now),
 		DefinitionsBackup:  backupStatus(in, now),
 		Upgrade:            ahead(in),
-		DefaultQueueType:   cmp.Or(in.DefaultQueueType, before.DefaultQueueType),
 		UpgradedFrom:       in.Kept.From,
 		KeptConfig:         in.Kept.lines(),
 		SplitRecord:        desired.SplitRecordOf(in.Object),

@@ -333,7 +333,7 @@ reasons:
     - "Queues would lose keys of a lower-priority policy."
     - "Repeat the keys, or set `acceptMaskedKeys`."
   NeedsMigration:
-    - "The policy specifies quorum queues, but matches classic ones."
+    - "A policy or `defaults.queueType` specifies one queue type, but existing queues have the other."
     - "[Convert them](../migration/classic-to-quorum.md)."
   NeedsRollout:
     - "A policy that could drop messages matches every queue."

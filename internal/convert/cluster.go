@@ -130,7 +130,6 @@ func fromConf(file string, options Options, known passwords) *conversion {
 func (c *conversion) finish() []Manifest {
 	c.applyVariables()
 	c.applyLines()
-	c.keepClassicQueues()
 	c.applyPorts()
 	var objects []Manifest
 	for _, object := range c.topology {

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/cluster/desired"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
@@ -74,13 +73,4 @@ func (c *conversion) checkPairs() {
 				"add the other to the input, and convert again", login)
 		}
 	}
-}
-
-// keepClassicQueues keeps RabbitMQ's default type where a new cluster would get quorum queues.
-func (c *conversion) keepClassicQueues() {
-	if c.spec.Adopt != nil || c.hasLine(desired.KeyQueueType) || !desired.SuitsQuorumDefault(*c.spec, c.can) {
-		return
-	}
-	c.spec.Config = append(c.spec.Config, v1alpha1.ConfigLine{Key: desired.KeyQueueType, Value: string(broker.Classic)})
-	c.remark(Redundant, desired.KeyQueueType, "added to spec.config, so that queues without a type remain classic queues")
 }

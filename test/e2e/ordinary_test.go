@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/test/cluster"
@@ -20,14 +22,13 @@ import (
 type reportedQueue struct {
 	Type, Node string
 	Online     []string
-	Definition map[string]any `json:"effective_policy_definition"`
 }
 
 func awaitReported(t *testing.T, r *cluster.Rabbit, path, what string, holds func(reportedQueue) bool) (q reportedQueue) {
 	t.Helper()
 	eventually(t, patience, what, func(ctx context.Context) (string, error) {
 		q = reportedQueue{}
-		if err := r.Call(ctx, http.MethodGet, "/api/queues/"+path, nil, &q); err != nil || !holds(q) {
+		if err := r.Call(ctx, http.MethodGet, "queues/"+path, nil, &q); err != nil || !holds(q) {
 			return fmt.Sprintf("%+v, %v", q, err), nil
 		}
 		return "", nil
@@ -52,8 +53,8 @@ func declareWith(t *testing.T, r *cluster.Rabbit, name string, arguments amqp.Ta
 	}
 }
 
-// A queue without a type survives the loss of a volume of a new cluster, and the status names the classic queue that does not.
-func TestThreeNodesProtectAQueueWithoutAType(t *testing.T) {
+// The status names a queue with one copy, and reports it as lost with its volume. Later messages reach it again.
+func TestALostQueueIsReportedAndDeclaredAgain(t *testing.T) {
 	if !*long {
 		t.Skip("takes many minutes: make faults-cluster")
 	}
@@ -66,35 +67,68 @@ func TestThreeNodesProtectAQueueWithoutAType(t *testing.T) {
 
 	r := k.Rabbit(namespace, c.Name)
 	declareWith(t, r, "plain", nil)
-	declareWith(t, r, "classic", amqp.Table{amqp.QueueTypeArg: "classic"})
-	publish(t, r, "plain", messages)
-	if err := r.Call(t.Context(), http.MethodPut, "/api/vhosts/later", map[string]any{}, nil); err != nil {
-		t.Fatal(err)
-	}
-	if err := r.Call(t.Context(), http.MethodPut, "/api/queues/later/plain", map[string]any{"durable": true}, nil); err != nil {
-		t.Fatal(err)
-	}
-	for _, path := range []string{"%2F/plain", "later/plain"} {
-		awaitReported(t, r, path, "the queue is a quorum queue without a delivery limit", func(q reportedQueue) bool {
-			return q.Type == "quorum" && len(q.Online) == 3 && q.Definition["delivery-limit"] == -1.0
-		})
-	}
+	declareWith(t, r, "quorum", amqp.Table{amqp.QueueTypeArg: "quorum"})
+	publish(t, r, "quorum", messages)
+	awaitReported(t, r, "%2F/quorum", "the quorum queue has three members", func(q reportedQueue) bool { return len(q.Online) == 3 })
 
-	classic := awaitReported(t, r, "%2F/classic", "the classic queue has a node", func(q reportedQueue) bool { return q.Node != "" })
-	pod, _, _ := strings.Cut(strings.TrimPrefix(classic.Node, "rabbit@"), ".")
+	plain := awaitReported(t, r, "%2F/plain", "the classic queue has a node", func(q reportedQueue) bool { return q.Node != "" })
+	pod, _, _ := strings.Cut(strings.TrimPrefix(plain.Node, "rabbit@"), ".")
 	loseDisk(t, namespace, pod)
 	eventually(t, patience, "the status reports the classic queue as lost", func(ctx context.Context) (string, error) {
 		object, err := r.Object(ctx)
-		if err != nil || slices.ContainsFunc(object.Status.NodeVolumes, func(v v1alpha1.NodeVolume) bool { return v.LostQueues == "classic" }) {
+		if err != nil || slices.ContainsFunc(object.Status.NodeVolumes, func(v v1alpha1.NodeVolume) bool { return v.LostQueues == "plain" }) {
 			return "", err
 		}
 		return fmt.Sprintf("%+v", object.Status.NodeVolumes), nil
 	})
 	waitCluster(t, namespace, c.Name)
 
+	publish(t, r, "plain", messages)
+	for _, queue := range []string{"plain", "quorum"} {
+		if got := consume(t, r, queue, messages); got != messages {
+			t.Errorf("queue %s has %d of %d messages", queue, got, messages)
+		}
+	}
+}
+
+// A new default type waits for the queue whose declaration RabbitMQ would then reject. An import keeps a vhost's protection.
+func TestADefaultTypeAndAnImportHarmNothing(t *testing.T) {
+	if !*long {
+		t.Skip("takes some minutes: make faults-cluster")
+	}
+	const namespace = "e2e-default-type"
+	shareMachine(t, namespace)
+	export := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "export"}, StringData: map[string]string{
+		"definitions.json": `{"vhosts": [{"name": "kept", "metadata": {"protected_from_deletion": true}}]}`}}
+	c := single(namespace, "typed", "4.3")
+	createAll(t, export, c)
+	waitCluster(t, namespace, c.Name)
+	r := k.Rabbit(namespace, c.Name)
 	declareWith(t, r, "plain", nil)
-	if got := consume(t, r, "plain", messages); got != messages {
-		t.Errorf("the queue has %d of %d messages", got, messages)
+
+	patch(t, namespace, c.Name, `{"defaults": {"queueType": "Quorum"}, "definitionsFrom": {"secretRef": {"name": "export"}}}`)
+	awaitCondition := func(name, text string) {
+		eventually(t, patience, name+" has "+text, func(ctx context.Context) (string, error) {
+			object, err := r.Object(ctx)
+			if is := condition(object, object.Status.Conditions, name); !strings.Contains(is, text) {
+				return "it is " + is, err
+			}
+			return "", err
+		})
+	}
+	awaitCondition(v1alpha1.ConditionDefaultsInForce, v1alpha1.ReasonNeedsMigration)
+	declareWith(t, r, "plain", nil)
+
+	if err := r.Call(t.Context(), http.MethodDelete, "queues/%2F/plain", nil, nil); err != nil {
+		t.Fatal(err)
+	}
+	awaitCondition(v1alpha1.ConditionDefaultsInForce, "True")
+	declareWith(t, r, "plain", nil)
+	awaitReported(t, r, "%2F/plain", "the new queue is a quorum queue", func(q reportedQueue) bool { return q.Type == "quorum" })
+
+	awaitCondition(v1alpha1.ConditionDefinitionsInForce, "True")
+	if err := r.Call(t.Context(), http.MethodDelete, "vhosts/kept", nil, nil); err == nil || !strings.Contains(err.Error(), "412") {
+		t.Errorf("the deletion of the protected vhost gives %v", err)
 	}
 }
 

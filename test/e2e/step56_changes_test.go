@@ -6,6 +6,8 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -51,9 +53,14 @@ func TestUpgradesKeepWhatApplicationsRelyOn(t *testing.T) {
 			for _, version := range one.steps {
 				if version == "4.3" {
 					r.namesGlobalQoS()
+					r.blockedByAConsumerTimeout()
+					r.limitWithTheOldLocator(10)
 				}
 				r.upgradeUnderReturns(version)
 				r.wantBehaviour(version)
+				if version == "4.3" {
+					r.limitWithTheOldLocator(20)
+				}
 			}
 		})
 	}
@@ -116,6 +123,34 @@ func (r *reliance) blockedByAnOldClient(version string) {
 	if !mentions(named[broker.ChangeDeliveryLimit], "returned") || !mentions(named["frame-max"], user) {
 		r.Errorf("status.upgrade is %+v", object.Status.Upgrade)
 	}
+}
+
+func (r *reliance) blockedByAConsumerTimeout() {
+	queue := map[string]any{"durable": true, "arguments": map[string]any{"x-consumer-timeout": 600_000}}
+	r.must(r.rabbit.Call(r.Context(), http.MethodPut, "queues/%2F/timed", queue, nil))
+	r.refused("4.3", "consumer-timeout-argument", "timed")
+	r.must(r.rabbit.Call(r.Context(), http.MethodDelete, "queues/%2F/timed", nil, nil))
+}
+
+// limitWithTheOldLocator applies a QueuePolicy that has queue-master-locator, and waits until the broker has its length limit.
+func (r *reliance) limitWithTheOldLocator(length int) {
+	manifest := fmt.Sprintf(`{"apiVersion": "rabbitmq.warren.dev/v1alpha1", "kind": "QueuePolicy", "metadata": {"name": "located"}, "spec": {
+		"clusterRef": {"name": %q}, "pattern": "^located[.]", "limits": {"maxLength": %d},
+		"definition": {"queue-master-locator": "client-local"}}}`, r.rabbit.Name, length)
+	file := filepath.Join(r.TempDir(), "policy.json")
+	r.must(os.WriteFile(file, []byte(manifest), 0o600))
+	kubectlIn(r.T, r.rabbit.Namespace, "apply", "-f", file)
+
+	eventually(r.T, patience, "the broker has the policy's limit", func(ctx context.Context) (string, error) {
+		var policies []struct{ Definition map[string]any }
+		err := r.rabbit.Call(ctx, http.MethodGet, "policies", nil, &policies)
+		for _, p := range policies {
+			if p.Definition["queue-master-locator"] == "client-local" && p.Definition["max-length"] == float64(length) {
+				return "", err
+			}
+		}
+		return fmt.Sprint("its policies are ", policies), err
+	})
 }
 
 // namesGlobalQoS expects that change without a count, because RabbitMQ 4.2 does not report which channels it affects.

@@ -30,7 +30,7 @@ func actions() []desired.Action {
 	nodes := []string{a, b}
 	replicas := []desired.Replica{{VHost: "/", Queue: "it's", Node: a, Add: true}, {VHost: "v", Queue: "q", Node: b}}
 	return []desired.Action{
-		desired.SetLogin(a, "admin", "1"), desired.Forget(a, b), desired.Leave(a, b), desired.Join(a, b),
+		desired.SetLogin(a, "admin", "1"), desired.Forget(a, b), desired.Leave(a, b), desired.Join(a, b, true),
 		desired.MoveReplicas(a, replicas), desired.MoveMembers(a, replicas), desired.HandOver(b, replicas), desired.Refill(a, "1"),
 		desired.Lead(a, []desired.Leader{{VHost: "/", Queue: "it's", Node: a}, {VHost: "v", Queue: "q", Node: b}}),
 		desired.MoveEvents(nodes), desired.SetSchedulers(nodes, 2), desired.CompareSchedulers(nodes, 2, 4, "first"),

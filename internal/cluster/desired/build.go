@@ -30,8 +30,6 @@ type Input struct {
 	Linked []types.NamespacedName
 	// ScrapedThroughNodes is the result of the function of that name.
 	ScrapedThroughNodes bool
-	// QuorumByDefault is the result of the function of that name.
-	QuorumByDefault bool
 	// Build tells one build of Warren from another; with "" nothing is remembered of it, and no update waits.
 	Build string
 	// SizeAsMade is the size of the volumes before they grew; nil means what the spec says.

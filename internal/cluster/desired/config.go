@@ -137,9 +137,6 @@ func sizeHint(in Input) string {
 	if privateEventsByDefault(in.Cluster) {
 		lines = append(lines, privateEventsLine)
 	}
-	if in.QuorumByDefault {
-		lines = append(lines, quorumDefaultLines...)
-	}
 	return render(lines)
 }
 

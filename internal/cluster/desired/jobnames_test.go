@@ -18,7 +18,7 @@ func TestJobNames(t *testing.T) {
 	plugins := Configuration{Revision: "r", files: files{keyBegan: "[a].\n", keyPlugins: "[a,b].\n"}}
 	var got strings.Builder
 	for _, action := range []Action{
-		SetLogin(a, "admin", "1"), Forget(a, b), Leave(a, b), Join(a, b), MoveReplicas(a, replicas), MoveMembers(a, replicas),
+		SetLogin(a, "admin", "1"), Forget(a, b), Leave(a, b), Join(a, b, true), MoveReplicas(a, replicas), MoveMembers(a, replicas),
 		Lead(a, []Leader{{VHost: "/", Queue: "it's", Node: a}, {VHost: "v", Queue: "q", Node: b}}),
 		SetSchedulers(nodes, 2), CompareSchedulers(nodes, 2, 4, "@NODES@ %d"), EnablePlugins(nodes, plugins),
 		Refill(a, "1"),

@@ -220,8 +220,9 @@ func Lead(through string, leaders []Leader) Action {
 
 // Join has a node that formed a cluster of its own join that of another one, if it holds no queue. Its clients go first, and what came
 // meanwhile keeps it from being reset: then it stays in maintenance mode, in which no Service selects it.
-func Join(through, node string) Action {
-	return Action{Name: "join", Commands: [][]string{{"/bin/sh", "-ec", nodeops.Join, node, through}}}
+// With redeclare, the classic queues that it had in that cluster are declared again.
+func Join(through, node string, redeclare bool) Action {
+	return Action{Name: "join", Commands: [][]string{{"/bin/sh", "-ec", nodeops.Join(redeclare), node, through}}}
 }
 
 // JobEnd says when a Job ended, and whether it failed; no time while it runs.

@@ -23,7 +23,7 @@ func TestJoin(t *testing.T) {
 		{"it has joined", "rabbit@a rabbit@b", "0", "0", "start_app cluster_status"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if got, failed := commandsOf(t, Join("rabbit@b", "rabbit@a"), c.members, c.queues, c.forget); got != c.want || failed {
+			if got, failed := commandsOf(t, Join("rabbit@b", "rabbit@a", true), c.members, c.queues, c.forget); got != c.want || failed {
 				t.Errorf("%s, failed: %t, want %s", got, failed, c.want)
 			}
 		})

@@ -24,7 +24,19 @@ var Leave = render("leave.sh", nil)
 
 // Join resets node $0 and adds it to the cluster of node $1, unless it has queues. Only the metadata store forgets the node first. The
 // command forget_cluster_node would also remove its members of quorum queues and streams, and a refill would then find nothing to wait for.
-var Join = render("join.sh", nil)
+func Join(redeclare bool) string {
+	return render("join.sh", values{"FORGET": Forget("$0", redeclare)})
+}
+
+// Forget is the expression, without its full stop, that removes a stopped node from the metadata store. RabbitMQ then deletes the node's
+// classic queues, and would confirm and drop the messages for them. With redeclare, they are declared again at once, with their bindings.
+func Forget(node string, redeclare bool) string {
+	forget := render("forget.erl", values{"NODE": node})
+	if !redeclare {
+		return forget
+	}
+	return render("redeclare.erl", values{"NODE": node, "FORGET": forget})
+}
 
 // EnablePlugins has node $0 start the plugins in its file. Its output contains refused if a plugin does not start.
 func EnablePlugins(refused string) string {

@@ -23,10 +23,5 @@ func SetsNoQueueType(c *v1alpha1.WorkloadCluster) bool {
 	configuredElsewhere := len(c.Spec.ConfigFrom) > 0 || c.Spec.AdvancedConfigFrom != nil || c.Spec.AdvancedConfig != ""
 	forVHosts := c.Spec.Defaults != nil && c.Spec.Defaults.QueueType != ""
 	forNodes := slices.ContainsFunc(c.Spec.Config, func(line v1alpha1.ConfigLine) bool { return line.Key == "default_queue_type" })
-	return !configuredElsewhere && !forVHosts && !forNodes && c.Status.DefaultQueueType == ""
-}
-
-// KeepsClassic reports whether a class of a split keeps its classic queues. Every target then has such queues, or their relays.
-func KeepsClassic(spec v1alpha1.ClusterSplitSpec) bool {
-	return slices.ContainsFunc(spec.Classes, func(c v1alpha1.SplitClass) bool { return c.QueueType == v1alpha1.SplitToClassic })
+	return !configuredElsewhere && !forVHosts && !forNodes
 }

@@ -416,7 +416,7 @@ spec:
                 OnlySmall = fun() ->
                   Queues = Listed(rabbit_quorum_queue, list_with_minimum_quorum) ++ Listed(rabbit_stream_queue, list_with_minimum_quorum),
                   Components = [C || #{<<"type">> := process} = C <- Listed(rabbit_upgrade_preparation, list_with_minimum_quorum_for_cli)],
-                  Components =:= [] andalso lists:all(fun(Q) -> length(rabbit_amqqueue:get_quorum_nodes(Q)) < 3 end, Queues)
+                  Components =:= [] andalso Queues =/= [] andalso lists:all(fun(Q) -> length(rabbit_amqqueue:get_quorum_nodes(Q)) < 3 end, Queues)
                 end,
                 Spared = fun(Check) ->
                   rpc:call(node(), rabbit_upgrade_preparation, Check, [1], 10000) =:= true orelse

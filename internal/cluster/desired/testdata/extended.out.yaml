@@ -309,7 +309,7 @@ metadata:
   annotations:
     rabbitmq.warren.dev/image: rabbitmq:4.3-management
     rabbitmq.warren.dev/line: "4.3"
-    rabbitmq.warren.dev/rendering: test/0/15f0652fd006/9faf26b4d604
+    rabbitmq.warren.dev/rendering: test/0/15f0652fd006/0b562bb8efcf
   labels:
     app.kubernetes.io/component: rabbitmq
     app.kubernetes.io/instance: runtime
@@ -408,7 +408,7 @@ spec:
                 OnlySmall = fun() ->
                   Queues = Listed(rabbit_quorum_queue, list_with_minimum_quorum) ++ Listed(rabbit_stream_queue, list_with_minimum_quorum),
                   Components = [C || #{<<"type">> := process} = C <- Listed(rabbit_upgrade_preparation, list_with_minimum_quorum_for_cli)],
-                  Components =:= [] andalso lists:all(fun(Q) -> length(rabbit_amqqueue:get_quorum_nodes(Q)) < 3 end, Queues)
+                  Components =:= [] andalso Queues =/= [] andalso lists:all(fun(Q) -> length(rabbit_amqqueue:get_quorum_nodes(Q)) < 3 end, Queues)
                 end,
                 Spared = fun(Check) ->
                   rpc:call(node(), rabbit_upgrade_preparation, Check, [1], 10000) =:= true orelse

@@ -58,9 +58,6 @@ func Of(c *v1alpha1.WorkloadCluster, can broker.Capabilities, sources desired.So
 	}
 
 	// Each of these replaces the ones before it, as on a node.
-	if c.Status.DefaultQueueType == v1alpha1.DefaultQuorum {
-		out.set(keyQueueType, Setting{Value: string(broker.Quorum)})
-	}
 	for _, line := range slices.Concat(c.Status.KeptConfig, c.Spec.Config) {
 		out.set(line.Key, Setting{Value: line.Value})
 	}

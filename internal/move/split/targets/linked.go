@@ -42,6 +42,17 @@ func Linked(c *v1alpha1.WorkloadCluster, splits []v1alpha1.ClusterSplit, migrati
 	return slices.DeleteFunc(linked, func(name types.NamespacedName) bool { return name == own })
 }
 
+// HasRelays reports whether c is the source or a target of a split that keeps relays.
+func HasRelays(c *v1alpha1.WorkloadCluster, splits []v1alpha1.ClusterSplit) bool {
+	for i := range splits {
+		s := &splits[i]
+		if s.Status.Relays != nil && len(resolve(s.Namespace, split.Clusters(s), []*v1alpha1.WorkloadCluster{c})) > 0 {
+			return true
+		}
+	}
+	return false
+}
+
 // resolve returns those of the clusters that the references of an object in a namespace name.
 func resolve(namespace string, refs []v1alpha1.SplitSource, clusters []*v1alpha1.WorkloadCluster) (names []types.NamespacedName) {
 	for _, ref := range refs {
