@@ -48,8 +48,8 @@ func TestTheQueuesOfAForgottenNodeAreDeclaredAgain(t *testing.T) {
 // they are not Warren's default. A release series on which this test fails may get that default.
 func TestADefaultOfQuorumQueuesDropsDelayedMessages(t *testing.T) {
 	const sent, delay, lease = 100, 3 * time.Second, 5 * time.Second
-	for _, version := range append([]string{"4.3.6"}, between()...) {
-		node, err := brokers.Start(version, fmt.Sprintf("delays-%s-%d", version[:4], os.Getpid()), "--plugins", "rabbitmq_management")
+	for i, version := range append([]string{"4.3.6"}, between()...) {
+		node, err := brokers.Start(version, fmt.Sprintf("delays-%d-%d", i, os.Getpid()), "--plugins", "rabbitmq_management")
 		t.Cleanup(func() { _ = node.Stop() })
 		must(t, err)
 		api, err := management.NewConnector(management.Options{}).Connect(node.Target())
