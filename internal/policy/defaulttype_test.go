@@ -18,11 +18,11 @@ func TestADefaultTypeWaitsForTheQueuesThatItWouldBreak(t *testing.T) {
 		config  []v1alpha1.ConfigLine
 		refused bool
 	}{
-		"a classic queue":            {broker.Classic, "Quorum", held("jobs", broker.Classic, 0), nil, true},
-		"a vhost without a default":  {"", "Quorum", held("jobs", broker.Classic, 0), nil, true},
-		"an auto-delete queue":       {broker.Classic, "Quorum", temporary, nil, false},
-		"a converted queue":          {broker.Classic, "Quorum", held("jobs", broker.Quorum, 0), nil, false},
-		"back, with a quorum queue":  {broker.Quorum, "Classic", held("jobs", broker.Quorum, 0), nil, true},
+		"a classic queue":           {broker.Classic, "Quorum", held("jobs", broker.Classic, 0), nil, true},
+		"a vhost without a default": {"", "Quorum", held("jobs", broker.Classic, 0), nil, true},
+		"an auto-delete queue":      {broker.Classic, "Quorum", temporary, nil, false},
+		"a converted queue":         {broker.Classic, "Quorum", held("jobs", broker.Quorum, 0), nil, false},
+		"back, with a quorum queue": {broker.Quorum, "Classic", held("jobs", broker.Quorum, 0), nil, true},
 		"back, with relaxed checks": {broker.Quorum, "Classic", held("jobs", broker.Quorum, 0), relaxed, false},
 	} {
 		cluster := &v1alpha1.WorkloadCluster{Spec: v1alpha1.WorkloadClusterSpec{Config: c.config, Defaults: &v1alpha1.ClusterDefaults{QueueType: c.to}}}

@@ -108,13 +108,18 @@ func definitionOf(p *v1alpha1.QueuePolicy, c broker.Capabilities) (map[string]an
 			definition[s.key] = s.value
 		}
 	}
+	addDefaultKeys(definition, p)
+	return definition, nil
+}
+
+// addDefaultKeys adds the keys that dead-lettering gets unless the spec sets them.
+func addDefaultKeys(definition map[string]any, p *v1alpha1.QueuePolicy) {
 	if addsStrategy(p) {
 		definition[keyStrategy] = atLeastOnce
 	}
 	if _, given := definition["delivery-limit"]; !given && returnsToDeadLetters(&p.Spec) {
 		definition["delivery-limit"] = int64(usualDeliveryLimit)
 	}
-	return definition, nil
 }
 
 // usualDeliveryLimit is how often a quorum queue takes a message back before it is a dead one: what RabbitMQ has by itself since 4.0.

@@ -29,17 +29,21 @@ func NextVolumes(before []v1alpha1.NodeVolume, volumes []Volume, now time.Time) 
 		return nil
 	}
 	for _, v := range volumes {
-		record := v1alpha1.NodeVolume{Name: v.Pod, UID: v.UID}
+		var previous v1alpha1.NodeVolume
 		i := slices.IndexFunc(before, func(r v1alpha1.NodeVolume) bool { return r.Name == v.Pod })
 		if i >= 0 {
-			record.UnreplicatedQueues, record.LostQueues = before[i].UnreplicatedQueues, before[i].LostQueues
+			previous = before[i]
 		}
-		switch replaced := i >= 0 && before[i].UID != v.UID; {
-		case i >= 0 && !replaced && before[i].RefillingSince != nil && !v.Refilled:
-			record.RefillingSince = before[i].RefillingSince
+		record := previous
+		record.Name, record.UID, record.RefillingSince = v.Pod, v.UID, nil
+
+		refilling := previous.RefillingSince != nil
+		switch replaced := i >= 0 && previous.UID != v.UID; {
+		case refilling && !replaced && !v.Refilled:
+			record.RefillingSince = previous.RefillingSince
 		case replaced || v.Emptied:
 			record.RefillingSince = &metav1.Time{Time: now.Truncate(time.Second)}
-			if sameLoss := i >= 0 && before[i].RefillingSince != nil; !sameLoss {
+			if !refilling {
 				record.UnreplicatedQueues, record.LostQueues = "", record.UnreplicatedQueues
 			}
 		case i < 0 && (!v.Ready || v.UID == ""):

@@ -84,16 +84,8 @@ func (f Spreading) nextStep() ScaleDecision {
 	if !f.Recorded {
 		return f.begin(d, len(missing))
 	}
-	moves := f.balance(nodes, load)
-	var ofStreams []Move
-	for _, m := range missing {
-		move := Move{VHost: m.Queue.VHost, Queue: m.Queue.Name, Node: m.Node, Add: true}
-		if m.Queue.Type == broker.Stream {
-			ofStreams = append(ofStreams, move)
-		} else {
-			moves = append(moves, move)
-		}
-	}
+	ofQueues, ofStreams := additions(missing)
+	moves := append(f.balance(nodes, load), ofQueues...)
 	leaders := f.leaders()
 	d.Left = len(moves) + len(ofStreams) + len(leaders)
 	if len(moves) == 0 && len(ofStreams) > 0 { // streams last: a new member may copy for hours
@@ -115,6 +107,19 @@ func (f Spreading) nextStep() ScaleDecision {
 	}
 	d.Moves = leaders[:min(len(leaders), leadersAtOnce)]
 	return d.is(ScaleLead, f.rest(0, len(leaders)))
+}
+
+// additions are the moves that add missing members.
+func additions(missing []broker.Member) (ofQueues, ofStreams []Move) {
+	for _, m := range missing {
+		move := Move{VHost: m.Queue.VHost, Queue: m.Queue.Name, Node: m.Node, Add: true}
+		if m.Queue.Type == broker.Stream {
+			ofStreams = append(ofStreams, move)
+		} else {
+			ofQueues = append(ofQueues, move)
+		}
+	}
+	return ofQueues, ofStreams
 }
 
 // begin decides whether there is something to record although no node has joined.

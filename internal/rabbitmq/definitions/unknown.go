@@ -43,6 +43,10 @@ func ParseForImport(raw []byte) (Document, error) {
 }
 
 func (u unknownFields) addTo(text []byte) ([]byte, error) {
+	if len(u) == 0 {
+		return text, nil
+	}
+
 	return editObjects(text, func(identity string, object fields, _ reflect.Type) { maps.Copy(object, u[identity]) })
 }
 

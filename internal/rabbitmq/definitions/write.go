@@ -58,8 +58,8 @@ func (d Document) JSON() ([]byte, error) {
 			RoutingKey: b.RoutingKey, Arguments: tableOf(b.Arguments)})
 	}
 	text, err := json.Marshal(w)
-	if err != nil || len(d.unknown) == 0 {
-		return text, err
+	if err != nil {
+		return nil, err
 	}
 	return d.unknown.addTo(text)
 }
