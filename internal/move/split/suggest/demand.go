@@ -13,6 +13,10 @@ import (
 // fewMessages is the size of a sample below which chance alone changes the rate of a quarter of them by more than 5%.
 const fewMessages = 1600
 
+// negligibleRate is in messages per second. A crossing message costs several times as much as a local one, so the bound is far below
+// what a small node can deliver.
+const negligibleRate = 200
+
 // demand is what the sampled load asks of one undivided cluster.
 type demand struct {
 	rate  float64
@@ -25,11 +29,11 @@ type demand struct {
 func (d demand) light() bool { return d.cpus <= 1 }
 
 // negligible reports whether even the smallest node could carry the load if all of it crossed clusters.
-func (d demand) negligible() bool { return d.cpus < 0.1 }
+func (d demand) negligible() bool { return d.rate < negligibleRate }
 
 func (d demand) String() string {
 	cpus := "less than 0.1"
-	if !d.negligible() {
+	if d.cpus >= 0.1 {
 		cpus = fmt.Sprintf("about %.1f", d.cpus)
 	}
 	return fmt.Sprintf("%s messages per second need %s CPUs on each node", numbers.Three(d.rate), cpus)

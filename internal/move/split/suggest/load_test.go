@@ -64,6 +64,7 @@ func TestClassesByLoad(t *testing.T) {
 			input("v|a", "w|a").sends("", 500, "v|a").sends("", 500, "w|a"), "v=v,.* rest=.*", "gain of 2.00. The templates"},
 		"a light load":   {input("a", "b", "z").sends("p", 7, "a").sends("q", 7, "b"), "a=^a$ rest=.*", "would buy only isolation"},
 		"a light bus":    {input("a", "b").sends("p", 7, "a", "b"), "a=^a$ b=^b$", "would buy only isolation"},
+		"a modest bus":   {input("a", "b", "c").sends("p", 100, "a", "b", "c"), "rest=.*", "Keep one cluster"},
 		"a small sample": {input("a", "b").sends("p", 7, "a").sends("q", 7, "b"), "a=^a$ rest=.*", "only 420 messages"},
 		"a heavy load":   {input("a", "b").sends("p", 9000, "a").sends("q", 9000, "b"), "a=^a$ rest=.*", "A split would buy capacity"},
 		"a heavy bus": {
