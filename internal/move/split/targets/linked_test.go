@@ -49,3 +49,20 @@ func TestWhoseLinksAreAdmitted(t *testing.T) {
 		}
 	}
 }
+
+func TestWhichClustersHaveRelays(t *testing.T) {
+	s := v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Namespace: "n"}, Spec: v1alpha1.ClusterSplitSpec{
+		Source:  v1alpha1.SplitSource{ClusterRef: &v1alpha1.PolicyClusterReference{Name: "source"}},
+		Classes: []v1alpha1.SplitClass{{Name: "a"}},
+	}}
+
+	for name, inSplit := range map[string]bool{"source": true, "a": true, "other": false} {
+		c := &v1alpha1.WorkloadCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "n", Name: name}}
+		for _, s.Status.Relays = range []*v1alpha1.SplitRelayStatus{nil, {}} {
+			relayed := s.Status.Relays != nil
+			if got := HasRelays(c, []v1alpha1.ClusterSplit{s}); got != (inSplit && relayed) {
+				t.Errorf("cluster %s, beside a split with relays %t: got %t", name, relayed, got)
+			}
+		}
+	}
+}
