@@ -28,7 +28,8 @@ func samplesFor(q float64, beyond int) int64 { return int64(math.Round(float64(b
 // Quantiles of what was recorded. Each is the upper end of its bucket: at most 0.1 % too high (1 % for a coarse
 // histogram). Nil for a nil histogram.
 func (h *Histogram) Quantiles() *Quantiles {
-	if h == nil || h.h == nil {
+	counts := h.counts()
+	if counts == nil {
 		return nil
 	}
 	q := &Quantiles{Samples: h.Count()}
@@ -41,10 +42,10 @@ func (h *Histogram) Quantiles() *Quantiles {
 			q.Insufficient = append(q.Insufficient, one.name)
 			continue
 		}
-		*one.into = seconds(h.h.ValueAtPercentile(one.at * 100))
+		*one.into = seconds(counts.ValueAtPercentile(one.at * 100))
 	}
 	if q.Samples > 0 {
-		q.MaxSeconds = seconds(h.h.Max())
+		q.MaxSeconds = seconds(counts.Max())
 	}
 	return q
 }
@@ -96,7 +97,7 @@ func (h *Histogram) At(q float64) (float64, bool) {
 		return 0, false
 	}
 	if q >= 1 {
-		return *seconds(h.h.Max()), true
+		return *seconds(h.counts().Max()), true
 	}
-	return *seconds(h.h.ValueAtPercentile(q * 100)), true
+	return *seconds(h.counts().ValueAtPercentile(q * 100)), true
 }
