@@ -16,6 +16,8 @@ import (
 	"github.com/agnivade/levenshtein"
 	yamlstream "go.yaml.in/yaml/v2"
 	"sigs.k8s.io/yaml"
+
+	"github.com/warren-mq/warren/internal/base/textfile"
 )
 
 // Fault is one thing that is wrong with a file.
@@ -94,8 +96,14 @@ func (s *Scenario) setOptionalDefaults() {
 	}
 }
 
+// MaxScenarioBytes limits the file of a scenario.
+const MaxScenarioBytes = 1 << 20
+
 // decodeTree reads YAML or JSON into maps, slices, strings, json.Number and booleans.
 func decodeTree(text []byte) (any, error) {
+	if err := textfile.CheckYAML(text, MaxScenarioBytes); err != nil {
+		return nil, Faults{{Message: err.Error()}}
+	}
 	if err := checkOneDocument(text); err != nil {
 		return nil, Faults{{Message: err.Error()}}
 	}

@@ -296,9 +296,6 @@ with --scenario FILE.`,
 	}
 }
 
-// maxScenarioBytes limits the file of a scenario.
-const maxScenarioBytes = 1 << 20
-
 // scenariosOf reads names of built-in scenarios and files.
 func scenariosOf(names []string) ([]bench.Scenario, error) {
 	var all []bench.Scenario
@@ -315,7 +312,7 @@ func scenariosOf(names []string) ([]bench.Scenario, error) {
 			all = append(all, s)
 			continue
 		}
-		text, err := textfile.Read(name, nil, maxScenarioBytes)
+		text, err := textfile.Read(name, nil, bench.MaxScenarioBytes)
 		if err != nil {
 			return nil, err
 		}

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -124,13 +123,8 @@ func admitter(ctx context.Context) func(resource string, manifest []byte, into a
 	}
 }
 
-var (
-	// helmHeading is the first line of helm get values, and what follows if there are none.
-	helmHeading = regexp.MustCompile(`^(USER-SUPPLIED|COMPUTED) VALUES:(\s+null\s*$)?`)
-	// quotesNothing matches the errors that have only a position and fixed text. Others of the YAML parser quote values.
-	quotesNothing = regexp.MustCompile(`^(invalid YAML: (line \d+:|[a-z ]+$)|invalid JSON|it |` +
-		`document \d+(, item \d+)*( is not|: items|: lists))`)
-)
+// helmHeading is the first line of helm get values, and what follows if there are none.
+var helmHeading = regexp.MustCompile(`^(USER-SUPPLIED|COMPUTED) VALUES:(\s+null\s*$)?`)
 
 // readDocuments reads one file. With a chart, an empty file stands for its default values.
 func readDocuments(path string, stdin io.Reader, chart bool) ([]convert.Document, error) {
@@ -144,12 +138,8 @@ func readDocuments(path string, stdin io.Reader, chart bool) ([]convert.Document
 	}
 	manifests, err := textfile.Manifests(helmHeading.ReplaceAll(text, nil))
 	switch {
-	case err != nil && quotesNothing.MatchString(err.Error()):
-		return nil, fmt.Errorf("%s: %w", name, err)
-	case err != nil && bytes.HasPrefix(bytes.TrimSpace(text), []byte("```")):
-		return nil, fmt.Errorf("%s: invalid YAML: remove the lines of the Markdown code fence", name)
 	case err != nil:
-		return nil, fmt.Errorf("%s: invalid YAML: quote the values that begin with *, &, ! or a bracket", name)
+		return nil, fmt.Errorf("%s: %w", name, err)
 	case len(manifests) == 0 && chart:
 		return []convert.Document{{File: name, JSON: []byte("{}")}}, nil
 	case len(manifests) == 0:

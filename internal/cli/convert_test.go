@@ -27,7 +27,7 @@ func TestConvertCommand(t *testing.T) {
 		{"missing file", "", "absent.yaml", 2, "", "absent.yaml"},
 		{"unknown flag", "", "--colour", 2, "", "--colour"},
 		{"syntax", "a: b\n  c: hunter2\n", "-", 2, "", "line 2"},
-		{"password read as an alias", "password: *hunter2\n", "-", 2, "", "quote the values"},
+		{"password read as an alias", "password: *hunter2\n", "-", 2, "", "put quotes around values"},
 		{"code fence", "```yaml\na: b\n```\n", "-", 2, "", "code fence"},
 		{"Flux", "", "../convert/testdata/kinds/flux.yaml", 0, "size: 25Gi", ""},
 		{"values key", "{replicaCount: 3, rabbitmq: {replicaCount: 5}}", "- --chart bitnami --values-key .", 0, "replicas: 3", ""},

@@ -31,7 +31,7 @@ func JSONError(text []byte, err error) error {
 	case errors.Is(err, io.ErrUnexpectedEOF), errors.As(err, &syntax) && syntax.Error() == "unexpected end of JSON input":
 		return fmt.Errorf("it ends too early, at %s", Position(text, int64(len(text))))
 	case syntax != nil:
-		return fmt.Errorf("invalid JSON at %s", Position(text, syntax.Offset-1))
+		return fmt.Errorf("invalid JSON at %s%s", Position(text, syntax.Offset-1), jsonCause(text, syntax.Offset-1))
 	case !errors.As(err, &kind):
 		return err
 	case kind.Field == "":
@@ -40,4 +40,21 @@ func JSONError(text []byte, err error) error {
 		return fmt.Errorf("%s has the wrong type", kind.Field)
 	}
 	return fmt.Errorf("%s has the wrong type at %s", kind.Field, Position(text, kind.Offset-1))
+}
+
+// jsonCause continues a sentence about a syntax error at offset, if editing or copying commonly causes it.
+func jsonCause(text []byte, offset int64) string {
+	offset = min(max(offset, 0), int64(len(text)))
+	before, rest := bytes.TrimSpace(text[:offset]), text[offset:]
+	closes := bytes.HasPrefix(rest, []byte("]")) || bytes.HasPrefix(rest, []byte("}"))
+
+	switch pasted := pastedAt(rest); {
+	case pasted != "":
+		return ", which has " + pasted
+	case bytes.HasPrefix(rest, []byte("//")), bytes.HasPrefix(rest, []byte("/*")):
+		return ", which has a comment: remove it, because JSON allows none"
+	case closes && bytes.HasSuffix(before, []byte(",")):
+		return ", which follows a comma: remove the comma after the last element"
+	}
+	return ""
 }

@@ -82,8 +82,9 @@ func documents(text []byte) ([][]byte, error) {
 	if err == nil {
 		return all, nil
 	}
-	if all, yamlErr := yamlDocuments(text); yamlErr == nil { // YAML in flow style also starts with a brace
-		return all, nil
+	// YAML in flow style also starts with a brace.
+	if all, yamlErr := yamlDocuments(text); yamlErr == nil || errors.Is(yamlErr, ErrTooLarge) {
+		return all, yamlErr
 	}
 	return nil, JSONError(text, err)
 }
@@ -103,6 +104,9 @@ func jsonDocuments(text []byte) (all [][]byte, err error) {
 // yamlDocuments uses the parser's own stream. The one of apimachinery splits at lines of dashes instead: it silently drops the rest of
 // a document whose first line is indented, and counts the lines of each document from 1.
 func yamlDocuments(text []byte) (all [][]byte, err error) {
+	if err := CheckYAML(text, MaxManifestBytes); err != nil {
+		return nil, err
+	}
 	for decoder := yamlstream.NewDecoder(bytes.NewReader(text)); ; {
 		var value any
 		if err := decoder.Decode(&value); errors.Is(err, io.EOF) {
@@ -130,6 +134,9 @@ func yamlDocuments(text []byte) (all [][]byte, err error) {
 func yamlFault(err error, document int) string {
 	if text := strings.TrimPrefix(err.Error(), "yaml: "); strings.HasPrefix(text, "line ") {
 		return text
+	}
+	if strings.Contains(err.Error(), "excessive aliasing") {
+		return fmt.Sprintf("document %d consists almost entirely of aliases, which Kubernetes rejects too", document)
 	}
 	return fmt.Sprintf("document %d has a value that cannot be read: put quotes around values that start with *, { or !", document)
 }

@@ -91,7 +91,7 @@ func TestALargeFileIsRejectedUnread(t *testing.T) {
 func TestJSONError(t *testing.T) {
 	for text, want := range map[string]string{
 		"{\n \"ä\": hunter2}":  "invalid JSON at line 2, column 7",
-		"{\"a\": 1,\r\n}":      "invalid JSON at line 2, column 1",
+		"{\"a\": 1,\r\n}":      "invalid JSON at line 2, column 1, which follows a comma: remove the comma after the last element",
 		"{\n\"a\": true}":      "a has the wrong type at line 2, column 9",
 		"{\n\"a\": 1":          "it ends too early, at line 2, column 7",
 		"[]":                   "it is not one JSON object",

@@ -68,8 +68,10 @@ func ParseFile(text []byte, vhost string) (File, error) {
 		f.VHost, f.VHostAssumed = "/", true
 	}
 	e.adopt(f.VHost)
-	f.Document, err = e.checked()
-	return f, err
+	if f.Document, err = e.checked(); err != nil {
+		return f, err
+	}
+	return f, f.checkNumbers()
 }
 
 // Gunzip decompresses a JSON document that is within the limits. A rejection allocates next to nothing.
