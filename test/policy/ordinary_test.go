@@ -4,6 +4,7 @@ package policy_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -122,8 +123,12 @@ func (m matrix) testException(t *testing.T) {
 
 	for _, class := range []string{"special", "ordinary"} {
 		s.settled(class)
-		if conditions := s.get(class).Status.Conditions; !meta.IsStatusConditionTrue(conditions, v1alpha1.ConditionReady) {
-			t.Errorf("%s is not Ready: %+v", class, conditions)
+
+		// The wide pattern also limits the other dead-letter queue, which dead letters exceed.
+		ready := meta.FindStatusCondition(s.get(class).Status.Conditions, v1alpha1.ConditionReady)
+		namesTheLimit := ready.Reason == v1alpha1.ReasonUnsupportedForType && strings.Contains(ready.Message, `1 queues, such as "dead.special"`)
+		if (class == "ordinary" && !namesTheLimit) || (class == "special" && ready.Status != "True") {
+			t.Errorf("%s has %+v", class, ready)
 		}
 
 		app.publish(class+".work", 10)
