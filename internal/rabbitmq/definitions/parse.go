@@ -68,10 +68,8 @@ func ParseFile(text []byte, vhost string) (File, error) {
 		f.VHost, f.VHostAssumed = "/", true
 	}
 	e.adopt(f.VHost)
-	if f.Document, err = e.checked(); err != nil {
-		return f, err
-	}
-	return f, f.checkNumbers()
+	f.Document, err = e.checked()
+	return f, cmp.Or(err, f.checkNumbers())
 }
 
 // Gunzip decompresses a JSON document that is within the limits. A rejection allocates next to nothing.
