@@ -26,7 +26,7 @@ func TestVersionsOfASplitOfIdleQueues(t *testing.T) {
 		classes = append(classes, v1alpha1.SplitClass{Name: name, Queues: []string{"^" + name + `\.`}, VHosts: []string{"idle"},
 			QueueType: v1alpha1.SplitToClassic})
 	}
-	m := layout{source: "4.1.3", target: "4.1.3", plugins: split.LinkPlugins(), memory: "8Gi"}.start(t, "idle", classes...)
+	m := layout{source: "4.1.3", target: "4.1.3", plugins: split.LinkPlugins(), memory: "8Gi", poll: 30 * time.Second}.start(t, "idle", classes...)
 	for _, b := range m.brokers { // each has a copy of every queue
 		_, err := b.Run("rabbitmqctl", "set_vm_memory_high_watermark", "absolute", "4GiB")
 		must(t, err)
