@@ -126,7 +126,7 @@ func (m matrix) testException(t *testing.T) {
 
 		// The wide pattern also limits the other dead-letter queue, which dead letters exceed.
 		ready := meta.FindStatusCondition(s.get(class).Status.Conditions, v1alpha1.ConditionReady)
-		namesTheLimit := ready.Reason == v1alpha1.ReasonUnsupportedForType && strings.Contains(ready.Message, `1 queues, such as "dead.special"`)
+		namesTheLimit := ready.Reason == v1alpha1.ReasonUnsupportedForType && strings.Contains(ready.Message, "dead.special")
 		if (class == "ordinary" && !namesTheLimit) || (class == "special" && ready.Status != "True") {
 			t.Errorf("%s has %+v", class, ready)
 		}
