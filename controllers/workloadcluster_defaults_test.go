@@ -66,6 +66,14 @@ func TestDefaultsAreInForceFromTheFirstDay(t *testing.T) {
 	})
 	must(t, api.SetDefaultQueueType(t.Context(), "/", broker.Classic))
 	server.RemoveQueue("/", "runtime.dead-letters")
+	eventually(t, "the dead-letter queue is repaired, while the type waits for the classic queue", func() error {
+		must(t, get(t, c.Namespace, c.Name, c))
+		if len(server.Bindings("/")) == 0 {
+			return errors.New("it has no binding")
+		}
+		return conditionIs(c.Status.Conditions, v1alpha1.ConditionDefaultsInForce, metav1.ConditionFalse, v1alpha1.ReasonNeedsMigration)
+	})
+	server.RemoveQueue("/", "old")
 	is("drift is repaired")
 	edit(t, c, func() { c.Spec.Defaults = nil })
 	eventually(t, "the condition goes", func() error {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/kube/status"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
@@ -43,7 +44,9 @@ type DefaultDeadLetters struct {
 
 // Add takes in the plan for another vhost. What is refused there holds up nothing elsewhere.
 func (p *DefaultsPlan) Add(other DefaultsPlan) {
-	if len(other.Refusals) == 0 {
+	// A default type can wait for a migration for months, and dead letters need their queue meanwhile.
+	blocks := func(r status.Problem) bool { return r.Reason != v1alpha1.ReasonNeedsMigration }
+	if !slices.ContainsFunc(other.Refusals, blocks) {
 		p.Actions = append(p.Actions, other.Actions...)
 	}
 	p.Refusals, p.Warnings = append(p.Refusals, other.Refusals...), append(p.Warnings, other.Warnings...)
