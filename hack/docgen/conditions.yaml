@@ -6,7 +6,7 @@ conditions:
     - "the spec is valid for the broker and passes the safety checks; for a Benchmark, its scenarios can run and its references exist"
     - "QueuePolicy, Benchmark, WorkloadUser"
   Adopted:
-    - "with `spec.adopt`: Warren has restarted every pod of the [adopted cluster](../migration/adopting-a-cluster.md)"
+    - "with `spec.adopt`: Warren has restarted every pod of the [adopted cluster](../migration/from-other-operators.md#adopt-a-cluster-in-place)"
     - "WorkloadCluster"
   AlarmsClear:
     - "no node has a memory or disk alarm"
@@ -78,7 +78,7 @@ conditions:
     - "all pods are ready and at the current revision"
     - "WorkloadCluster"
   OldQueuesRemoved:
-    - "with `sourceRetention`: the source queues are deleted, and the source of a split [has nothing left](../migration/living-with-a-split.md#removing-relays); *informational*"
+    - "with `sourceRetention`: the source queues are deleted, and the source of a split [has nothing left](../migration/splitting-a-cluster.md#retire-the-source); *informational*"
     - "QueueMigration, ClusterSplit"
   Planned:
     - "the plan reflects the current source and targets"
@@ -123,7 +123,7 @@ conditions:
     - "the cluster is ready and has no alarm"
     - "Benchmark"
   TargetsInSync:
-    - "[edits of templates](../migration/changing-a-target.md) have reached their targets; only `TemplateRejected` and `SettingOverridden` affect `Ready`"
+    - "[edits of templates](../migration/changing-a-split.md#change-a-target) have reached their targets; only `TemplateRejected` and `SettingOverridden` affect `Ready`"
     - "ClusterSplit"
   Tuned:
     - "the running nodes report the values of `status.tuning`"
@@ -141,7 +141,7 @@ conditions:
 # NAME: [cause, action]
 reasons:
   Adopting:
-    - "An approved [adoption](../migration/adopting-a-cluster.md) is in progress."
+    - "An approved [adoption](../migration/from-other-operators.md#adopt-a-cluster-in-place) is in progress."
     - "Wait. Do not delete the RabbitmqCluster yet."
   AdoptionBlocked:
     - "The running cluster cannot be adopted with this spec."
@@ -189,7 +189,7 @@ reasons:
     - "An RPC caller is on another cluster than its server, and [gets no replies](../design/cutover.md#rpc-callers)."
     - "Connect it to the server's cluster, or set `allowSeparating: [Callers]` on the class."
   ClientsMissing:
-    - "Clients or their traffic [have not returned](../migration/traffic.md#check-a-cutover) after their class changed its home, or faults have risen. No other class moves."
+    - "Clients or their traffic [have not returned](../migration/operating-a-split.md#check-a-cutover) after their class changed its home, or faults have risen. No other class moves."
     - "Follow the cause that the message gives for each, or roll the class back. List clients that you stopped on purpose in the annotation `accept-missing-clients`."
   Cancelled:
     - "`cancel` stopped the migration; unstarted queues stay on the source."
@@ -301,7 +301,7 @@ reasons:
     - "None."
   InTheWay:
     - "The plan or some queues are blocked."
-    - "Resolve the [plan's blockers](plan-findings.md) or [`status.blocked`](../migration/moving-queues.md#blocked-queues)."
+    - "Resolve the [plan's blockers](plan-findings.md) or [`status.blocked`](queuemigration.md#blocked-queues)."
   InvalidSpec:
     - "The spec is invalid and was not applied."
     - "Correct the field that the message names."
@@ -439,7 +439,7 @@ reasons:
     - "Correct the cause that the message names."
   RelaysNeeded:
     - "The ClusterSplit is deleted, but several of its clusters are in use, so it keeps managing their relays."
-    - "Merge the classes, or [remove the relays or leave them unmanaged](../migration/living-with-a-split.md#deleting-the-clustersplit)."
+    - "Merge the classes, or [remove the relays or leave them unmanaged](../migration/changing-a-split.md#delete-the-clustersplit)."
   Removing:
     - "Source queues are being deleted, or the source of a split still has what the message names."
     - "Wait for the queues. Move or delete what else the message names, and point its clients at their class."
@@ -481,7 +481,7 @@ reasons:
     - "Wait."
   SafeToDelete:
     - "An adoption is complete, and the RabbitmqCluster still exists."
-    - "[Delete it](../migration/adopting-a-cluster.md#3-delete-the-rabbitmqcluster)."
+    - "[Delete it](../migration/from-other-operators.md#3-delete-the-rabbitmqcluster)."
   ScaleInRefused:
     - "The scale-in would lose messages or replicas."
     - "Resolve [the blocker](../clusters/scaling.md#scaling-in), or restore `replicas`."
@@ -498,7 +498,7 @@ reasons:
     - "An RPC caller gets no replies, and `allowSeparating` accepts that."
     - "None."
   SettingOverridden:
-    - "A config line of a target contradicts [a setting that its split needs](../migration/changing-a-target.md#settings-that-the-split-needs)."
+    - "A config line of a target contradicts [a setting that its split needs](clustersplit.md#settings-that-the-split-needs)."
     - "Remove the line."
   SnapshotAPIMissing:
     - "Kubernetes has no VolumeSnapshot API."

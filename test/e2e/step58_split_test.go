@@ -30,11 +30,11 @@ import (
 const (
 	// patienceToSplit is how long all queues may take to move: applications hear of each step within two minutes.
 	patienceToSplit = 40 * time.Minute
-	// splitName is that of docs/migration/split-without-relays.md.
+	// splitName is that of docs/migration/moving-queues.md#split-without-relays.
 	splitName = "one-to-four"
 )
 
-// wholeSplit goes through docs/migration/split-without-relays.md from the first plan to the end, as somebody does who runs a cluster.
+// wholeSplit goes through docs/migration/moving-queues.md#split-without-relays from the first plan to the end, as somebody does who runs a cluster.
 type wholeSplit struct {
 	*applications
 	old    *cluster.Rabbit

@@ -59,11 +59,9 @@ func (g *guide) run(contains string, replace ...string) string {
 func TestTheSplitGuide(t *testing.T) {
 	t.Parallel()
 	const namespace, address = "guide", "https://rabbit.example.org:15671"
-	page, err := os.ReadFile("../../docs/migration/split-without-relays.md")
+	page, err := os.ReadFile("../../docs/migration/moving-queues.md")
 	must(t, err)
-	details, err := os.ReadFile("../../docs/migration/clustersplit.md")
-	must(t, err)
-	page = append(page, details[bytes.LastIndex(details, []byte("```sh")):]...) // the list of selected queues
+	_, page, _ = bytes.Cut(page, []byte("\n## Split without relays\n"))
 	m := newMesh(t, namespace, "3.10.8", nil, []v1alpha1.SplitClass{{Name: "runtime"}, {Name: "worker"}, {Name: "analytics"}, {Name: "admin"}}...)
 	m.object.Name = "one-to-four"
 	old := m.brokers[source]

@@ -1,4 +1,4 @@
-# An application with the client library, as docs/migration/split-without-relays.md tells.
+# An application with the client library, as docs/migration/moving-queues.md#split-without-relays tells.
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: "${CLASS}-app"}

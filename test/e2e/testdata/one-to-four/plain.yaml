@@ -1,4 +1,4 @@
-# An application that knows nothing of routes, as docs/migration/split-without-relays.md tells: it reads one address from a variable.
+# An application that knows nothing of routes, as docs/migration/moving-queues.md#split-without-relays tells: it reads one address from a variable.
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: mail-app}
