@@ -20,8 +20,6 @@ const (
 	deadLetterName = "dead-letters"
 	// A dead-letter queue that a remedy creates keeps the newest messages within these limits. Without it, all of them were dropped.
 	deadLetterLength, deadLetterBytes = 100_000, "256Mi"
-	// maxKeyMatches bounds the work of matching routing keys against the bindings of exchanges that are not direct.
-	maxKeyMatches = 5_000_000
 	// maxDownstream bounds the queues that the dead letters of one queue are followed to.
 	maxDownstream = 200
 
@@ -48,17 +46,16 @@ type deadLetters struct {
 	broken map[route]string
 	// receivers are the queues that a route can lead to.
 	receivers map[key]bool
-	// leadsTo names those queues for each route.
-	leadsTo map[route][]string
+	// certain and possible are the queues that each route leads to, and first lists those that are followed.
+	certain, possible map[route]*topology.Reach
+	first             func(*topology.Reach) []string
 	// ofConsumed are the routes of queues that have delivered messages. They carry failures, not delayed messages.
 	ofConsumed map[route]bool
-	// approximate: some routing keys were not matched.
-	approximate bool
 }
 
-// routers returns a Router for each vhost, and the number of bindings of each exchange.
-func (c *cluster) routers() (map[string]*topology.Router, map[key]int) {
-	vhosts, bindings := map[string]topology.Vhost{}, map[key]int{}
+// routers returns a Router for each vhost.
+func (c *cluster) routers() map[string]*topology.Router {
+	vhosts := map[string]topology.Vhost{}
 	for _, e := range c.After.Exchanges {
 		v := vhosts[e.VHost]
 		v.Exchanges = append(v.Exchanges, broker.Exchange{Name: e.Name, Type: e.Type, Arguments: e.Arguments, Policy: &e.Policy})
@@ -71,13 +68,12 @@ func (c *cluster) routers() (map[string]*topology.Router, map[key]int) {
 		v := vhosts[b.VHost]
 		v.Bindings = append(v.Bindings, b)
 		vhosts[b.VHost] = v
-		bindings[key{b.VHost, b.Source}]++
 	}
 	routers := map[string]*topology.Router{}
 	for name, v := range vhosts {
 		routers[name] = topology.NewRouter(v)
 	}
-	return routers, bindings
+	return routers
 }
 
 func (c *cluster) followDeadLetters() *deadLetters {
@@ -85,27 +81,23 @@ func (c *cluster) followDeadLetters() *deadLetters {
 		return c.deadLetters
 	}
 	c.deadLetters = &deadLetters{
-		broken: map[route]string{}, receivers: map[key]bool{}, leadsTo: map[route][]string{}, ofConsumed: map[route]bool{},
+		broken: map[route]string{}, receivers: map[key]bool{}, ofConsumed: map[route]bool{},
+		certain: map[route]*topology.Reach{}, possible: map[route]*topology.Reach{}, first: topology.First(maxDownstream),
 	}
-	routers, bindings := c.routers()
-	followed, budget := map[route]bool{}, maxKeyMatches
+	routers, visited := c.routers(), topology.Visited{}
 	for _, q := range c.queues {
 		r, set := q.deadLetterRoute()
 		if set && q.wasConsumed() {
 			c.deadLetters.ofConsumed[r] = true
 		}
 		router := routers[q.VHost]
-		if !set || router == nil || followed[r] {
+		if _, followed := c.deadLetters.possible[r]; !set || router == nil || followed {
 			continue
 		}
-		if e := router.Exchange(r.exchange); r.hasKey && e != nil && e.Type != "direct" {
-			if budget -= bindings[key{r.vhost, r.exchange}]; budget < 0 {
-				c.deadLetters.approximate, r.key, r.hasKey = true, "", false
-			}
-		}
-		if !followed[r] {
-			followed[r] = true
-			c.follow(r, router)
+
+		c.follow(r, router)
+		for name := range visited.Queues(c.deadLetters.possible[r]) {
+			c.deadLetters.receivers[key{r.vhost, name}] = true
 		}
 	}
 	return c.deadLetters
@@ -116,17 +108,15 @@ func (c *cluster) follow(r route, router *topology.Router) {
 	if r.hasKey {
 		routingKey = &r.key
 	}
-	sure, maybe := router.Routes(r.exchange, routingKey)
-	c.deadLetters.leadsTo[r] = append(sure, maybe...)
-	for _, name := range c.deadLetters.leadsTo[r] {
-		c.deadLetters.receivers[key{r.vhost, name}] = true
-	}
+	c.deadLetters.certain[r] = router.Certain(r.exchange, routingKey)
+	c.deadLetters.possible[r] = router.Possible(r.exchange, routingKey)
+
 	switch {
 	case r.exchange == "":
 		if r.hasKey && c.queueByName[key{r.vhost, r.key}] == nil && c.Inputs[Queues].Gap == "" {
 			c.deadLetters.broken[r] = fmt.Sprintf("dead-letter queue %q does not exist", r.key)
 		}
-	case len(sure)+len(maybe) > 0 || c.Inputs[Exchanges].Gap != "":
+	case c.deadLetters.possible[r] != nil || c.Inputs[Exchanges].Gap != "":
 	case router.Exchange(r.exchange) == nil:
 		c.deadLetters.broken[r] = fmt.Sprintf("dead-letter exchange %q does not exist", r.exchange)
 	case r.hasKey:
@@ -149,7 +139,8 @@ func (c *cluster) downstream(q *queue) (reached []*queue) {
 			continue
 		}
 		followed[r] = true
-		for _, name := range c.followDeadLetters().leadsTo[r] {
+		dead := c.followDeadLetters()
+		for _, name := range slices.Concat(dead.first(dead.certain[r]), dead.first(dead.possible[r])) {
 			if next := c.queueByName[key{r.vhost, name}]; next != nil && !seen[next] && len(reached) < maxDownstream {
 				seen[next], reached, pending = true, append(reached, next), append(pending, next)
 			}
@@ -185,9 +176,6 @@ func (c *cluster) discards(q *queue) bool {
 
 func deadLettersUnroutable(c *check) {
 	dead := c.followDeadLetters()
-	if dead.approximate {
-		c.skip("there are too many bindings to match every dead-letter routing key")
-	}
 	var subjects []Subject
 	var changes []change
 	kind := c.deadLetterType()

@@ -189,9 +189,11 @@ func (c *check) reportLostDeadLetters() {
 			(!q.surelyFailed() && 2*rejected < q.failed()) {
 			continue
 		}
-		receivers := c.followDeadLetters().leadsTo[r]
+		dead := c.followDeadLetters()
+		receivers := dead.first(dead.possible[r])
 		used := func(name string) bool { return !c.queueByName[key{r.vhost, name}].unused() }
-		if len(receivers) > 0 && !slices.ContainsFunc(receivers, used) {
+		allKnown := len(receivers) < maxDownstream
+		if len(receivers) > 0 && allKnown && !slices.ContainsFunc(receivers, used) {
 			subjects = append(subjects, q.lost(q.failed(), fmt.Sprintf("dead-lettered to exchange %q, and lost", r.exchange)))
 		}
 	}

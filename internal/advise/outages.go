@@ -38,15 +38,12 @@ func (c *check) stopped() (names []string) {
 // as running.
 func (c *check) unavailable() (subjects []Subject) {
 	stopped := c.stopped()
-	down := func(state string) bool {
-		return slices.Contains([]string{"down", "crashed", "stopped", "minority"}, state)
-	}
 	for _, q := range c.queues {
 		running := slices.DeleteFunc(slices.Clone(q.Members), func(member string) bool { return slices.Contains(stopped, member) })
 		switch {
 		case len(q.Members) > 0 && 2*len(running) <= len(q.Members):
 			subjects = append(subjects, q.subject(1, "%d of %s are running", len(running), count(len(q.Members), "member")))
-		case down(q.State) && down(q.before.State):
+		case broker.UnavailableState(q.State) && broker.UnavailableState(q.before.State):
 			subjects = append(subjects, q.subject(0, "state %s, on node %s", q.State, q.Node))
 		}
 	}

@@ -165,7 +165,7 @@ type connected struct {
 	username  string
 }
 
-func (p *place) connect(endpoint load.Endpoint) (connected, error) {
+func (p *place) connect(endpoint load.Endpoint, options management.Options) (connected, error) {
 	username, password, err := p.credentials(endpoint)
 	if err != nil {
 		return connected{}, err
@@ -182,7 +182,7 @@ func (p *place) connect(endpoint load.Endpoint) (connected, error) {
 	if err != nil {
 		return connected{}, err
 	}
-	options := management.Options{ListTimeout: 2 * time.Minute, RuntimeRoots: roots}
+	options.RuntimeRoots = roots
 	if p.renewFrom != "" {
 		options.Renew = p.renewed
 	}
@@ -203,7 +203,7 @@ func (p *place) connectAlone() (connected, error) {
 			return connected{}, err
 		}
 	}
-	return p.connect(endpoint)
+	return p.connect(endpoint, management.ForCommand(management.Options{}))
 }
 
 func benchSweepCommand() *cobra.Command {

@@ -24,6 +24,7 @@ import (
 	"github.com/warren-mq/warren/internal/bench/report"
 	"github.com/warren-mq/warren/internal/bench/store"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/management"
 )
 
 // benchFlags are the flags of bench run.
@@ -215,7 +216,7 @@ func (f benchFlags) attach(ctx context.Context, b *load.Benchmark, machine []loa
 	if f.management == "" {
 		return nil
 	}
-	api, err := f.connect(b.Endpoint)
+	api, err := f.connect(b.Endpoint, management.Options{})
 	if err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/warren-mq/warren/internal/bench/benchworker"
 	"github.com/warren-mq/warren/internal/bench/job"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/broker/management"
 )
 
 func benchWorkerCommand() *cobra.Command {
@@ -37,7 +38,7 @@ func openBroker(p job.Plan) (benchworker.Broker, error) {
 	}
 	username, password, err := at.credentials(endpoint)
 	connect := func() (broker.Client, broker.Connector, error) {
-		api, err := at.connect(endpoint)
+		api, err := at.connect(endpoint, management.Options{})
 		return api.Client, api.connector, err
 	}
 	return benchworker.Broker{Endpoint: endpoint, Username: username, Password: password, Connect: connect}, err

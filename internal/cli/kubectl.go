@@ -29,7 +29,7 @@ func pluginCommand() *cobra.Command {
 	command := plugin.Command(plugin.Options{
 		NewScheme: newScheme,
 		Connector: func(dial plugin.Dial) broker.Connector {
-			return management.NewConnector(management.Options{Dial: dial})
+			return management.NewConnector(management.ForCommand(management.Options{Dial: dial}))
 		},
 		Now: time.Now,
 	})

@@ -207,6 +207,9 @@ func printSuggestion(streams planStreams, plan *split.Plan, manifest []byte) err
 		return err
 	}
 	fmt.Fprintln(streams.log, printable.Line(report.Headline(plan)))
+	for _, obstacle := range report.Obstacles(plan) {
+		fmt.Fprintln(streams.log, printable.Line(obstacle))
+	}
 	fmt.Fprintln(streams.log, report.Changes(plan))
 	for _, caveat := range report.Caveats(plan) {
 		fmt.Fprintln(streams.log, printable.Line(caveat))

@@ -54,6 +54,8 @@ type conversion struct {
 	old             oldCluster
 	// others are the documents of other Kinds, such as Secrets.
 	others []*node
+	// catalog is set when the users are converted.
+	catalog catalog
 
 	cluster *v1alpha1.WorkloadCluster
 	spec    *v1alpha1.WorkloadClusterSpec

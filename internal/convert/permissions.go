@@ -2,7 +2,6 @@ package convert
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 )
 
@@ -14,7 +13,7 @@ func (c *conversion) namespaceOf(object *node) string {
 // credentialsOf returns the name of a User's Secret, and that Secret if the input has it.
 func (c *conversion) credentialsOf(user *node) (name string, secret *node) {
 	name = cmp.Or(user.get("spec.importCredentialsSecret.name").text(), user.get("metadata.name").text()+"-user-credentials")
-	return name, c.inputSecret(name, c.namespaceOf(user))
+	return name, c.catalog.secrets[namespaced{c.namespaceOf(user), name}]
 }
 
 // usernameOf is the name that a User has in the broker; "" if the input does not have it.
@@ -35,7 +34,12 @@ func (c *conversion) unassignedPermissions() {
 		}
 	}
 
-	for _, permission := range slices.Concat(c.ofKind("Permission"), c.ofKind("TopicPermission")) {
+	const mostNamed = 5
+	if len(unnamed) > mostNamed {
+		unnamed = append(unnamed[:mostNamed], "another one")
+	}
+
+	for _, permission := range c.catalog.permissions {
 		if permission.has(func(n *node) bool { return n.noted }) {
 			continue
 		}

@@ -13,6 +13,7 @@ const noUser = "its user is not converted. The ClusterSplit copies users with th
 
 // convertUsers turns each User, with the Permissions and TopicPermissions that refer to it, into a WorkloadUser.
 func (c *conversion) convertUsers() (out []Manifest) {
+	c.catalog = c.newCatalog()
 	for _, object := range c.ofKind("User") {
 		if u := c.workloadUser(object); u != nil {
 			out = append(out, u)
@@ -72,28 +73,13 @@ func (c *conversion) workloadUser(object *node) *v1alpha1.WorkloadUser {
 	} else {
 		u.Spec.Limits.MaxConnections = limit
 	}
-	c.userVHosts(u, func(permission *node) bool {
-		if ref := permission.get("spec.userReference.name").text(); ref != "" {
-			return ref == name && c.namespaceOf(permission) == c.namespaceOf(object)
-		}
-		return permission.get("spec.user").text() == cmp.Or(username, name)
-	})
+	c.userVHosts(u, c.catalog.permissionsOf(namespaced{c.namespaceOf(object), name}, cmp.Or(username, name)))
 	consequence := "the user gets no other permissions, and the ClusterSplit does not copy any"
 	if c.options.Adopt {
 		consequence = "it adopts the existing user only if that equals the spec, and otherwise reports the differences"
 	}
 	c.remark(Action, "WorkloadUser "+name, "check that its vhosts are complete: %s", consequence)
 	return u
-}
-
-// inputSecret is the Secret of that name among the documents, or nil.
-func (c *conversion) inputSecret(name, namespace string) *node {
-	for _, object := range c.others {
-		if object.get("kind").text() == "Secret" && object.get("metadata.name").text() == name && c.namespaceOf(object) == namespace {
-			return object
-		}
-	}
-	return nil
 }
 
 func secretValue(secret *node, key string) string {
@@ -158,12 +144,9 @@ func (c *conversion) userTags(u *v1alpha1.WorkloadUser, tags *node) {
 }
 
 // userVHosts converts the Permissions and TopicPermissions that belong to a user.
-func (c *conversion) userVHosts(u *v1alpha1.WorkloadUser, belongs func(*node) bool) {
+func (c *conversion) userVHosts(u *v1alpha1.WorkloadUser, permissions []*node) {
 	to := "spec.vhosts of the WorkloadUser " + u.Name
-	for _, object := range slices.Concat(c.ofKind("Permission"), c.ofKind("TopicPermission")) {
-		if !belongs(object) {
-			continue
-		}
+	for _, object := range permissions {
 		spec, topic := object.get("spec"), object.get("kind").text() == "TopicPermission"
 		field := func(key string) string { return c.name(spec.get("permissions").field(key), to) }
 		i := slices.IndexFunc(u.Spec.VHosts, func(v v1alpha1.UserVHost) bool { return v.Name == spec.get("vhost").text() })
@@ -194,13 +177,11 @@ func (c *conversion) userVHosts(u *v1alpha1.WorkloadUser, belongs func(*node) bo
 
 // createVHost reports whether a Vhost object declares the vhost. Any other arrives with the ClusterSplit, with its settings.
 func (c *conversion) createVHost(name, to string) (declared bool) {
-	for _, object := range c.ofKind("Vhost") {
-		if object.get("spec.name").text() == name {
-			declared = true
-			c.identity(object, to)
-			c.carry(to, object.get("spec.name"))
-			c.carryKeys(to, object.get("spec.rabbitmqClusterReference"), "name", "namespace")
-		}
+	for _, object := range c.catalog.vhosts[name] {
+		declared = true
+		c.identity(object, to)
+		c.carry(to, object.get("spec.name"))
+		c.carryKeys(to, object.get("spec.rabbitmqClusterReference"), "name", "namespace")
 	}
 	return declared
 }

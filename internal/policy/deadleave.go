@@ -248,9 +248,9 @@ func sendersOf(v topology.Vhost, living bool) []sender {
 
 // sendsTo names what sends messages to a queue, or may.
 func (d *leaver) sendsTo(queue string) string {
+	hasQueue := topology.Any(func(name string) bool { return name == queue })
 	for _, s := range d.senders {
-		sure, maybe := d.router.Routes(s.exchange, s.key)
-		if slices.Contains(sure, queue) || slices.Contains(maybe, queue) {
+		if hasQueue(d.router.Possible(s.exchange, s.key)) {
 			return s.who
 		}
 	}

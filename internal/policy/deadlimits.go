@@ -3,6 +3,7 @@ package policy
 import (
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
@@ -44,13 +45,13 @@ func unconfirmedReceivers(v *topology.Vhost) map[string]bool {
 	}
 
 	receivers, router := map[string]bool{}, topology.NewRouter(*v)
+	visited := topology.Visited{}
 	for r := range routes {
 		var key *string
 		if r.hasKey {
 			key = &r.key
 		}
-		sure, maybe := router.Routes(r.exchange, key)
-		for _, name := range slices.Concat(sure, maybe) {
+		for name := range visited.Queues(router.Possible(r.exchange, key)) {
 			receivers[name] = true
 		}
 	}
@@ -69,7 +70,8 @@ func (a *assessment) addDroppedDeadLetters(dangers *Dangers) {
 		return
 	}
 
-	receivers := unconfirmedReceivers(&a.v)
+	// Following every route of the vhost is worth it only if the policy applies to a classic queue.
+	receivers := sync.OnceValue(func() map[string]bool { return unconfirmedReceivers(&a.v) })
 	for _, key := range lengthKeys {
 		if definition[key] == nil {
 			continue
@@ -78,7 +80,7 @@ func (a *assessment) addDroppedDeadLetters(dangers *Dangers) {
 			key: key, silentLoss: true,
 			affects: func(queue *broker.Queue, _ map[string]any) bool {
 				passesOn := definition[keyOverflow] == rejectPublishDLX && definition[keyExchange] != nil
-				return queue.Type == broker.Classic && receivers[queue.Name] && !passesOn
+				return queue.Type == broker.Classic && !passesOn && receivers()[queue.Name]
 			},
 			effect: "drops the dead letters that reach %s above the limit, because they have no publisher to reject",
 			remedy: "exclude those queues from the pattern, dead-letter from quorum queues with strategy AtLeastOnce",

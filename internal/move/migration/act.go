@@ -155,14 +155,17 @@ func (p *pass) preparations(i int) []broker.Action {
 	} else if p.silent(there) && p.ledger[i] != Prepares && p.at(i) > silentFor {
 		out = append(out, broker.Action{Verb: broker.DeclareQueue, Queue: want, Why: "it has no leader, because its declaration was interrupted"})
 	}
-	exchanges, bindings := p.into.leadTo(spec.Name, p.in.Source.Exchanges)
-	for _, e := range exchanges {
-		if !slices.ContainsFunc(p.in.Target.Exchanges, func(there broker.Exchange) bool { return there.Name == e.Name }) {
-			out = append(out, broker.Action{Verb: broker.DeclareExchange, Exchange: e, Absent: true, Why: "copied from " + p.in.SourceName})
+	source, target := p.routers()
+	exchanges, bindings := p.into.leadTo(spec.Name)
+	for _, name := range exchanges {
+		if e := source.Exchange(name); e != nil && target.Exchange(name) == nil && !strings.HasPrefix(name, "amq.") {
+			copied := *e
+			copied.Policy = nil
+			out = append(out, broker.Action{Verb: broker.DeclareExchange, Exchange: copied, Absent: true, Why: "copied from " + p.in.SourceName})
 		}
 	}
 	for _, b := range bindings {
-		if !slices.ContainsFunc(p.there[endOf(b)], func(there broker.Binding) bool { return sameBinding(b, there) }) {
+		if !p.there.has(b) {
 			out = append(out, broker.Action{Verb: broker.Bind, Binding: b, Absent: true, Why: "copied from " + p.in.SourceName})
 		}
 	}
@@ -175,62 +178,6 @@ const silentFor = 15 * time.Second
 // silent tells whether a quorum queue of the target has no counts where others have: it has no leader, and nobody can publish to it.
 func (p *pass) silent(q *broker.Queue) bool {
 	return q != nil && q.Type == broker.Quorum && q.Messages == nil && p.in.Target.Counted
-}
-
-// ways are bindings by where they lead: many may come from one exchange, and few lead to one queue.
-type ways map[end][]broker.Binding
-
-// end of a binding: a queue or an exchange.
-type end struct {
-	name     string
-	exchange bool
-}
-
-func endOf(b broker.Binding) end { return end{b.Destination, b.ToExchange} }
-
-func waysOf(bindings []broker.Binding) ways {
-	out := ways{}
-	for _, b := range bindings {
-		if !IsInlet(b.Source) {
-			out[endOf(b)] = append(out[endOf(b)], b)
-		}
-	}
-	return out
-}
-
-// leadTo are the bindings by which messages come to a queue, and the exchanges among all, those nearest to publishers first.
-func (w ways) leadTo(queue string, all []broker.Exchange) (exchanges []broker.Exchange, bindings []broker.Binding) {
-	seen := map[string]bool{}
-	ends := []end{{name: queue}}
-	for len(ends) > 0 {
-		to := ends[0]
-		ends = ends[1:]
-		for _, b := range w[to] {
-			if b.Source == "" {
-				continue
-			}
-			bindings = append(bindings, b)
-			if seen[b.Source] {
-				continue
-			}
-			seen[b.Source] = true
-			ends = append(ends, end{b.Source, true})
-			at := slices.IndexFunc(all, func(e broker.Exchange) bool { return e.Name == b.Source })
-			if at >= 0 && !strings.HasPrefix(b.Source, "amq.") {
-				e := all[at]
-				e.Policy = nil
-				exchanges = append(exchanges, e)
-			}
-		}
-	}
-	slices.Reverse(exchanges)
-	slices.Reverse(bindings)
-	return exchanges, bindings
-}
-
-func sameBinding(a, b broker.Binding) bool {
-	return a.Source == b.Source && a.Destination == b.Destination && a.ToExchange == b.ToExchange && a.RoutingKey == b.RoutingKey &&
-		broker.EqualDefinitions(a.Arguments, b.Arguments)
 }
 
 // unique drops what several queues need.

@@ -8,8 +8,9 @@ import (
 
 // rejectedBinding reports a binding on the way to a queue that the target would not accept; "" for none.
 func (p *pass) rejectedBinding(queue string) string {
-	_, bindings := p.into.leadTo(queue, p.in.Source.Exchanges)
-	return firstRejected(bindings, p.in.Source.Exchanges, p.in.Target.Capabilities)
+	return p.onTheWay("rejected", queue, func(b broker.Binding) string {
+		return firstRejected([]broker.Binding{b}, p.in.Source.Exchanges, p.in.Target.Capabilities)
+	})
 }
 
 // rejectedBindingHere is rejectedBinding for a conversion in place, which binds only the queue again. An upgraded cluster keeps bindings

@@ -1,8 +1,6 @@
 package migration
 
 import (
-	"slices"
-
 	"github.com/warren-mq/warren/internal/move/link"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
@@ -16,7 +14,7 @@ func delayedFor(source *topology.Vhost) map[string]string {
 		if delayed == "" {
 			continue
 		}
-		for _, queue := range slices.Concat(router.Routes(e.Name, nil)) {
+		for _, queue := range router.Possible(e.Name, nil).Names() {
 			reasons[queue] = "the source still has " + delayed
 		}
 	}

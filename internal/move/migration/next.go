@@ -172,6 +172,8 @@ type pass struct {
 	// rankings and routing of the source and the target, and fedBy, are computed on first use.
 	rankings *[2]rankings
 	routing  *[2]*topology.Router
+	// searches are the results of onTheWay.
+	searches map[string]func(queue string) string
 	reached  map[[3]string]reach
 	fedBy    map[string]string
 	// linked are the queues that relays deliver to or take from, computed on first use.
@@ -190,7 +192,7 @@ func Next(in Input) (Decision, error) {
 	if in.Object.Spec.InPlace() {
 		return p.inPlace()
 	}
-	p.there, p.missing = waysOf(in.Target.Bindings), map[string]string{}
+	p.there = waysOf(in.Target.Bindings)
 	names := namesOf(in.Object)
 	p.index, p.reached = make(map[string]int, len(names)), map[[3]string]reach{}
 	for i, name := range names {

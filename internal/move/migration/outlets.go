@@ -31,7 +31,11 @@ func (p *pass) routers() (source, target *topology.Router) {
 // outlets of a queue on the source.
 func (p *pass) outlets(q *broker.Queue) (out []outlet) {
 	router, _ := p.routers()
-	_, bindings := p.into.leadTo(q.Name, nil)
+	bindings := p.into[end{name: q.Name}]
+	if p.onTheWay("alternate", q.Name, p.withAlternate) != "" {
+		_, bindings = p.into.leadTo(q.Name)
+	}
+
 	keys, seen := []*string{&q.Name}, map[string]bool{}
 	for _, b := range bindings {
 		e := router.Exchange(b.Source)
@@ -50,6 +54,17 @@ func (p *pass) outlets(q *broker.Queue) (out []outlet) {
 		out = append(out, deadLetterOutlets(variant, keys)...)
 	}
 	return out
+}
+
+// withAlternate returns the exchange of a binding, if that has an alternate exchange.
+func (p *pass) withAlternate(b broker.Binding) string {
+	router, _ := p.routers()
+	if e := router.Exchange(b.Source); e != nil {
+		if _, given := router.Alternate(e); given {
+			return e.Name
+		}
+	}
+	return ""
 }
 
 func deadLetters(q *broker.Queue) bool { return len(deadLettering(q)) > 0 }
@@ -209,31 +224,31 @@ func (p *pass) lostAlternate(i int) string {
 	if p.planned() {
 		return ""
 	}
+	return p.onTheWay("lost alternate", p.name(i), p.losesAlternate)
+}
+
+func (p *pass) losesAlternate(b broker.Binding) string {
 	source, target := p.routers()
-	_, bindings := p.into.leadTo(p.name(i), nil)
-	for _, b := range bindings {
-		e := source.Exchange(b.Source)
-		if e == nil {
-			continue
-		}
-		was, given := source.Alternate(e)
-		if !given {
-			continue
-		}
-		next := *e
-		if there := target.Exchange(e.Name); there != nil {
-			next = *there
-		} else if in, _ := topology.Rank(p.in.Target.Policies, p.in.Target.Capabilities).OnExchange(e.Name); in != nil {
-			next.Policy = &in.Name
-		} else {
-			next.Policy = nil
-		}
-		if will, _ := target.Alternate(&next); will != was {
-			return fmt.Sprintf("exchange %s would lose its alternate exchange %s, and the target would drop unroutable messages: "+
-				"create the policy that sets it on the target", e.Name, was)
-		}
+	if p.withAlternate(b) == "" {
+		return ""
 	}
-	return ""
+
+	e := source.Exchange(b.Source)
+	next := *e
+	if there := target.Exchange(e.Name); there != nil {
+		next = *there
+	} else if in, _ := p.ranked()[1].user.OnExchange(e.Name); in != nil {
+		next.Policy = &in.Name
+	} else {
+		next.Policy = nil
+	}
+
+	was, _ := source.Alternate(e)
+	if will, _ := target.Alternate(&next); will == was {
+		return ""
+	}
+	return fmt.Sprintf("exchange %s would lose its alternate exchange %s, and the target would drop unroutable messages: "+
+		"create the policy that sets it on the target", e.Name, was)
 }
 
 // feeder returns a queue that dead-letters to an old queue, and stays on the source or still holds messages there; "" for none.

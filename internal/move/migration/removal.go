@@ -74,12 +74,14 @@ func (p *pass) needed(old *broker.Queue) string {
 // Ways are the bindings by which messages come to the queues of a migration, also to those whose old queues are gone: publishers go on to ask for the
 // exchanges.
 func Ways(in Input) []broker.Binding {
-	out, there, now := slices.Clone(in.Source.Bindings), byName(in.Source), waysOf(in.Target.Bindings)
+	var gone []string
+	there := byName(in.Source)
 	for _, q := range in.Object.Spec.Queues {
 		if there[q.Name] == nil {
-			_, bindings := now.leadTo(q.Name, in.Target.Exchanges)
-			out = append(out, bindings...)
+			gone = append(gone, q.Name)
 		}
 	}
-	return out
+
+	_, bindings := waysOf(in.Target.Bindings).leadTo(gone...)
+	return slices.Concat(in.Source.Bindings, bindings)
 }

@@ -29,34 +29,36 @@ func (p *pass) ofApplication(name string) bool {
 // subscribers says which applications are missing on the target that have queues of their own behind the exchanges of a queue: when publishers have
 // gone there, nothing more comes to them on the source.
 func (p *pass) subscribers(queue string) string {
-	_, bindings := p.into.leadTo(queue, p.in.Source.Exchanges)
-	for _, b := range bindings {
-		missing, known := p.missing[b.Source]
-		if !known {
-			there, example := own(b.Source, p.in.Source, p.source)
-			if now, _ := own(b.Source, p.in.Target, p.target); now < there {
-				missing = fmt.Sprintf("applications with their own queues bound to exchange %s, such as %s, to connect to the target: %d of %d have connected", b.Source, example, now, there)
-			}
-			p.missing[b.Source] = missing
-		}
-		if missing != "" {
-			return missing
-		}
+	if p.missing == nil {
+		p.missing = p.missingSubscribers()
 	}
-	return ""
+	return p.onTheWay("subscribers", queue, func(b broker.Binding) string { return p.missing[b.Source] })
 }
 
-// own counts the queues behind an exchange that applications made for themselves and consume from.
-func own(exchange string, in *topology.Vhost, queues map[string]*broker.Queue) (n int, example string) {
-	var names []string
-	for _, b := range in.Bindings {
-		q := queues[b.Destination]
-		if b.Source == exchange && !b.ToExchange && q != nil && definitions.Nature(q) != "" && !isZero(q.Consumers) && !slices.Contains(names, q.Name) {
-			names = append(names, q.Name)
+// missingSubscribers describes them by exchange.
+func (p *pass) missingSubscribers() map[string]string {
+	missing := map[string]string{}
+	connected := own(p.in.Target, p.target)
+	for exchange, names := range own(p.in.Source, p.source) {
+		if now := len(connected[exchange]); now < len(names) {
+			missing[exchange] = fmt.Sprintf("applications with their own queues bound to exchange %s, such as %s, to connect to the target: "+
+				"%d of %d have connected", exchange, names[0], now, len(names))
 		}
 	}
-	if len(names) > 0 {
-		example = slices.Min(names)
+	return missing
+}
+
+// own lists, by exchange and sorted, the queues that applications made for themselves and consume from.
+func own(in *topology.Vhost, queues map[string]*broker.Queue) map[string][]string {
+	names := map[string][]string{}
+	for _, b := range in.Bindings {
+		if q := queues[b.Destination]; !b.ToExchange && q != nil && definitions.Nature(q) != "" && !isZero(q.Consumers) {
+			names[b.Source] = append(names[b.Source], q.Name)
+		}
 	}
-	return len(names), example
+	for exchange := range names {
+		slices.Sort(names[exchange])
+		names[exchange] = slices.Compact(names[exchange])
+	}
+	return names
 }

@@ -1,6 +1,7 @@
 package movable
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -81,6 +82,9 @@ func liftDefault(queue *broker.Queue, source *topology.Vhost) string {
 
 // applied returns the one among policies that applies to a queue, or the zero value. The name that the broker reports takes precedence.
 func applied(queue *broker.Queue, reported *string, policies []broker.Policy, can broker.Capabilities) broker.Policy {
+	if reported != nil { // this spares preparing every pattern
+		return *cmp.Or(topology.Find(policies, *reported), &broker.Policy{})
+	}
 	policy, _ := topology.Rank(policies, can).Applying(queue, reported)
 	return policy
 }

@@ -83,8 +83,7 @@ func (c Call) among(served []Served, router *topology.Router) []Served {
 	u, reached := c.Caller, map[string]bool{}
 	anywhere := !u.Detailed || u.helped || slices.Contains(u.Exchanges, "")
 	for _, exchange := range u.Exchanges {
-		sure, maybe := router.Routes(exchange, nil)
-		for _, name := range slices.Concat(sure, maybe) {
+		for _, name := range router.Possible(exchange, nil).Names() {
 			reached[name] = true
 		}
 	}

@@ -62,6 +62,7 @@ const (
 	DeadLettersMayLeave Code = "DeadLettersMayLeave"
 	DeadLettersVanish   Code = "DeadLettersVanish"
 	PolicyUnknown       Code = "PolicyUnknown"
+	QueueUnavailable    Code = "QueueUnavailable"
 	PolicyDiffers       Code = "PolicyDiffers"
 	HoldsMessages       Code = "HoldsMessages"
 	TransientKept       Code = "TransientKept"

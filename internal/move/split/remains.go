@@ -57,6 +57,5 @@ func remainingClients(clients broker.Clients) []string {
 
 // lengthUnknown reports whether a queue may hold messages although it shows none. One without a leader can report 0.
 func lengthUnknown(q *broker.Queue) bool {
-	unavailable := slices.Contains([]string{"down", "crashed", "stopped", "minority"}, q.State)
-	return unavailable || (q.Messages == nil && q.Ready == nil)
+	return broker.UnavailableState(q.State) || (q.Messages == nil && q.Ready == nil)
 }

@@ -1,7 +1,6 @@
 package broker
 
 import (
-	"errors"
 	"fmt"
 	"io"
 
@@ -24,28 +23,35 @@ var ErrTooLarge = textfile.ErrTooLarge
 
 // Check reads a document in constant memory, stops at the first limit that it exceeds, and returns its length. It checks no syntax.
 func (l JSONLimits) Check(r io.Reader) (length int64, err error) {
-	var shape jsonShape
-	buffer := make([]byte, 4096)
-	for err == nil {
-		var n int
-		n, err = r.Read(buffer)
-		length += int64(n)
-		shape.scan(buffer[:n])
-		switch {
-		case length > l.Bytes:
-			return 0, fmt.Errorf("%w: longer than %d MiB", ErrTooLarge, l.Bytes>>20)
-		case shape.elements > l.Elements:
-			return 0, fmt.Errorf("%w: more than %d list elements", ErrTooLarge, l.Elements)
-		case shape.objects > 2*l.Elements:
-			return 0, fmt.Errorf("%w: more than %d objects", ErrTooLarge, 2*l.Elements)
-		case shape.elements+shape.members > 8*l.Elements:
-			return 0, fmt.Errorf("%w: more than %d values", ErrTooLarge, 8*l.Elements)
-		}
+	return io.Copy(io.Discard, l.Reader(r))
+}
+
+// Reader passes a document on, and fails with ErrTooLarge once it exceeds a limit.
+func (l JSONLimits) Reader(r io.Reader) io.Reader { return &limitedJSON{source: r, limits: l} }
+
+type limitedJSON struct {
+	source io.Reader
+	limits JSONLimits
+	length int64
+	shape  jsonShape
+}
+
+func (r *limitedJSON) Read(into []byte) (int, error) {
+	n, err := r.source.Read(into)
+	r.length += int64(n)
+	r.shape.scan(into[:n])
+
+	switch l, shape := r.limits, &r.shape; {
+	case r.length > l.Bytes:
+		return 0, fmt.Errorf("%w: longer than %d MiB", ErrTooLarge, l.Bytes>>20)
+	case shape.elements > l.Elements:
+		return 0, fmt.Errorf("%w: more than %d list elements", ErrTooLarge, l.Elements)
+	case shape.objects > 2*l.Elements:
+		return 0, fmt.Errorf("%w: more than %d objects", ErrTooLarge, 2*l.Elements)
+	case shape.elements+shape.members > 8*l.Elements:
+		return 0, fmt.Errorf("%w: more than %d values", ErrTooLarge, 8*l.Elements)
 	}
-	if errors.Is(err, io.EOF) {
-		return length, nil
-	}
-	return 0, err
+	return n, err
 }
 
 // jsonShape counts the parts of a JSON document.

@@ -64,3 +64,8 @@ func Grow(queues []Queue, nodes []string, load Load, wanted func(*Queue) int) (o
 	}
 	return out
 }
+
+// UnavailableState reports whether a queue in this state takes and delivers no message.
+func UnavailableState(state string) bool {
+	return slices.Contains([]string{"down", "crashed", "stopped", "minority"}, state)
+}

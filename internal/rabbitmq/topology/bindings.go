@@ -21,13 +21,17 @@ func FindExchange(exchanges []broker.Exchange, name string) *broker.Exchange {
 
 // AlternateOf is the exchange that gets what no binding of an exchange takes.
 func AlternateOf(e broker.Exchange, v Vhost) (string, bool) {
+	return alternateOf(&e, func(name string) *broker.Policy { return Find(v.Policies, name) })
+}
+
+func alternateOf(e *broker.Exchange, policyNamed func(string) *broker.Policy) (string, bool) {
 	if rest, given := e.Arguments[AlternateExchange].(string); given {
 		return rest, true
 	}
 	if e.Policy == nil {
 		return "", false
 	}
-	if p := Find(v.Policies, *e.Policy); p != nil {
+	if p := policyNamed(*e.Policy); p != nil {
 		rest, given := p.Definition[AlternateExchange].(string)
 		return rest, given
 	}

@@ -37,7 +37,7 @@ func (r *Ranking) Applying(q *broker.Queue, reported *string) (_ broker.Policy, 
 	if reported == nil {
 		found, known = r.OnQueue(q)
 	} else {
-		found = Find(r.policies, *reported)
+		found = r.Named(reported)
 		known = found != nil || *reported == ""
 	}
 

@@ -11,17 +11,35 @@ import (
 type Ranking struct {
 	capabilities broker.Capabilities
 	policies     []broker.Policy // by falling priority
-	matchers     []Matcher
+	patterns     *Index
+	byName       map[string]*broker.Policy
 }
 
 // Rank prepares the policies of one vhost, or its operator policies.
 func Rank(policies []broker.Policy, c broker.Capabilities) *Ranking {
-	r := &Ranking{capabilities: c, policies: slices.Clone(policies)}
+	return Patterns{}.Rank(policies, c)
+}
+
+// Rank is the function of that name, with the patterns that are prepared already.
+func (p Patterns) Rank(policies []broker.Policy, c broker.Capabilities) *Ranking {
+	r := &Ranking{capabilities: c, policies: slices.Clone(policies), byName: map[string]*broker.Policy{}}
 	slices.SortStableFunc(r.policies, func(a, b broker.Policy) int { return b.Priority - a.Priority })
+
+	patterns := make([]string, len(r.policies))
 	for i := range r.policies {
-		r.matchers = append(r.matchers, NewMatcher(r.policies[i].Pattern))
+		patterns[i] = r.policies[i].Pattern
+		r.byName[r.policies[i].Name] = &r.policies[i]
 	}
+	r.patterns = p.Index(patterns)
 	return r
+}
+
+// Named returns the policy with a name; nil for none, and for a name that is not known.
+func (r *Ranking) Named(name *string) *broker.Policy {
+	if name == nil {
+		return nil
+	}
+	return r.byName[*name]
 }
 
 // OnQueue is the policy in force on a queue, nil for none. It is not known where only the broker can evaluate a pattern, or where
@@ -38,7 +56,7 @@ func (r *Ranking) OnExchange(name string) (in *broker.Policy, known bool) {
 }
 
 func (r *Ranking) first(name string, applies func(*broker.Policy) bool) (in *broker.Policy, known bool) {
-	for i := range r.policies {
+	for i, sure := range r.patterns.Matching(name) {
 		p := &r.policies[i]
 		if in != nil && p.Priority < in.Priority {
 			break
@@ -46,13 +64,10 @@ func (r *Ranking) first(name string, applies func(*broker.Policy) bool) (in *bro
 		if !applies(p) {
 			continue
 		}
-		matches, sure := r.matchers[i].Match(name)
-		switch {
-		case !sure, matches && in != nil:
+		if !sure || in != nil {
 			return nil, false
-		case matches:
-			in = p
 		}
+		in = p
 	}
 	return in, true
 }

@@ -7,13 +7,23 @@ import (
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
-// Router answers many questions about where the messages of one vhost go.
+// Router answers many questions about where the messages of one vhost go. It is for one goroutine.
 type Router struct {
-	vhost     Vhost
 	exchanges map[string]*broker.Exchange
 	bySource  map[string][]*Fan
 	// byKey indexes the bindings of direct and topic exchanges, which may have one for each of many thousand queues.
-	byKey map[string]*keyNode
+	byKey    map[string]*keyNode
+	policies map[string]*broker.Policy
+
+	// anyKey has the searches for any routing key, by whether they are certain.
+	anyKey map[bool]*search
+	// answers are kept so that equal routes have the same Reach.
+	answers map[question]*Reach
+}
+
+type question struct {
+	exchange, key string
+	certain       bool
 }
 
 // Fan is the bindings of one exchange that a router cannot tell apart: they match the same routing keys, with the same certainty.
@@ -22,6 +32,16 @@ type Fan struct {
 	Binding broker.Binding
 	// Queues and Exchanges are their destinations.
 	Queues, Exchanges []string
+
+	queues *Reach
+}
+
+// reach returns the queues, as the one part that all routes through the fan share.
+func (f *Fan) reach() *Reach {
+	if f.queues == nil && len(f.Queues) > 0 {
+		f.queues = &Reach{Queues: f.Queues}
+	}
+	return f.queues
 }
 
 func (f *Fan) add(b broker.Binding) *Fan {
@@ -35,7 +55,12 @@ func (f *Fan) add(b broker.Binding) *Fan {
 
 // NewRouter indexes the exchanges and bindings of v.
 func NewRouter(v Vhost) *Router {
-	r := &Router{vhost: v, exchanges: map[string]*broker.Exchange{}, bySource: map[string][]*Fan{}, byKey: map[string]*keyNode{}}
+	r := &Router{exchanges: map[string]*broker.Exchange{}, bySource: map[string][]*Fan{}, byKey: map[string]*keyNode{},
+		policies: map[string]*broker.Policy{}, answers: map[question]*Reach{}}
+	r.anyKey = map[bool]*search{false: r.newSearch(nil, false), true: r.newSearch(nil, true)}
+	for i := range v.Policies {
+		r.policies[v.Policies[i].Name] = &v.Policies[i]
+	}
 	for i := range v.Exchanges {
 		r.exchanges[v.Exchanges[i].Name] = &v.Exchanges[i]
 	}
@@ -67,35 +92,44 @@ func NewRouter(v Vhost) *Router {
 
 // Routes are the queues that a message gets to from an exchange, for sure or perhaps; key nil is any.
 func (r *Router) Routes(exchange string, key *string) (sure, maybe []string) {
-	if exchange == "" {
-		if key != nil {
-			sure = append(sure, *key)
-		}
-		return sure, nil
-	}
-	queues := map[string]bool{}
-	for fan, certain := range r.Matching(exchange, key) {
-		for _, name := range fan.Queues {
-			queues[name] = queues[name] || certain
-		}
-	}
-	for name, is := range queues {
-		if is {
-			sure = append(sure, name)
-		} else {
+	sure = r.Certain(exchange, key).Names()
+	for _, name := range r.Possible(exchange, key).Names() {
+		if _, isSure := slices.BinarySearch(sure, name); !isSure {
 			maybe = append(maybe, name)
 		}
 	}
-	slices.Sort(sure)
-	slices.Sort(maybe)
 	return sure, maybe
 }
 
-// Matching returns the bindings that a message takes from a named exchange on, and whether it takes each for sure; key nil is any.
-func (r *Router) Matching(exchange string, key *string) map[*Fan]bool {
-	w := walk{router: r, key: key, exchanges: map[string]bool{}, fans: map[*Fan]bool{}}
-	w.from(exchange, true)
-	return w.fans
+// Certain returns the queues that every message with a routing key gets to from an exchange; key nil is any.
+func (r *Router) Certain(exchange string, key *string) *Reach { return r.reach(exchange, key, true) }
+
+// Possible returns those, and the queues that some of these messages may get to.
+func (r *Router) Possible(exchange string, key *string) *Reach { return r.reach(exchange, key, false) }
+
+func (r *Router) reach(exchange string, key *string, certain bool) *Reach {
+	start := stop{exchange: exchange}
+	if key == nil {
+		return r.anyKey[certain].from(start).reach
+	}
+
+	asked := question{exchange, *key, certain}
+	answer, known := r.answers[asked]
+	switch {
+	case known:
+	case exchange == "":
+		answer = &Reach{Queues: []string{*key}}
+	default:
+		answer = r.newSearch(key, certain).from(start).reach
+	}
+	r.answers[asked] = answer
+	return answer
+}
+
+// Binds reports whether a binding of an exchange may take a message with a routing key.
+func (r *Router) Binds(exchange, key string) bool {
+	e := r.exchange(exchange)
+	return e != nil && slices.ContainsFunc(r.leaving(e, &key), func(fan *Fan) bool { return !Never(e.Type, fan.Binding, &key) })
 }
 
 // Fans are all bindings of an exchange.
@@ -103,7 +137,7 @@ func (r *Router) Fans(exchange string) []*Fan { return r.bySource[exchange] }
 
 // Alternate is the exchange that gets what no binding of e takes.
 func (r *Router) Alternate(e *broker.Exchange) (name string, given bool) {
-	return AlternateOf(*e, r.vhost)
+	return alternateOf(e, func(name string) *broker.Policy { return r.policies[name] })
 }
 
 // Exchange of this name; nil for none.
@@ -123,41 +157,6 @@ func (r *Router) leaving(e *broker.Exchange, key *string) []*Fan {
 		return r.byKey[e.Name].matching(wordsOf(e, *key))
 	}
 	return r.bySource[e.Name]
-}
-
-// walk follows bindings; the values say whether what it came to is reached for sure.
-type walk struct {
-	router    *Router
-	key       *string
-	exchanges map[string]bool
-	fans      map[*Fan]bool
-}
-
-func (w walk) from(exchange string, certain bool) {
-	if was, seen := w.exchanges[exchange]; seen && (was || !certain) {
-		return
-	}
-	w.exchanges[exchange] = certain
-	e := w.router.exchange(exchange)
-	if e == nil {
-		return
-	}
-	taken, maybe := false, false
-	for _, fan := range w.router.leaving(e, w.key) {
-		if Never(e.Type, fan.Binding, w.key) {
-			continue
-		}
-		is := Surely(e.Type, fan.Binding, w.key)
-		taken, maybe = taken || is, true
-		is = is && certain
-		w.fans[fan] = w.fans[fan] || is
-		for _, next := range fan.Exchanges {
-			w.from(next, is)
-		}
-	}
-	if rest, given := w.router.Alternate(e); given && !taken {
-		w.from(rest, certain && !maybe)
-	}
 }
 
 func keyed(e *broker.Exchange) bool { return e.Type == "direct" || e.Type == "topic" }

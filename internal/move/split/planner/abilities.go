@@ -75,7 +75,7 @@ func (v *vhost) permitsLinks(may broker.Permission) bool {
 	}
 	covers := func(pattern string, names ...string) bool {
 		return pattern != "" && !slices.ContainsFunc(names, func(name string) bool {
-			matches, known := v.matcher(pattern).Match(name)
+			matches, known := v.matchers.Matcher(pattern).Match(name)
 			return known && !matches
 		})
 	}

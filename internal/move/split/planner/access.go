@@ -128,12 +128,12 @@ func (v *vhost) reachesArrivals(i int, there, original broker.Permission) string
 
 // permits reports whether the pattern of a permission is known to match a name. An empty one matches none.
 func (v *vhost) permits(pattern, name string) bool {
-	matches, known := v.matcher(pattern).Match(name)
+	matches, known := v.matchers.Matcher(pattern).Match(name)
 	return pattern != "" && matches && known
 }
 
 // mayPermit is permits, but also true if only the broker can tell.
 func (v *vhost) mayPermit(pattern, name string) bool {
-	matches, known := v.matcher(pattern).Match(name)
+	matches, known := v.matchers.Matcher(pattern).Match(name)
 	return pattern != "" && (matches || !known)
 }

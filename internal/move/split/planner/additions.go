@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/warren-mq/warren/internal/move/split"
-	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
 // exchangesToReview returns the exchanges that may raise a finding, or that route in a way that the plan's bindings do not show.
@@ -14,7 +13,7 @@ func (p *planner) exchangesToReview() map[split.Object]bool {
 		for i := range v.has.Exchanges {
 			e := &v.has.Exchanges[i]
 			_, hasAlternate := v.router.Alternate(e)
-			isFederated := e.Policy != nil && split.FederationKey(split.DefinitionOf(topology.Find(v.has.Policies, *e.Policy))) != ""
+			isFederated := split.FederationKey(split.DefinitionOf(v.policiesToday.Named(e.Policy))) != ""
 			toReview[split.Object{VHost: e.VHost, Name: e.Name}] = hasAlternate || isFederated || !slices.Contains(split.StandardTypes, e.Type)
 		}
 

@@ -7,25 +7,14 @@ import (
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
-	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
 func (v *vhost) patterns(all []string) split.Patterns {
 	var out split.Patterns
 	for _, pattern := range all {
-		out = append(out, v.matcher(pattern))
+		out = append(out, v.matchers.Matcher(pattern))
 	}
 	return out
-}
-
-// matcher compiles a pattern once for all vhosts.
-func (p *planner) matcher(pattern string) topology.Matcher {
-	m, known := p.matchers[pattern]
-	if !known {
-		m = topology.NewMatcher(pattern)
-		p.matchers[pattern] = m
-	}
-	return m
 }
 
 // keepsHome reports whether an edit leaves a queue where it is.

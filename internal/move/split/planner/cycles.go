@@ -58,25 +58,23 @@ func (v *vhost) localize(cycle []*split.Queue) (found bool) {
 	return found
 }
 
-// hop is a queue, one of its dead-letter routes, or a group of bindings. Going through the last two keeps the graph linear.
+// hop is a queue, or a part of a dead-letter route. Going through the parts keeps the graph linear.
 type hop struct {
 	queue *split.Queue
-	route *reach
-	fan   *topology.Fan
+	part  *topology.Reach
 }
 
 func (v *vhost) next(from hop) (out []hop) {
 	switch {
 	case from.queue != nil:
 		for _, r := range v.deadRoutes(&v.has.Queues[v.at[from.queue.Name]]) {
-			out = append(out, hop{route: r})
+			out = append(out, hop{part: r.possible})
 		}
-	case from.route != nil:
-		for fan := range from.route.fans {
-			out = append(out, hop{fan: fan})
+	case from.part != nil:
+		for _, part := range from.part.Parts {
+			out = append(out, hop{part: part})
 		}
-	default:
-		for _, q := range v.queuesOf(from.fan) {
+		for _, q := range v.queuesNamed(from.part.Queues) {
 			if q.Relay == split.Everywhere {
 				out = append(out, hop{queue: q})
 			}

@@ -10,10 +10,18 @@ import (
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
 )
 
+func init() {
+	meanings[split.QueueUnavailable] = meaning{split.AboutQueues, split.Notes, "These queues are not running, so the plan does not know their " +
+		"messages and consumers, and those messages cannot move. Start their nodes, and read the plan again."}
+}
+
 // judge finds what would go wrong with queues that could be made on their targets.
 func (v *vhost) judge() {
 	for i, q := range v.queues {
 		has := &v.has.Queues[i]
+		if broker.UnavailableState(has.State) && !q.Unchanged {
+			v.find(split.QueueUnavailable, v.named(q.Name)+" ("+has.State+")")
+		}
 		v.judgeMirrors(q, has)
 		v.judgeLocks(q, has)
 		if v.judgeHomes(q, has); q.TargetType == "" {

@@ -69,7 +69,7 @@ func placedFrom(in split.Input, relayed bool, from *origin) *planner {
 // placedWith completes the relays that it is given; nil for none.
 func placedWith(in split.Input, relays *split.Relays, from *origin) *planner {
 	p := &planner{in: in, from: from, plan: &split.Plan{Source: in.Source.Name, Live: in.Source.Live, Begun: in.Begun}, found: map[split.Code]*split.Finding{}, bits: map[string]int{}, byName: map[string]*vhost{}}
-	p.matchers, p.inventories = map[string]topology.Matcher{}, inventoriesOf(in.Source)
+	p.matchers, p.inventories = topology.Patterns{}, inventoriesOf(in.Source)
 	if relays != nil {
 		p.beginRelays(relays)
 	}
@@ -113,7 +113,7 @@ type planner struct {
 	bits map[string]int
 	// inventories of the source by vhost, and matchers by pattern.
 	inventories map[string]*inventory
-	matchers    map[string]topology.Matcher
+	matchers    topology.Patterns
 	// links counts those that always run, in each direction.
 	links map[split.Direction]int
 	// onDemand counts the relays whose link starts with their first message.
@@ -230,9 +230,9 @@ type vhost struct {
 	reached, classic map[string]uint64
 	// rankings of the policies and operator policies of each target.
 	rankings [][2]*topology.Ranking
-	// operators ranks the operator policies of the source.
-	operators *topology.Ranking
-	shovels   map[string]string // by queue
+	// policiesToday and operators rank the policies and the operator policies of the source.
+	policiesToday, operators *topology.Ranking
+	shovels                  map[string]string // by queue
 	// keys of bindings by which messages come to queues, and the queues to which they come by any.
 	keys   map[string][]string
 	anyKey map[string]bool
@@ -254,8 +254,8 @@ type vhost struct {
 func (p *planner) vhost(name string) *vhost {
 	d := cmp.Or(p.inventories[name], &inventory{})
 	v := &vhost{planner: p, at: map[string]int{}, needed: map[string]uint64{}, feeds: map[string]uint64{}, dead: map[string]bool{},
-		reached: map[string]uint64{}, classic: map[string]uint64{}, routing: newRouting(),
-		keys: map[string][]string{}, anyKey: map[string]bool{}, pattern: map[string]string{},
+		classic: map[string]uint64{},
+		keys:    map[string][]string{}, anyKey: map[string]bool{}, pattern: map[string]string{},
 		blockedLater: map[*split.Queue][]split.Reason{}, blockedBehind: map[blockedKey]bool{}}
 	v.has = topology.Vhost{Name: name, Capabilities: p.in.Source.Capabilities}
 	// What migrations have there for a while is nobody's plan.
@@ -271,6 +271,7 @@ func (p *planner) vhost(name string) *vhost {
 	v.withoutRelays()
 	v.complete()
 	v.router = topology.NewRouter(v.has)
+	v.routing = v.newRouting()
 	v.shovels = v.shovelled(d.shovels)
 	return v
 }
@@ -340,19 +341,29 @@ func compareBindings(a, b *broker.Binding) int {
 // would tell.
 func (v *vhost) shovelled(all []broker.Shovel) map[string]string {
 	out := map[string]string{}
-	for _, s := range slices.DeleteFunc(slices.Clone(all), func(s broker.Shovel) bool { return ownership.OfName(s.Name) == ownership.Split }) {
-		for _, end := range []broker.ShovelEnd{s.Source, s.Destination} {
+	visited := topology.Visited{}
+	name := func(queue, shovel string) {
+		if _, named := out[queue]; !named {
+			out[queue] = shovel
+		}
+	}
+
+	// Of several shovels, the last one is named.
+	for _, s := range slices.Backward(all) {
+		if ownership.OfName(s.Name) == ownership.Split {
+			continue
+		}
+		for _, end := range []broker.ShovelEnd{s.Destination, s.Source} {
 			if end.Exchange == "" {
-				out[end.Queue] = s.Name
+				name(end.Queue, s.Name)
 				continue
 			}
 			key := &end.Key
 			if end.Key == "" || end == s.Source { // who takes from an exchange has its publishers in common with all queues behind it
 				key = nil
 			}
-			sure, maybe := v.router.Routes(end.Exchange, key)
-			for _, queue := range slices.Concat(sure, maybe) {
-				out[queue] = s.Name + " by exchange " + end.Exchange
+			for queue := range visited.Queues(v.router.Possible(end.Exchange, key)) {
+				name(queue, s.Name+" by exchange "+end.Exchange)
 			}
 		}
 	}
@@ -374,25 +385,19 @@ func (v *vhost) ownExchanges() {
 
 // complete says of each queue and exchange which policies are in force, where the broker did not.
 func (v *vhost) complete() {
-	users, operators := topology.Rank(v.has.Policies, v.has.Capabilities), topology.Rank(v.has.OperatorPolicies, v.has.Capabilities)
-	v.operators = operators
-	byName := func(all []broker.Policy, name *string) *broker.Policy {
-		if name == nil {
-			return nil
-		}
-		return topology.Find(all, *name)
-	}
+	users, operators := v.matchers.Rank(v.has.Policies, v.has.Capabilities), v.matchers.Rank(v.has.OperatorPolicies, v.has.Capabilities)
+	v.policiesToday, v.operators = users, operators
 	merged := map[[2]*broker.Policy]map[string]any{}
 	for i := range v.has.Queues {
 		q := &v.has.Queues[i]
 		if q.EffectiveDefinition != nil {
 			continue
 		}
-		user, known := byName(v.has.Policies, q.Policy), true
+		user, known := users.Named(q.Policy), true
 		if q.Policy == nil {
 			user, known = users.OnQueue(q)
 		}
-		operator, sure := byName(v.has.OperatorPolicies, q.OperatorPolicy), true
+		operator, sure := operators.Named(q.OperatorPolicy), true
 		if q.OperatorPolicy == nil {
 			operator, sure = operators.OnQueue(q)
 		}

@@ -24,7 +24,7 @@ var noteOrder = []split.Code{
 	split.LosesMirrors, split.FewerReplicas, split.UnsupportedArgument, split.Transient, split.PolicyDiffers, split.RelayRedeclared, split.HoldsMessages, split.HashOrder,
 	// The plan is incomplete, or could not check something.
 	split.SettingsToCheck, split.ManagementReduced,
-	split.SingleVHost, split.ApplicationsUnknown, split.PolicyUnknown, split.CapacityUnknown, split.MatchesNothing, split.FromExport,
+	split.SingleVHost, split.ApplicationsUnknown, split.QueueUnavailable, split.PolicyUnknown, split.CapacityUnknown, split.MatchesNothing, split.FromExport,
 	// Applications can notice a difference.
 	split.UsesRelays, split.BecomesQuorum, split.ShovelRepublishes, split.Federated, split.RepliesForwarded, split.ConsumersLeaveFirst, split.AutoDelete, split.TransientKept,
 	// Nothing has to be done.

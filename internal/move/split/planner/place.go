@@ -1,14 +1,13 @@
 package planner
 
 import (
-	"cmp"
+	"maps"
 	"math/bits"
 	"slices"
 	"strings"
 
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
-	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
 // bitOf of a queue: of its target or, if it stays and still wants messages, of the source. Queues that applications make
@@ -86,13 +85,23 @@ func (v *vhost) arrives(b *broker.Binding) {
 
 // upwards gives each exchange what those have that it sends to.
 func (v *vhost) upwards(of map[string]uint64) {
-	for changed := true; changed; {
-		changed = false
-		for i := range v.has.Bindings {
-			b := &v.has.Bindings[i]
-			if b.ToExchange && of[b.Source]|of[b.Destination] != of[b.Source] {
-				of[b.Source] |= of[b.Destination]
-				changed = true
+	sources := map[string][]string{}
+	for i := range v.has.Bindings {
+		if b := &v.has.Bindings[i]; b.ToExchange {
+			sources[b.Destination] = append(sources[b.Destination], b.Source)
+		}
+	}
+	propagate(of, sources)
+}
+
+// propagate adds the bits of each exchange to those of its heirs, and so on. It visits an exchange again only if that has gained a bit.
+func propagate(of map[string]uint64, heirs map[string][]string) {
+	for pending := slices.Collect(maps.Keys(heirs)); len(pending) > 0; pending = pending[1:] {
+		name := pending[0]
+		for _, heir := range heirs[name] {
+			if of[name]&^of[heir] != 0 {
+				of[heir] |= of[name]
+				pending = append(pending, heir)
 			}
 		}
 	}
@@ -110,21 +119,15 @@ func (v *vhost) deadEnds() {
 
 // alternates go where the exchange goes that names them.
 func (v *vhost) alternates() {
-	for changed := true; changed; {
-		changed = false
-		for i := range v.has.Exchanges {
-			e := &v.has.Exchanges[i]
-			rest, given := v.router.Alternate(e)
-			if !given {
-				continue
-			}
+	alternateOf := map[string][]string{}
+	for i := range v.has.Exchanges {
+		e := &v.has.Exchanges[i]
+		if rest, given := v.router.Alternate(e); given {
 			v.dead[rest] = true
-			if v.needed[rest]|v.needed[e.Name] != v.needed[rest] {
-				v.needed[rest] |= v.needed[e.Name]
-				changed = true
-			}
+			alternateOf[e.Name] = []string{rest}
 		}
 	}
+	propagate(v.needed, alternateOf)
 }
 
 // serve says of an exchange whether its publishers would miss queues when they publish to one cluster alone.
@@ -137,7 +140,7 @@ func (v *vhost) serve(e *broker.Exchange) {
 		}
 	}
 	v.subscribers(e)
-	if in := topology.Find(v.has.Policies, *cmp.Or(e.Policy, new(string))); in != nil && split.FederationKey(in.Definition) != "" {
+	if in := v.policiesToday.Named(e.Policy); in != nil && split.FederationKey(in.Definition) != "" {
 		v.find(split.FederatedExchange, name+" (policy "+in.Name+")")
 	}
 	if !v.severalClusters(e.Name) {
@@ -176,7 +179,7 @@ func (v *vhost) subscribers(e *broker.Exchange) {
 func (v *vhost) subscribersOf(exchange string) (out []*split.Queue) {
 	seen := map[*split.Queue]bool{}
 	for _, fan := range v.router.Fans(exchange) {
-		for _, q := range v.queuesOf(fan) {
+		for _, q := range v.queuesNamed(fan.Queues) {
 			if q.Fate == split.Stays && bitOf(q) == 0 && !seen[q] {
 				out, seen[q] = append(out, q), true
 			}

@@ -11,67 +11,72 @@ import (
 // routing caches where the broker itself sends messages: dead letters, and what an exchange passes to its alternate exchange. Thousands
 // of queues may share a route that leads to thousands of others, so no queue scans the destinations of its route.
 type routing struct {
-	reaches map[route]*reach
-	ends    map[*topology.Fan]*ends
-	// explained are the bindings that such messages take, and delayed the exchanges that queues with a TTL dead-letter to.
-	explained map[*topology.Fan]bool
-	delayed   map[string]bool
-	onlyDead  map[string]bool
+	// endsOf sums up the queues that a route leads to.
+	endsOf func(*topology.Reach) ends
+	// everyQueue is what the default exchange can lead to.
+	everyQueue *topology.Reach
+	// explained are the bindings that such messages take, and markedDead those whose queues are known to take dead letters.
+	explained, markedDead topology.Visited
+	// hasUnexplained has the answers of leadsBeyond.
+	hasUnexplained map[*topology.Reach]bool
+	// delayed are the exchanges that queues with a TTL dead-letter to.
+	delayed  map[string]bool
+	onlyDead map[string]bool
 }
 
-func newRouting() routing {
-	return routing{reaches: map[route]*reach{}, ends: map[*topology.Fan]*ends{}, explained: map[*topology.Fan]bool{},
+func (v *vhost) newRouting() routing {
+	every := &topology.Reach{}
+	for i := range v.has.Queues {
+		every.Queues = append(every.Queues, v.has.Queues[i].Name)
+	}
+
+	return routing{endsOf: topology.Summarize(v.endAt, ends.with), everyQueue: every,
+		explained: topology.Visited{}, markedDead: topology.Visited{}, hasUnexplained: map[*topology.Reach]bool{},
 		delayed: map[string]bool{}, onlyDead: map[string]bool{}}
-}
-
-// route is an exchange with a routing key.
-type route struct {
-	exchange, key string
-	anyKey        bool
 }
 
 // reach is where a route leads.
 type reach struct {
-	route
-	// fans that it takes, and whether it takes each for sure.
-	fans map[*topology.Fan]bool
-	// sure and maybe hold the first queue of each cluster that it reaches.
+	exchange          string
+	certain, possible *topology.Reach
+	// sure and maybe hold the first queue of each cluster that it reaches certainly, and possibly.
 	sure, maybe []*split.Queue
 	// exists: it reaches a queue. further: one of these dead-letters in turn.
 	exists, further bool
-	// explainsSure, explainsAll and marked record what has been done for all of its fans.
-	explainsSure, explainsAll, marked bool
 }
 
-// ends sums up the queues of a fan.
+// ends sums up some queues.
 type ends struct {
 	// first queue of each cluster, without those that every target gets.
-	first                   []*split.Queue
-	exists, further, marked bool
+	first           []*split.Queue
+	exists, further bool
 }
 
-func (v *vhost) queuesOf(fan *topology.Fan) (out []*split.Queue) {
-	for _, name := range fan.Queues {
+func (v *vhost) endAt(name string) (out ends) {
+	at, there := v.at[name]
+	if !there {
+		return out
+	}
+
+	out.exists = true
+	_, _, out.further = split.DeadLetterRoute(&v.has.Queues[at])
+	if q := v.queues[at]; !q.Shared && bitOf(q) != 0 {
+		out.first = []*split.Queue{q}
+	}
+	return out
+}
+
+func (e ends) with(more ends) ends {
+	return ends{first: firsts(e.first, more.first...), exists: e.exists || more.exists, further: e.further || more.further}
+}
+
+func (v *vhost) queuesNamed(names []string) (out []*split.Queue) {
+	for _, name := range names {
 		if at, there := v.at[name]; there {
 			out = append(out, v.queues[at])
 		}
 	}
 	return out
-}
-
-func (v *vhost) endsOf(fan *topology.Fan) *ends {
-	if v.ends[fan] == nil {
-		out := &ends{}
-		for _, q := range v.queuesOf(fan) {
-			_, _, further := split.DeadLetterRoute(&v.has.Queues[v.at[q.Name]])
-			out.exists, out.further = true, out.further || further
-			if !q.Shared && bitOf(q) != 0 {
-				out.first = firsts(out.first, q)
-			}
-		}
-		v.ends[fan] = out
-	}
-	return v.ends[fan]
 }
 
 // firsts adds queues to a list that holds, for each cluster, the first queue by name.
@@ -89,37 +94,15 @@ func firsts(list []*split.Queue, more ...*split.Queue) []*split.Queue {
 
 // reachOf an exchange with a routing key; nil is any key.
 func (v *vhost) reachOf(exchange string, key *string) *reach {
-	id := route{exchange: exchange, anyKey: key == nil}
-	if key != nil {
-		id.key = *key
+	out := &reach{exchange: exchange, certain: v.router.Certain(exchange, key), possible: v.router.Possible(exchange, key)}
+	if exchange == "" && key == nil { // the routing key may name any queue
+		out.possible = v.everyQueue
 	}
-	if known := v.reaches[id]; known != nil {
-		return known
-	}
-	out := &reach{route: id}
-	switch {
-	case exchange != "":
-		out.fans = v.router.Matching(exchange, key)
-	case key != nil:
-		out.fans = map[*topology.Fan]bool{{Queues: []string{*key}}: true}
-	default: // the routing key may name any queue
-		every := &topology.Fan{}
-		for _, q := range v.queues {
-			every.Queues = append(every.Queues, q.Name)
-		}
-		out.fans = map[*topology.Fan]bool{every: false}
-		out.marked = true // that would put all queues last, and so none
-	}
-	for fan, sure := range out.fans {
-		e := v.endsOf(fan)
-		out.exists, out.further = out.exists || e.exists, out.further || e.further
-		if sure {
-			out.sure = firsts(out.sure, e.first...)
-		} else {
-			out.maybe = firsts(out.maybe, e.first...)
-		}
-	}
-	v.reaches[id] = out
+
+	all := v.endsOf(out.possible)
+	out.sure = v.endsOf(out.certain).first
+	out.maybe = all.first
+	out.exists, out.further = all.exists, all.further
 	return out
 }
 
@@ -156,17 +139,11 @@ func (v *vhost) deadRoutes(has *broker.Queue) (out []*reach) {
 
 // takesDead marks the queues that a route of dead letters reaches.
 func (v *vhost) takesDead(r *reach) {
-	if r.marked {
+	if r.possible == v.everyQueue { // that would put all queues last, and so none
 		return
 	}
-	r.marked = true
-	for fan := range r.fans {
-		if e := v.endsOf(fan); !e.marked {
-			e.marked = true
-			for _, q := range v.queuesOf(fan) {
-				q.TakesDead = true
-			}
-		}
+	for _, q := range v.queuesNamed(slices.Collect(v.markedDead.Queues(r.possible))) {
+		q.TakesDead = true
 	}
 }
 
@@ -179,37 +156,40 @@ func ttlOf(has *broker.Queue) (ttl int64, given bool) {
 // explain finds the bindings that exist for dead letters and unroutable messages. A queue with a TTL may be a delay queue in front of an
 // ordinary exchange, so it explains only the bindings that its messages take for sure.
 func (v *vhost) explain() {
-	mark := func(r *reach, all bool) {
-		if r.explainsAll || (r.explainsSure && !all) {
-			return
-		}
-		r.explainsSure, r.explainsAll = true, all
-		for fan, sure := range r.fans {
-			v.explained[fan] = v.explained[fan] || sure || all
-		}
-	}
 	for i := range v.has.Queues {
 		_, delays := ttlOf(&v.has.Queues[i])
 		for _, r := range v.deadRoutes(&v.has.Queues[i]) {
-			mark(r, !delays)
+			v.explained.Add(r.certain)
+			if !delays {
+				v.explained.Add(r.possible)
+			}
 			v.delayed[r.exchange] = v.delayed[r.exchange] || delays
 		}
 	}
 	for i := range v.has.Exchanges {
 		if rest, given := v.router.Alternate(&v.has.Exchanges[i]); given && rest != "" {
-			mark(v.reachOf(rest, nil), true)
+			v.explained.Add(v.router.Possible(rest, nil))
 		}
 	}
 }
 
 // unexplained reports whether an exchange leads to a queue by a binding that only publishers can use.
 func (v *vhost) unexplained(exchange string) bool {
-	for fan := range v.reachOf(exchange, nil).fans {
-		if !v.explained[fan] && len(v.endsOf(fan).first) > 0 {
-			return true
-		}
+	return v.leadsBeyond(v.router.Possible(exchange, nil))
+}
+
+// leadsBeyond reports whether a route has a binding that is not explained.
+func (v *vhost) leadsBeyond(r *topology.Reach) bool {
+	if v.explained[r] || len(v.endsOf(r).first) == 0 {
+		return false
 	}
-	return false
+
+	beyond, known := v.hasUnexplained[r]
+	if !known {
+		beyond = len(r.Queues) > 0 || slices.ContainsFunc(r.Parts, v.leadsBeyond)
+		v.hasUnexplained[r] = beyond
+	}
+	return beyond
 }
 
 // deadOnly: the exchange is named for dead letters, and no queue behind it sends on what dies there. Each cluster then has one of its
@@ -242,7 +222,7 @@ func (v *vhost) blockBehind(exchange string, clusters uint64, why split.Reason) 
 	}
 	v.blockedBehind[key] = true
 	for _, fan := range v.router.Fans(exchange) {
-		for _, q := range v.queuesOf(fan) {
+		for _, q := range v.queuesNamed(fan.Queues) {
 			if bitOf(q)&clusters != 0 {
 				v.blockLater(q, why)
 			}

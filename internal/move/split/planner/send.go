@@ -92,8 +92,8 @@ func (v *vhost) policiesFor(i int, all []broker.Policy) []broker.Policy {
 	bit := uint64(1) << i
 	var out []broker.Policy
 	for _, p := range all {
-		reach := v.reach(p)
-		if (reach != 0 && reach&bit == 0 && v.plan.Relays == nil) || v.withheld(i, p) {
+		onlyElsewhere := v.plan.Relays == nil && v.reach(p) != 0 && v.reach(p)&bit == 0
+		if onlyElsewhere || v.withheld(i, p) {
 			continue
 		}
 		out = append(out, v.withoutIdle(i, p))
@@ -103,28 +103,29 @@ func (v *vhost) policiesFor(i int, all []broker.Policy) []broker.Policy {
 
 // reach of a policy in targets.
 func (v *vhost) reach(p broker.Policy) uint64 {
-	if known, done := v.reached[p.Pattern]; done {
-		return known
+	if v.reached != nil {
+		return v.reached[p.Pattern]
 	}
-	var out uint64
-	matcher, all := v.matcher(p.Pattern), v.all
+
+	var patterns []string
+	for _, one := range slices.Concat(v.has.Policies, v.has.OperatorPolicies) {
+		patterns = append(patterns, one.Pattern)
+	}
+	index := v.matchers.Index(patterns)
+
+	v.reached = map[string]uint64{}
+	add := func(name string, targets uint64) {
+		for i := range index.Matching(name) {
+			v.reached[patterns[i]] |= targets
+		}
+	}
 	for _, q := range v.queues {
-		if bit := bitOf(q); out&bit != bit {
-			if matches, known := matcher.Match(q.Name); matches || !known {
-				out |= bit
-			}
-		}
-		if out&all == all {
-			break
-		}
+		add(q.Name, bitOf(q))
 	}
 	for name, needed := range v.needed {
-		if matches, known := matcher.Match(name); matches || !known {
-			out |= needed
-		}
+		add(name, needed)
 	}
-	v.reached[p.Pattern] = out
-	return out
+	return v.reached[p.Pattern]
 }
 
 // withoutIdle takes out of a policy what would keep it off quorum queues and says nothing of them, if all queues of the target that
@@ -261,7 +262,7 @@ func (p *planner) rank(i int, mapped definitions.Document, target split.Target) 
 		v.rankings = append(v.rankings, [2]*topology.Ranking{})
 		if v.all&(1<<i) != 0 {
 			v.rankings[i] = [2]*topology.Ranking{
-				topology.Rank(users[v.has.Name], target.Capabilities), topology.Rank(operators[v.has.Name], target.Capabilities)}
+				p.matchers.Rank(users[v.has.Name], target.Capabilities), p.matchers.Rank(operators[v.has.Name], target.Capabilities)}
 		}
 	}
 }

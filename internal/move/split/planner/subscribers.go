@@ -8,7 +8,6 @@ import (
 
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
-	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
 // serveRelayed reports what the clients of each exchange get beyond relays.
@@ -22,7 +21,7 @@ func (v *vhost) serveRelayed() {
 	}
 	for i := range v.has.Exchanges {
 		e := &v.has.Exchanges[i]
-		own := topology.Find(v.has.Policies, *cmp.Or(e.Policy, new(string)))
+		own := v.policiesToday.Named(e.Policy)
 		if split.FederationKey(split.DefinitionOf(own)) != "" {
 			v.find(split.FederatedExchange, v.named(e.Name)+" (policy "+own.Name+")")
 		}
@@ -42,7 +41,7 @@ func (v *vhost) withoutCallers(e *broker.Exchange, all []broker.Binding) []broke
 		}
 		_, alternate := v.router.Alternate(e)
 		also := v.reachOf(e.Name, &b.RoutingKey) // only a message that matches no relay is forwarded
-		return !alternate && len(also.sure)+len(also.maybe) == 0
+		return !alternate && len(also.maybe) == 0
 	})
 	if len(rest) < len(all) {
 		v.find(split.RepliesForwarded, v.named(e.Name))

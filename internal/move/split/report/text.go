@@ -139,6 +139,16 @@ func findings(out io.Writer, title string, p *split.Plan, weight split.Weight) {
 	}
 }
 
+// Obstacles returns a line for each blocker, and for the queues that could not be read.
+func Obstacles(p *split.Plan) (lines []string) {
+	for _, f := range p.Findings {
+		if f.Weight == split.Blocks || f.Code == split.QueueUnavailable {
+			lines = append(lines, fmt.Sprintf("  %s: %s", f.Code, examples(f)))
+		}
+	}
+	return lines
+}
+
 // examples of a finding, as "12 queues: a, b, c, …".
 func examples(f split.Finding) string {
 	text := split.Counted(f.Count, f.About) + ": " + strings.Join(f.Examples, ", ")

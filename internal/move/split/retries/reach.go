@@ -50,6 +50,8 @@ func (v *VHost) reachedByBindings(writable topology.Matcher, topics []broker.Top
 	}
 
 	reached := reach{}
+	var possible []*topology.Reach
+	visited := map[string]bool{}
 	for i := range v.has.Exchanges {
 		e := &v.has.Exchanges[i]
 		if writes, _ := writable.Match(e.Name); !writes || e.Internal || ownership.OfName(e.Name).IsMove() {
@@ -57,12 +59,15 @@ func (v *VHost) reachedByBindings(writable topology.Matcher, topics []broker.Top
 		}
 
 		if keys := v.permittedKeys(e, topics); !matchesAll(keys) {
-			v.addRestricted(reached, e.Name, keys)
+			possible = append(possible, v.restricted(e.Name, keys))
 			continue
 		}
-		v.addPossible(reached, e.Name)
-		v.addCertain(reached, e.Name, map[string]bool{})
+		possible = append(possible, v.router.Possible(e.Name, nil))
+		v.addCertain(reached, e.Name, visited)
 	}
+
+	// That is every queue behind the exchanges, although the bindings on the way may exclude each other.
+	reached.add(Consent, topology.Union(possible...).Names()...)
 	return reached
 }
 
@@ -73,13 +78,6 @@ func (v *VHost) permittedKeys(e *broker.Exchange, topics []broker.TopicPermissio
 		return ".*"
 	}
 	return topics[at].Write
-}
-
-// addPossible adds every queue behind an exchange, although the bindings on the way may exclude each other.
-func (v *VHost) addPossible(reached reach, exchange string) {
-	sure, maybe := v.router.Routes(exchange, nil)
-	reached.add(Consent, sure...)
-	reached.add(Consent, maybe...)
 }
 
 // addCertain adds the queues that are bound to an exchange directly or through fanouts. A publisher can always match one binding.
@@ -95,17 +93,19 @@ func (v *VHost) addCertain(reached reach, exchange string, visited map[string]bo
 	}
 }
 
-// addRestricted adds the queues behind a topic exchange that may get one of the permitted keys. An inlet would accept every key.
-func (v *VHost) addRestricted(reached reach, exchange, keys string) {
+// restricted returns the queues behind a topic exchange that may get one of the permitted keys. An inlet would accept every key.
+func (v *VHost) restricted(exchange, keys string) *topology.Reach {
+	var parts []*topology.Reach
 	for _, fan := range v.router.Fans(exchange) {
 		if !mayOverlap(keys, fan.Binding.RoutingKey) {
 			continue
 		}
-		reached.add(Consent, fan.Queues...)
+		parts = append(parts, &topology.Reach{Queues: fan.Queues})
 		for _, name := range fan.Exchanges {
-			v.addPossible(reached, name)
+			parts = append(parts, v.router.Possible(name, nil))
 		}
 	}
+	return topology.Union(parts...)
 }
 
 // mayOverlap is false only if no routing key can match both a permission and a binding. It compares their literal beginnings.

@@ -8,6 +8,7 @@ func origins(t *graph, groups []*group) map[*queue]int {
 	senders, out := map[*queue][]int{}, map[*queue]int{}
 	for _, f := range t.deadLetters {
 		from := groupsOf(f.from)
+		from = from[:min(len(from), 2)] // two are as good as many
 		for _, q := range f.to {
 			senders[q] = append(senders[q], from...)
 		}

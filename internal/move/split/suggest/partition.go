@@ -82,23 +82,24 @@ func partitionOf(t *graph, groups []*group) *partition {
 // sharedQueues numbers the queues by group, and finds those that only hold the rejected messages of several groups.
 func sharedQueues(t *graph, groups []*group) map[*queue][]int {
 	number(groups)
-	senders := map[*queue][]int{}
+	// senders has the groups of each route, which all of its queues share.
+	senders := map[*queue][][]int{}
 	for _, f := range t.deadLetters {
 		from := groupsOf(f.from)
 		for _, q := range f.to {
 			if !q.active && q.deadLetters == nil {
-				senders[q] = append(senders[q], from...)
+				senders[q] = append(senders[q], from)
 			}
 		}
 	}
 	shared := map[*queue][]int{}
-	for q, from := range senders {
-		if from = distinct(from); len(from) > 1 {
+	for q, routes := range senders {
+		if from := distinct(slices.Concat(routes...)); len(from) > 1 {
 			shared[q] = from
 		}
-	}
-	if len(shared) > maxSharedQueues {
-		return nil
+		if len(shared) > maxSharedQueues {
+			return nil
+		}
 	}
 	return shared
 }

@@ -8,6 +8,8 @@ package suggest
 
 import (
 	"errors"
+	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/warren-mq/warren/internal/move/split"
@@ -53,6 +55,10 @@ var ErrNoQueues = errors.New("there are no queues to split; exclusive, auto-dele
 
 // Make suggests classes. The result does not depend on the order in which a broker lists its objects.
 func Make(in Input) (Suggestion, error) {
+	if len(in.Source.Unreadable) > 0 {
+		return Suggestion{}, incomplete(in.Source.Unreadable)
+	}
+
 	t := topologyOf(in, func(string) bool { return true })
 	if len(t.queues) == 0 {
 		return Suggestion{}, ErrNoQueues
@@ -69,6 +75,14 @@ func Make(in Input) (Suggestion, error) {
 	s.Targets = targetsOf(in, t.queues)
 	s.Plugins = split.PluginsFor(in.Source.Has.Exchanges, in.Source.Has.Policies)
 	return s, nil
+}
+
+// incomplete names the vhosts that could not be read. Their queues may be most of the broker's.
+func incomplete(unreadable map[string]string) error {
+	const mostNamed = 10
+	names := slices.Sorted(maps.Keys(unreadable))
+	return fmt.Errorf("a suggestion needs every vhost, and %s cannot be read: %q (%s); give the user permissions in each",
+		split.Counted(len(names), split.AboutVHosts), names[:min(len(names), mostNamed)], unreadable[names[0]])
 }
 
 // byCount gives the classes similar numbers of queues.

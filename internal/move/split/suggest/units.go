@@ -103,14 +103,17 @@ func tiesOf(t *graph, groups []*group) (_ *partition, collectors map[*queue]bool
 	origin := origins(t, groups)
 	for _, f := range t.deadLetters {
 		delays := slices.ContainsFunc(f.from, func(q *queue) bool { return q.expires && !q.consumed() })
-		from := groupsOf(f.from)
+		var tied []*queue
 		for _, q := range f.to {
 			_, private := origin[q]
 			if private || delays || q.deadLetters != nil {
-				p.merge(link{append([]int{q.group}, from...), "dead-lettering"}, len(t.queues))
+				tied = append(tied, q)
 			} else {
 				collectors[q] = true
 			}
+		}
+		if len(tied) > 0 {
+			p.merge(link{groupsOf(slices.Concat(f.from, tied)), "dead-lettering"}, len(t.queues))
 		}
 	}
 	return p, collectors

@@ -1,8 +1,10 @@
 package brokertest
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
+	"time"
 
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker/management"
@@ -18,6 +20,7 @@ func (s *Server) Connector() broker.Connector {
 // the host cannot be reached.
 func Network(route func(host string) *Server, options management.Options) broker.Connector {
 	options.Transport = &network{route: route}
+	options.RetryPause = cmp.Or(options.RetryPause, time.Millisecond)
 	return management.NewConnector(options)
 }
 

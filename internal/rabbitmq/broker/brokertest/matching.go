@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"unicode/utf8"
 
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
@@ -16,6 +17,17 @@ func (s *Server) applyPolicies(name string) {
 	policies, operator := byName(v.policies), byName(v.operator)
 	for _, q := range v.queues {
 		s.apply(v, q, policies, operator)
+	}
+}
+
+// applyChanged is applyPolicies after a change of one policy, which only concerns the queues that it matched or matches.
+func (s *Server) applyChanged(name string, patterns ...string) {
+	v := s.vhosts[name]
+	policies, operator := byName(v.policies), byName(v.operator)
+	for _, q := range v.queues {
+		if slices.ContainsFunc(patterns, func(pattern string) bool { return matches(pattern, q.name) }) {
+			s.apply(v, q, policies, operator)
+		}
 	}
 }
 
@@ -120,19 +132,20 @@ var patterns sync.Map
 
 // matches works on bytes as the broker does: every byte of pattern and name becomes one character.
 func matches(pattern, name string) bool {
+	match, known := patterns.Load(pattern)
+	if !known {
+		match, _ = patterns.LoadOrStore(pattern, compile(pattern))
+	}
+	return match.(func(string) bool)(name)
+}
+
+func compile(pattern string) func(name string) bool {
 	if parts := aheadOfAll.FindStringSubmatch(pattern); parts != nil {
-		return !matches(`\A(?:`+parts[1]+`\z)`, name) && matches(parts[2], name)
+		spared, rest := compile(`\A(?:`+parts[1]+`\z)`), compile(parts[2])
+		return func(name string) bool { return !spared(name) && rest(name) }
 	}
-	compiled, ok := patterns.Load(pattern)
-	if !ok {
-		expression, err := regexp.Compile(bytewise(pattern))
-		if err != nil {
-			expression = nil
-		}
-		compiled, _ = patterns.LoadOrStore(pattern, expression)
-	}
-	expression, _ := compiled.(*regexp.Regexp)
-	return expression != nil && expression.MatchString(bytewise(name))
+	expression, err := regexp.Compile(bytewise(pattern))
+	return func(name string) bool { return err == nil && expression.MatchString(bytewise(name)) }
 }
 
 // aheadOfAll is the one kind of look-ahead that Go's engine can be brought to do: at the first byte, for a whole name.
@@ -140,6 +153,9 @@ var aheadOfAll = regexp.MustCompile(`(?s)^\\A\(\?!(\\Q.*?)\\z\)\(\?s:\.\*\?\)\(\
 
 // bytewise reads a string as Latin-1.
 func bytewise(s string) string {
+	if len(s) == utf8.RuneCountInString(s) && utf8.ValidString(s) {
+		return s
+	}
 	var b strings.Builder
 	for i := 0; i < len(s); i++ {
 		b.WriteRune(rune(s[i]))

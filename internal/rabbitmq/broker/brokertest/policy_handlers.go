@@ -1,6 +1,7 @@
 package brokertest
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -67,11 +68,12 @@ func (s *Server) deletePolicy(r exchange) (reply, *refusal) {
 		return reply{}, refused
 	}
 	policies := v.kindOf(r)
-	if _, ok := policies[r.names[1]]; !ok {
+	deleted, ok := policies[r.names[1]]
+	if !ok {
 		return reply{}, notFound
 	}
 	delete(policies, r.names[1])
-	s.applyPolicies(r.names[0])
+	s.applyChanged(r.names[0], deleted.Pattern)
 	return reply{status: http.StatusNoContent}, nil
 }
 
@@ -91,9 +93,9 @@ func (s *Server) putPolicy(r exchange) (reply, *refusal) {
 		maps.Copy(policy.Definition, s.hosting.AddsToPolicies)
 	}
 	policies := v.kindOf(r)
-	_, existed := policies[policy.Name]
+	previous, existed := policies[policy.Name]
 	policies[policy.Name] = policy
-	s.applyPolicies(policy.VHost)
+	s.applyChanged(policy.VHost, policy.Pattern, cmp.Or(previous.Pattern, policy.Pattern))
 	if existed {
 		return reply{status: http.StatusNoContent}, nil
 	}

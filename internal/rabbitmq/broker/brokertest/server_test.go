@@ -105,7 +105,7 @@ func TestFaults(t *testing.T) {
 		_, err := client.Policies(t.Context(), "/")
 		return broker.KindOf(err)
 	}
-	server.FailNext(2, http.StatusServiceUnavailable)
+	server.FailNext(2, http.StatusInternalServerError)
 	if first, second, third := kind(), kind(), kind(); first != broker.Unavailable || second != broker.Unavailable || third != "" {
 		t.Errorf("FailNext(2) gave %q, %q, %q", first, second, third)
 	}

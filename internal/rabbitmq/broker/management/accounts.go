@@ -31,7 +31,7 @@ func (c *client) WhoAmI(ctx context.Context) (broker.User, error) {
 // Users implements broker.Accounts.
 func (c *client) Users(ctx context.Context) ([]broker.User, error) {
 	var replies []userReply
-	if err := c.get(ctx, "list users", at("users"), nil, &replies); err != nil {
+	if err := c.getList(ctx, "list users", at("users"), nil, &replies); err != nil {
 		return nil, err
 	}
 	users := make([]broker.User, 0, len(replies))
@@ -83,7 +83,7 @@ func (c *client) limits(ctx context.Context, ofUsers ...bool) ([]broker.Limit, e
 			Value json.RawMessage `json:"value"`
 		}
 		what := limitsOf(ofUser)
-		if err := c.get(ctx, "list "+what, at(what), nil, &replies); err != nil {
+		if err := c.getList(ctx, "list "+what, at(what), nil, &replies); err != nil {
 			return nil, err
 		}
 		for _, reply := range replies {

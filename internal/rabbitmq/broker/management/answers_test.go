@@ -7,6 +7,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest"
@@ -27,6 +28,7 @@ func clientOf(t *testing.T, server *brokertest.Server, options management.Option
 
 func clientAt(t *testing.T, address string, options management.Options) broker.Client {
 	t.Helper()
+	options.RetryPause = time.Millisecond
 	client, err := management.NewConnector(options).Connect(broker.Target{Key: "test", URL: address, Username: "u", Password: "hunter2"})
 	if err != nil {
 		t.Fatal(err)

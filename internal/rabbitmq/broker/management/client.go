@@ -1,20 +1,11 @@
 package management
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
-	"encoding/json"
-	"errors"
-	"fmt"
-	"io"
 	"maps"
-	"net"
 	"net/http"
 	"net/url"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -41,6 +32,8 @@ type client struct {
 	additions sync.Map
 	// uncounted is when the broker last reported a running queue without its length (messages.go).
 	uncounted atomic.Pointer[time.Time]
+	// down: the last read failed in spite of its retries (patience.go).
+	down atomic.Bool
 }
 
 type login struct{ username, password string }
@@ -55,6 +48,10 @@ type call struct {
 	header http.Header
 	// long: the broker answers only after work that grows with the number of queues.
 	long bool
+	// list: the answer is quick as a rule, but can be as slow as a long one on an overloaded broker.
+	list bool
+	// into gets the JSON of a 2xx answer, instead of answer.body.
+	into any
 	// whole: the broker stops in the middle when the caller goes away, and a caller that is told to end waits for its answer.
 	whole bool
 	// silent: the broker has nothing to say in JSON and refuses who asks for that (406).
@@ -77,6 +74,8 @@ type answer struct {
 	routed bool
 }
 
+func (a answer) succeeded() bool { return a.status >= 200 && a.status < 300 }
+
 // do sends one call and gives the body of a 2xx answer; anything else is a *broker.Error.
 func (c *client) do(ctx context.Context, request call) ([]byte, error) {
 	got, err := c.ask(ctx, request)
@@ -95,7 +94,7 @@ func (c *client) ask(ctx context.Context, request call) (answer, error) {
 	if err != nil {
 		return answer{}, err
 	}
-	if got.status >= 200 && got.status < 300 {
+	if got.succeeded() {
 		return got, nil
 	}
 	return answer{}, c.doubtEscapingAfter(ctx, request, failure(request.op, got))
@@ -106,29 +105,16 @@ func (c *client) get(ctx context.Context, op string, p path, query url.Values, o
 	return c.read(ctx, call{op: op, path: p, query: query}, out)
 }
 
-// read sends a call as a GET, and decodes the answer into out.
-func (c *client) read(ctx context.Context, what call, out any) error {
-	what.method = http.MethodGet
-	body, err := c.do(ctx, what)
-	if err != nil {
-		return err
-	}
-	return decode(what.op, body, out)
+// getList is get for a list of objects that an overloaded broker may be slow with.
+func (c *client) getList(ctx context.Context, op string, p path, query url.Values, out any) error {
+	return c.read(ctx, call{op: op, path: p, query: query, list: true}, out)
 }
 
-// decode keeps numbers as they were written. An answer of another shape came from something else than the broker,
-// or from another object than the one asked about.
-func decode(op string, body []byte, out any) error {
-	limits := broker.JSONLimits{Bytes: int64(len(body)), Elements: broker.MaxElements} // exchange has limited the length
-	if _, err := limits.Check(bytes.NewReader(body)); err != nil {
-		return &broker.Error{Kind: broker.Unavailable, Op: op, Reason: "the response is " + err.Error(), Err: err}
-	}
-	decoder := json.NewDecoder(bytes.NewReader(body))
-	decoder.UseNumber()
-	if err := decoder.Decode(out); err != nil {
-		return &broker.Error{Kind: broker.Unavailable, Op: op, Reason: "invalid response: " + err.Error(), Err: err}
-	}
-	return nil
+// read sends a call as a GET, and decodes the answer into out.
+func (c *client) read(ctx context.Context, what call, out any) error {
+	what.method, what.into = http.MethodGet, out
+	_, err := c.do(ctx, what)
+	return err
 }
 
 // send makes one HTTP request with its own time limit. Only a missing or unusable answer is an error here.
@@ -136,9 +122,9 @@ func (c *client) send(ctx context.Context, what call, address *url.URL) (answer,
 	if err := c.silence.before(what.op, time.Now()); err != nil {
 		return answer{}, err
 	}
-	got, err := c.sendAnyway(ctx, what, address)
+	got, err := c.sendRetrying(ctx, what, address)
 	if err == nil && got.status == http.StatusUnauthorized && c.renew() {
-		got, err = c.sendAnyway(ctx, what, address)
+		got, err = c.sendRetrying(ctx, what, address)
 	}
 	if what.writes() {
 		result := cmp.Or(http.StatusText(got.status), "Failed")
@@ -179,14 +165,7 @@ func (c *client) sendOnce(ctx context.Context, what call, address *url.URL) (ans
 			return answer{}, &broker.Error{Kind: broker.Unavailable, Op: what.op, Reason: err.Error(), Err: err}
 		}
 	}
-	limit := c.options.CallTimeout
-	if what.long {
-		limit = c.options.ListTimeout
-	}
-	if what.whole {
-		ctx = context.WithoutCancel(ctx)
-	}
-	ctx, cancel := context.WithTimeout(ctx, limit)
+	ctx, cancel := c.limited(ctx, what)
 	defer cancel()
 	request, err := newRequest(ctx, what.method, address, what.body)
 	if err != nil {
@@ -200,90 +179,7 @@ func (c *client) sendOnce(ctx context.Context, what call, address *url.URL) (ans
 	request.SetBasicAuth(as.username, as.password)
 	c.options.OnRequest(what.method, c.target.Key)
 	c.pool.beforeUse()
-	got, err := exchange(c.pool.http, what.op, request, limit, c.options.MaxResponse)
+	got, err := exchange(c.pool.http, what, request, c.options.MaxResponse)
 	c.pool.afterUse(got.status >= http.StatusInternalServerError)
 	return got, err
-}
-
-func newRequest(ctx context.Context, method string, address *url.URL, body any) (*http.Request, error) {
-	var content io.Reader
-	if body != nil {
-		text, err := json.Marshal(body)
-		if err != nil {
-			return nil, err
-		}
-		content = bytes.NewReader(text)
-	}
-	request, err := http.NewRequestWithContext(ctx, method, "http://broker", content)
-	if err != nil {
-		return nil, err
-	}
-	request.URL, request.Host = address, address.Host
-	request.Header.Set("Accept", "application/json")
-	if body != nil {
-		request.Header.Set("Content-Type", "application/json")
-	}
-	return request, nil
-}
-
-// exchange sends request and reads an answer of at most most bytes. limit is the one that the request's context has.
-func exchange(client *http.Client, op string, request *http.Request, limit time.Duration, most int64) (answer, error) {
-	response, err := client.Do(request)
-	if err != nil {
-		return answer{}, unreachable(op, err, limit)
-	}
-	defer response.Body.Close()
-	body, err := io.ReadAll(io.LimitReader(response.Body, most+1))
-	if err != nil {
-		return answer{}, unreachable(op, err, limit)
-	}
-	if int64(len(body)) > most {
-		return answer{}, &broker.Error{Kind: broker.Unavailable, Op: op,
-			Reason: fmt.Sprintf("the response is larger than %d bytes", most)}
-	}
-	got := answer{status: response.StatusCode, body: body, location: response.Header.Get("Location"), routed: routed(response.Header)}
-	if response.TLS != nil && len(response.TLS.PeerCertificates) > 0 {
-		sum := sha256.Sum256(response.TLS.PeerCertificates[0].Raw)
-		got.served = hex.EncodeToString(sum[:])
-	}
-	return got, nil
-}
-
-// unreachable is the lack of an answer. The cause stays testable (context.DeadlineExceeded and the like).
-func unreachable(op string, err error, limit time.Duration) error {
-	var wrapped *url.Error
-	if errors.As(err, &wrapped) {
-		err = wrapped.Err // without method and URL: op says it in words
-	}
-	reason := strings.TrimSpace(withoutSource(err))
-	switch {
-	case errors.Is(err, context.Canceled):
-		reason = "the request was cancelled"
-	case errors.Is(err, context.DeadlineExceeded):
-		reason = fmt.Sprintf("the request timed out (the limit for one request is %s)", limit)
-	}
-	return &broker.Error{Kind: broker.Unavailable, Op: op, Reason: reason, Err: err, TooSlow: timedOut(err) && !neverConnected(err)}
-}
-
-// neverConnected reports whether a request failed before it could load the broker. A Service without ready pods can drop packets,
-// and its cluster has to be read again as soon as it is back.
-func neverConnected(err error) bool {
-	operation, isNetwork := errors.AsType[*net.OpError](err)
-	return isNetwork && operation.Op == "dial"
-}
-
-// withoutSource is the text of a network error without the port that this side happened to have: the text goes into a
-// condition, and one that differs at every poll would be written at every poll.
-func withoutSource(err error) string {
-	var lookup *net.DNSError
-	var operation *net.OpError
-	switch {
-	case errors.As(err, &lookup) && lookup.IsTimeout:
-		return fmt.Sprintf("lookup %s: the DNS server does not respond", lookup.Name)
-	case errors.As(err, &lookup):
-		return fmt.Sprintf("lookup %s: %s", lookup.Name, lookup.Err)
-	case errors.As(err, &operation) && operation.Addr != nil:
-		return fmt.Sprintf("%s %s: %s", operation.Op, operation.Addr, operation.Err)
-	}
-	return err.Error()
 }

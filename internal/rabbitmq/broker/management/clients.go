@@ -12,7 +12,7 @@ import (
 // GlobalQoS implements broker.Fetcher.
 func (c *client) GlobalQoS(ctx context.Context, vhost string) (map[string]broker.Consumer, error) {
 	op := fmt.Sprintf("list channels of vhost %q", vhost)
-	global, err := c.globalChannels(ctx, call{op: op, path: at("vhosts").named(vhost).and("channels")})
+	global, err := c.globalChannels(ctx, call{op: op, path: at("vhosts").named(vhost).and("channels"), list: true})
 	if err != nil || len(global) == 0 {
 		return nil, err
 	}

@@ -196,9 +196,9 @@ func TestAnswersAreBounded(t *testing.T) {
 		}
 	}))
 	defer server.Close()
-	client := clientAt(t, server.URL, management.Options{MaxResponse: 1 << 16})
+	client := clientAt(t, server.URL, management.Options{MaxResponse: 1 << 20})
 	_, err := client.Overview(t.Context())
-	if broker.KindOf(err) != broker.Unavailable || !strings.Contains(err.Error(), "larger than 65536 bytes") {
+	if broker.KindOf(err) != broker.Unavailable || !strings.Contains(err.Error(), "longer than 1 MiB") {
 		t.Errorf("got %v", err)
 	}
 	if _, err := management.NewConnector(management.Options{MaxResponse: 1 << 16}).Runtime(t.Context(), server.URL, ""); broker.KindOf(err) != broker.Unavailable {
@@ -265,7 +265,7 @@ func TestOnRequestSeesEveryRequest(t *testing.T) {
 
 func TestConcurrentUse(t *testing.T) {
 	server := brokertest.New(t, brokertest.V4)
-	connector := management.NewConnector(management.Options{})
+	connector := management.NewConnector(management.Options{RetryPause: time.Millisecond})
 	var workers sync.WaitGroup
 	for i := range 16 {
 		workers.Add(1)

@@ -17,7 +17,7 @@ func (c *client) VHosts(ctx context.Context) ([]string, error) {
 	var replies []struct {
 		Name string `json:"name"`
 	}
-	if err := c.get(ctx, "list vhosts", at("vhosts"), nil, &replies); err != nil {
+	if err := c.getList(ctx, "list vhosts", at("vhosts"), nil, &replies); err != nil {
 		return nil, err
 	}
 	names := make([]string, 0, len(replies))

@@ -77,7 +77,7 @@ func TestEscapingIsProvedOnce(t *testing.T) {
 func TestEscapingThatCannotBeProvedIsUnavailable(t *testing.T) {
 	server := brokertest.New(t, brokertest.V4)
 	client := clientOf(t, server, management.Options{})
-	server.FailNext(1, http.StatusBadGateway)
+	server.FailNext(1, http.StatusGatewayTimeout)
 	err := client.DeleteVHost(t.Context(), "50%")
 	if broker.KindOf(err) != broker.Unavailable || server.Writes() != 0 {
 		t.Errorf("got %v after %d writes", err, server.Writes())

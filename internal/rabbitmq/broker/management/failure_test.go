@@ -4,6 +4,7 @@ import (
 	"net"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
@@ -75,7 +76,7 @@ func TestNetworkErrorsReadTheSameEachTime(t *testing.T) {
 	t.Cleanup(func() { _ = listener.Close() })
 	texts := map[string]bool{}
 	for range 5 {
-		api, err := NewConnector(Options{}).Connect(broker.Target{Key: "reset", URL: "http://" + listener.Addr().String()})
+		api, err := NewConnector(Options{RetryPause: time.Millisecond}).Connect(broker.Target{Key: "reset", URL: "http://" + listener.Addr().String()})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -21,7 +21,7 @@ func (c *client) DescribedVHosts(ctx context.Context) ([]broker.VHost, error) {
 		Description json.RawMessage `json:"description"`
 		Tags        json.RawMessage `json:"tags"`
 	}
-	if err := c.get(ctx, "list vhosts", at("vhosts"), nil, &replies); err != nil {
+	if err := c.getList(ctx, "list vhosts", at("vhosts"), nil, &replies); err != nil {
 		return nil, err
 	}
 	vhosts := make([]broker.VHost, 0, len(replies))

@@ -91,7 +91,7 @@ func names(queues []broker.Queue) []string {
 
 func TestAListingBeyondTheLimitIsAnError(t *testing.T) {
 	server := filled(t, brokertest.V4, "v", 50)
-	queues, err := clientOf(t, server, management.Options{PageSize: 10, MaxResponse: 6000}).Queues(t.Context(), "v", broker.WithoutCounts)
+	queues, err := clientOf(t, server, management.Options{PageSize: 2, MaxResponse: 1500}).Queues(t.Context(), "v", broker.WithoutCounts)
 	if broker.KindOf(err) != broker.Unavailable || queues != nil {
 		t.Errorf("got %d queues, %v", len(queues), err)
 	}

@@ -35,11 +35,11 @@ func (c *client) Logins(ctx context.Context) (map[string]broker.Login, error) {
 func (c *client) AllPermissions(ctx context.Context) (map[string]broker.Login, error) {
 	logins := map[string]broker.Login{}
 	var permissions []rabbithole.PermissionInfo
-	if err := c.get(ctx, "list permissions", at("permissions"), nil, &permissions); err != nil {
+	if err := c.getList(ctx, "list permissions", at("permissions"), nil, &permissions); err != nil {
 		return nil, err
 	}
 	var topics []rabbithole.TopicPermissionInfo
-	if err := c.get(ctx, "list topic permissions", at("topic-permissions"), nil, &topics); err != nil {
+	if err := c.getList(ctx, "list topic permissions", at("topic-permissions"), nil, &topics); err != nil {
 		return nil, err
 	}
 	for _, p := range permissions {
@@ -64,7 +64,7 @@ func (c *client) bareLogins(ctx context.Context) (map[string]broker.Login, error
 		Hashing json.RawMessage `json:"hashing_algorithm"`
 		Limits  json.RawMessage `json:"limits"`
 	}
-	if err := c.get(ctx, op, at("users"), nil, &replies); err != nil {
+	if err := c.getList(ctx, op, at("users"), nil, &replies); err != nil {
 		return nil, err
 	}
 	logins := make(map[string]broker.Login, len(replies))

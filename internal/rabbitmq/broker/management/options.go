@@ -12,9 +12,12 @@ import (
 type Options struct {
 	// CallTimeout bounds one HTTP request with its answer; 0 means 10 s.
 	CallTimeout time.Duration
-	// ListTimeout bounds a whole listing with all its pages, and the deletion of a vhost; 0 means six times CallTimeout, and at least 60 s.
+	// ListTimeout bounds the request for a list, and a slow write such as the deletion of a vhost; 0 means six times CallTimeout, and at
+	// least Patience.
 	ListTimeout time.Duration
-	// MaxResponse bounds the body of one answer in bytes; 0 means 32 MiB. A page of 500 queues is under 1 MiB.
+	// RetryPause is the pause before the first retry of a read; 0 means 250 ms.
+	RetryPause time.Duration
+	// MaxResponse bounds the body of one answer in bytes; 0 means 32 MiB. A list may be four times as large. A page of 500 queues is under 1 MiB.
 	MaxResponse int64
 	// PageSize is the number of queues per page; 0 means 500, the most that the broker serves.
 	PageSize int
@@ -39,12 +42,25 @@ type Options struct {
 
 const maxPageSize = 500
 
+// Patience is how long every command and the operator wait for a list.
+const Patience = 2 * time.Minute
+
+// ForCommand returns the options for a command. Unlike the operator, it has no other broker to attend to, so each request gets the time of
+// a list.
+func ForCommand(o Options) Options {
+	o.CallTimeout, o.ListTimeout = Patience, Patience
+	return o
+}
+
 func (o Options) withDefaults() Options {
 	if o.CallTimeout <= 0 {
 		o.CallTimeout = 10 * time.Second
 	}
 	if o.ListTimeout <= 0 {
-		o.ListTimeout = max(time.Minute, 6*o.CallTimeout)
+		o.ListTimeout = max(Patience, 6*o.CallTimeout)
+	}
+	if o.RetryPause <= 0 {
+		o.RetryPause = 250 * time.Millisecond
 	}
 	if o.MaxResponse <= 0 {
 		o.MaxResponse = 32 << 20

@@ -50,6 +50,7 @@ func readPage[T any](ctx context.Context, c *client, what call, number, limit in
 	op, size, query := what.op, c.options.PageSize, what.query
 	what.query = url.Values{"page": {strconv.Itoa(number)}, "page_size": {strconv.Itoa(size)}}
 	maps.Copy(what.query, query)
+	what.list = true
 	switch err := c.read(ctx, what, &p); {
 	case err != nil:
 		return p, err

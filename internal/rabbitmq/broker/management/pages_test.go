@@ -21,7 +21,7 @@ func TestStatisticsTolerateAListThatChanges(t *testing.T) {
 	}{
 		"a queue moves to the next page": {func(s *brokertest.Server) { s.AddQueue(broker.Queue{VHost: "v", Name: "aaa"}) }, 11, ""},
 		"the next page is gone":          {func(s *brokertest.Server) { s.RemoveQueue("v", "q00010") }, 10, ""},
-		"the next page fails":            {func(s *brokertest.Server) { s.FailNext(1, http.StatusBadGateway) }, 10, broker.Unavailable},
+		"the next page fails":            {func(s *brokertest.Server) { s.FailNext(1, http.StatusGatewayTimeout) }, 10, broker.Unavailable},
 	} {
 		server := filled(t, brokertest.V4, "v", 11)
 		onPage(server, 2, 1, func() { c.change(server) })

@@ -12,7 +12,7 @@ func (c *client) GlobalParameters(ctx context.Context) (map[string]any, error) {
 		Name  string `json:"name"`
 		Value any    `json:"value"`
 	}
-	if err := c.get(ctx, "list global parameters", at("global-parameters"), nil, &replies); err != nil {
+	if err := c.getList(ctx, "list global parameters", at("global-parameters"), nil, &replies); err != nil {
 		return nil, err
 	}
 	out := make(map[string]any, len(replies))

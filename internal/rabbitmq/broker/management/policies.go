@@ -39,7 +39,7 @@ func (c *client) Policies(ctx context.Context, vhost string) ([]broker.Policy, e
 func (c *client) policiesOf(ctx context.Context, word, vhost string) ([]broker.Policy, error) {
 	op := fmt.Sprintf("list %s of vhost %q", word, vhost)
 	var replies []policyReply
-	if err := c.get(ctx, op, at(word).named(vhost), nil, &replies); err != nil {
+	if err := c.getList(ctx, op, at(word).named(vhost), nil, &replies); err != nil {
 		return nil, err
 	}
 	if err := allIn(op, vhost, replies); err != nil {

@@ -18,7 +18,8 @@ func withTotals() url.Values {
 
 // Queues implements broker.QueueReader.
 func (c *client) Queues(ctx context.Context, vhost string, options ...broker.ListOption) ([]broker.Queue, error) {
-	ctx, cancel := context.WithTimeout(ctx, c.options.ListTimeout)
+	const lists = 4 // of the queues, their policies, their totals and their statistics
+	ctx, cancel := within(ctx, lists*c.options.ListTimeout)
 	defer cancel()
 	op := listOp(vhost)
 	replies, err := c.listing(ctx, op, vhost, url.Values{"disable_stats": {"true"}})

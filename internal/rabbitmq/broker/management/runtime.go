@@ -57,7 +57,7 @@ func (c *connector) scrapePage(ctx context.Context, through *pool, op, address, 
 	if err != nil || base.Host == "" || (base.Scheme != "http" && base.Scheme != "https") || base.User != nil {
 		return answer{}, refused(op, "the address must be http://HOST:PORT or https://HOST:PORT")
 	}
-	ctx, cancel := context.WithTimeout(ctx, c.options.CallTimeout)
+	ctx, cancel := within(ctx, c.options.CallTimeout)
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://node/", nil)
 	if err != nil {
@@ -70,7 +70,7 @@ func (c *connector) scrapePage(ctx context.Context, through *pool, op, address, 
 		request.Header.Set("Accept-Encoding", "identity")
 	}
 	c.options.OnRequest(http.MethodGet, "")
-	got, err := exchange(through.http, op, request, c.options.CallTimeout, c.options.MaxResponse)
+	got, err := exchange(through.http, call{op: op}, request, c.options.MaxResponse)
 	if err != nil {
 		return answer{}, err
 	}

@@ -26,7 +26,7 @@ const shovelColumns = "vhost,name,state,reason,timestamp"
 func (c *client) RunningShovels(ctx context.Context, vhost string) ([]broker.ShovelRun, error) {
 	var replies []shovelReply
 	op := fmt.Sprintf("list running shovels of vhost %q", vhost)
-	if err := c.get(ctx, op, at("shovels").named(vhost), columns(shovelColumns), &replies); err != nil {
+	if err := c.getList(ctx, op, at("shovels").named(vhost), columns(shovelColumns), &replies); err != nil {
 		return nil, err
 	}
 	if err := allIn(op, vhost, replies); err != nil {

@@ -6,7 +6,6 @@ import (
 	"net"
 	"os"
 	"testing"
-	"time"
 
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
@@ -17,7 +16,7 @@ func TestOnlyABrokerThatGotTheRequestIsTooSlow(t *testing.T) {
 		&net.OpError{Op: "read", Err: os.ErrDeadlineExceeded}: true,
 		&net.OpError{Op: "dial", Err: os.ErrDeadlineExceeded}: false,
 	} {
-		failure, _ := errors.AsType[*broker.Error](unreachable("read the overview", cause, time.Second))
+		failure, _ := errors.AsType[*broker.Error](unreachable(t.Context(), "read the overview", cause))
 		if failure.TooSlow != want {
 			t.Errorf("%v: TooSlow is %t, want %t", cause, failure.TooSlow, want)
 		}

@@ -13,18 +13,20 @@ import (
 // missingDeadLetterQueue names a queue whose dead letters reach a QueuePolicy's queue at its home, and would be dropped on its target.
 // The split copies the policy, but only the QueuePolicy creates the dead-letter queue there.
 func missingDeadLetterQueue(c *snapshot.Class) string {
-	all := routers{}
+	all, checked := routers{}, topology.Visited{}
 	for _, q := range c.Queues {
 		to := q.Target()
 		if q.AtHome() == nil || q.On(to) == nil {
 			continue
 		}
 
+		if all.deadLetterQueues(q, to) != nil {
+			continue
+		}
+
 		name, _ := policy.OriginalOf(q.Home.BasePolicy(snapshot.Ordinary, q.AtHome()).Name)
-		for _, receiver := range all.deadLetterQueues(q, q.Home) {
-			queue := q.Home.Queue(receiver)
-			ofQueuePolicy := queue != nil && ownership.OfQueue(queue) == ownership.QueuePolicy
-			if ofQueuePolicy && len(all.deadLetterQueues(q, to)) == 0 {
+		for receiver := range checked.Queues(all.deadLetterQueues(q, q.Home)) {
+			if queue := q.Home.Queue(receiver); queue != nil && ownership.OfQueue(queue) == ownership.QueuePolicy {
 				return fmt.Sprintf("a dead-letter queue for %s on %s, like %s on %s. If this lasts, check the QueuePolicy of policy %q, "+
 					"or create one with deadLetter for %s", q, to.Name, receiver, q.Home.Name, name, to.Name)
 			}
@@ -51,7 +53,7 @@ func definitionAtHome(q *snapshot.Queue, s *snapshot.Site) map[string]any {
 type routers map[*snapshot.Site]*topology.Router
 
 // deadLetterQueues returns the queues that may get the dead letters of a queue while a site is its home.
-func (r routers) deadLetterQueues(q *snapshot.Queue, s *snapshot.Site) []string {
+func (r routers) deadLetterQueues(q *snapshot.Queue, s *snapshot.Site) *topology.Reach {
 	listed := q.On(s)
 	settings := broker.WithArguments(listed.Type, listed.Arguments, definitionAtHome(q, s))
 	exchange, deadLetters := settings["dead-letter-exchange"].(string)
@@ -66,6 +68,5 @@ func (r routers) deadLetterQueues(q *snapshot.Queue, s *snapshot.Site) []string 
 	if r[s] == nil {
 		r[s] = topology.NewRouter(*s.Vhost)
 	}
-	sure, maybe := r[s].Routes(exchange, key)
-	return append(sure, maybe...)
+	return r[s].Possible(exchange, key)
 }

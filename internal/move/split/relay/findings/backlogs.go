@@ -2,13 +2,13 @@ package findings
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 	"github.com/warren-mq/warren/internal/move/split/relay/traffic"
 	"github.com/warren-mq/warren/internal/rabbitmq/symptoms"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
 const (
@@ -52,8 +52,12 @@ func (r *Result) watchBacklogs(snap *snapshot.Snapshot, v *snapshot.VHost, previ
 	}
 
 	deadLetters := v.DeadLetters()
+	consumedOn := map[*snapshot.Site]func(*topology.Reach) bool{}
 	for _, q := range overdue {
-		if needsConsumer(q, deadLetters) {
+		if consumedOn[q.Home] == nil {
+			consumedOn[q.Home] = topology.Any(q.Home.Consumed)
+		}
+		if needsConsumer(q, deadLetters, consumedOn[q.Home]) {
 			r.Unconsumed = append(r.Unconsumed, fmt.Sprintf("%s has a backlog and no consumer on %s: point its consumers and its autoscaler at %s",
 				q, q.Home.Name, snap.AddressOf(q)))
 		}
@@ -67,7 +71,7 @@ func waitsAtHome(q *snapshot.Queue) bool {
 }
 
 // needsConsumer is false for a queue that is named or configured to hold failed or delayed messages.
-func needsConsumer(q *snapshot.Queue, deadLetters snapshot.DeadLetters) bool {
+func needsConsumer(q *snapshot.Queue, deadLetters snapshot.DeadLetters, consumed func(*topology.Reach) bool) bool {
 	if _, expires := snapshot.Setting(q.AtHome(), "message-ttl"); expires || symptoms.NamedToHold(q.Name) {
 		return false
 	}
@@ -75,6 +79,6 @@ func needsConsumer(q *snapshot.Queue, deadLetters snapshot.DeadLetters) bool {
 	// A work queue receives dead letters too, from its retry queue.
 	receivers, passesOn := deadLetters.Reach[q.Name]
 	collects := deadLetters.Receivers[q.Name] && !passesOn
-	delays := slices.ContainsFunc(receivers, q.Home.Consumed)
+	delays := consumed(receivers)
 	return !collects && !delays
 }

@@ -1,8 +1,6 @@
 package snapshot
 
 import (
-	"slices"
-
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
@@ -10,14 +8,8 @@ import (
 // DeadLetters is where the dead letters of a vhost's queues can go.
 type DeadLetters struct {
 	// Reach has the receivers of each queue that has a dead-letter exchange.
-	Reach     map[string][]string
+	Reach     map[string]*topology.Reach
 	Receivers map[string]bool
-}
-
-type deadLetterRoute struct {
-	site          *Site
-	exchange, key string
-	hasKey        bool
 }
 
 // DeadLetters follows the dead-letter route that each queue has at its home.
@@ -45,9 +37,9 @@ func (q *Queue) GetsDeadLettersOn(s *Site) bool {
 
 // deadLettersFrom follows the dead-letter route of one copy of each queue. siteOf returns nil to leave a queue out.
 func (v *VHost) deadLettersFrom(siteOf func(*Queue) *Site) DeadLetters {
-	dead := DeadLetters{Reach: map[string][]string{}, Receivers: map[string]bool{}}
+	dead := DeadLetters{Reach: map[string]*topology.Reach{}, Receivers: map[string]bool{}}
 	routers := map[*Site]*topology.Router{}
-	followed := map[deadLetterRoute][]string{}
+	visited := topology.Visited{}
 
 	for _, q := range v.Queues {
 		s := siteOf(q)
@@ -58,31 +50,22 @@ func (v *VHost) deadLettersFrom(siteOf func(*Queue) *Site) DeadLetters {
 		if !set {
 			continue
 		}
-		route := deadLetterRoute{site: s, exchange: exchange}
-		route.key, route.hasKey = Setting(q.On(s), "dead-letter-routing-key")
-
 		if routers[s] == nil {
 			routers[s] = topology.NewRouter(*s.Vhost)
 		}
-		if _, known := followed[route]; !known {
-			followed[route] = route.receivers(routers[s])
-			for _, name := range followed[route] {
-				dead.Receivers[name] = true
-			}
+
+		// Without a key, the default exchange leads to the empty name, which stands for any queue.
+		key, hasKey := Setting(q.On(s), "dead-letter-routing-key")
+		if hasKey || exchange == "" {
+			dead.Reach[q.Name] = routers[s].Possible(exchange, &key)
+		} else {
+			dead.Reach[q.Name] = routers[s].Possible(exchange, nil)
 		}
-		dead.Reach[q.Name] = followed[route]
+		for name := range visited.Queues(dead.Reach[q.Name]) {
+			dead.Receivers[name] = true
+		}
 	}
 	return dead
-}
-
-func (r deadLetterRoute) receivers(router *topology.Router) []string {
-	switch {
-	case r.exchange == "":
-		return []string{r.key}
-	case r.hasKey:
-		return slices.Concat(router.Routes(r.exchange, &r.key))
-	}
-	return slices.Concat(router.Routes(r.exchange, nil))
 }
 
 // Setting reports whether a queue has a policy key, or the argument for it. The text is empty if its value is a number.

@@ -33,7 +33,7 @@ func (r replyRoutes) forwards(sub subscription) bool {
 	}
 
 	// Only an unroutable message reaches the sieve.
-	return len(r.lasting.Matching(sub.Source, &sub.RoutingKey)) == 0
+	return !r.lasting.Binds(sub.Source, sub.RoutingKey)
 }
 
 // findReplies decides which exchanges carry replies, and with which keys.
