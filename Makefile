@@ -446,6 +446,10 @@ bench-policy: ## Measure the operator with 10,000 QueuePolicies on an API server
 	@$(LOCAL) images
 	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); go run ./test/bench/policy --out $(OUT)/bench/bench-policy.json $(ARGS)
 
+.PHONY: bench-shapes
+bench-shapes: ## Measure every command and reconciler on generated brokers, at a usual size and at ten times that (ARGS="-seed 50 -only advise", "--help")
+	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); go run ./test/bench/shapes --out $(OUT)/bench/bench-shapes.json $(ARGS)
+
 .PHONY: bench-operator
 bench-operator: ## Measure how soon a cluster is Ready on a Kubernetes, and the operator with 300 and 1,000 of them on an API server (ARGS="-objects 300", "--help")
 	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); go run ./test/bench/operator --out $(OUT)/bench/bench-operator.json $(ARGS)

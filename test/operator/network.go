@@ -191,6 +191,17 @@ func (n *Network) Add(c *v1alpha1.WorkloadCluster) error {
 	return nil
 }
 
+// Broker returns the fake that Add has started for a cluster.
+func (n *Network) Broker(c *v1alpha1.WorkloadCluster) (*brokertest.Server, error) {
+	at, err := url.Parse(desired.ManagementURL(c.Namespace, c.Name, false))
+	if err != nil {
+		return nil, err
+	}
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.servers[at.Hostname()], nil
+}
+
 // Hosts are the names of all brokers.
 func (n *Network) Hosts() []string {
 	n.mu.Lock()

@@ -402,10 +402,13 @@ func (o *Operator) Requests(ctx context.Context, methods ...string) (float64, er
 }
 
 // PeakMemory of the program in MiB, as the kernel counts it.
-func (o *Operator) PeakMemory() float64 { return o.memory("VmHWM:") }
+func (o *Operator) PeakMemory() float64 { return PeakMemoryOf(o.command.Process.Pid) }
+
+// PeakMemoryOf a running process in MiB; 0 if it has ended.
+func PeakMemoryOf(pid int) float64 { return memory(pid, "VmHWM:") }
 
 // Memory of the program in MiB now, as the kernel counts it.
-func (o *Operator) Memory() float64 { return o.memory("VmRSS:") }
+func (o *Operator) Memory() float64 { return memory(o.command.Process.Pid, "VmRSS:") }
 
 // CPU time that the program has used.
 func (o *Operator) CPU() time.Duration {
@@ -427,8 +430,8 @@ func (o *Operator) Ended() <-chan struct{} { return o.ended }
 // Began is when the program was started.
 func (o *Operator) Began() time.Time { return o.began }
 
-func (o *Operator) memory(what string) float64 {
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", o.command.Process.Pid))
+func memory(pid int, what string) float64 {
+	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	if err != nil {
 		return 0
 	}
