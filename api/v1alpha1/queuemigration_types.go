@@ -133,7 +133,7 @@ type QueueMigrationSpec struct {
 	Window *MaintenanceWindow `json:"window,omitempty"`
 
 	// SourceRetention is how long source queues are kept after all queues have moved, such as 168h. Then Warren deletes those that are empty
-	// and have no publishers or consumers. This is irreversible, and RabbitMQ drops messages that are still published to them. If unset, all
+	// and have no publishers or consumers. This is irreversible, and the source rejects messages that are still published to them. If unset, all
 	// source queues are kept.
 	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('0s')",message="sourceRetention cannot be negative"
 	// +optional

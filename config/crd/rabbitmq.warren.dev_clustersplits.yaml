@@ -566,9 +566,9 @@ spec:
                   are kept after they have moved, such as 168h. They are always kept
                   until all queues of the plan have moved. Then Warren deletes those
                   that are empty and have no publishers or consumers. This is irreversible,
-                  and RabbitMQ drops messages that are still published to them. If
-                  unset, all source queues are kept. It also applies to a target that
-                  an edit of the classes has replaced.
+                  and the source rejects messages that are still published to them.
+                  If unset, all source queues are kept. It also applies to a target
+                  that an edit of the classes has replaced.
                 type: string
                 x-kubernetes-validations:
                 - message: sourceRetention cannot be negative

@@ -261,8 +261,8 @@ spec:
                 description: SourceRetention is how long source queues are kept after
                   all queues have moved, such as 168h. Then Warren deletes those that
                   are empty and have no publishers or consumers. This is irreversible,
-                  and RabbitMQ drops messages that are still published to them. If
-                  unset, all source queues are kept.
+                  and the source rejects messages that are still published to them.
+                  If unset, all source queues are kept.
                 type: string
                 x-kubernetes-validations:
                 - message: sourceRetention cannot be negative

@@ -36,7 +36,7 @@ var relayMeanings = map[split.Code]meaning{
 
 	split.UsesRelays: {split.AboutClusters, split.Notes, "Every cluster gets all exchanges and a relay for each queue of another cluster, so publishers can " +
 		"connect anywhere. A relayed message arrives with another exchange name, its TTL restarts, and its BCC keys are dropped. A " +
-		"confirm means only that the relay has the message: a full queue does not reject it, and a backlog that arrives at once can " +
+		"confirm means only that the relay has the message: relays reject for a full queue only after a delay, and a backlog that arrives at once can " +
 		"overflow max-length."},
 	split.ConsumersLeaveFirst: {split.AboutQueues, split.Notes, "These queues have a single active consumer, so their class moves only after their consumers " +
 		"have left the source, and consumption pauses for some seconds. Their backlog can arrive after newer messages."},
