@@ -1,6 +1,6 @@
 # Warren's image, for amd64 and arm64. `make verify-image` runs the build stage without Docker.
 #   docker buildx build --platform linux/amd64 --build-arg VERSION=0.2.0 -t warren-mq/warren:0.2.0 .
-FROM --platform=$BUILDPLATFORM golang:1.26 AS build
+FROM --platform=$BUILDPLATFORM golang:1.27 AS build
 WORKDIR /src
 COPY go.work go.mod go.sum *.go ./
 COPY api api

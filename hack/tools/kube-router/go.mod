@@ -1,6 +1,6 @@
 module github.com/warren-mq/warren/hack/tools/kube-router
 
-go 1.26.6
+go 1.27.0
 
 require (
 	github.com/cloudnativelabs/kube-router/v2 v2.1.0

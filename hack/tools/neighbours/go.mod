@@ -1,6 +1,6 @@
 module github.com/warren-mq/warren/hack/tools/neighbours
 
-go 1.26.6
+go 1.27.0
 
 require (
 	github.com/cert-manager/cert-manager v1.21.3

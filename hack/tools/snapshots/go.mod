@@ -1,6 +1,6 @@
 module github.com/warren-mq/warren/hack/tools/snapshots
 
-go 1.26.6
+go 1.27.0
 
 tool github.com/kubernetes-csi/external-snapshotter/v8/cmd/snapshot-controller
 

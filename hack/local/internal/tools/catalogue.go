@@ -58,9 +58,8 @@ var catalogue = map[string]Tool{
 	"snapshot-controller": {
 		Module: "snapshots", Package: "github.com/kubernetes-csi/external-snapshotter/v8/cmd/snapshot-controller", Takes: "about 2 minutes",
 	},
-	"golangci-lint": {
-		Package: "github.com/golangci/golangci-lint/v2/cmd/golangci-lint", Takes: "about 5 minutes", Conda: []string{"golangci-lint=2.12.2"},
-	},
+	// The linter refuses modules of a newer Go than the one that compiled it, so it is never taken prebuilt.
+	"golangci-lint": {Package: "github.com/golangci/golangci-lint/v2/cmd/golangci-lint", Takes: "about 5 minutes"},
 }
 
 // envtest replaces "kube" in the API-server tests, on a machine that has to compile Kubernetes.
