@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"log/slog"
 	"os"
 	"regexp"
 	"slices"
@@ -28,7 +29,7 @@ func alerts(t *testing.T) []rulefmt.Rule {
 		t.Fatal(err)
 	}
 	group := "groups:\n- name: warren\n  rules:\n  " + strings.ReplaceAll(string(text), "\n", "\n  ")
-	read, failures := rulefmt.Parse([]byte(group), false, model.UTF8Validation, promQL)
+	read, failures := rulefmt.Parse([]byte(group), false, model.UTF8Validation, promQL, slog.Default())
 	if len(failures) > 0 || len(read.Groups[0].Rules) == 0 {
 		t.Fatal("the alerts are not what Prometheus reads: ", failures)
 	}

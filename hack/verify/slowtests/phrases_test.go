@@ -29,6 +29,7 @@ var foreign = map[string]string{
 	"kubectl delete":                                  "shell.Command",
 	"rabbitmqctl stop":                                "shell.Command",
 	"To discard its data: kubectl":                    "shell.Command",
+	"## Split without relays":                         "the manual",
 	"- name: admin":                                   "the manual",
 	"kubectl apply":                                   "the manual",
 	"cut off":                                         "test/report",

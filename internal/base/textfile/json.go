@@ -31,7 +31,8 @@ func JSONError(text []byte, err error) error {
 	case errors.Is(err, io.ErrUnexpectedEOF), errors.As(err, &syntax) && syntax.Error() == "unexpected end of JSON input":
 		return fmt.Errorf("it ends too early, at %s", Position(text, int64(len(text))))
 	case syntax != nil:
-		return fmt.Errorf("invalid JSON at %s%s", Position(text, syntax.Offset-1), jsonCause(text, syntax.Offset-1))
+		offset := lastCharacter(text, syntax.Offset)
+		return fmt.Errorf("invalid JSON at %s%s", Position(text, offset), jsonCause(text, offset))
 	case !errors.As(err, &kind):
 		return err
 	case kind.Field == "":
@@ -42,9 +43,15 @@ func JSONError(text []byte, err error) error {
 	return fmt.Errorf("%s has the wrong type at %s", kind.Field, Position(text, kind.Offset-1))
 }
 
+// lastCharacter returns the offset of the character that precedes end. A syntax error reports where the wrong character ends.
+func lastCharacter(text []byte, end int64) int64 {
+	before := text[:min(end, int64(len(text)))]
+	_, size := utf8.DecodeLastRune(before)
+	return int64(len(before) - size)
+}
+
 // jsonCause continues a sentence about a syntax error at offset, if editing or copying commonly causes it.
 func jsonCause(text []byte, offset int64) string {
-	offset = min(max(offset, 0), int64(len(text)))
 	before, rest := bytes.TrimSpace(text[:offset]), text[offset:]
 	closes := bytes.HasPrefix(rest, []byte("]")) || bytes.HasPrefix(rest, []byte("}"))
 
