@@ -75,7 +75,7 @@ func prefetchOne(c *check) {
 	c.report(Finding{
 		Severity: severity, Title: "Busy consumers have a prefetch of 1", Subjects: subjects,
 		Evidence: "Each message costs a round trip to the broker for " + count(len(subjects), "consumer") + ".",
-		Effect:   "A larger prefetch with batched acknowledgements gave 3 to 30 times the throughput in benchmarks with fast handlers.",
+		Effect:   "A larger prefetch with batched acknowledgements gave about 7 times the throughput in a benchmark with fast handlers.",
 		Remedy: Remedy{Text: "Set basic.qos prefetch_count to between 100 and 300. A consumer that handles one message at a time can " +
 			"also acknowledge in batches with multiple=true. With concurrent handlers, that would acknowledge unprocessed messages."},
 	})

@@ -52,7 +52,7 @@ func mirrorAll(c *check) {
 		Severity: Warning, Title: "Queues are mirrored to every node", Subjects: subjects,
 		Evidence: fmt.Sprintf("ha-mode: all applies to %s on a cluster of %s.", count(len(queues), "queue"),
 			count(len(c.After.Nodes), "node")),
-		Effect: "Two copies instead of ha-mode: all gave 2 to 4 times the throughput in benchmarks. " +
+		Effect: "Two copies instead of ha-mode: all gave 1.5 to 3.3 times the throughput in benchmarks on five nodes. " +
 			"The gain depends on the number of nodes.",
 		Remedy: c.mirrorTwice(queues),
 	}
