@@ -44,7 +44,7 @@ func (p *pass) leaveAll(ctx context.Context, clusters []*v1alpha1.WorkloadCluste
 		if !spared {
 			var err error
 			if departure, err = p.remove(ctx, target); err != nil {
-				departure = users.AfterFailure(u, c, err, p.Now())
+				departure = users.AfterFailure(u, c, err)
 			}
 		}
 		kind := corev1.EventTypeNormal

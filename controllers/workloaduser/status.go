@@ -8,7 +8,6 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/kube/status"
-	"github.com/warren-mq/warren/internal/kube/target"
 	"github.com/warren-mq/warren/internal/users"
 )
 
@@ -99,8 +98,7 @@ func (o outcome) status(now time.Time) v1alpha1.WorkloadUserStatus {
 	s.Set(v1alpha1.ConditionInSync, inSync)
 	if !u.DeletionTimestamp.IsZero() {
 		s.Set(v1alpha1.ConditionDeletionBlocked, status.Yes(v1alpha1.ReasonPending, fmt.Sprintf(
-			"%s. To leave the user in the broker, set the annotation %s=true; the operator does that %s after the deletion",
-			inSync.Message, v1alpha1.AnnotationOrphan, target.OrphanAfter)))
+			"%s. To leave the user in the broker, set the annotation %s=true", inSync.Message, v1alpha1.AnnotationOrphan)))
 	}
 	s.Summarize(status.Yes(v1alpha1.ReasonReady, inSync.Message), v1alpha1.ConditionAccepted, v1alpha1.ConditionInSync)
 	return out

@@ -58,7 +58,7 @@ func NextScheduled(f ScheduleFacts) ScheduleDecision {
 		why = problem(v1alpha1.ReasonInvalidSpec, "schedule.cron: %v", err)
 	case !s.Spec.Paused:
 		d.Next, d.Due = times.Next(f.Now.UTC()), times.Next(covered.UTC())
-		d.retain(backups, int(s.Spec.Schedule.Keep))
+		d.retain(f.replaceable(backups), int(s.Spec.Schedule.Keep))
 		if at := lastMissed(s, times.Next, f.Now); !at.IsZero() && why == nil && !slices.ContainsFunc(backups, running) {
 			d.Status.LastScheduledAt, d.Create = &metav1.Time{Time: at}, scheduled(s, at)
 		}
@@ -79,6 +79,17 @@ func (f ScheduleFacts) newestFirst() (out []*v1alpha1.WorkloadBackup) {
 		return cmp.Or(takenAt(b).Compare(takenAt(a)), cmp.Compare(b.Name, a.Name))
 	})
 	return out
+}
+
+// replaceable returns the backups that newer ones can replace. A cluster that was created again without a restore may be empty, so the
+// backups from before its creation may be the only copy of their data.
+func (f ScheduleFacts) replaceable(backups []*v1alpha1.WorkloadBackup) []*v1alpha1.WorkloadBackup {
+	if f.Cluster == nil || f.Cluster.Status.Restore != nil {
+		return backups
+	}
+	return slices.DeleteFunc(slices.Clone(backups), func(b *v1alpha1.WorkloadBackup) bool {
+		return takenAt(b).Before(f.Cluster.CreationTimestamp.Time)
+	})
 }
 
 func takenAt(b *v1alpha1.WorkloadBackup) time.Time {

@@ -60,6 +60,19 @@ func TestOnlyGoodBackupsDisplaceGoodOnes(t *testing.T) {
 	}
 }
 
+func TestBackupsOfARecreatedClusterDoNotDisplaceEarlierOnes(t *testing.T) {
+	f := hourly("ggggg")
+	f.Cluster.CreationTimestamp = metav1.NewTime(noon.Add(-150 * time.Minute))
+	if deleted := NextScheduled(f).Delete; len(deleted) != 1 || deleted[0].Name != "2" {
+		t.Errorf("the schedule deletes %d backups, want only the oldest one of the new cluster", len(deleted))
+	}
+
+	f.Cluster.Status.Restore = &v1alpha1.RestoreStatus{Backup: "3"}
+	if deleted := NextScheduled(f).Delete; len(deleted) != 3 {
+		t.Errorf("after a restore, the schedule deletes %d backups, want 3", len(deleted))
+	}
+}
+
 func TestAScheduleCreatesOneBackupForTheLastMissedTime(t *testing.T) {
 	f := hourly("ug")
 	if d := NextScheduled(f); d.Create != nil || !d.Next.Equal(noon.Add(time.Hour)) || !d.Due.Equal(noon) || d.Status.LatestBackup != "1" {

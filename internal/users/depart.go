@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/kube/target"
 	"github.com/warren-mq/warren/internal/policy"
 )
 
@@ -66,13 +65,11 @@ func Depart(in Input, now time.Time) Departure {
 	return Departure{EventRemoved, "deleted"}
 }
 
-// AfterFailure decides when the broker could not be read or written.
-func AfterFailure(u *v1alpha1.WorkloadUser, c *v1alpha1.WorkloadCluster, failure error, now time.Time) Departure {
-	switch deleted := u.DeletionTimestamp; {
-	case !u.Status.Owns(c):
+// AfterFailure decides when the broker could not be read or written. The wait has no limit, because a user that is left behind can
+// still log in.
+func AfterFailure(u *v1alpha1.WorkloadUser, c *v1alpha1.WorkloadCluster, failure error) Departure {
+	if !u.Status.Owns(c) {
 		return Departure{EventKept, "no ownership is recorded"}
-	case !deleted.IsZero() && now.Sub(deleted.Time) >= target.OrphanAfter:
-		return Departure{policy.EventOrphaned, "left behind after " + target.OrphanAfter.String() + ": " + failure.Error()}
 	}
 	return Departure{Why: "the user cannot be deleted: " + failure.Error()}
 }

@@ -15,7 +15,6 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/kube/status"
-	"github.com/warren-mq/warren/internal/kube/target"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
@@ -257,7 +256,7 @@ func TestDeparture(t *testing.T) {
 		"successor has recorded":      {edits: []edit{recorded, deleted, rival("team", record)}, want: EventKept},
 		"rival in another namespace":  {edits: []edit{recorded, deleted, rival("other")}, want: EventRemoved},
 		"unreachable":                 {edits: []edit{recorded, deleted}, failure: true, want: waits},
-		"unreachable for long":        {edits: []edit{recorded, deleted}, failure: true, after: target.OrphanAfter, want: policy.EventOrphaned},
+		"unreachable for long":        {edits: []edit{recorded, deleted}, failure: true, after: 1000 * time.Hour, want: waits},
 		"unreachable, never owned":    {edits: []edit{deleted}, failure: true, want: EventKept},
 		"unreachable after revoking":  {edits: []edit{recorded, revoked}, failure: true, after: time.Hour, want: waits},
 	} {
@@ -268,7 +267,7 @@ func TestDeparture(t *testing.T) {
 			got.Event = stays
 		case spared:
 		case c.failure:
-			got = AfterFailure(in.Object, in.Cluster, errors.New("unreachable"), now)
+			got = AfterFailure(in.Object, in.Cluster, errors.New("unreachable"))
 		default:
 			got = Depart(in, now)
 		}

@@ -72,6 +72,11 @@ func SameBackup(a, b *corev1.Secret) bool {
 func SurplusBackups(c *v1alpha1.WorkloadCluster, backups []*corev1.Secret, named map[string]bool) []object.Object {
 	var out []object.Object
 	sorted := slices.SortedFunc(slices.Values(backups), func(a, b *corev1.Secret) int { return strings.Compare(a.Name, b.Name) })
+	// A cluster that was created again may be empty, so its backups do not replace those from before its creation.
+	sorted = slices.DeleteFunc(sorted, func(backup *corev1.Secret) bool {
+		isStored := !backup.CreationTimestamp.IsZero()
+		return isStored && backup.CreationTimestamp.Before(&c.CreationTimestamp)
+	})
 	for _, backup := range sorted[:max(0, len(sorted)-int(c.Spec.DefinitionsBackup.Keep))] {
 		if !named[backup.Name] && taken(c, backup) == "" {
 			out = append(out, backup)

@@ -89,4 +89,12 @@ func TestSurplusBackups(t *testing.T) {
 	if got := SurplusBackups(c, backups[:1], nil); len(got) > 0 {
 		t.Errorf("%v of one", got)
 	}
+
+	c.CreationTimestamp = metav1.Date(2026, 12, 3, 0, 0, 0, 0, time.UTC)
+	for i, backup := range backups {
+		backup.CreationTimestamp = metav1.Date(2026, 12, 5-i, 2, 0, 0, 0, time.UTC)
+	}
+	if got := SurplusBackups(c, backups, nil); len(got) != 1 || got[0].GetName() != "runtime-definitions-20261203-020000" {
+		t.Errorf("%d backups are surplus, want only the oldest one of the recreated cluster", len(got))
+	}
 }
