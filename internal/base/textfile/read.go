@@ -58,15 +58,40 @@ func read(source io.Reader, limit MaxBytes) ([]byte, error) {
 }
 
 func readAll(source io.Reader, limit MaxBytes) ([]byte, error) {
-	var raw bytes.Buffer
-	if file, is := source.(fs.File); is {
-		if info, err := file.Stat(); err == nil && info.Mode().IsRegular() {
-			if info.Size() > int64(limit) {
-				return nil, limit.exceeded()
-			}
-			raw.Grow(int(info.Size()) + bytes.MinRead)
-		}
+	size, isKnown := sizeOf(source)
+	if size > int64(limit) {
+		return nil, limit.exceeded()
 	}
-	_, err := limit.Check(io.TeeReader(source, &raw))
-	return raw.Bytes(), err
+	if isKnown {
+		raw := bytes.NewBuffer(make([]byte, 0, size+bytes.MinRead))
+		_, err := limit.Check(io.TeeReader(source, raw))
+		return raw.Bytes(), err
+	}
+
+	var stream pieces
+	if _, err := limit.Check(io.TeeReader(source, &stream)); err != nil {
+		return nil, err
+	}
+	return bytes.Join(stream, nil), nil
+}
+
+// sizeOf knows the size of a regular file.
+func sizeOf(source io.Reader) (size int64, isKnown bool) {
+	file, isFile := source.(fs.File)
+	if !isFile {
+		return 0, false
+	}
+	info, err := file.Stat()
+	if err != nil || !info.Mode().IsRegular() {
+		return 0, false
+	}
+	return info.Size(), true
+}
+
+// pieces holds a stream until its end. A buffer that grows by copying would take four times the limit to reject a stream.
+type pieces [][]byte
+
+func (p *pieces) Write(piece []byte) (int, error) {
+	*p = append(*p, bytes.Clone(piece))
+	return len(piece), nil
 }

@@ -88,6 +88,20 @@ func TestALargeFileIsRejectedUnread(t *testing.T) {
 	}
 }
 
+func TestALargeStreamIsRejectedWithinItsLimit(t *testing.T) {
+	const limit = 16 << 20
+	stream := bytes.NewReader(make([]byte, 2*limit))
+
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	_, err := Read("-", stream, limit)
+	runtime.ReadMemStats(&after)
+
+	if allocated := after.TotalAlloc - before.TotalAlloc; !errors.Is(err, ErrTooLarge) || allocated > limit+1<<20 {
+		t.Errorf("%v, after allocating %d bytes", err, allocated)
+	}
+}
+
 func TestJSONError(t *testing.T) {
 	for text, want := range map[string]string{
 		"{\n \"ä\": hunter2}":  "invalid JSON at line 2, column 7",
