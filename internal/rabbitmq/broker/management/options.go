@@ -42,13 +42,13 @@ type Options struct {
 
 const maxPageSize = 500
 
-// Patience is how long every command and the operator wait for a list.
+// Patience is the least time for which every command and the operator wait for a list.
 const Patience = 2 * time.Minute
 
-// ForCommand returns the options for a command. Unlike the operator, it has no other broker to attend to, so each request gets the time of
-// a list.
+// ForCommand returns the options for a command. Unlike the operator, it has no other broker to attend to, so it waits longer: a
+// saturated broker can take minutes to list a few thousand queues.
 func ForCommand(o Options) Options {
-	o.CallTimeout, o.ListTimeout = Patience, Patience
+	o.CallTimeout = Patience
 	return o
 }
 

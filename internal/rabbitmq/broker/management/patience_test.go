@@ -45,6 +45,7 @@ func TestAListIsAwaitedWhileTheBrokerResponds(t *testing.T) {
 		"a list that never comes":    {list: time.Hour, failsAfter: management.Patience},
 		"an unresponsive broker":     {list: time.Hour, others: time.Hour, failsAfter: 10 * time.Second},
 		"a command waits for it all": {options: management.ForCommand(management.Options{}), list: 100 * time.Second, others: time.Hour},
+		"a saturated broker":         {options: management.ForCommand(management.Options{}), list: 10 * time.Minute, others: 20 * time.Second},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			client := scripted(func(path string) (time.Duration, int, io.Reader) {
