@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/base/textfile"
 	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/users"
 )
@@ -94,11 +95,8 @@ func (t Tenants) ownersOn(c *v1alpha1.WorkloadCluster) (out owners) {
 }
 
 func (o owners) encode() []byte {
-	var out bytes.Buffer
-	zipper := gzip.NewWriter(&out)
-	_ = json.NewEncoder(zipper).Encode(o) // the API server has stored all of it as JSON, and a buffer does not fail
-	_ = zipper.Close()
-	return out.Bytes()
+	text, _ := json.Marshal(o) // the API server has stored all of it as JSON
+	return textfile.Gzip(text)
 }
 
 func decodeOwners(from io.Reader) (out owners, listed bool) {

@@ -2,7 +2,6 @@ package desired
 
 import (
 	"bytes"
-	"compress/gzip"
 	"errors"
 	"fmt"
 	"slices"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/base/schedule"
+	"github.com/warren-mq/warren/internal/base/textfile"
 	"github.com/warren-mq/warren/internal/kube/object"
 )
 
@@ -34,21 +34,14 @@ var ErrTooLarge = errors.New("the definitions are too large")
 
 // Backup is the Secret for an export of definitions, in the form that definitionsFrom reads.
 func Backup(c *v1alpha1.WorkloadCluster, export []byte, now time.Time) (*corev1.Secret, error) {
-	var packed bytes.Buffer
-	writer := gzip.NewWriter(&packed)
-	if _, err := writer.Write(export); err != nil {
-		return nil, err
-	}
-	if err := writer.Close(); err != nil {
-		return nil, err
-	}
-	if packed.Len() > corev1.MaxSecretSize {
+	packed := textfile.Gzip(export)
+	if len(packed) > corev1.MaxSecretSize {
 		return nil, fmt.Errorf("%w: they are %d KiB compressed, and a Secret holds at most %d KiB. Back them up yourself, for example with rabbitmqctl "+
-			"export_definitions", ErrTooLarge, packed.Len()>>10, corev1.MaxSecretSize>>10)
+			"export_definitions", ErrTooLarge, len(packed)>>10, corev1.MaxSecretSize>>10)
 	}
 	m := keptMeta(Input{Cluster: c}, c.Name+"-definitions-"+now.UTC().Format("20060102-150405"))
 	m.Labels[v1alpha1.LabelBackup] = "definitions"
-	return secret(m, map[string]string{definitionsEntry: packed.String()}), nil
+	return secret(m, map[string]string{definitionsEntry: string(packed)}), nil
 }
 
 // UnlabelBackups removes the instance label that an older operator put on backups: see keptMeta.

@@ -2,14 +2,12 @@
 package record
 
 import (
-	"bytes"
-	"compress/gzip"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"time"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/base/textfile"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
 )
@@ -91,11 +89,11 @@ func (r Record) Len() (n int) {
 
 // Encode returns the Record as compressed JSON. Equal Records give equal bytes.
 func (r Record) Encode() ([]byte, error) {
-	var packed bytes.Buffer
-	writer := gzip.NewWriter(&packed)
-	encodeErr := json.NewEncoder(writer).Encode(r)
-	closeErr := writer.Close()
-	return packed.Bytes(), errors.Join(encodeErr, closeErr)
+	text, err := json.Marshal(r)
+	if err != nil {
+		return nil, err
+	}
+	return textfile.Gzip(text), nil
 }
 
 // Decode reads what Encode wrote.
