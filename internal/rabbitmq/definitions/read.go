@@ -1,11 +1,11 @@
 package definitions
 
 import (
-	"bytes"
 	"encoding/json"
-	"errors"
+	"encoding/json/jsontext"
 	"fmt"
 	"math"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -31,8 +31,12 @@ type wire struct {
 // words are a list, or one text with commas, by version.
 type words []string
 
-// UnmarshalJSON implements json.Unmarshaler.
-func (w *words) UnmarshalJSON(text []byte) error {
+// UnmarshalJSONFrom implements json.UnmarshalerFrom.
+func (w *words) UnmarshalJSONFrom(decoder *jsontext.Decoder) error {
+	text, err := decoder.ReadValue()
+	if err != nil {
+		return err
+	}
 	var list []string
 	if json.Unmarshal(text, &list) == nil {
 		*w = list
@@ -40,7 +44,7 @@ func (w *words) UnmarshalJSON(text []byte) error {
 	}
 	var one string
 	if err := json.Unmarshal(text, &one); err != nil {
-		return withoutOffset(err)
+		return wrongType[words](decoder)
 	}
 	*w = nil
 	for word := range strings.SplitSeq(one, ",") {
@@ -54,24 +58,26 @@ func (w *words) UnmarshalJSON(text []byte) error {
 // table is a JSON object. The broker writes [] for an empty one here and there.
 type table map[string]any
 
-// UnmarshalJSON implements json.Unmarshaler.
-func (t *table) UnmarshalJSON(text []byte) error {
-	if s := string(bytes.TrimSpace(text)); s == "[]" || s == `""` || s == "null" {
+// UnmarshalJSONFrom implements json.UnmarshalerFrom.
+func (t *table) UnmarshalJSONFrom(decoder *jsontext.Decoder) error {
+	text, err := decoder.ReadValue()
+	if err != nil {
+		return err
+	}
+	if s := string(text); s == "[]" || s == `""` || s == "null" {
 		*t = nil
 		return nil
 	}
-	decoded, err := broker.DecodeDefinition(text)
-	*t = decoded
-	return withoutOffset(err)
+	if *t, err = broker.DecodeDefinition(text); err != nil {
+		return wrongType[table](decoder)
+	}
+	return nil
 }
 
-// withoutOffset drops the position of a type error in a nested decoder, which is not a position in the file.
-func withoutOffset(err error) error {
-	if kind := new(json.UnmarshalTypeError); errors.As(err, &kind) {
-		kind.Offset = 0
-		return kind
-	}
-	return err
+// wrongType locates the value that was read last. The error of a nested decoder knows neither its field nor its position in the file.
+func wrongType[T any](decoder *jsontext.Decoder) error {
+	path := slices.Collect(decoder.StackPointer().Tokens())
+	return &json.UnmarshalTypeError{Type: reflect.TypeFor[T](), Field: strings.Join(path, "."), Offset: decoder.InputOffset()}
 }
 
 type wireUser struct {
