@@ -101,6 +101,9 @@ func (h *Histogram) Clone() *Histogram {
 
 // MarshalJSON writes the compressed V2 encoding in base64.
 func (h *Histogram) MarshalJSON() ([]byte, error) {
+	if h != nil && h.encoded != nil {
+		return json.Marshal(string(h.encoded))
+	}
 	counts := h.counts()
 	if counts == nil {
 		return []byte("null"), nil
