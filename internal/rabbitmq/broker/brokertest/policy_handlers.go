@@ -1,7 +1,6 @@
 package brokertest
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -95,10 +94,11 @@ func (s *Server) putPolicy(r exchange) (reply, *refusal) {
 	policies := v.kindOf(r)
 	previous, existed := policies[policy.Name]
 	policies[policy.Name] = policy
-	s.applyChanged(policy.VHost, policy.Pattern, cmp.Or(previous.Pattern, policy.Pattern))
 	if existed {
+		s.applyChanged(policy.VHost, policy.Pattern, previous.Pattern)
 		return reply{status: http.StatusNoContent}, nil
 	}
+	s.applyChanged(policy.VHost, policy.Pattern)
 	return reply{status: http.StatusCreated}, nil
 }
 
