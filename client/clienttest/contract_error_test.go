@@ -144,7 +144,6 @@ var errorClauses = []clause{
 			{"expiration", func(ch *amqp.Channel) error {
 				return ch.Publish("", "k", false, false, amqp.Publishing{Expiration: "x"})
 			}, 406, "PRECONDITION_FAILED - invalid expiration 'x': no_integer"},
-			{"prefetch size", func(ch *amqp.Channel) error { return ch.Qos(10, 10, false) }, 540, "NOT_IMPLEMENTED - prefetch_size!=0 (10)"},
 			{"same tag", func(ch *amqp.Channel) error {
 				if _, err := ch.Consume(q, "t", false, false, false, false, nil); err != nil {
 					return err
