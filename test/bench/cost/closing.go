@@ -86,7 +86,7 @@ func consume(at *end) (closed <-chan *amqp.Error, err error) {
 
 func follow(ctx context.Context, closed <-chan *amqp.Error, to *end) (c consumer) {
 	select {
-	case <-closed:
+	case <-closed: //nolint:errcheck // only the time of the closing is measured, not its reason
 		c.closed = time.Now()
 	case <-ctx.Done():
 	}
