@@ -244,7 +244,20 @@ func (m *mesh) record() relay.Record {
 }
 
 func (w *realSplit) Probe(cluster string, all []simulation.Address) (map[simulation.Address][]string, error) {
-	return w.probe(w.apps[cluster], cluster, all, func(queue string) *tenant { return w.apps[simulation.Home(w.object, queue)] }), nil
+	home := func(queue string) *tenant { return w.apps[simulation.Home(w.object, queue)] }
+	reached := w.probe(w.apps[cluster], cluster, all, home)
+
+	// Federation serves a subscriber on another cluster as soon as its link runs, which a sequence does not wait for. So such a subscriber
+	// may get the one copy that it gets on the untouched broker.
+	for to := range reached {
+		required := w.run.Untouched.Reached(cluster, to)
+		for _, queue := range w.run.Untouched.Reached("", to) {
+			if i := slices.Index(reached[to], queue); i >= 0 && !slices.Contains(required, queue) {
+				reached[to] = slices.Delete(reached[to], i, i+1)
+			}
+		}
+	}
+	return reached, nil
 }
 
 // probe collects messages until those that are expected have arrived, and for two more rounds.
@@ -263,8 +276,11 @@ func (w *realSplit) probe(on *tenant, cluster string, all []simulation.Address, 
 		for _, q := range w.run.Untouched.Queues {
 			for _, d := range home(q.Name).poll(q.Name) {
 				to := sent[d.MessageId]
-				reached[to], expected = append(reached[to], q.Name), expected-1
+				reached[to] = append(reached[to], q.Name)
 				slices.Sort(reached[to])
+				if slices.Contains(w.run.Untouched.Reached(cluster, to), q.Name) {
+					expected--
+				}
 			}
 		}
 		if expected <= 0 {
