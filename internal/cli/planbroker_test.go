@@ -2,6 +2,8 @@ package cli
 
 import (
 	"bytes"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
@@ -31,5 +33,18 @@ func TestASuggestionNamesWhatCouldNotBeRead(t *testing.T) {
 	server.Forbid("shop", true)
 	if err := suggest(); codeOf(err) != 2 || !strings.Contains(err.Error(), `["shop"]`) || out.Len() > 0 {
 		t.Errorf("with a forbidden vhost: %v\n%s", err, &out)
+	}
+}
+
+func TestABrokerThatEndsARequestGetsAdvice(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }))
+	defer server.Close()
+	t.Setenv("WARREN_USERNAME", "admin")
+	t.Setenv("WARREN_PASSWORD", "secret")
+
+	r := planned(t, "--management", server.URL, "--suggest")
+
+	if r.code != 2 || !strings.Contains(r.log, "management.tcp.idle_timeout") {
+		t.Errorf("got %+v", r)
 	}
 }

@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/url"
@@ -84,6 +85,10 @@ func readExport(stdin io.Reader, f planFlags) (planSource, error) {
 // progressInterval is the least time between two lines of progress.
 const progressInterval = 2 * time.Second
 
+// unansweredAdvice names a limit that no client can extend: the management listener closes a connection that has been silent for too long.
+const unansweredAdvice = "the broker did not answer. If it is overloaded, plan from the file of rabbitmqctl export_definitions with --definitions, " +
+	"or raise management.tcp.idle_timeout (management.ssl.idle_timeout with TLS), after which RabbitMQ ends a request: 60 seconds by default"
+
 // readBroker sends only GET requests. It reads what the operator reads, which unlike an export includes no password hashes.
 func readBroker(ctx context.Context, log io.Writer, f planFlags) (planSource, error) {
 	api, err := f.live.connectAlone()
@@ -99,9 +104,14 @@ func readBroker(ctx context.Context, log io.Writer, f planFlags) (planSource, er
 	if err == nil {
 		s.Traffic, err = f.sample.take(ctx, log, api, &s.Source)
 	}
-	if broker.KindOf(err) == broker.Unauthorized {
+
+	unanswered := errors.Is(err, io.EOF) || errors.Is(err, context.DeadlineExceeded)
+	switch {
+	case broker.KindOf(err) == broker.Unauthorized:
 		return s, fmt.Errorf("%s: %w; check the password of user %q, and that it has the administrator tag", s.Name, err, api.username)
-	} else if err != nil {
+	case unanswered:
+		return s, fmt.Errorf("%s: %w; %s", s.Name, err, unansweredAdvice)
+	case err != nil:
 		return s, fmt.Errorf("%s: %w", s.Name, err)
 	}
 	return s, nil
