@@ -171,7 +171,9 @@ func (in inventory) readQueues(ctx context.Context) error {
 
 	var totals, measured map[string][]queueReply
 	if in.parts.Counts {
-		totals, err = byVHost[queueReply](ctx, in, at("queues"), withTotals())
+		totals, err = totalsIfInTime(ctx, func(ctx context.Context) (map[string][]queueReply, error) {
+			return byVHost[queueReply](ctx, in, at("queues"), withTotals())
+		})
 	}
 	if err == nil && needsStatistics {
 		measured, err = byVHost[queueReply](ctx, in, at("queues"), nil)

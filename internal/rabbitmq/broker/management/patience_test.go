@@ -1,6 +1,7 @@
 package management_test
 
 import (
+	"context"
 	"errors"
 	"io"
 	"net/http"
@@ -128,4 +129,36 @@ func TestAListMayBeLargerThanAnyOtherResponse(t *testing.T) {
 	if _, err := client.Consumers(t.Context(), "v"); !errors.Is(err, broker.ErrTooLarge) {
 		t.Errorf("a list beyond the limit: %v", err)
 	}
+}
+
+// saturated is a broker that lists its queue, and never gets to ask it for its length.
+type saturated struct{}
+
+func (saturated) RoundTrip(request *http.Request) (*http.Response, error) {
+	const page = `{"items": [{"vhost": "v", "name": "q", "type": "classic", "policy": null, "effective_policy_definition": {}}],
+		"page_count": 1, "total_count": 1}`
+
+	return scripted(func(string) (time.Duration, int, io.Reader) {
+		if request.URL.Query().Has("enable_queue_totals") {
+			return time.Hour, http.StatusOK, strings.NewReader(page)
+		}
+		return time.Second, http.StatusOK, strings.NewReader(page)
+	}).RoundTrip(request)
+}
+
+func TestLengthsThatComeTooLateAreUnknown(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		client := clientAt(t, "http://broker", management.Options{Transport: saturated{}})
+
+		queues, err := client.Queues(t.Context(), "v")
+		if err != nil || len(queues) != 1 || queues[0].Messages != nil {
+			t.Errorf("got %+v, %v", queues, err)
+		}
+
+		hurried, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+		defer cancel()
+		if _, err := client.Queues(hurried, "v"); !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("the caller's own deadline gave %v", err)
+		}
+	})
 }

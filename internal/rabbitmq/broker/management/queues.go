@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
@@ -14,6 +15,23 @@ import (
 // 200 with the queues it has so far, so this listing may add counts but never decides which queues exist.
 func withTotals() url.Values {
 	return url.Values{"disable_stats": {"true"}, "enable_queue_totals": {"true"}}
+}
+
+// totalsLimit ends the wait for totals before RabbitMQ ends the request, which it does after a minute by default.
+const totalsLimit = 50 * time.Second
+
+// totalsIfInTime returns no totals if the broker takes too long, so that they are unknown like those of queues that it has left out.
+// A saturated broker lists its queues in seconds, and can take minutes to ask each of them.
+func totalsIfInTime[T any](ctx context.Context, read func(context.Context) (map[string]T, error)) (map[string]T, error) {
+	limited, cancel := within(ctx, totalsLimit)
+	defer cancel()
+
+	totals, err := read(limited)
+	onlyTooLate := limited.Err() != nil && ctx.Err() == nil
+	if err != nil && onlyTooLate {
+		return nil, nil
+	}
+	return totals, err
 }
 
 // Queues implements broker.QueueReader.
@@ -57,7 +75,9 @@ func (c *client) addTotals(ctx context.Context, op, vhost string, queues []broke
 	if len(queues) == 0 {
 		return nil
 	}
-	totals, err := c.totals(ctx, op, vhost, len(queues))
+	totals, err := totalsIfInTime(ctx, func(ctx context.Context) (map[string]queueReply, error) {
+		return c.totals(ctx, op, vhost, len(queues))
+	})
 	if err != nil {
 		return err
 	}
