@@ -11,7 +11,7 @@ func (d *decider) report(q *snapshot.Queue, out *effects.List) {
 	if q.Reach == split.LocalCopies && q.Home.Consumed(q.Name) {
 		out.Warn("delay queue %s has consumers, which get only messages of their own cluster", q)
 	}
-	if q.Visiting() {
+	if q.Visiting() && d.uses(q, q.Home) {
 		out.Warn("the messages of %s go to its consumers on %s instead of %s: connect them to %s to save that crossing", q, q.Home.Name,
 			q.Usual.Name, d.snap.AddressOf(q))
 	}

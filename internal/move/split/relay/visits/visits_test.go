@@ -97,6 +97,19 @@ func TestAVisitSurvivesARestartAndIsReported(t *testing.T) {
 	}
 }
 
+func TestAVisitWithoutConsumersNamesNone(t *testing.T) {
+	w := moved(t)
+	consumeOn(w, "b")
+	w.Pass(time.Minute)
+
+	consumeOn(w)
+	w.Pass(visits.Lingers / 2)
+
+	if warnings := strings.Join(w.Last.Warnings, "\n"); homeOf(w) != "b" || strings.Contains(warnings, "go to its consumers") {
+		t.Errorf("the links are %s, and the warnings %q", w.Links(), warnings)
+	}
+}
+
 func TestAConsumerOfOneReadingChangesNoHome(t *testing.T) {
 	w := moved(t)
 	for range 10 {
