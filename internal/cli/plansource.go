@@ -3,7 +3,6 @@ package cli
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net/url"
@@ -100,16 +99,23 @@ func readBroker(ctx context.Context, log io.Writer, f planFlags) (planSource, er
 		return planSource{}, err
 	}
 	s := planSource{Source: split.Source{Name: address.Host}}
-	err = s.read(ctx, log, api)
+	reader := &lenient{Client: api}
+	err = s.read(ctx, log, reader)
 	if err == nil {
 		s.Traffic, err = f.sample.take(ctx, log, api, &s.Source)
 	}
 
-	unanswered := errors.Is(err, io.EOF) || errors.Is(err, context.DeadlineExceeded)
+	// The connections without their consumers would look like applications that consume nothing.
+	if err == nil && reader.clientsUnknown != "" {
+		fmt.Fprintf(log, "Warning: %s, so the applications are unknown.\n", reader.clientsUnknown)
+		s.Consumers = nil
+		s.Clients = &broker.Clients{Unknown: reader.clientsUnknown}
+	}
+
 	switch {
 	case broker.KindOf(err) == broker.Unauthorized:
 		return s, fmt.Errorf("%s: %w; check the password of user %q, and that it has the administrator tag", s.Name, err, api.username)
-	case unanswered:
+	case unanswered(err):
 		return s, fmt.Errorf("%s: %w; %s", s.Name, err, unansweredAdvice)
 	case err != nil:
 		return s, fmt.Errorf("%s: %w", s.Name, err)
@@ -117,8 +123,8 @@ func readBroker(ctx context.Context, log io.Writer, f planFlags) (planSource, er
 	return s, nil
 }
 
-func (s *planSource) read(ctx context.Context, log io.Writer, api broker.Client) error {
-	overview, err := api.Overview(ctx)
+func (s *planSource) read(ctx context.Context, log io.Writer, api *lenient) error {
+	overview, err := api.Client.Overview(ctx)
 	if err != nil {
 		return err
 	}
@@ -126,7 +132,7 @@ func (s *planSource) read(ctx context.Context, log io.Writer, api broker.Client)
 		fmt.Fprintln(log, "Warning: the broker collects no statistics, so its consumers, message sizes and rates are unknown.")
 	}
 	name, reported := s.Name, time.Time{}
-	s.Source, err = clustersplit.ReadSource(ctx, observe.Alone(lenient{api}, time.Now), nil, time.Time{}, func(vhost, of int) {
+	s.Source, err = clustersplit.ReadSource(ctx, observe.Alone(api, time.Now), nil, time.Time{}, func(vhost, of int) {
 		if time.Since(reported) >= progressInterval {
 			fmt.Fprintf(log, "Reading vhost %d of %d from %s\n", vhost, of, printable.Line(name))
 			reported = time.Now()
@@ -134,24 +140,4 @@ func (s *planSource) read(ctx context.Context, log io.Writer, api broker.Client)
 	})
 	s.Name, s.Has.Version = name, overview.RabbitMQVersion
 	return err
-}
-
-// lenient lets a broker be read that the operator would reject, so that its plan can name the version or the user as the blocker.
-type lenient struct{ broker.Client }
-
-// Overview reports the nearest supported version.
-func (a lenient) Overview(ctx context.Context) (broker.Overview, error) {
-	overview, err := a.Client.Overview(ctx)
-	can, _, _ := capabilitiesOf(overview.RabbitMQVersion)
-	overview.RabbitMQVersion = cmp.Or(can.Version, broker.Version{Major: 3, Minor: 10}).String()
-	return overview, err
-}
-
-// Nodes reports none to a user who may not list them.
-func (a lenient) Nodes(ctx context.Context) ([]broker.Node, error) {
-	nodes, err := a.Client.Nodes(ctx)
-	if broker.KindOf(err) == broker.Unauthorized {
-		return nil, nil
-	}
-	return nodes, err
 }

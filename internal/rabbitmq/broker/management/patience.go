@@ -17,16 +17,20 @@ const (
 	retryFactor = 4
 )
 
+// lateFault is the wait after which a fault is the time limit of the broker or of a proxy, which a retry would only meet again.
+const lateFault = 30 * time.Second
+
 // sendRetrying repeats a read that has met a passing fault. Once the retries have not helped, calls fail at once until one succeeds: a
 // thousand policies of a broker that is down must not each wait for them.
 func (c *client) sendRetrying(ctx context.Context, what call, address *url.URL) (answer, error) {
 	pause := c.options.RetryPause
 	for retries := 0; ; retries++ {
+		began := time.Now()
 		got, err := c.sendAnyway(ctx, what, address)
 		if what.method != http.MethodGet {
 			return got, err
 		}
-		if !passingFault(got, err) {
+		if !passingFault(got, err) || time.Since(began) >= lateFault {
 			c.down.Store(false)
 			return got, err
 		}

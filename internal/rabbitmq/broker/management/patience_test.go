@@ -162,3 +162,20 @@ func TestLengthsThatComeTooLateAreUnknown(t *testing.T) {
 		}
 	})
 }
+
+func TestARequestThatTheBrokerEndsLateIsNotRepeated(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var lists atomic.Int64
+		client := scripted(func(path string) (time.Duration, int, io.Reader) {
+			if !strings.HasPrefix(path, "/api/consumers") {
+				return 0, http.StatusOK, strings.NewReader("{}")
+			}
+			lists.Add(1)
+			return time.Minute, http.StatusOK, iotest.ErrReader(io.ErrUnexpectedEOF)
+		}).client(t, management.ForCommand(management.Options{}))
+
+		if _, err := client.Consumers(t.Context(), "v"); err == nil || lists.Load() != 1 {
+			t.Errorf("%v, after %d requests", err, lists.Load())
+		}
+	})
+}
