@@ -68,6 +68,11 @@ func TestTheQueueCommandShowsWhereMessagesWait(t *testing.T) {
 			home.consumers = nil
 			away.consumers = app
 		},
+		"Its home is unknown until its policy is reported on a, b.": func(_, away *oneQueue) { away.queue.Policy = nil },
+		"a home 3 1 (shop) b ? 7": func(home, away *oneQueue) {
+			home.queue.Policy = new("")
+			away.queue.Policy = nil
+		},
 		"No cluster of the split has this queue.": func(home, away *oneQueue) {
 			home.queue = nil
 			away.queue = nil

@@ -36,6 +36,8 @@ type Copy struct {
 	Shovels []broker.ShovelRun
 	// away: the status has the home of its class elsewhere, and idle relays of this vhost have no policy that shows them.
 	away bool
+	// roleUnknown: the broker has not reported its policy yet, and another copy looks like the home too.
+	roleUnknown bool
 }
 
 // QueueOf returns a queue whose copies are yet to be read. vhost may be "" if only one comes into question.
@@ -123,7 +125,22 @@ func membersOf(plan *split.Plan) []string {
 // isHome goes by what the broker reports, and so also holds for a queue that no plan lists.
 func (c Copy) isHome() bool {
 	exists := c.Unreadable == nil && c.Queue != nil
-	return exists && !c.isRelay() && !broker.IsPlaceholder(*c.Queue)
+	return exists && !c.roleUnknown && !c.isRelay() && !broker.IsPlaceholder(*c.Queue)
+}
+
+// withUnknownRoles takes no copy for a second home whose policy is unknown. Only its policy shows that a queue is a relay, and releases
+// before 4.2 report that of a new queue some seconds late.
+func (q Queue) withUnknownRoles() Queue {
+	candidates := slices.DeleteFunc(slices.Clone(q.Copies), func(c Copy) bool { return !c.isHome() })
+	if len(candidates) < 2 {
+		return q
+	}
+
+	q.Copies = slices.Clone(q.Copies)
+	for i, c := range q.Copies {
+		q.Copies[i].roleUnknown = c.isHome() && c.Queue.Policy == nil
+	}
+	return q
 }
 
 func (c Copy) isRelay() bool {
@@ -138,7 +155,7 @@ func (c Copy) isRelay() bool {
 
 func (c Copy) role() string {
 	switch {
-	case c.Unreadable != nil:
+	case c.Unreadable != nil || c.roleUnknown:
 		return "?"
 	case c.Queue == nil:
 		return "absent"
@@ -236,6 +253,7 @@ func (q Queue) clustersWhere(matches func(Copy) bool) string {
 func (q Queue) answer() string {
 	consumed := func(c Copy) bool { return len(c.users()) > 0 }
 	unreadable := q.clustersWhere(func(c Copy) bool { return c.Unreadable != nil })
+	unreported := q.clustersWhere(func(c Copy) bool { return c.roleUnknown })
 	unlinked := q.clustersWhere(func(c Copy) bool {
 		shovel, _ := q.linkOf(c)
 		runs := shovel != nil && relay.Shovel{State: shovel.State}.Runs()
@@ -247,6 +265,8 @@ func (q Queue) answer() string {
 	switch {
 	case q.homes() == "" && unreadable != "":
 		return "Its home is unknown, because " + unreadable + " cannot be read."
+	case q.homes() == "" && unreported != "":
+		return "Its home is unknown until its policy is reported on " + unreported + ". Try again in a few seconds."
 	case !slices.ContainsFunc(q.Copies, func(c Copy) bool { return c.Queue != nil }):
 		return "No cluster of the split has this queue. Check its name and --vhost."
 	case q.homes() == "":
@@ -264,6 +284,7 @@ func (q Queue) answer() string {
 
 // Text writes the queue for a terminal.
 func (q Queue) Text(into io.Writer) error {
+	q = q.withUnknownRoles()
 	out := &bytes.Buffer{}
 	fmt.Fprintf(out, "%s\n\n", printable.Line(q.answer()))
 	table(out, []string{"Queue", q.Name}, []string{"Vhost", q.VHost}, []string{"Class", cmp.Or(q.Class, "none")},
