@@ -62,6 +62,9 @@ func KeptConfig(c *v1alpha1.WorkloadCluster, from string, to Resolved) (out []br
 	}
 	for _, change := range broker.ChangesBetween(origin, to.Capabilities.Version) {
 		line := change.Config
+		if strings.HasPrefix(line.Key, "mqtt.") && !servesMQTT(c) { // the plugin defines these keys
+			continue
+		}
 		if line.Key == broker.KeyMQTTPacketSize {
 			line.Value = mqttPacketSize(c, to, slices.Concat(set, out), line.Value)
 		}
@@ -72,12 +75,15 @@ func KeptConfig(c *v1alpha1.WorkloadCluster, from string, to Resolved) (out []br
 	return out
 }
 
+func servesMQTT(c *v1alpha1.WorkloadCluster) bool {
+	return slices.ContainsFunc(c.Spec.AllPlugins(), func(plugin string) bool { return slices.Contains(withMQTT, plugin) })
+}
+
 // mqttPacketSize lowers a size to max_message_size, above which a node does not start. It is "" if no line is needed, or if that limit is
 // unknown.
 func mqttPacketSize(c *v1alpha1.WorkloadCluster, to Resolved, lines []broker.ConfigLine, wanted string) string {
 	i := slices.IndexFunc(lines, func(line broker.ConfigLine) bool { return line.Key == broker.KeyMessageSize })
-	mqtt := slices.Contains(c.Spec.AllPlugins(), "rabbitmq_mqtt") || slices.Contains(c.Spec.AllPlugins(), "rabbitmq_web_mqtt")
-	if i < 0 || !mqtt || strings.Contains(c.Spec.AdvancedConfig+to.Advanced, broker.KeyMessageSize) {
+	if i < 0 || strings.Contains(c.Spec.AdvancedConfig+to.Advanced, broker.KeyMessageSize) {
 		return ""
 	}
 	limit, err := strconv.ParseInt(lines[i].Value, 10, 64)

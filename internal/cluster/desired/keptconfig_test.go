@@ -1,7 +1,9 @@
 package desired
 
 import (
+	"slices"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -51,5 +53,34 @@ func TestKeptConfig(t *testing.T) {
 		if got := render(KeptConfig(&v1alpha1.WorkloadCluster{Spec: one.spec}, one.from, Resolved{Capabilities: can})); got != one.want {
 			t.Errorf("from %q with %+v it keeps %q", one.from, one.spec, got)
 		}
+	}
+}
+
+func TestSlowMQTTSubscribersKeepTheirMessages(t *testing.T) {
+	kept := broker.ConfigLine{Key: "mqtt.mailbox_soft_limit", Value: "0"}
+	for _, series := range broker.Series()[2:] {
+		version, _ := broker.ParseVersion(series)
+		can, _ := broker.CapabilitiesOf(version)
+		for plugin, want := range map[string]bool{"rabbitmq_mqtt": true, "rabbitmq_web_mqtt": true, "rabbitmq_stomp": false} {
+			c := &v1alpha1.WorkloadCluster{Spec: v1alpha1.WorkloadClusterSpec{Plugins: []string{plugin}}}
+			if got := slices.Contains(KeptConfig(c, "3.11", Resolved{Capabilities: can}), kept); got != want {
+				t.Errorf("%s with %s has the line: %t", series, plugin, got)
+			}
+		}
+	}
+}
+
+func TestALineThatAnotherBuildKeepsWaitsForApproval(t *testing.T) {
+	c := read(t, "minimal", func(c *v1alpha1.WorkloadCluster) {
+		c.UID, c.Generation, c.Spec.Plugins = "one", 1, []string{"rabbitmq_mqtt"}
+	})
+	before := input(t, c)
+	before.Build, before.Kept = "one", KeptConfig(c, "3.12", Resolved{Capabilities: before.Capabilities})
+	after := input(t, c)
+	after.Build, after.Kept = "two", KeptConfig(c, "3.11", Resolved{Capabilities: after.Capabilities})
+
+	update := PlanUpdate(c, Build(after), set(t, Build(before)), false, time.Time{})
+	if update.Pending == "" {
+		t.Errorf("the lines %v do not wait for approval", after.Kept)
 	}
 }

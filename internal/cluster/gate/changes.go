@@ -159,7 +159,8 @@ func (f Upgrade) breaking() (reasons []string) {
 // unchecked are the changes that may break something which the broker did not report, and that the user has not accepted.
 func (f Upgrade) unchecked() (reasons []string) {
 	for _, change := range f.Found.Changes {
-		if change.Breaks && change.Unknown != "" && !slices.Contains(f.Accepted, change.Name) {
+		mayBreak := change.Breaks && !change.KeptByConfig()
+		if mayBreak && change.Unknown != "" && !slices.Contains(f.Accepted, change.Name) {
 			reasons = append(reasons, fmt.Sprintf("%s Warren cannot check what this affects: %s. To upgrade anyway, add %s to the annotation %s",
 				change.Effect, change.Unknown, change.Name, v1alpha1.AnnotationAcceptChanges))
 		}

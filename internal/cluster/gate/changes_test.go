@@ -43,3 +43,35 @@ func TestClientsThatWereNotListedAreUnknown(t *testing.T) {
 		t.Errorf("%+v", found[0])
 	}
 }
+
+func TestASilentLossBlocksAnUpgradeUnlessItIsPrevented(t *testing.T) {
+	speaking := func(protocol string) broker.Clients {
+		client := broker.ClientConnection{User: "shop", Wire: broker.Wire{Protocol: protocol}}
+		return broker.Clients{ByVHost: map[string][]broker.ClientConnection{"/": {client}}}
+	}
+	unknown := broker.Clients{Unknown: "no statistics"}
+	for _, one := range []struct {
+		from, to string
+		clients  broker.Clients
+		accepted []string
+		blocks   bool
+	}{
+		{from: "4.1.3", to: "4.2.5", clients: speaking("AMQP 1-0"), blocks: true},
+		{from: "4.0.5", to: "4.2.5", clients: speaking("AMQP 1-0"), blocks: true},
+		{from: "4.1.3", to: "4.2.5", clients: unknown, blocks: true},
+		{from: "4.1.3", to: "4.2.5", clients: speaking("AMQP 1-0"), accepted: []string{"amqp10-durable"}},
+		{from: "4.1.3", to: "4.2.5", clients: speaking("AMQP 0-9-1")},
+		{from: "3.13.7", to: "4.2.5", clients: speaking("AMQP 1-0")},
+		{from: "3.11.28", to: "3.12.13", clients: speaking("MQTT 3.1.1")},
+		{from: "3.11.28", to: "3.12.13", clients: unknown},
+	} {
+		from, _ := broker.ParseVersion(one.from)
+		to, _ := broker.ParseVersion(one.to)
+		found := FindChanges(broker.ChangesBetween(from, to), Usage{Clients: one.clients})
+		f := Upgrade{Found: &UpgradeFound{Changes: found}, Accepted: one.accepted}
+
+		if reasons := append(f.breaking(), f.unchecked()...); (len(reasons) > 0) != one.blocks {
+			t.Errorf("%+v is blocked by %q", one, reasons)
+		}
+	}
+}

@@ -17,7 +17,11 @@ type Change struct {
 	Config ConfigLine
 	// Breaks: the queues and clients that it affects lose messages or stop working. Any other change depends on what applications do.
 	Breaks bool
+	// Silent: the clients that it breaks still connect, and lose messages without an error.
+	Silent bool
 
+	// oldBehaviourSince is the version that introduced the previous behaviour. Older versions behave like the newer ones.
+	oldBehaviourSince Version
 	// queue and client tell what the change affects. Both are nil if the broker does not report that.
 	queue  func(*Queue) bool
 	client func(Wire) bool
@@ -46,6 +50,9 @@ const (
 	KeyMQTTPacketSize = "mqtt.max_packet_size_authenticated"
 )
 
+// KeyMQTTMailboxLimit is the key of rabbitmq.conf for how far a subscriber with QoS 0 can fall behind. With 0, it loses no message.
+const KeyMQTTMailboxLimit = "mqtt.mailbox_soft_limit"
+
 const (
 	// UnlimitedPolicy is the operator policy that keeps quorum queues without a delivery limit after an upgrade to 4.x.
 	UnlimitedPolicy = "warren-unlimited-deliveries"
@@ -64,7 +71,8 @@ var changes = []Change{
 	{Name: "http-body-size", Since: firstOf(3, 11),
 		Effect: "The management API rejects request bodies above 10 MB, such as large definitions and messages.",
 		Remedy: "Raise management.http.max_body_size if you send larger ones."},
-	{Name: "mqtt-qos0", Since: firstOf(3, 12), client: speaks("MQTT"),
+	{Name: "mqtt-qos0", Since: firstOf(3, 12), Kept: true, Config: ConfigLine{KeyMQTTMailboxLimit, "0"}, Breaks: true, Silent: true,
+		client: speaks("MQTT"),
 		Effect: "An MQTT subscriber with QoS 0 and a clean session gets no queue, and loses messages once it is 200 behind.",
 		Remedy: "Subscribe with QoS 1, or set mqtt.mailbox_soft_limit to 0."},
 	{Name: "tls-client-verification", Since: firstOf(3, 13),
@@ -101,7 +109,8 @@ var changes = []Change{
 	{Name: "mqtt-packet-size", Since: firstOf(4, 1), Kept: true, Config: ConfigLine{KeyMQTTPacketSize, "268435455"}, client: speaks("MQTT"),
 		Effect: "The broker rejects MQTT packets above 16 MiB.",
 		Remedy: "Raise " + KeyMQTTPacketSize + " up to " + KeyMessageSize + " if clients send larger ones."},
-	{Name: "amqp10-durable", Since: firstOf(4, 2), client: speaks("AMQP 1"),
+	// No setting restores the default of 4.0 and 4.1, and the broker does not report which clients rely on it.
+	{Name: "amqp10-durable", Since: firstOf(4, 2), oldBehaviourSince: firstOf(4, 0), Breaks: true, Silent: true, client: speaks("AMQP 1"),
 		Effect: "An AMQP 1.0 message without a header section is not durable, so a classic queue loses it in a restart.",
 		Remedy: "Set durable to true in the header of each message."},
 	{Name: "mandatory-direct-reply", Since: firstOf(4, 2),
@@ -150,9 +159,13 @@ var changes = []Change{
 // ChangesBetween returns the changes after one version, up to and including another.
 func ChangesBetween(from, to Version) []Change {
 	return slices.DeleteFunc(slices.Clone(changes), func(c Change) bool {
-		return from.reaches(c.Since) || !to.reaches(c.Since)
+		hasOldBehaviour := from.reaches(c.oldBehaviourSince) && !from.reaches(c.Since)
+		return !hasOldBehaviour || !to.reaches(c.Since)
 	})
 }
+
+// KeptByConfig reports whether a line of rabbitmq.conf keeps the previous behaviour, whichever queues and clients there are.
+func (c Change) KeptByConfig() bool { return c.Config.Key != "" }
 
 // OfQueues reports whether the queues tell what the change affects.
 func (c Change) OfQueues() bool { return c.queue != nil }

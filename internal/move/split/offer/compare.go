@@ -94,7 +94,7 @@ func (m *Comparison) Gaps(c Client) []Gap {
 	}
 
 	var gaps []Gap
-	for _, gap := range slices.Concat(m.loginGaps(c), m.mechanismGaps(c), m.tlsGaps(c), m.settingGaps(c)) {
+	for _, gap := range slices.Concat(m.loginGaps(c), m.mechanismGaps(c), m.tlsGaps(c), m.settingGaps(c), m.lossGaps(c)) {
 		if !m.accepts(gap.ID) {
 			gap.Weight = m.weightOf(gap)
 			gaps = append(gaps, gap)

@@ -72,7 +72,7 @@ var noticeable = []rule{
 	{"mqtt.message_interceptors.", behaviour, "", "MQTT"},
 	{"mqtt.max_session_expiry_interval_seconds", behaviour, "86400", "MQTT"},
 	{"mqtt.subscription_ttl", behaviour, "86400000", "MQTT"},
-	{"mqtt.mailbox_soft_limit", limit, "200", "MQTT"},
+	{broker.KeyMQTTMailboxLimit, limit, "200", "MQTT"},
 	{"mqtt.max_packet_size_unauthenticated", limit, "65536", "MQTT"},
 	{broker.KeyMQTTPacketSize, mild, "", "MQTT"},
 	{"mqtt.durable_queue_type", mild, "classic", "MQTT"},

@@ -96,6 +96,10 @@ func (o *Offer) Inherit(from *Offer, messageSize int64) (*Offer, []broker.Config
 			lines = append(lines, line)
 		}
 	}
+	for _, line := range heir.linesAgainstLosses(from) {
+		heir.Config[line.Key] = Setting{Value: line.Value}
+		lines = append(lines, line)
+	}
 	return &heir, lines
 }
 

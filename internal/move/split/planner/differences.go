@@ -21,8 +21,8 @@ func init() {
 	meanings[split.LoginRejected] = meaning{differences, split.Blocks, "These applications could not log in to their target." + howToFix}
 	meanings[split.TLSDiffers] = meaning{differences, split.Blocks, "These applications may fail to connect to their target, whose TLS differs from " +
 		"that of the source." + howToFix}
-	meanings[split.SettingDiffers] = meaning{differences, split.Blocks, "These applications may rely on a setting of the source that their target " +
-		"lacks." + howToFix}
+	meanings[split.SettingDiffers] = meaning{differences, split.Blocks, "These applications may rely on a setting or behaviour of the source that their " +
+		"target lacks." + howToFix}
 
 	meanings[split.CutoverWaits] = meaning{differences, split.Notes, "These applications lack something on their target, so their class does not " +
 		"switch while they are connected." + howToFix}

@@ -27,10 +27,11 @@ func init() {
 	}
 }
 
-// changesOfAMove leaves out the delivery limit, which a move keeps, and the changes that no queue or client can be named for.
+// changesOfAMove leaves out the delivery limit, which a move keeps, and the changes that no queue or client can be named for. It also
+// leaves out silent losses: compareOffers prevents or blocks those.
 func changesOfAMove(from, to broker.Version) []broker.Change {
 	return slices.DeleteFunc(broker.ChangesBetween(from, to), func(c broker.Change) bool {
-		return c.Name == broker.ChangeDeliveryLimit || (!c.OfQueues() && !ofClients(c))
+		return c.Name == broker.ChangeDeliveryLimit || c.Silent || (!c.OfQueues() && !ofClients(c))
 	})
 }
 

@@ -36,3 +36,11 @@ func TestAConsumerInAVHostThatMovesWholeHasToBeAccepted(t *testing.T) {
 		t.Errorf("the findings are %+v", p.Findings)
 	}
 }
+
+func TestALossOfTheTargetsVersionIsNoRejectedConnection(t *testing.T) {
+	for _, change := range changesOfAMove(broker.Version{Major: 4, Minor: 1}, broker.Version{Major: 4, Minor: 3}) {
+		if change.Breaks && change.AffectsClient(broker.Wire{Protocol: "AMQP 1-0"}) {
+			t.Errorf("a plan would report that %s keeps AMQP 1.0 consumers from connecting", change.Name)
+		}
+	}
+}
