@@ -191,7 +191,7 @@ func ThroughUnready(ctx context.Context, r observe.Reader, s state) *state {
 	return &s
 }
 
-// Queues are all queues of the cluster. Their messages are counted when asked for, and where mirrors may be out of step.
+// Queues are all queues of the cluster. Their messages are counted and measured when asked for, and counted where mirrors may be out of step.
 func Queues(ctx context.Context, r observe.Reader, s *state, counted bool) ([]broker.Queue, error) {
 	target, err := observe.Target(s.Object, s.Identity.Admin)
 	if s.through != "" {
@@ -210,16 +210,17 @@ func Queues(ctx context.Context, r observe.Reader, s *state, counted bool) ([]br
 		return nil, err
 	}
 	options := []broker.ListOption{broker.WithoutCounts}
-	if counted {
-		options = nil
-	}
 	if version, err := broker.ParseVersion(s.Broker.Overview.RabbitMQVersion); err == nil {
 		if capabilities, err := broker.CapabilitiesOf(version); err == nil && capabilities.MirroredQueues {
 			options = nil
 		}
 	}
+	parts := broker.InventoryParts{Queues: true, Counts: options == nil || counted, Statistics: counted}
+	if counted {
+		options = []broker.ListOption{broker.WithStatistics}
+	}
 	var out []broker.Queue
-	inventory := observe.InventoryOf(ctx, api, len(vhosts), broker.InventoryParts{Queues: true, Counts: options == nil})
+	inventory := observe.InventoryOf(ctx, api, len(vhosts), parts)
 	for _, vhost := range vhosts {
 		queues, err := definedQueues(ctx, vhostReader{api, vhost, inventory[vhost]}, s.Broker.Overview.RabbitMQVersion, options)
 		if broker.IsNotFound(err) { // it went meanwhile

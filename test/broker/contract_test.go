@@ -47,6 +47,7 @@ func runContract(t *testing.T, s *subject) {
 		{"upgrades", testUpgrades},
 		{"definitions", testDefinitions},
 		{"sizes", testSizes},
+		{"sizes-of-members", testSizesOfMembers},
 		{"statistics-off", testStatisticsOff},
 		{"backlogs", testBacklogs},
 	}, s.more...) {

@@ -194,3 +194,22 @@ func testSizes(t *testing.T, s *subject) {
 		t.Errorf("a size that was not asked for: %d", *queues[0].MessageBytes)
 	}
 }
+
+// testSizesOfMembers: a scale-in waits for these sizes, so an empty quorum queue and an empty stream have to report them too.
+func testSizesOfMembers(t *testing.T, s *subject) {
+	client := s.client(t)
+	g := stage{t, s, client, s.vhost(t, client, "")}
+	g.queue("quorum", broker.Quorum, 0, nil)
+	if s.caps.ReportsStreamMembers {
+		g.queue("stream", broker.Stream, 0, nil)
+	}
+
+	eventually(t, func() (bool, string) {
+		queues, err := client.Queues(t.Context(), g.vhost, broker.WithStatistics)
+		must(t, err)
+		quorum, last := queues[0], queues[len(queues)-1]
+		hasBytes := quorum.Messages != nil && quorum.MessageBytes != nil
+		lacksSegments := last.Type == broker.Stream && last.Segments == nil
+		return hasBytes && !lacksSegments, fmt.Sprintf("%+v", queues)
+	})
+}

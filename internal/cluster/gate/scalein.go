@@ -198,6 +198,11 @@ func (f ScaleIn) judge(d ScaleDecision) (verdict ScaleDecision, open bool) {
 	if len(d.Lost) > 0 {
 		return d.is(ScaleRefuse, "removing the nodes would lose: "+List(d.Lost)), true
 	}
+	if !f.Recorded { // afterwards each move checks its own room, because the copies under way are using up what was counted
+		if verdict, blocked := f.judgeRoom(d); blocked {
+			return verdict, true
+		}
+	}
 	return d.is(ScaleJudged, "removing "+List(leaving)+" would lose nothing"), f.DryRun || !f.Recorded
 }
 
@@ -391,7 +396,7 @@ func lostClassic(q *broker.Queue, leaving, staying []string, dropEmpty bool) str
 // moves are the next members of queues of a type to move off node: first a new one on a node that stays, then the old one goes. A queue with a member
 // away waits for it, and nothing is copied while a node that stays is unwell.
 func (f ScaleIn) moves(kind broker.QueueType, node string, staying []string) (out []Move, left int, waits string) {
-	load, noRoom := broker.LoadOf(f.Queues), unwell(f.Nodes, staying)
+	placer, fault := f.placer(staying), unwell(f.Nodes, staying)
 	for i := range f.Queues {
 		q := &f.Queues[i]
 		if q.Type != kind || !slices.Contains(q.Members, node) {
@@ -405,18 +410,19 @@ func (f ScaleIn) moves(kind broker.QueueType, node string, staying []string) (ou
 		if len(out) >= movesAtOnce {
 			continue
 		}
-		to := load.Least(staying, q.Members)
-		add := len(q.Members)-1 < min(kept(q), len(staying))
-		switch {
-		case !add:
-			to = node
-		case noRoom != "":
-			waits = fmt.Sprintf("queue %s is waiting for a new member: %s", Name(q), noRoom)
+		if len(q.Members)-1 >= min(kept(q), len(staying)) {
+			out = append(out, Move{VHost: q.VHost, Queue: q.Name, Node: node})
 			continue
-		default:
-			load[to]++
 		}
-		out = append(out, Move{VHost: q.VHost, Queue: q.Name, Node: to, Add: add})
+		to, cause := "", fault
+		if fault == "" {
+			to, cause = placer.reserve(q, q.Members)
+		}
+		if to == "" {
+			waits = fmt.Sprintf("queue %s is waiting for a new member: %s", Name(q), cause)
+			continue
+		}
+		out = append(out, Move{VHost: q.VHost, Queue: q.Name, Node: to, Add: true})
 	}
 	return out, left, waits
 }

@@ -58,12 +58,16 @@ func (s *shrinking) facts() ScaleIn {
 		f.Pods = append(f.Pods, Pod{Name: node, Node: node, Ready: node != s.unready, Stopping: i >= s.have})
 	}
 	for _, node := range s.members {
-		f.Nodes = append(f.Nodes, broker.Node{Name: node, Running: slices.Contains(running, node), MemoryAlarm: new(false), DiskAlarm: new(false)})
+		f.Nodes = append(f.Nodes, broker.Node{Name: node, Running: slices.Contains(running, node), MemoryAlarm: new(false), DiskAlarm: new(false),
+			DiskFree: new(int64(1100 * mebibyte)), DiskFreeLimit: new(int64(100 * mebibyte))})
 	}
 	for _, q := range s.queues {
 		q.Online = slices.DeleteFunc(slices.Clone(q.Members), func(m string) bool { return !slices.Contains(running, m) })
 		if q.Type == broker.Classic && !slices.Contains(running, q.Node) {
 			q.Messages = nil
+		}
+		if q.HasMembers() && q.MessageBytes == nil {
+			q.Messages, q.MessageBytes, q.Segments = new(int64(0)), new(int64(0)), new(int64(1))
 		}
 		f.Queues = append(f.Queues, q)
 	}

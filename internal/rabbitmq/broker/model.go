@@ -68,6 +68,8 @@ type Queue struct {
 	Messages, Ready, Unacknowledged, Consumers *int64
 	// MessageBytes is the size of the bodies of all messages.
 	MessageBytes *int64
+	// Segments is how many segment files a stream has, by the broker's statistics.
+	Segments *int64 `json:"-"`
 	// PublishRate is how many messages a second came to it lately; nil also when none ever did.
 	PublishRate *float64
 	// Published is how many messages came to it since it is there, by the broker's statistics; nil also when none ever did.

@@ -65,6 +65,9 @@ func (s *Server) queueReply(vhost string, q *queue, see view) map[string]any {
 		reply["consumers"] = q.consumers
 		reply["effective_policy_definition"] = q.taken
 		reply["message_bytes"] = q.ready + q.unacknowledged // every message is one byte
+		if q.kind == broker.Stream {
+			reply["segments"] = 1
+		}
 		if q.publishRate != nil {
 			reply["message_stats"] = map[string]any{"publish_details": map[string]any{"rate": *q.publishRate}}
 		}

@@ -31,6 +31,7 @@ type queueReply struct {
 	Unacknowledged      json.RawMessage `json:"messages_unacknowledged"`
 	Consumers           json.RawMessage `json:"consumers"`
 	MessageBytes        json.RawMessage `json:"message_bytes"`
+	Segments            json.RawMessage `json:"segments"`
 	// MessageStats are absent of queues that nothing ever came to or went from.
 	MessageStats struct {
 		Published json.RawMessage `json:"publish"`
@@ -96,6 +97,7 @@ func (r queueReply) count(q *broker.Queue) {
 	fill(&q.Unacknowledged, r.Unacknowledged)
 	fill(&q.Consumers, r.Consumers)
 	fill(&q.MessageBytes, r.MessageBytes)
+	fill(&q.Segments, r.Segments)
 	fill(&q.Published, r.MessageStats.Published)
 	fill(&q.Delivered, r.MessageStats.Delivered)
 	fill(&q.Acknowledged, r.MessageStats.Acked)
