@@ -221,6 +221,35 @@ func TestADiskThatWasWipedUnderItsClaimIsRefilled(t *testing.T) {
 	eventually(t, "the cluster is ready", func() error { return ready(t, c) })
 }
 
+// A node that may start as a separate cluster must be out of the Service, and the budget closed, before its pod is ready.
+func TestAWipedDiskIsNoticedBeforeItsPodIsReady(t *testing.T) {
+	t.Parallel()
+	c := newCluster(newNamespace(t), "runtime", "4.3")
+	startCluster(t, c, brokertest.V4)
+	makeClaim(t, c, 1)
+	eventually(t, "the volume is recorded", func() error {
+		if must(t, get(t, c.Namespace, c.Name, c)); len(c.Status.NodeVolumes) != 1 {
+			return fmt.Errorf("%+v", c.Status.NodeVolumes)
+		}
+		return nil
+	})
+
+	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "runtime-1"}}
+	var whenReady []corev1.PodCondition
+	editStatus(t, pod, func() {
+		whenReady, pod.Status.Conditions = pod.Status.Conditions, nil
+		check := &corev1.ContainerStateTerminated{Message: "no data\n", FinishedAt: metav1.Now()}
+		pod.Status.InitContainerStatuses = []corev1.ContainerStatus{{Name: "erlang-cookie", State: corev1.ContainerState{Terminated: check}}}
+	})
+	budgetAllows(t, c, 0)
+	serviceSelects(t, c, "runtime-0", "runtime-2")
+
+	editStatus(t, pod, func() { pod.Status.Conditions = whenReady })
+	endJob(t, awaitJob(t, c, "refill"), batchv1.JobComplete)
+	budgetAllows(t, c, 1)
+	eventually(t, "the cluster is ready", func() error { return ready(t, c) })
+}
+
 func TestTheAdministratorCanOpenVhostsThatWereImportedAtBoot(t *testing.T) {
 	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3", func(c *v1alpha1.WorkloadCluster) {

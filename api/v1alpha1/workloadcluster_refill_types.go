@@ -9,6 +9,9 @@ type NodeVolume struct {
 	// UID of the PersistentVolumeClaim or, with ephemeral storage, of the pod. Absent while that object does not exist.
 	// +optional
 	UID string `json:"uid,omitempty"`
+	// FoundEmptyAt is when a starting pod last found no data on the volume.
+	// +optional
+	FoundEmptyAt *metav1.Time `json:"foundEmptyAt,omitempty"`
 	// RefillingSince is when Warren noticed that the node has lost its data. It is removed when the node's members of quorum queues and
 	// streams have caught up. Until then the cluster is not Ready, and no pod can be evicted.
 	// +optional

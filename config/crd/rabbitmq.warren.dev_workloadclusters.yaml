@@ -5983,6 +5983,12 @@ spec:
                 items:
                   description: NodeVolume identifies the volume of a RabbitMQ node.
                   properties:
+                    foundEmptyAt:
+                      description: FoundEmptyAt is when a starting pod last found
+                        no data on the volume.
+                      format: date-time
+                      pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                      type: string
                     lostQueues:
                       description: LostQueues names the queues whose only copy was
                         on the volume when the node last lost its data.

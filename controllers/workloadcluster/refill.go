@@ -56,6 +56,7 @@ func volumeOf(s *state, name string) gate.Volume {
 	out := gate.Volume{Pod: name, Emptied: desired.Apart(c, name)}
 	if pod := s.pod(name); pod != nil {
 		out.Ready = gate.Ready(pod)
+		out.FoundEmptyAt = desired.DataCheckOf(*pod).FoundEmptyAt
 		if c.Spec.Storage.Ephemeral {
 			out.UID = string(pod.UID)
 		}

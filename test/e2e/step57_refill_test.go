@@ -92,7 +92,15 @@ func wipeDisk(t *testing.T, rabbit *cluster.Rabbit, pod string, queues []string)
 	t.Helper()
 	inPod := []string{"exec", "-n", rabbit.Namespace, pod, "-c", "rabbitmq", "--"}
 	kubectlIn(t, rabbit.Namespace, append(inPod, "sh", "-ec", "rabbitmqctl stop_app; rm -r /var/lib/rabbitmq/mnesia/rabbit@*")...)
+	before := volumeRecord(t, rabbit, pod)
 	kubectlIn(t, rabbit.Namespace, "delete", "pod", pod, "--grace-period=1")
+	eventually(t, patience, "the init container's report begins a refill", func(context.Context) (string, error) {
+		record := volumeRecord(t, rabbit, pod)
+		if record.RefillingSince == nil || record.FoundEmptyAt.Equal(before.FoundEmptyAt) {
+			return fmt.Sprintf("%+v", record), nil
+		}
+		return "", nil
+	})
 	names := "rabbit_stream_coordinator, '%2F_" + strings.Join(queues, "', '%2F_") + "'"
 	empty := `[Q || Q <- [` + names + `], maps:get(last_applied, ra:key_metrics({Q, node()}), 0) < 2].`
 	eventually(t, patience, "the members on the wiped disk have caught up", func(ctx context.Context) (string, error) {
@@ -102,6 +110,19 @@ func wipeDisk(t *testing.T, rabbit *cluster.Rabbit, pod string, queues []string)
 		return "", nil
 	})
 	waitCluster(t, rabbit.Namespace, rabbit.Name)
+}
+
+func volumeRecord(t *testing.T, rabbit *cluster.Rabbit, pod string) v1alpha1.NodeVolume {
+	t.Helper()
+	var c v1alpha1.WorkloadCluster
+	if err := k.Client.Get(t.Context(), client.ObjectKey{Namespace: rabbit.Namespace, Name: rabbit.Name}, &c); err != nil {
+		t.Fatal(err)
+	}
+	i := slices.IndexFunc(c.Status.NodeVolumes, func(record v1alpha1.NodeVolume) bool { return record.Name == pod })
+	if i < 0 {
+		t.Fatalf("pod %s has no record in %+v", pod, c.Status.NodeVolumes)
+	}
+	return c.Status.NodeVolumes[i]
 }
 
 // awaitEvictable waits until the API server would evict a pod, as kubectl drain does.

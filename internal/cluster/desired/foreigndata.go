@@ -17,10 +17,13 @@ import (
 // foreignPrefix begins the termination message of an init container that has found the data of another node.
 const foreignPrefix = "foreign data: "
 
+// noData is the termination message of an init container that has found no data on the volume.
+const noData = "no data"
+
 // dataCheck is a script that reports a data directory of another node in the file report. RabbitMQ would ignore it and start empty, so
 // the script fails, unless the node already has data of its own. Some charts mount the volume one level higher, hence mnesia/.
 func dataCheck(directory, node, report string) string {
-	return nodeops.DataCheck(directory, node, foreignPrefix, report)
+	return nodeops.DataCheck(directory, node, foreignPrefix, noData, report)
 }
 
 // streamRepairs is a script that repairs the stream files which this version of RabbitMQ cannot open. It has no repair that the version
@@ -52,6 +55,8 @@ type DataCheck struct {
 	Passed bool
 	// Foreign is a directory with the data of another node; "" if none is known.
 	Foreign string
+	// FoundEmptyAt is the time of the check if it found no data.
+	FoundEmptyAt *metav1.Time
 }
 
 // DataCheckOf reads the result from the status of a pod.
@@ -68,6 +73,9 @@ func DataCheckOf(pod corev1.Pod) DataCheck {
 		out.Passed = ended.ExitCode == 0
 		if directory, found := strings.CutPrefix(ended.Message, foreignPrefix); found {
 			out.Foreign = strings.TrimSpace(directory)
+		}
+		if out.Passed && strings.TrimSpace(ended.Message) == noData {
+			out.FoundEmptyAt = ended.FinishedAt.DeepCopy()
 		}
 	}
 	return out

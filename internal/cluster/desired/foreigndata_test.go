@@ -16,14 +16,14 @@ func TestDataCheck(t *testing.T) {
 	for name, c := range map[string]struct {
 		directories []string
 		starts      bool
-		foreign     string
+		report      string
 	}{
-		"empty":              {[]string{"lost+found"}, true, ""},
+		"empty":              {[]string{"lost+found"}, true, noData},
 		"its own":            {[]string{own, own + "-plugins-expand"}, true, ""},
 		"another node's":     {[]string{other, other + "-plugins-expand"}, false, other},
 		"one level deeper":   {[]string{"mnesia/" + own}, false, "mnesia/" + own},
 		"next to its own":    {[]string{own, other}, true, other},
-		"only files by name": {nil, true, ""},
+		"only files by name": {nil, true, noData},
 	} {
 		volume, report := t.TempDir(), filepath.Join(t.TempDir(), "report")
 		for _, directory := range c.directories {
@@ -36,7 +36,7 @@ func TestDataCheck(t *testing.T) {
 		}
 		err := exec.Command("/bin/sh", "-ec", dataCheck(volume, own, report)).Run()
 		said, _ := os.ReadFile(report)
-		if got := strings.TrimSpace(strings.TrimPrefix(string(said), foreignPrefix)); (err == nil) != c.starts || got != c.foreign {
+		if got := strings.TrimSpace(strings.TrimPrefix(string(said), foreignPrefix)); (err == nil) != c.starts || got != c.report {
 			t.Errorf("%s: %v, reported %q", name, err, said)
 		}
 	}

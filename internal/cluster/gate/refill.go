@@ -18,6 +18,8 @@ type Volume struct {
 	Ready bool
 	// Emptied: the node has no data although its volume is the same, as after a reset or when a local disk was wiped.
 	Emptied bool
+	// FoundEmptyAt is when the pod's init container found no data; nil if it found some, or has not run.
+	FoundEmptyAt *metav1.Time
 	// Refilled: the Job for the recorded refill has succeeded.
 	Refilled bool
 }
@@ -37,11 +39,18 @@ func NextVolumes(before []v1alpha1.NodeVolume, volumes []Volume, now time.Time) 
 		record := previous
 		record.Name, record.UID, record.RefillingSince = v.Pod, v.UID, nil
 
+		// A pod repeats its report for as long as it exists, so only a report that the record lacks means a loss.
+		newlyEmpty := v.FoundEmptyAt != nil && !v.FoundEmptyAt.Equal(previous.FoundEmptyAt)
+		if newlyEmpty {
+			record.FoundEmptyAt = v.FoundEmptyAt
+		}
+		wiped := v.Emptied || (i >= 0 && newlyEmpty)
+
 		refilling := previous.RefillingSince != nil
 		switch replaced := i >= 0 && previous.UID != v.UID; {
 		case refilling && !replaced && !v.Refilled:
 			record.RefillingSince = previous.RefillingSince
-		case replaced || v.Emptied:
+		case replaced || wiped:
 			record.RefillingSince = &metav1.Time{Time: now.Truncate(time.Second)}
 			if !refilling {
 				record.UnreplicatedQueues, record.LostQueues = "", record.UnreplicatedQueues

@@ -47,6 +47,32 @@ func TestWhichNodesNeedARefill(t *testing.T) {
 	}
 }
 
+func TestAPodThatFindsItsVolumeEmptyNeedsOneRefill(t *testing.T) {
+	first, second := new(metav1.Unix(100, 0)), new(metav1.Unix(200, 0))
+	var records []v1alpha1.NodeVolume
+	for _, step := range []struct {
+		name      string
+		volume    Volume
+		refilling bool
+	}{
+		{"the first start", Volume{FoundEmptyAt: first}, false},
+		{"the node is ready", Volume{FoundEmptyAt: first, Ready: true}, false},
+		{"its container restarts", Volume{FoundEmptyAt: first}, false},
+		{"the kubelet omits the report", Volume{}, false},
+		{"the kubelet repeats the report", Volume{FoundEmptyAt: first, Ready: true}, false},
+		{"the disk was wiped, and the pod is not ready yet", Volume{FoundEmptyAt: second}, true},
+		{"the Job runs", Volume{FoundEmptyAt: second, Ready: true}, true},
+		{"the Job succeeded", Volume{FoundEmptyAt: second, Ready: true, Refilled: true}, false},
+		{"the pod keeps its report", Volume{FoundEmptyAt: second, Ready: true}, false},
+	} {
+		step.volume.Pod, step.volume.UID = "a", "claim"
+		records = NextVolumes(records, []Volume{step.volume, {Pod: "b"}}, time.Unix(300, 0))
+		if refilling := len(Refilling(records)) > 0; refilling != step.refilling {
+			t.Fatalf("%s: %+v", step.name, records)
+		}
+	}
+}
+
 func TestARefillHoldsOnlyNodesThatServe(t *testing.T) {
 	f := rolling(func(f *Facts) { f.Refilling = []string{f.Pods[2].Name} })
 	if d := Next(f); d.Verb != Wait || !strings.Contains(d.Why, "have not caught up") {

@@ -1,4 +1,5 @@
 own="@DIRECTORY@/@NODE@"
+[ -d "$own" ] || echo "@EMPTY@" > @REPORT@
 for found in @DIRECTORY@/*@* @DIRECTORY@/mnesia/*@*; do
   case "$found" in "$own"|*-plugins-expand) continue;; esac
   [ -d "$found" ] || continue

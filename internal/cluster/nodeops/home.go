@@ -52,8 +52,9 @@ func WriteLimits(limits, file string) string {
 }
 
 // DataCheck writes prefix and the name of another node's data directory to the file report, and fails unless node has data too.
-func DataCheck(directory, node, prefix, report string) string {
-	return "\n" + render("data_check.sh", values{"DIRECTORY": directory, "NODE": node, "PREFIX": prefix, "REPORT": report})
+// If no node has data there, it writes empty.
+func DataCheck(directory, node, prefix, empty, report string) string {
+	return "\n" + render("data_check.sh", values{"DIRECTORY": directory, "NODE": node, "PREFIX": prefix, "EMPTY": empty, "REPORT": report})
 }
 
 // RepairStreamIndexes removes an incomplete last record from each stream index of a stopped node. A volume snapshot or a power failure
