@@ -4,6 +4,7 @@ package controllers_test
 
 import (
 	"errors"
+	"fmt"
 	"testing"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/cluster/desired"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest"
 )
@@ -51,14 +53,25 @@ func TestAFullNodeIsReportedAndStaysReady(t *testing.T) {
 	})
 	server := startCluster(t, c, brokertest.V4)
 	must(t, conditionIs(c.Status.Conditions, v1alpha1.ConditionConnectionsAvailable, metav1.ConditionUnknown, v1alpha1.ReasonUnknown))
-	reports := func(open int64, status metav1.ConditionStatus, reason string) {
+	reports := func(plain, secure int64, status metav1.ConditionStatus, reason string) {
+		var connections []broker.Connection
+		for port, count := range map[int]int64{desired.PortAMQP: plain, desired.PortAMQPS: secure} {
+			for i := range count {
+				name := fmt.Sprintf("10.0.0.1:%d -> 10.0.0.2:%d", i, port)
+				connections = append(connections, broker.Connection{Name: name, Node: desired.NodeAt(c, 0), Protocol: "AMQP 0-9-1"})
+			}
+		}
+		open := plain + secure
+		server.SetConnections(connections)
 		server.SetRuntime(broker.Runtime{Schedulers: new(2), SchedulersOnline: new(2), Connections: &open})
 		eventually(t, reason, func() error {
 			return errors.Join(ready(t, c), conditionIs(c.Status.Conditions, v1alpha1.ConditionConnectionsAvailable, status, reason))
 		})
 	}
-	reports(20, metav1.ConditionFalse, v1alpha1.ReasonConnectionLimitReached)
-	reports(19, metav1.ConditionTrue, v1alpha1.ReasonAsExpected)
+	reports(20, 0, metav1.ConditionFalse, v1alpha1.ReasonConnectionLimitReached)
+	reports(19, 19, metav1.ConditionTrue, v1alpha1.ReasonAsExpected)
+	reports(1, 20, metav1.ConditionFalse, v1alpha1.ReasonConnectionLimitReached)
+	reports(19, 0, metav1.ConditionTrue, v1alpha1.ReasonAsExpected)
 }
 
 func TestAPodMovesToAPoolThatScalesFromZero(t *testing.T) {

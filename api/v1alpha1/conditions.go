@@ -16,7 +16,7 @@ const (
 	ConditionVHostsRunning = "VHostsRunning"
 	// ConditionAlarmsClear: no node has a memory or disk alarm, so publishers are not blocked.
 	ConditionAlarmsClear = "AlarmsClear"
-	// ConditionConnectionsAvailable: no node has reached connections.maxPerNode. It is there only with that, and does not make the cluster
+	// ConditionConnectionsAvailable: no listener has reached connections.maxPerNode. It is there only with that, and does not make the cluster
 	// unready.
 	ConditionConnectionsAvailable = "ConnectionsAvailable"
 	// ConditionTuned: the running nodes have every value of status.tuning.

@@ -6,7 +6,8 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.handshakeTimeout) || duration(self.handshakeTimeout) >= duration('1s') && duration(self.handshakeTimeout) <= duration('5m')",message="handshakeTimeout must be between 1s and 5m"
 type ConnectionsSpec struct {
-	// MaxPerNode is the maximum number of connections per node. Additional connections are rejected. If unset, only memory limits them.
+	// MaxPerNode is the maximum number of connections on each AMQP listener of a node, with and without TLS. Additional connections are
+	// rejected. If unset, only memory limits them.
 	// +kubebuilder:validation:Minimum=1
 	// +optional
 	MaxPerNode *int32 `json:"maxPerNode,omitempty"`

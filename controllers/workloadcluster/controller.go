@@ -79,6 +79,7 @@ var steps = []struct {
 	{(*Reconciler).backups, "spec.definitionsBackup"},
 	{(*Reconciler).schedulers, "scheduler tuning"},
 	{(*Reconciler).vhosts, ""},
+	{(*Reconciler).connections, ""},
 	{(*Reconciler).diagnostics, ""},
 	{(*Reconciler).changes, ""},
 	{(*Reconciler).findings, ""},

@@ -16,6 +16,8 @@ type history struct {
 	uid    types.UID
 	load   tuning.Tracker
 	scrape scrape
+	// listeners is empty while no node can be at its connection limit.
+	listeners listenerCount
 	// reading is the last one for the rules of package advise, and nextReading is when another is due.
 	reading     *advise.Reading
 	nextReading time.Time

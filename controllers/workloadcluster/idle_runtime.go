@@ -55,7 +55,7 @@ func needsMetrics(s *state) bool {
 	}
 
 	tunesSchedulers := c.Spec.Erlang.Schedulers.Mode == v1alpha1.SchedulersAuto
-	limitsConnections := c.Spec.Connections != nil && c.Spec.Connections.MaxPerNode != nil
+	_, limitsConnections := connectionLimit(c)
 	rotatesCertificate := c.Status.TLS != nil && !c.Status.TLS.InForce
 	return tunesSchedulers || limitsConnections || rotatesCertificate
 }

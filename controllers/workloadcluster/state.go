@@ -106,6 +106,8 @@ type state struct {
 	Runtime map[string]broker.Runtime
 	// runtimeReused: they are those of an earlier reconcile, because the cluster is idle.
 	runtimeReused bool
+	// BusiestListeners are the connections that connections.maxPerNode limits, by node name; nil if they were not listed.
+	BusiestListeners map[string]int64
 	// Critical tells by pod whether the cluster cannot spare its node.
 	Critical map[string]bool
 	// Ahead is the next version line; nil when it was not looked for.

@@ -27,7 +27,7 @@ conditions:
     - "another policy has the same name, or the same priority on a queue; or another user has the same name"
     - "QueuePolicy, WorkloadUser"
   ConnectionsAvailable:
-    - "no node has reached `connections.maxPerNode`; *informational*"
+    - "no listener of a node has reached `connections.maxPerNode`; *informational*"
     - "WorkloadCluster"
   CredentialsInForce:
     - "the administrator has the credentials of `spec.admin`"
@@ -234,7 +234,7 @@ reasons:
     - "A node failed to boot, and the configuration was [rolled back](../clusters/configuration.md#automatic-rollback)."
     - "Correct the spec."
   ConnectionLimitReached:
-    - "A node has reached `connections.maxPerNode`."
+    - "A listener of a node has reached `connections.maxPerNode`."
     - "Follow the [runbook](../operations/runbooks.md#rabbitmqconnectionlimitreached)."
   DateInFuture:
     - "`quorumDecision.by` is more than 30 days away."

@@ -177,9 +177,8 @@ func openFiles(c *check) {
 }
 
 func connectionLimit(c *check) {
-	onNode, inVHost := map[string]float64{}, map[string]float64{}
+	onNode, inVHost := c.Capabilities.BusiestListeners(c.After.Connections), map[string]float64{}
 	for _, connection := range c.connections {
-		onNode[connection.Node]++
 		inVHost[connection.VHost]++
 	}
 	var subjects []Subject
@@ -199,7 +198,7 @@ func connectionLimit(c *check) {
 		if limit == 0 {
 			c.skip(c.flagged("RabbitMQ does not report connection_max", "set --max-connections"))
 		}
-		if add("node", n.Name, onNode[n.Name], limit) {
+		if add("node", n.Name, float64(onNode[n.Name]), limit) {
 			remedy = c.rollingPatch(fmt.Sprintf(`{"connections":{"maxPerNode":%.0f}}`, min(math.Ceil(limit/maxUse), math.MaxInt32)), text)
 		} else {
 			add("node", n.Name, n.SocketsUsed.Value, n.SocketsLimit.Value)

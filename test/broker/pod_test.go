@@ -192,10 +192,21 @@ func (n smallNode) isReadyWhileFull(t *testing.T) {
 		open := n.runtime(t).Connections
 		return open != nil && *open == smallNodeLimit, "the node does not report its connections"
 	})
+	api := connect(t, n.Target(), management.Options{CallTimeout: time.Minute})
+	version, err := broker.ParseVersion(n.Version)
+	must(t, err)
+	can, err := broker.CapabilitiesOf(version)
+	must(t, err)
+	eventually(t, func() (bool, string) {
+		connections, err := api.ConnectionNames(t.Context())
+		must(t, err)
+		full := len(connections) > 0 && can.BusiestListeners(connections)[connections[0].Node] == smallNodeLimit
+		return full, fmt.Sprintf("no listener is full with %+v", connections)
+	})
 	for range 40 { // more than the backlog holds
 		must(t, n.probe(t))
 	}
-	_, err := n.Run("rabbitmq-upgrade", "-q", "drain")
+	_, err = n.Run("rabbitmq-upgrade", "-q", "drain")
 	must(t, err)
 	if n.probe(t) == nil {
 		t.Error("a drained node is ready")

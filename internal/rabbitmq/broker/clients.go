@@ -16,6 +16,9 @@ type ClientReader interface {
 	// Clients lists the connections of applications to all vhosts, up to 5 s late, in three requests. With details, and if the broker's
 	// rates_mode is detailed, it also reads up to MostChannelDetails channels that have published or polled.
 	Clients(ctx context.Context, details bool) (Clients, error)
+	// ConnectionNames lists the connections of all protocols in one request, with only their name, node and protocol. Without statistics,
+	// the protocol may be missing.
+	ConnectionNames(ctx context.Context) ([]Connection, error)
 	// CloseConnectionWithReason is CloseConnection with a text in ASCII, which the client receives and the broker logs.
 	CloseConnectionWithReason(ctx context.Context, name, reason string) error
 }

@@ -322,9 +322,9 @@ spec:
                     minimum: 1
                     type: integer
                   maxPerNode:
-                    description: MaxPerNode is the maximum number of connections per
-                      node. Additional connections are rejected. If unset, only memory
-                      limits them.
+                    description: MaxPerNode is the maximum number of connections on
+                      each AMQP listener of a node, with and without TLS. Additional
+                      connections are rejected. If unset, only memory limits them.
                     format: int32
                     maximum: 2147483647
                     minimum: 1

@@ -5,6 +5,8 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // Clients play the connections of a user to a vhost: closed is called when the API ends them, whatever the vhost.
@@ -12,6 +14,13 @@ func (s *Server) Clients(user, vhost string, closed func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.clients[user] = clients{vhost, closed}
+}
+
+// SetConnections replaces the connections that are listed beside those of Clients.
+func (s *Server) SetConnections(connections []broker.Connection) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.connections = connections
 }
 
 type clients struct {
@@ -24,6 +33,9 @@ func (s *Server) listConnections(r exchange) (reply, *refusal) {
 	items := []map[string]any{}
 	for _, user := range slices.Sorted(maps.Keys(s.clients)) {
 		items = append(items, map[string]any{"name": user + " 1", "user": user, "vhost": s.clients[user].vhost, "state": "running"})
+	}
+	for _, c := range s.connections {
+		items = append(items, map[string]any{"name": c.Name, "node": c.Node, "protocol": c.Protocol, "state": "running"})
 	}
 	if !r.URL.Query().Has("page") {
 		return reply{http.StatusOK, items}, nil

@@ -40,7 +40,8 @@ type Server struct {
 	vhosts       map[string]*vhost
 	users        map[string]*account
 	clients      map[string]clients // by user
-	parameters   map[string]any     // global ones
+	connections  []broker.Connection
+	parameters   map[string]any // global ones
 	shovels      []broker.Shovel
 	imported     imported
 	nodes        []broker.Node

@@ -212,6 +212,11 @@ func (c *client) addDetails(ctx context.Context, to *broker.ClientConnection, ch
 // mostReason leaves room for the broker's prefix in the 255 bytes of an AMQP reply text.
 const mostReason = 230
 
+// ConnectionNames implements broker.ClientReader.
+func (c *client) ConnectionNames(ctx context.Context) ([]broker.Connection, error) {
+	return unpaged[broker.Connection](ctx, c, survey("connections", "name,node,protocol"))
+}
+
 // CloseConnectionWithReason implements broker.ClientReader.
 func (c *client) CloseConnectionWithReason(ctx context.Context, name, reason string) error {
 	header := http.Header{"X-Reason": {reason[:min(len(reason), mostReason)]}}
