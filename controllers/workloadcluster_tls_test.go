@@ -174,3 +174,32 @@ func TestTLSSchema(t *testing.T) {
 		})
 	}
 }
+
+func TestPodsWithBothPrometheusPortsAreLabelledOutsideTheTemplate(t *testing.T) {
+	t.Parallel()
+	const label = "rabbitmq.warren.dev/plaintext-metrics"
+	c := newCluster(newNamespace(t), "runtime", "4.3", withTLS)
+	c.Spec.TLS.Required = false
+	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "own-tls"}, Type: corev1.SecretTypeTLS}
+	served := certificateFor(t, authority.New(t, "ca"), secret, "runtime."+c.Namespace+".svc", "*.runtime-nodes."+c.Namespace+".svc")
+	must(t, kube.Create(t.Context(), secret))
+	must(t, kube.Create(t.Context(), c))
+	server := brokertest.New(t, brokertest.V4)
+	server.SetCertificate(served)
+	brokers.set(c.Namespace, c.Name, server)
+	playKubelet(t, c, server)
+
+	eventually(t, "all pods have the label", func() error {
+		var pods corev1.PodList
+		must(t, kube.List(t.Context(), &pods, client.InNamespace(c.Namespace), client.MatchingLabels{label: "true"}))
+		if len(pods.Items) != int(c.Spec.Nodes()) {
+			return fmt.Errorf("%d have it", len(pods.Items))
+		}
+		return nil
+	})
+	var set appsv1.StatefulSet
+	must(t, get(t, c.Namespace, c.Name, &set))
+	if set.Spec.Template.Labels[label] != "" {
+		t.Error("the pod template has the label")
+	}
+}

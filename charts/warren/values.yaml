@@ -84,7 +84,7 @@ metrics:
   # and metrics of the RabbitMQ clusters.
   secure:
     enabled: true
-    # Secret with tls.crt, tls.key and ca.crt, such as one from cert-manager. If empty, the certificate is self-signed and cannot be verified.
+    # Secret with tls.crt, tls.key and ca.crt, such as one from cert-manager. If empty, the chart generates one for serviceMonitor.
     certificateSecret: ""
   service:
     create: true

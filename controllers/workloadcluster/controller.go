@@ -80,6 +80,7 @@ var steps = []struct {
 	{(*Reconciler).schedulers, "scheduler tuning"},
 	{(*Reconciler).vhosts, ""},
 	{(*Reconciler).connections, ""},
+	{(*Reconciler).scrapes, "Prometheus needs only one port of the pod"},
 	{(*Reconciler).diagnostics, ""},
 	{(*Reconciler).changes, ""},
 	{(*Reconciler).findings, ""},

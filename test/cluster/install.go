@@ -92,13 +92,13 @@ func (c *Cluster) loadOnce(ctx context.Context, archive string) error {
 // PrometheusNamespace is where the installed chart expects Prometheus.
 const PrometheusNamespace = "e2e-monitoring"
 
-// Install installs the chart of the checkout, or upgrades it, and waits until Warren runs.
-func (c *Cluster) Install(ctx context.Context) error {
+// Install installs the chart of the checkout, or upgrades it, and waits until Warren runs. values are additional ones, as KEY=VALUE.
+func (c *Cluster) Install(ctx context.Context, values ...string) error {
 	images, err := c.backend.images(ctx)
 	if err != nil {
 		return err
 	}
-	return c.install(ctx, "charts/warren", images, "metrics.prometheus.namespace="+PrometheusNamespace)
+	return c.install(ctx, "charts/warren", images, append(values, "metrics.prometheus.namespace="+PrometheusNamespace)...)
 }
 
 // installReleased installs the chart and the program of the commit Released.

@@ -31,6 +31,9 @@ import (
 // selects has to exist, every panel of a cluster has to show data, and a cut link has to fire its alert.
 func TestNeighbourPrometheus(t *testing.T) {
 	const namespace = "e2e-prometheus"
+	if *long && k.Kind == "local" { // before the other tests resume, because the operator restarts
+		applyScraper(t)
+	}
 	server, rules := startPrometheus(t, withNeighbour(t, namespace, "prometheus"))
 	source, target := k.Rabbit(namespace, "legacy"), k.Rabbit(namespace, "orders")
 	_, split := startShop(t, topic.Applications{Exchange: "events", All: shopApplications[:1]}, source)
@@ -67,13 +70,30 @@ func TestNeighbourPrometheus(t *testing.T) {
 		}
 		return server.empty(ctx, wanted...)
 	})
+	scrapesEachNodeOnce(t, server, other)
 	t.Logf("%d queries of alerts and the fleet run; %d selectors and panels have series", len(queries), len(wanted))
 	eventually(t, 2*patience, "the alert fires", func(ctx context.Context) (string, error) {
 		return server.empty(ctx, alert+`,alertstate="firing"}`)
 	})
 }
 
-// admitMachine opens the Prometheus port of all brokers in a namespace to this machine. The test's Prometheus is no pod, so the chart's
+// scrapesEachNodeOnce checks a cluster that has both Prometheus ports on two nodes, and creates one that requires TLS.
+func scrapesEachNodeOnce(t *testing.T, server prometheus, optional *cluster.Rabbit) {
+	t.Helper()
+	keepCertificate(t, authority.New(t, "ca"), optional.Namespace, "closed", "closed-tls")
+	c := single(optional.Namespace, "closed", "4.3")
+	c.Spec.TLS = &v1alpha1.TLSSpec{SecretRef: v1alpha1.LocalSecretReference{Name: "closed-tls"}, Required: true}
+	createAll(t, c)
+	waitCluster(t, c.Namespace, c.Name)
+
+	// Each node has one target for its own metrics, and one for those of its queues.
+	const targets = `sum(up{rabbitmq_warren_dev_cluster=%q}) == %d`
+	eventually(t, patience, "each node is scraped on one port", func(ctx context.Context) (string, error) {
+		return server.empty(ctx, fmt.Sprintf(targets, c.Name, 2), fmt.Sprintf(targets, optional.Name, 4))
+	})
+}
+
+// admitMachine opens the Prometheus ports of all brokers in a namespace to this machine. The test's Prometheus is no pod, so the chart's
 // metrics.prometheus cannot select it.
 func admitMachine(t *testing.T, r *cluster.Rabbit) {
 	t.Helper()
@@ -88,7 +108,7 @@ func admitMachine(t *testing.T, r *cluster.Rabbit) {
 	policy.Spec.PodSelector.MatchLabels = map[string]string{"app.kubernetes.io/component": "rabbitmq"}
 	policy.Spec.Ingress = []networkingv1.NetworkPolicyIngressRule{{
 		From:  []networkingv1.NetworkPolicyPeer{{IPBlock: &networkingv1.IPBlock{CIDR: machine + "/32"}}},
-		Ports: []networkingv1.NetworkPolicyPort{{Port: new(intstr.FromInt32(15692))}},
+		Ports: []networkingv1.NetworkPolicyPort{{Port: new(intstr.FromInt32(15692))}, {Port: new(intstr.FromInt32(15691))}},
 	}}
 	createAll(t, policy)
 }

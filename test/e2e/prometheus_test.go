@@ -35,12 +35,20 @@ type monitor struct {
 
 type monitorEndpoint struct {
 	Port, Path, Scheme             string
-	Authorization                  struct{ Credentials struct{ Name, Key string } }
-	TLSConfig                      struct{ InsecureSkipVerify bool }
+	Authorization                  struct{ Credentials secretKey }
+	TLSConfig                      monitorTLS
 	HonorLabels                    bool
 	Params                         map[string][]string
 	Relabelings, MetricRelabelings []relabeling
 }
+
+type monitorTLS struct {
+	InsecureSkipVerify bool
+	ServerName         string
+	CA                 struct{ Secret secretKey }
+}
+
+type secretKey struct{ Name, Key string }
 
 type relabeling struct {
 	SourceLabels []string `json:"sourceLabels,omitempty"`
@@ -87,37 +95,55 @@ func (m monitor) scrapeJobs(t *testing.T) (jobs string) {
 // security returns the keys of a job for the endpoint's scheme, certificate check and token.
 func (e monitorEndpoint) security(t *testing.T) string {
 	t.Helper()
-	keys := fmt.Sprintf("scheme: %s, tls_config: {insecure_skip_verify: %t}", cmp.Or(e.Scheme, "http"), e.TLSConfig.InsecureSkipVerify)
+	check := fmt.Sprintf("insecure_skip_verify: %t", e.TLSConfig.InsecureSkipVerify)
+	if ca := e.TLSConfig.CA.Secret; ca.Name != "" {
+		check += fmt.Sprintf(", ca_file: %q, server_name: %q", ca.file(t), e.TLSConfig.ServerName)
+	}
+	keys := fmt.Sprintf("scheme: %s, tls_config: {%s}", cmp.Or(e.Scheme, "http"), check)
 	credentials := e.Authorization.Credentials
 	if credentials.Name == "" {
 		return keys
 	}
+	return fmt.Sprintf("%s, authorization: {credentials_file: %q}", keys, credentials.file(t))
+}
 
+// file waits for the key of a Secret in Warren's namespace, and returns a file with its value.
+func (s secretKey) file(t *testing.T) string {
+	t.Helper()
 	var secret corev1.Secret
-	eventually(t, patience, "Kubernetes issues the ServiceMonitor's token", func(ctx context.Context) (string, error) {
-		err := k.Client.Get(ctx, client.ObjectKey{Namespace: cluster.Namespace, Name: credentials.Name}, &secret)
-		if len(secret.Data[credentials.Key]) == 0 {
-			return "the Secret has no key " + credentials.Key, err
+	eventually(t, patience, "Secret "+s.Name+" is filled", func(ctx context.Context) (string, error) {
+		err := k.Client.Get(ctx, client.ObjectKey{Namespace: cluster.Namespace, Name: s.Name}, &secret)
+		if len(secret.Data[s.Key]) == 0 {
+			return "the Secret has no key " + s.Key, err
 		}
 		return "", err
 	})
-	file := filepath.Join(t.TempDir(), "token")
-	if err := os.WriteFile(file, secret.Data[credentials.Key], 0o600); err != nil {
+	file := filepath.Join(t.TempDir(), s.Key)
+	if err := os.WriteFile(file, secret.Data[s.Key], 0o600); err != nil {
 		t.Fatal(err)
 	}
-	return fmt.Sprintf("%s, authorization: {credentials_file: %q}", keys, file)
+	return file
 }
 
-// applyScraper creates the account of the chart's ServiceMonitor. The installed release has no monitors, whose Kinds are missing here.
-func applyScraper(t *testing.T, helm string) {
+// applyScraper creates the account and the certificate of the chart's ServiceMonitor, and restarts the operator with that certificate.
+// The installed release has no monitors, whose Kinds are missing here.
+func applyScraper(t *testing.T) {
 	t.Helper()
+	helm, err := k.ToolPath(t.Context(), "helm")
+	if err != nil {
+		t.Fatal(err)
+	}
 	rendered := output(t.Context(), t, helm, "template", cluster.Release, "charts/warren", "--namespace", cluster.Namespace,
-		"--show-only", "templates/metrics-scraper.yaml", "--set", "metrics.serviceMonitor.create=true")
+		"--show-only", "templates/metrics-scraper.yaml", "--show-only", "templates/metrics-certificate.yaml",
+		"--set", "metrics.serviceMonitor.create=true")
 	file := filepath.Join(t.TempDir(), "scraper.yaml")
 	if err := os.WriteFile(file, []byte(rendered), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := k.Kubectl(t.Context(), "apply", "--filename", file); err != nil {
+		t.Fatal(err)
+	}
+	if err := k.Install(t.Context(), "metrics.secure.certificateSecret="+cluster.Release+"-metrics-certificate"); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -132,8 +158,8 @@ func startPrometheus(t *testing.T, program string) (server prometheus, rules jso
 	if err != nil {
 		t.Fatal(err)
 	}
-	applyScraper(t, helm)
-	rendered := output(t.Context(), t, helm, "template", cluster.Release, "charts/warren", "--show-only", "templates/metrics.yaml", "--set",
+	rendered := output(t.Context(), t, helm, "template", cluster.Release, "charts/warren", "--namespace", cluster.Namespace,
+		"--show-only", "templates/metrics.yaml", "--set",
 		"metrics.service.create=true,metrics.serviceMonitor.create=true,metrics.podMonitor.create=true,metrics.alerts.create=true,"+
 			"metrics.prometheus.namespace="+cluster.PrometheusNamespace)
 	config := "global: {scrape_interval: 10s, evaluation_interval: 10s}\nrule_files: [rules.json]\nscrape_configs:\n"

@@ -40,7 +40,10 @@ app.kubernetes.io/part-of: warren
 
 {{- /* The Secret with the certificate for metrics; empty if there is none. */}}
 {{- define "warren.metricsCertificate" -}}
-{{- if .Values.metrics.secure.enabled }}{{ .Values.metrics.secure.certificateSecret }}{{ end }}
+{{- if not .Values.metrics.secure.enabled }}
+{{- else if .Values.metrics.secure.certificateSecret }}{{ .Values.metrics.secure.certificateSecret }}
+{{- else if .Values.metrics.serviceMonitor.create }}{{ include "warren.fullname" . }}-metrics-certificate
+{{- end }}
 {{- end }}
 
 {{- /* The ServiceAccount, and its token Secret, with which the ServiceMonitor scrapes; empty if the chart creates none. */}}

@@ -52,12 +52,8 @@ spec:
       bearerTokenFile: /var/run/secrets/kubernetes.io/serviceaccount/token # Prometheus' own
       {{- end }}
       tlsConfig:
-        {{- if include "warren.metricsCertificate" . }}
         ca: {secret: {name: {{ include "warren.metricsCertificate" . }}, key: ca.crt}}
         serverName: {{ include "warren.fullname" . }}-metrics.{{ .Release.Namespace }}.svc
-        {{- else }}
-        insecureSkipVerify: true
-        {{- end }}
       {{- end }}
 {{- end }}
 {{- if and .Values.metrics.secure.enabled .Values.rbac.create }}
@@ -116,18 +112,33 @@ spec:
       - {key: rabbitmq.warren.dev/cluster, operator: Exists}
   podTargetLabels: [rabbitmq.warren.dev/cluster]
   podMetricsEndpoints:
-    - port: prometheus
-      interval: {{ .Values.metrics.podMonitor.interval }}
-    {{- if .Values.metrics.podMonitor.queues }}
-    - port: prometheus
+    {{- range $port := list "prometheus" "prometheus-tls" }}
+    {{- range $queues := ternary (list false true) (list false) (default false $.Values.metrics.podMonitor.queues) }}
+    {{- $tls := eq $port "prometheus-tls" }}
+    - port: {{ $port }}
+      interval: {{ $.Values.metrics.podMonitor.interval }}
+      {{- if $tls }}
+      scheme: https
+      # Each cluster has its own CA, which a PodMonitor cannot read from another namespace. The scrape sends no credential.
+      tlsConfig: {insecureSkipVerify: true}
+      {{- end }}
+      {{- if or $tls $queues }}
+      relabelings:
+        {{- if $tls }}
+        - {sourceLabels: [__meta_kubernetes_pod_label_rabbitmq_warren_dev_plaintext_metrics], regex: "true", action: drop} # or it would be scraped twice
+        {{- end }}
+        {{- if $queues }}
+        - {targetLabel: endpoint, replacement: queues} # or both paths would be one target to Prometheus
+        {{- end }}
+      {{- end }}
+      {{- if $queues }}
       path: /metrics/detailed
       params:
         family: [queue_coarse_metrics, queue_consumer_count]
-      interval: {{ .Values.metrics.podMonitor.interval }}
-      relabelings:
-        - {targetLabel: endpoint, replacement: queues} # or both would be one target to Prometheus
       metricRelabelings:
         - {sourceLabels: [__name__], regex: rabbitmq_detailed_queue_(messages|messages_ready|consumers), action: keep}
+      {{- end }}
+    {{- end }}
     {{- end }}
 {{- end }}
 {{- if .Values.metrics.alerts.create }}

@@ -110,7 +110,7 @@ func sources() ([]source, error) {
 		"helm template with watchNamespaces":               append(slices.Clone(helm), "--set", "watchNamespaces={a,b},crds.install=false"),
 		"helm template with an account and pull secrets":   append(slices.Clone(helm), "--set", "serviceAccount.create=false,serviceAccount.name=mine,imagePullSecrets[0].name=pull"),
 		"helm template with secure metrics":                append(slices.Clone(helm), "--set", "metrics.secure.enabled=true,metrics.secure.certificateSecret=tls,profilesPort=6060,rabbitmq.imagePullSecrets[0].name=pull"),
-		"helm template of the ServiceMonitor's account":    append(slices.Clone(helm), "--set", "metrics.serviceMonitor.create=true", "--show-only", "templates/metrics-scraper.yaml"),
+		"helm template of the ServiceMonitor's account":    append(slices.Clone(helm), "--set", "metrics.serviceMonitor.create=true", "--show-only", "templates/metrics-scraper.yaml", "--show-only", "templates/metrics-certificate.yaml"),
 		"helm template of another release, without a role": append(slices.Clone(helm), "--set", "fullnameOverride=operator,rbac.create=false,metrics.service.create=false"),
 	} {
 		content, err := exec.Command(command[0], command[1:]...).Output()
