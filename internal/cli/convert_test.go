@@ -2,8 +2,13 @@ package cli
 
 import (
 	"bytes"
+	"fmt"
+	"io"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/warren-mq/warren/internal/move/split"
 )
 
 func TestConvertCommand(t *testing.T) {
@@ -51,5 +56,29 @@ func TestConvertCommand(t *testing.T) {
 				t.Errorf("exit code %d, output:\n%s\n%s", codeOf(err), &out, &log)
 			}
 		})
+	}
+}
+
+func TestTheConvertedSplitHasRelaysAndNoBlocker(t *testing.T) {
+	const export = `{"rabbit_version":"%s","queues":[{"vhost":"/","name":"mail","durable":true,"arguments":{"x-message-ttl":1000}},
+		{"vhost":"/","name":"jobs","durable":true,"arguments":{"x-queue-type":"quorum"}}]}`
+	const cluster = "{apiVersion: rabbitmq.com/v1beta1, kind: RabbitmqCluster, metadata: {name: mq, namespace: shop}, spec: {image: 'rabbitmq:%s'}}"
+
+	for _, version := range []string{"3.13.7", "4.1.3", "4.3.6"} {
+		var manifests, out bytes.Buffer
+		command := rootCommand()
+		command.SetArgs([]string{"convert", "-"})
+		command.SetIn(strings.NewReader(fmt.Sprintf(cluster, version)))
+		command.SetOut(&manifests)
+		command.SetErr(io.Discard)
+		if err := command.ExecuteContext(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+
+		f := files(t, fmt.Sprintf(export, version), manifests.String())
+		err := runPlan(t.Context(), planStreams{out: &out, log: io.Discard}, f, time.Now())
+		if err != nil || !strings.Contains(out.String(), string(split.UsesRelays)) || strings.Contains(out.String(), string(split.SettingsIgnored)) {
+			t.Errorf("%s: %v\n%s", version, err, out.String())
+		}
 	}
 }

@@ -189,12 +189,8 @@ func (in inputs) start(options Options) ([]*conversion, error) {
 	}
 	switch {
 	case len(out) == 0 && len(in.confs) == 0:
-		found := "nothing"
-		if other := first(slices.Concat(in.others, in.topology)...); other != nil {
-			found = printable.Line(other.source)
-		}
 		return nil, fmt.Errorf("the input has no RabbitmqCluster, chart values, rabbitmq.conf, or HelmRelease or Application of a RabbitMQ "+
-			"chart: found %s. For a chart that is deployed in another way, pass its values, or its release with --from-cluster", found)
+			"chart: found %s. For a chart that is deployed in another way, pass its values, or its release with --from-cluster", in.otherKinds())
 	case len(out) == 0:
 		out = append(out, fromConf(in.confs[0].source, options, known))
 	case len(out) > 1 && (len(in.confs) > 0 || options.Name != ""):
@@ -205,6 +201,21 @@ func (in inputs) start(options Options) ([]*conversion, error) {
 		out[0].readConf(conf)
 	}
 	return out, nil
+}
+
+// mostKinds is how many kinds an error lists.
+const mostKinds = 10
+
+// otherKinds lists the kinds that describe no cluster. Those of the group rabbitmq.com come first, because one may be a misspelt RabbitmqCluster.
+func (in inputs) otherKinds() string {
+	var kinds []string
+	for _, root := range slices.Concat(in.topology, in.others) {
+		if len(kinds) == mostKinds {
+			break
+		}
+		kinds = appendNew(kinds, root.get("kind").text())
+	}
+	return cmp.Or(printable.Line(strings.Join(kinds, ", ")), "nothing")
 }
 
 // described reads the RabbitmqClusters, releases and values.

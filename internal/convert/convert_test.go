@@ -272,7 +272,7 @@ func TestConversions(t *testing.T) {
 		{name: "disk limit above the volume", input: withConf("", "disk_free_limit.absolute = 20GB"),
 			want: []string{"20G does not fit"}, never: "freeLimit: "},
 		{name: "repeats", input: withConf(old+"replicas: 3", "log.console = true", "cluster_partition_handling = pause_minority",
-			"queue_master_locator = min-masters"), want: []string{repeatsWarren}, never: "config:"},
+			"queue_master_locator = min-masters"), want: []string{repeatsWarren, "config: - key: event_exchange.vhost value: warren-events image:"}},
 		{name: "guest as administrator", input: withConf("", "default_user = guest"),
 			want: []string{`loopback_users.guest value: "false"`}},
 		{name: "administrator on localhost", input: "default_user = a\nloopback_users.a = true",
@@ -301,7 +301,11 @@ func TestConversions(t *testing.T) {
 		{name: "limit on every queue", input: withPolicy("", "pattern: '', definition: {message-ttl: 1000}"),
 			want: []string{"pattern: .*", "acceptDataLoss: true", "rollout: {}"}},
 		{name: "delivery limit", input: withPolicy("", "pattern: a, definition: {dead-letter-exchange: failed, delivery-limit: 1}"),
-			want: []string{"delivery-limit: 1", "remove its relays: Never"}},
+			want: []string{"delivery-limit: 1"}, never: "relays: Never"},
+		{name: "plugins that the old cluster lacks", input: cluster("rabbitmq: {additionalPlugins: [rabbitmq_shovel, rabbitmq_shovel_management]}"),
+			want: []string{"enable rabbitmq_federation, rabbitmq_federation_management there", "value: warren-events"}},
+		{name: "events that applications read", input: cluster("rabbitmq: {additionalPlugins: [rabbitmq_event_exchange]}"),
+			never: "warren-events"},
 		{name: "policy that would gain a key", blocked: true, want: []string{"Warren would add overflow: reject-publish"},
 			input: withPolicy("", "pattern: a, definition: {dead-letter-exchange: failed, dead-letter-strategy: at-least-once}")},
 		{name: "policy that waits for the split", input: withPolicy("", "pattern: a, definition: {dead-letter-exchange: ''}"),
@@ -340,7 +344,10 @@ func TestUnusableInput(t *testing.T) {
 		inputs  []string
 		options Options
 	}{
-		"no RabbitmqCluster":      {inputs: []string{"kind: Deployment"}},
+		"no RabbitmqCluster": {inputs: []string{"kind: Deployment"}},
+		"found RabbitMQCluster, ConfigMap.": {inputs: []string{
+			"{kind: ConfigMap, metadata: {name: a}}", "{kind: ConfigMap, metadata: {name: b}}",
+			strings.Replace(cluster(""), "RabbitmqCluster", "RabbitMQCluster", 1)}},
 		"pass --chart":            {inputs: []string{"replicaCount: 3"}},
 		"no metadata.name":        {inputs: []string{"kind: RabbitmqCluster"}},
 		"convert them separately": {inputs: []string{cluster(""), second, "heartbeat = 1"}},

@@ -101,7 +101,7 @@ func (c *conversion) acceptPolicy(p *v1alpha1.QueuePolicy, definition *node) {
 	}
 }
 
-// checkBehaviour reports what keeps a converted policy, or the move of its queues, from working as the user expects.
+// checkBehaviour reports what keeps a converted policy from working as the user expects.
 func (c *conversion) checkBehaviour(p *v1alpha1.QueuePolicy, rendered policy.Rendered, definition *node) {
 	for _, key := range slices.Sorted(maps.Keys(rendered.Policy.Definition)) {
 		if definition.field(key) == nil {
@@ -116,11 +116,5 @@ func (c *conversion) checkBehaviour(p *v1alpha1.QueuePolicy, rendered policy.Ren
 	if len(refusals) > 0 && !c.options.Adopt {
 		c.remark(Action, "QueuePolicy "+p.Name, "it reports %s until you approve the ClusterSplit, which copies the policy together with "+
 			"its exchanges and queues", refusals[0].Reason)
-	}
-
-	limit, limited := rendered.Policy.Definition["delivery-limit"].(int64)
-	if limited && limit >= 0 && !c.options.Adopt {
-		c.remark(Action, "queues of QueuePolicy "+p.Name, "their delivery limit blocks the plan of the ClusterSplit, because a shovel "+
-			"could drop their messages: remove its relays: Never, or set migration.strategy: Drain")
 	}
 }

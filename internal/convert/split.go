@@ -4,26 +4,27 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/cluster/desired"
+	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
 // unknownNamespace stands in addresses if neither the input nor the options have a namespace.
 const unknownNamespace = "NAMESPACE"
 
-// split moves all queues to the new cluster, with their types. Shovels bring over what applications still publish to the old one.
+// split moves all queues to the new cluster, with their types. Relays forward what applications publish on the other cluster.
 func (c *conversion) split() *v1alpha1.ClusterSplit {
 	c.checkNeighbours()
-	c.enable("rabbitmq_shovel")
-	c.enable("rabbitmq_shovel_management")
+	c.enableRelays()
 	c.keepTransientQueues()
 	c.keepLargeMessages()
-	c.remark(Changed, "address", "clients connect to the Service %s instead of %s. The new cluster has the shovel plugins for the move, "+
+	c.remark(Changed, "address", "clients connect to the Service %s instead of %s. The new cluster has the plugins for the move, "+
 		"a PodDisruptionBudget and a NetworkPolicy, and prefers to spread its pods over Kubernetes nodes", c.cluster.Name, c.old.service)
 	out := &v1alpha1.ClusterSplit{
 		TypeMeta:   typeMeta("ClusterSplit"),
@@ -34,13 +35,33 @@ func (c *conversion) split() *v1alpha1.ClusterSplit {
 				Name: c.spec.WorkloadClass, Queues: []string{".*"}, QueueType: v1alpha1.SplitToClassic,
 				Target: v1alpha1.SplitTarget{ClusterRef: &v1alpha1.PolicyClusterReference{Name: c.cluster.Name}},
 			}},
-			Relays:    v1alpha1.RelaysNever,
-			Migration: v1alpha1.SplitMigration{Strategy: v1alpha1.StrategyShovel},
 		},
 	}
-	c.remark(Action, "ClusterSplit "+out.Name, "no queue moves until you set its spec.approvedPlan to status.plan.hash. Keep the old "+
-		"cluster until its condition Moved is True and no application connects there: removing it may delete its volumes")
+	c.remark(Action, "ClusterSplit "+out.Name, "no queue moves until you set its spec.approvedPlan to status.plan.hash. When its condition "+
+		"Moved is True and no application connects to the old cluster, set spec.sourceRetention. Keep the old cluster until the condition "+
+		"OldQueuesRemoved is True: removing it may delete its volumes")
 	return out
+}
+
+// enableRelays gives the new cluster the plugins of a split with relays, and names those that the old one lacks.
+func (c *conversion) enableRelays() {
+	// So far, the new cluster has the plugins of the old one.
+	onBoth := func(plugin string) bool { return slices.Contains(c.spec.Plugins, plugin) }
+	if lacking := slices.DeleteFunc(split.LinkPlugins(), onBoth); len(lacking) > 0 {
+		c.remark(Action, "plugins of the old cluster", "enable %s there before you approve the ClusterSplit. It needs them for queues with a "+
+			"TTL, an expiry or a delivery limit in their arguments, and for temporary subscribers. rabbitmq-plugins enable on each node "+
+			"needs no restart", strings.Join(lacking, ", "))
+	}
+
+	// Events contain the passwords of links, so they go to a vhost that only Warren reads. Events that applications use stay where they are.
+	placesEvents := slices.ContainsFunc(c.spec.Config, func(l v1alpha1.ConfigLine) bool { return l.Key == broker.KeyEventVHost })
+	if !onBoth(broker.EventPlugin) && !placesEvents {
+		c.spec.Config = append(c.spec.Config, v1alpha1.ConfigLine{Key: broker.KeyEventVHost, Value: broker.PrivateEventVHost})
+	}
+
+	for _, plugin := range split.RelayPlugins() {
+		c.enable(plugin)
+	}
 }
 
 func (c *conversion) sourceSecret() string {

@@ -45,8 +45,8 @@ const (
 	manyDeliveries = 25
 )
 
-// The split that warren convert prints is blocked by a delivery limit before its approval. Each remedy of the blocker moves the queues,
-// which then behave as untouched ones do.
+// The split that warren convert prints moves queues with a delivery limit, which then behave as untouched ones do. Without relays, that
+// limit blocks the plan, and each remedy of the blocker moves the queues too.
 func TestVersionsOfAConvertedPolicy(t *testing.T) {
 	versionsLong(t)
 	for _, version := range []string{"3.13.7", "4.1.3", "4.3.6"} {
@@ -58,17 +58,19 @@ func TestVersionsOfAConvertedPolicy(t *testing.T) {
 			overlap(t, map[string]func(*testing.T){
 				"relays": func(t *testing.T) {
 					c := newConverted(t, *clusters, "relays")
-					c.edit(func(s *v1alpha1.ClusterSplit) { s.Spec.Relays = v1alpha1.RelaysAuto })
 					c.moves(convertedBacklog)
+					c.retires()
 				},
 				"drain": func(t *testing.T) {
 					c := newConverted(t, *clusters, "drain")
+					c.withoutRelays()
 					c.edit(func(s *v1alpha1.ClusterSplit) { s.Spec.Migration.Strategy = v1alpha1.StrategyDrain })
 					c.from.gets("jobs", convertedBacklog, "jobs")
 					c.moves(0)
 				},
 				"lifted": func(t *testing.T) {
 					c := newConverted(t, *clusters, "lifted")
+					c.withoutRelays()
 					c.liftLimits()
 					c.moves(convertedBacklog)
 				},
@@ -84,7 +86,7 @@ type converted struct {
 	policy v1alpha1.QueuePolicy
 }
 
-// newConverted applies the converted QueuePolicy and ClusterSplit, and waits until the plan is blocked.
+// newConverted applies the converted QueuePolicy and ClusterSplit.
 func newConverted(t *testing.T, clusters mesh, vhost string) *converted {
 	t.Helper()
 	c := &converted{mesh: clusters, from: declareJobs(newTenant(t, clusters.brokers[source], vhost))}
@@ -116,8 +118,30 @@ func newConverted(t *testing.T, clusters mesh, vhost string) *converted {
 
 	must(t, lab.Kube.Create(t.Context(), &c.policy))
 	c.apply()
-	c.advises(string(split.ShovelHitsDeliveryLimit))
 	return c
+}
+
+// withoutRelays switches to shovels, and waits until the plan is blocked.
+func (c *converted) withoutRelays() {
+	c.edit(func(s *v1alpha1.ClusterSplit) {
+		s.Spec.Relays = v1alpha1.RelaysNever
+		s.Spec.Migration.Strategy = v1alpha1.StrategyShovel
+	})
+	c.advises(string(split.ShovelHitsDeliveryLimit))
+}
+
+// retires follows the last steps of the manual, after which the new cluster needs neither the old one nor the split.
+func (c *converted) retires() {
+	moved := c.on(convertedTarget, c.from)
+	c.from.send(letters(convertedBacklog, "", "other", ""))
+	moved.gets("other", convertedBacklog, "other")
+
+	c.edit(func(s *v1alpha1.ClusterSplit) { s.Spec.SourceRetention = &metav1.Duration{} })
+	c.awaitTrue(v1alpha1.ConditionOldQueuesRemoved)
+	c.remove()
+
+	moved.send(letters(convertedBacklog, "", "other", ""))
+	moved.gets("other", convertedBacklog, "other")
 }
 
 // declareJobs declares what convertedInput describes, and the quorum queue other, which has no policy.
