@@ -284,7 +284,8 @@ type QueueLimits struct {
 	ConsumerTimeout *metav1.Duration `json:"consumerTimeout,omitempty"`
 
 	// DeliveryLimit is how often a message can be returned to a quorum queue before it is dropped or dead-lettered. In RabbitMQ 4.0 and later,
-	// the broker's default is 20 and -1 disables the limit.
+	// the broker's default is 20 and -1 disables the limit. Without deadLetter, it defaults to no limit in replication mode Quorum and
+	// with applyTo QuorumQueues.
 	// +kubebuilder:validation:Minimum=-1
 	// +optional
 	DeliveryLimit *int64 `json:"deliveryLimit,omitempty"`

@@ -44,8 +44,12 @@ func addsDeliveryLimit(p *v1alpha1.QueuePolicy) bool {
 }
 
 // ForVhost removes Warren's delivery limit where the broker's default is the same. Unlike a policy key, that default yields to a
-// queue's own x-delivery-limit from the moment of its declaration. The vhost must include its operator policies.
+// queue's own x-delivery-limit from the moment of its declaration. It also adapts a lifted limit to an upgrade in progress. The vhost
+// must include its operator policies.
 func (r Rendered) ForVhost(p *v1alpha1.QueuePolicy, v *topology.Vhost) Rendered {
+	if liftsDeliveryLimit(p) {
+		return r.withSafeLift(v)
+	}
 	if !addsDeliveryLimit(p) || !isDefaultDeliveryLimit(r.Policy.Definition, v.Capabilities) {
 		return r
 	}
@@ -70,6 +74,9 @@ func isDefaultDeliveryLimit(definition map[string]any, c broker.Capabilities) bo
 // Equivalents are the policies that the same spec stands for in any vhost and release of Warren. A broker that has one of them has
 // this QueuePolicy's policy, and the step from one to another is a repair, not an edit.
 func (r Rendered) Equivalents(p *v1alpha1.QueuePolicy) []broker.Policy {
+	if liftsDeliveryLimit(p) {
+		return liftEquivalents(r.Policy)
+	}
 	if !addsStrategy(p) {
 		return r.routeEquivalents(p)
 	}
@@ -116,6 +123,14 @@ func (r Rendered) routeEquivalents(p *v1alpha1.QueuePolicy) []broker.Policy {
 // Adopts reports whether the broker's policy is one of the Equivalents.
 func (r Rendered) Adopts(p *v1alpha1.QueuePolicy, have *broker.Policy) bool {
 	return slices.ContainsFunc(r.Equivalents(p), func(equivalent broker.Policy) bool { return Same(equivalent, have) })
+}
+
+// inPlaceOf returns the keys of want that replace those of another policy. A limit that Warren lifts replaces none that a user chose.
+func (a *assessment) inPlaceOf(other *broker.Policy, want broker.Policy) broker.Policy {
+	if other != nil && liftsDeliveryLimit(a.p) && !isUnlimited(other.Definition[keyDeliveryLimit]) {
+		return withoutDeliveryLimit(want)
+	}
+	return a.withImpliedKeys(want)
 }
 
 // withImpliedKeys adds the keys that deadLetter replaces without writing them, so that a queue does not count as losing them.

@@ -107,7 +107,7 @@ func delaysFewer(queue *broker.Queue, definition map[string]any) bool {
 // acceptDataLoss. A queue that has the key already, because it was declared later, is reported.
 func (a *assessment) addConflicts(dangers *Dangers) {
 	definition := broker.MergeOperator(a.want.Policy.Definition, a.want.operator())
-	if addsDeliveryLimit(a.p) {
+	if addsDeliveryLimit(a.p) || liftsDeliveryLimit(a.p) {
 		delete(definition, keyDeliveryLimit)
 	}
 

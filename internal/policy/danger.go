@@ -405,7 +405,8 @@ func (a *assessment) masked() ([]Masked, *status.Problem) {
 				unknown++
 			case name == nil, *name == "", *name == want.Name, isKeeper(*name):
 			default:
-				if lost := lostKeys(topology.Find(policies, *name), a.withImpliedKeys(want), q, a.v.Capabilities); len(lost) > 0 {
+				other := topology.Find(policies, *name)
+				if lost := lostKeys(other, a.inPlaceOf(other, want), q, a.v.Capabilities); len(lost) > 0 {
 					out = append(out, Masked{Queue: q.Name, Policy: *name, Keys: lost})
 				}
 			}

@@ -101,7 +101,7 @@ func judges(p *v1alpha1.QueuePolicy, want Rendered, v *topology.Vhost) (j judge,
 	j = judge{
 		want: want.Policy, operator: want.Operator, policies: v.Policies, capabilities: v.Capabilities, nodes: v.RunningNodes,
 		copies: copies(p.Spec.Replication), manualSync: p.Spec.Replication.Sync == v1alpha1.SyncManual,
-		migrates: p.Spec.Replication.Mode == v1alpha1.ReplicationQuorum, deadLetters: p.Spec.DeadLetter,
+		migrates: p.Spec.Replication.Mode == v1alpha1.ReplicationQuorum, deadLetters: p.Spec.DeadLetter, lifts: liftsDeliveryLimit(p),
 	}
 	if want.MayLimitDeadLetters(v) {
 		j.receivers = unconfirmedReceivers(v)
@@ -129,6 +129,7 @@ type judge struct {
 	nodes        int
 	manualSync   bool
 	migrates     bool // a queue of another type is meant too, but has to become a quorum queue first
+	lifts        bool // the delivery limit of want is Warren's, and yields to that of an operator policy
 }
 
 // meant tells whether the policy is meant for queues of this kind, or may be. Exclusive queues die with their
@@ -250,6 +251,9 @@ func (j judge) differs(q *broker.Queue) string {
 			continue
 		}
 		got, ok := q.EffectiveDefinition[key]
+		if ok && j.lifts && key == keyDeliveryLimit && nameOf(q.OperatorPolicy) != "" {
+			continue
+		}
 		if same := ok && broker.EqualValues(expected[key], got); same || j.hard && ok && lowerOf(got, expected[key]) {
 			continue
 		}

@@ -92,7 +92,7 @@ func PlanExemptions(in ExemptionInput) ExemptionPlan {
 
 // addsKeys reports whether the policies can have a key that the user did not write.
 func (in ExemptionInput) addsKeys() bool {
-	inSpec := in.Want.DeadLetter != nil || in.Want.Policy.Definition[keyOverflow] != nil
+	inSpec := in.Want.DeadLetter != nil || in.Want.Policy.Definition[keyOverflow] != nil || liftsDeliveryLimit(in.Object)
 	return inSpec || in.OwnsOperator || GoesBack(in.Object, in.Rollout)
 }
 

@@ -59,7 +59,7 @@ func addedKeys(p *v1alpha1.QueuePolicy, want Rendered) []string {
 		keys = append(keys, keyOverflow)
 	}
 
-	if addsDeliveryLimit(p) {
+	if addsDeliveryLimit(p) || liftsDeliveryLimit(p) {
 		keys = append(keys, keyDeliveryLimit)
 	}
 	return keys
@@ -157,7 +157,8 @@ func (g argumentGuard) adjustPolicy(queue *broker.Queue, definition map[string]a
 		out.definition[keyRoutingKey] = routingKey
 	}
 
-	// Warren cannot vouch for another exchange: it may drop what exceeds the delivery limit.
+	// Warren cannot vouch for another exchange: it may drop what exceeds the delivery limit. Nor does it lift the default limit there,
+	// by which the queue dead-letters its poison messages.
 	deadLettersElsewhere := ownArgument(queue, keyExchange) != nil && routingKey == ""
 	if slices.Contains(added, keyDeliveryLimit) && (deadLettersElsewhere || lowersDeliveryLimit(queue, definition)) {
 		delete(out.definition, keyDeliveryLimit)

@@ -265,9 +265,6 @@ func deliveryWarning(p *v1alpha1.QueuePolicy, c broker.Capabilities, definition,
 		return ""
 	case limited:
 		return fmt.Sprintf("a message that is requeued more than %d times is dropped: set deadLetter to keep it", limit)
-	case p.Spec.Replication.Mode == v1alpha1.ReplicationQuorum && c.DefaultDeliveryLimit != nil:
-		return fmt.Sprintf("RabbitMQ %s drops a message of a quorum queue that is requeued more than %d times: set deadLetter to keep it, or limits.deliveryLimit",
-			c.Version, *c.DefaultDeliveryLimit)
 	case p.Spec.Replication.Mode == v1alpha1.ReplicationQuorum:
 		return fmt.Sprintf("RabbitMQ %s redelivers a message indefinitely if every consumer requeues it: set deadLetter.queue to dead-letter it after %d requeues", c.Version, usualDeliveryLimit)
 	}

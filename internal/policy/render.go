@@ -108,17 +108,20 @@ func definitionOf(p *v1alpha1.QueuePolicy, c broker.Capabilities) (map[string]an
 			definition[s.key] = s.value
 		}
 	}
-	addDefaultKeys(definition, p)
+	addDefaultKeys(definition, p, c)
 	return definition, nil
 }
 
-// addDefaultKeys adds the keys that dead-lettering gets unless the spec sets them.
-func addDefaultKeys(definition map[string]any, p *v1alpha1.QueuePolicy) {
+// addDefaultKeys adds the keys that keep messages, unless the spec sets them.
+func addDefaultKeys(definition map[string]any, p *v1alpha1.QueuePolicy, c broker.Capabilities) {
 	if addsStrategy(p) {
 		definition[keyStrategy] = atLeastOnce
 	}
 	if _, given := definition["delivery-limit"]; !given && returnsToDeadLetters(&p.Spec) {
 		definition["delivery-limit"] = int64(usualDeliveryLimit)
+	}
+	if liftsDeliveryLimit(p) && c.UnlimitedDelivery {
+		definition[keyDeliveryLimit] = noDeliveryLimit
 	}
 }
 

@@ -83,7 +83,8 @@ func TestRenderEachModeOnEachLine(t *testing.T) {
 		{queuePolicy(v1alpha1.ReplicationQuorum), "3.10.8", broker.ApplyToQueues, leader}, // L2: no target-group-size
 		{queuePolicy(v1alpha1.ReplicationQuorum), "3.12", broker.ApplyToQuorumQueues, leader},
 		{queuePolicy(v1alpha1.ReplicationQuorum), "3.13", broker.ApplyToQuorumQueues, grown(3)},
-		{queuePolicy(v1alpha1.ReplicationQuorum, size(5)), "4.3.6", broker.ApplyToQuorumQueues, grown(5)},
+		{queuePolicy(v1alpha1.ReplicationQuorum, size(5)), "4.3.6", broker.ApplyToQuorumQueues,
+			keys{"queue-leader-locator": "balanced", "target-group-size": int64(5), "delivery-limit": int64(-1)}},
 		{queuePolicy(v1alpha1.ReplicationNone, definition(`{"max-length":5}`)), "3.10.8", broker.ApplyToQueues, limits},
 		{queuePolicy(v1alpha1.ReplicationNone, definition(`{"max-length":5}`)), "4.3.6", broker.ApplyToQueues, limits},
 		{queuePolicy(v1alpha1.ReplicationNone, definition(`{"max-age":"7D"}`), brokerOf(v1alpha1.TargetStreams)), "4.3.6", broker.ApplyToStreams, keys{"max-age": "7D"}},

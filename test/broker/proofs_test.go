@@ -266,7 +266,7 @@ func proveDeliveryLimit(t *testing.T, w world) {
 		on         func(broker.Capabilities) bool
 	}{
 		{"that of mode Quorum, with dead letters", nil, dead, 5, 5, func(broker.Capabilities) bool { return true }},
-		{"the default of the version, which has none", nil, nil, 10, 0, func(c broker.Capabilities) bool { return c.DefaultDeliveryLimit == nil }},
+		{"none by default", nil, nil, 10, 0, func(broker.Capabilities) bool { return true }},
 		{"a limit with dead letters", ptr(int64(4)), dead, 5, 5, func(broker.Capabilities) bool { return true }},
 		{"without limit", ptr(int64(-1)), nil, 10, 0, func(c broker.Capabilities) bool { return c.UnlimitedDelivery }},
 		{"without dead letters they are gone", ptr(int64(4)), nil, 5, 0, func(broker.Capabilities) bool { return true }},

@@ -98,6 +98,7 @@ var policyCases = []policyCase{
 	{name: "expires", spec: "limits: {expires: 3h}\nacceptDataLoss: true"},
 	{name: "deliveries", spec: quorumMode + "limits: {deliveryLimit: 5, consumerTimeout: 1h}",
 		conflicts: []string{"quorum.deliveries", "quorum.unlimited", "quorum.timeout"}},
+	{name: "quorum", spec: quorumMode},
 	{name: "hard-deliveries", spec: quorumMode + "hardLimits: {deliveryLimit: 5}", conflicts: []string{"quorum.deliveries", "quorum.unlimited"}},
 	{name: "retry", series: "4.3", spec: quorumMode + "delayedRetry: {type: Returned, min: 1ms, max: 2ms}", conflicts: []string{"quorum.retry"}},
 	{name: "version", spec: "applyTo: ClassicQueues\nqueueVersion: 2"},
@@ -121,7 +122,7 @@ func TestQueueArguments(t *testing.T) {
 
 			cases := map[string]func(*testing.T){
 				"defaults": m.testDefaults, "inspection": m.testInspection, "repair": m.testRepair, "exception": m.testException,
-				"edits": m.testEdits, "dead-letter-limits": m.testLimitsOfDeadLetterQueues,
+				"edits": m.testEdits, "dead-letter-limits": m.testLimitsOfDeadLetterQueues, "unlimited": m.testUnlimited,
 			}
 			for _, one := range policyCases[:size(3, len(policyCases))] {
 				if strings.HasPrefix(version, one.series) {

@@ -18,6 +18,8 @@ type Vhost struct {
 	Nodes []string
 	// Settled: every node of the cluster runs, and has for a minute.
 	Settled bool
+	// MayHaveNodesBefore4 is true if a node of the cluster runs a release before 4.0, or does not report its release.
+	MayHaveNodesBefore4 bool
 	// Alarms in words, as "memory alarm on rabbit@a"; AlarmsKnown is false when a node did not say.
 	Alarms      []string
 	AlarmsKnown bool

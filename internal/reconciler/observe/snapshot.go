@@ -103,6 +103,18 @@ func (f ClusterFacts) ofOne(other ClusterFacts) bool {
 	})
 }
 
+// mayHaveNodesBefore4 looks at every node, because the Capabilities are those of the node that answered.
+func (f ClusterFacts) mayHaveNodesBefore4() bool {
+	if len(f.Nodes) <= 1 {
+		return f.Capabilities.Version.Major < 4
+	}
+
+	return slices.ContainsFunc(f.Nodes, func(node broker.Node) bool {
+		version, err := broker.ParseVersion(node.RabbitMQVersion)
+		return err != nil || version.Major < 4
+	})
+}
+
 // listing is the queues of a vhost, and which of them patterns match.
 type listing struct {
 	// queues leave out the placeholders, which only stand where a queue has been.
@@ -332,6 +344,7 @@ func (b Broker) Vhost(ctx context.Context, name string, parts Parts, notOlderTha
 	b.pollTogether(ctx, v, parts, notOlderThan)
 	out := &topology.Vhost{Name: name, Capabilities: facts.Capabilities}
 	nodesInto(out, facts.Nodes)
+	out.MayHaveNodesBefore4 = facts.mayHaveNodesBefore4()
 	var begun time.Time
 	older := func(t time.Time) {
 		if out.ReadAt.IsZero() || t.Before(out.ReadAt) {

@@ -218,3 +218,15 @@ func TestWaitingEndsWithTheContext(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestEachNodeMustReportRelease4(t *testing.T) {
+	for versions, want := range map[string]bool{"": false, "4.1.3,4.3.6": false, "4.1.3,3.13.7": true, "4.1.3,": true} {
+		facts := ClusterFacts{Capabilities: broker.Capabilities{Version: broker.Version{Major: 4, Minor: 1}}}
+		for version := range strings.SplitSeq(versions, ",") {
+			facts.Nodes = append(facts.Nodes, broker.Node{RabbitMQVersion: version})
+		}
+		if got := facts.mayHaveNodesBefore4(); got != want {
+			t.Errorf("nodes of %q: %t, want %t", versions, got, want)
+		}
+	}
+}
