@@ -5,6 +5,7 @@ package movable
 import (
 	"cmp"
 
+	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
@@ -57,16 +58,28 @@ func HasDefaultLimit(kind broker.QueueType, can broker.Capabilities) bool {
 // DefaultLimit judges the home of a queue for which HasDefaultLimit did not hold before.
 func (h Home) DefaultLimit() DefaultLimit {
 	setsOwn := h.Queue.Arguments["x-"+deliveryLimitKey] != nil || h.policySets(deliveryLimitKey)
+	hasOperatorPolicy := h.OperatorPolicy != nil && h.OperatorPolicy.Name != ""
+	canLift := !hasOperatorPolicy && !h.Capabilities.OperatorPoliciesLocked
 
 	switch {
-	case setsOwn || !HasDefaultLimit(h.Queue.Type, h.Capabilities):
+	case !HasDefaultLimit(h.Queue.Type, h.Capabilities):
+		return NoDefaultLimit
+	case h.mayLoseLift() && canLift:
+		return Liftable
+	case setsOwn:
 		return NoDefaultLimit
 	case h.Capabilities.OperatorPoliciesLocked:
 		return LiftLocked
-	case h.OperatorPolicy != nil && h.OperatorPolicy.Name != "":
+	case hasOperatorPolicy:
 		return LiftMasked
 	}
 	return Liftable
+}
+
+// mayLoseLift reports whether a QueuePolicy would exempt the queue from the key that lifts its limit, once the queue has arrived.
+func (h Home) mayLoseLift() bool {
+	lifted := h.Policy != nil && policy.IsUnlimited(h.Policy.Definition[deliveryLimitKey])
+	return lifted && h.Queue.Arguments["x-dead-letter-exchange"] != nil && h.Queue.Arguments["x-"+deliveryLimitKey] == nil
 }
 
 func (h Home) policySets(key string) bool {

@@ -33,16 +33,28 @@ func TestOnlyAnUnmirroredQueueOfAnOldClusterDropsMessages(t *testing.T) {
 }
 
 func TestTheDefaultDeliveryLimit(t *testing.T) {
+	lifting := &broker.Policy{Name: "policy", Definition: map[string]any{"delivery-limit": int64(-1)}}
+	exempt := func(h *movable.Home) {
+		h.Policy = lifting
+		h.Queue.Arguments = map[string]any{"x-dead-letter-exchange": "own"}
+	}
+
 	for name, c := range map[string]struct {
 		change func(*movable.Home)
 		want   movable.DefaultLimit
 	}{
-		"a quorum queue":           {func(*movable.Home) {}, movable.Liftable},
-		"a classic queue":          {func(h *movable.Home) { h.Queue.Type = broker.Classic }, movable.NoDefaultLimit},
-		"an earlier version":       {func(h *movable.Home) { h.Capabilities.DefaultDeliveryLimit = nil }, movable.NoDefaultLimit},
-		"an argument":              {func(h *movable.Home) { h.Queue.Arguments = setting("x-delivery-limit").Definition }, movable.NoDefaultLimit},
-		"a policy":                 {func(h *movable.Home) { h.Policy = setting("delivery-limit") }, movable.NoDefaultLimit},
-		"an operator policy":       {func(h *movable.Home) { h.OperatorPolicy = setting("delivery-limit") }, movable.NoDefaultLimit},
+		"a quorum queue":       {func(*movable.Home) {}, movable.Liftable},
+		"a classic queue":      {func(h *movable.Home) { h.Queue.Type = broker.Classic }, movable.NoDefaultLimit},
+		"an earlier version":   {func(h *movable.Home) { h.Capabilities.DefaultDeliveryLimit = nil }, movable.NoDefaultLimit},
+		"an argument":          {func(h *movable.Home) { h.Queue.Arguments = setting("x-delivery-limit").Definition }, movable.NoDefaultLimit},
+		"a policy":             {func(h *movable.Home) { h.Policy = setting("delivery-limit") }, movable.NoDefaultLimit},
+		"an operator policy":   {func(h *movable.Home) { h.OperatorPolicy = setting("delivery-limit") }, movable.NoDefaultLimit},
+		"a lifting policy":     {func(h *movable.Home) { h.Policy = lifting }, movable.NoDefaultLimit},
+		"an exemption from it": {exempt, movable.Liftable},
+		"an exemption, locked": {func(h *movable.Home) {
+			exempt(h)
+			h.Capabilities.OperatorPoliciesLocked = true
+		}, movable.NoDefaultLimit},
 		"another operator policy":  {func(h *movable.Home) { h.OperatorPolicy = setting("max-length") }, movable.LiftMasked},
 		"locked operator policies": {func(h *movable.Home) { h.Capabilities.OperatorPoliciesLocked = true }, movable.LiftLocked},
 	} {

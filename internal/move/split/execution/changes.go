@@ -10,6 +10,7 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/move/migration"
 	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/policy"
 	"github.com/warren-mq/warren/internal/rabbitmq/definitions"
 )
 
@@ -108,7 +109,9 @@ func (v targetView) add(queues []*split.Queue) {
 	}
 	for _, q := range queues {
 		v.queues[Queue{VHost: q.VHost, Name: q.Name}] = true
-		v.policies[policyName{Queue{VHost: q.VHost, Name: q.Policy}, false}] = true
+		// An exemption follows from its original and the queue's arguments, which are both compared.
+		original, _ := policy.OriginalOf(q.Policy)
+		v.policies[policyName{Queue{VHost: q.VHost, Name: original}, false}] = true
 		v.policies[policyName{Queue{VHost: q.VHost, Name: q.OperatorPolicy}, true}] = true
 	}
 	v.bindings()
@@ -122,6 +125,10 @@ func (v targetView) add(queues []*split.Queue) {
 			definition := maps.Clone(p.Definition)
 			for _, key := range definitions.StoredBy { // they are left out when no classic queue is left that has them
 				delete(definition, key)
+			}
+			// A QueuePolicy lifts the default delivery limit without an edit, such as after an upgrade of Warren.
+			if policy.IsUnlimited(definition["delivery-limit"]) {
+				delete(definition, "delivery-limit")
 			}
 			v.out[named("policy", p.Object)+" for "+t.Name] = text(p.Operator, p.Pattern, p.ApplyTo, p.Priority, definition)
 		}
