@@ -127,7 +127,7 @@ func (r Rendered) Adopts(p *v1alpha1.QueuePolicy, have *broker.Policy) bool {
 
 // inPlaceOf returns the keys of want that replace those of another policy. A limit that Warren lifts replaces none that a user chose.
 func (a *assessment) inPlaceOf(other *broker.Policy, want broker.Policy) broker.Policy {
-	if other != nil && liftsDeliveryLimit(a.p) && !isUnlimited(other.Definition[keyDeliveryLimit]) {
+	if other != nil && liftsDeliveryLimit(a.p) && !IsUnlimited(other.Definition[keyDeliveryLimit]) {
 		return withoutDeliveryLimit(want)
 	}
 	return a.withImpliedKeys(want)

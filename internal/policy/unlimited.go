@@ -64,8 +64,8 @@ func liftEquivalents(policy broker.Policy) []broker.Policy {
 	}
 }
 
-// isUnlimited reports whether a value of delivery-limit stands for no limit.
-func isUnlimited(value any) bool {
+// IsUnlimited reports whether a value of delivery-limit stands for no limit.
+func IsUnlimited(value any) bool {
 	limit, given := value.(int64)
 	return given && (limit < 0 || limit >= broker.InterimDeliveryLimit)
 }

@@ -59,7 +59,6 @@ func TestVersionsOfAConvertedPolicy(t *testing.T) {
 				"relays": func(t *testing.T) {
 					c := newConverted(t, *clusters, "relays")
 					c.moves(convertedBacklog)
-					c.retires()
 				},
 				"drain": func(t *testing.T) {
 					c := newConverted(t, *clusters, "drain")
@@ -130,8 +129,16 @@ func (c *converted) withoutRelays() {
 	c.advises(string(split.ShovelHitsDeliveryLimit))
 }
 
-// retires follows the last steps of the manual, after which the new cluster needs neither the old one nor the split.
-func (c *converted) retires() {
+// After the last steps of the manual, the new cluster needs neither the old one nor the split. A source retires only if it has no other
+// vhost in use, so this test has its own brokers.
+func TestVersionsOfAConvertedSplitRetireTheSource(t *testing.T) {
+	versionsLong(t)
+	clusters := layout{source: "4.3.6", target: "4.3.6", plugins: split.LinkPlugins()}.
+		start(t, "converted-retires", v1alpha1.SplitClass{Name: convertedTarget})
+	c := newConverted(t, *clusters, "retires")
+	c.approve()
+	c.awaitTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionReady)
+
 	moved := c.on(convertedTarget, c.from)
 	c.from.send(letters(convertedBacklog, "", "other", ""))
 	moved.gets("other", convertedBacklog, "other")
