@@ -343,7 +343,8 @@ spec:
                     description: DeliveryLimit is how often a message can be returned
                       to a quorum queue before it is dropped or dead-lettered. In
                       RabbitMQ 4.0 and later, the broker's default is 20 and -1 disables
-                      the limit.
+                      the limit. Without deadLetter, it defaults to no limit in replication
+                      mode Quorum and with applyTo QuorumQueues.
                     format: int64
                     minimum: -1
                     type: integer
