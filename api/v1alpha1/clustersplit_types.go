@@ -381,6 +381,11 @@ type ClusterSplitStatus struct {
 	// +optional
 	Clusters []SplitClusterStatus `json:"clusters,omitempty"`
 
+	// SourceCluster is the WorkloadCluster that the source's connection Secret leads to, as namespace/name, in a split with relays. It is
+	// set only if that cluster grants the split's namespace, and stays after the source is removed.
+	// +optional
+	SourceCluster string `json:"sourceCluster,omitempty"`
+
 	// Relays summarizes the relays, if the approved plan has any.
 	// +optional
 	Relays *SplitRelayStatus `json:"relays,omitempty"`

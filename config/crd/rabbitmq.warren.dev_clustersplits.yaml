@@ -1153,6 +1153,12 @@ spec:
                 - readAt
                 - running
                 type: object
+              sourceCluster:
+                description: SourceCluster is the WorkloadCluster that the source's
+                  connection Secret leads to, as namespace/name, in a split with relays.
+                  It is set only if that cluster grants the split's namespace, and
+                  stays after the source is removed.
+                type: string
               traffic:
                 description: Traffic reports the expected gain, the traffic before
                   and after each cutover, and the messages that cross clusters.

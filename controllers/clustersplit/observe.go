@@ -176,6 +176,7 @@ func source(ctx context.Context, r observe.Reader, namespace string, from target
 		out, err = withSourceOffer(ctx, r, namespace, end, out)
 	}
 	out.Identity, out.Name = b.UID, strings.TrimPrefix(from.Key, namespace+"/")
+	out.Ungranted = end.Behind != nil && !end.Behind.GrantsMigrations(namespace)
 	if from.Cluster != nil {
 		out.MessageSize = split.MessageLimitOf(from.Cluster).Configured
 	}

@@ -149,6 +149,7 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 	if s.DeletionTimestamp.IsZero() {
 		r.follow(s, all.followed(retiring), approved.Plan.VHosts(), r.Now().Sub(began))
 	}
+	out.SourceCluster = all.sourceCluster(s.Namespace)
 	r.measureMembers(s, approved, all, retiring)
 	unlock := r.endInterval(ctx, s, approved.Plan, all, began)
 	defer unlock()

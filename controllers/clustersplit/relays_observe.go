@@ -47,6 +47,17 @@ func (m members) at(key string) *member {
 	return m[slices.IndexFunc(m, func(one *member) bool { return one.seen.Key == key })]
 }
 
+// sourceCluster returns the key of the WorkloadCluster that the source's connection Secret leads to; "" for none. Any broker can report the
+// node names of a cluster, so only a cluster that grants the namespace counts.
+func (m members) sourceCluster(namespace string) string {
+	for _, one := range m {
+		if one.At.Secret != "" && one.Behind != nil && one.Behind.GrantsMigrations(namespace) {
+			return target.ClusterKey(one.Behind.Namespace, one.Behind.Name)
+		}
+	}
+	return ""
+}
+
 // observeMembers reads all clusters of a plan at once, so that one that does not respond delays the others only once.
 func (r *Reconciler) observeMembers(ctx context.Context, s *v1alpha1.ClusterSplit, plan *split.Plan) (members, error) {
 	clusters, err := r.Reader.Clusters(ctx, nil)

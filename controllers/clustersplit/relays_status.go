@@ -27,6 +27,8 @@ type Relayed struct {
 	Rehearsing, Unswept bool
 	// Retiring: sourceRetention has passed for the source. Unplanned: the split is not planned until it is edited.
 	Retiring, Unplanned bool
+	// SourceCluster is the key of the WorkloadCluster behind the source's connection Secret; "" if none was seen.
+	SourceCluster string
 }
 
 const (
@@ -37,6 +39,9 @@ const (
 
 // forRelays sets the classes, the summary of the relays, and their condition.
 func forRelays(d *Relayed, out *v1alpha1.ClusterSplitStatus, set status.Setter) {
+	if d.SourceCluster != "" { // WorkloadUsers still need it when the source is gone
+		out.SourceCluster = d.SourceCluster
+	}
 	if d.Classes != nil {
 		if !slices.EqualFunc(out.Classes, d.Classes, func(a, b v1alpha1.SplitClassStatus) bool { return a.Phase == b.Phase }) {
 			out.Relays = nil // the backlog of a cutover would look stranded

@@ -37,6 +37,13 @@ func copiesFrom(u *v1alpha1.WorkloadUser, s *v1alpha1.ClusterSplit, clusters []*
 		return false
 	}
 	refs := []*v1alpha1.PolicyClusterReference{split.SourceRef(s)}
+	if split.SourceIsSecret(s) {
+		// A Secret can lead to any cluster of u. The grant is checked as if the split named it, and the marker shows what was copied.
+		refs = append(refs, new(split.RefOfKey(UserRefKey(u))))
+		for _, c := range u.Status.Clusters {
+			refs = append(refs, new(split.RefOfKey(c.Cluster)))
+		}
+	}
 	for _, c := range s.Status.Clusters {
 		refs = append(refs, new(split.RefOfKey(c.Name)))
 	}
@@ -63,7 +70,7 @@ func Inherits(u *v1alpha1.WorkloadUser, to target.Target, vhosts []string, split
 
 	at := slices.IndexFunc(clusters, func(c *v1alpha1.WorkloadCluster) bool { return target.ClusterKey(c.Namespace, c.Name) == UserRefKey(u) })
 	return slices.ContainsFunc(splits, func(s v1alpha1.ClusterSplit) bool {
-		source := split.SourceRef(&s)
+		source := split.SourceCluster(&s)
 		if source == nil || split.KeyOf(*source, s.Namespace) != UserRefKey(u) || !copiesFrom(u, &s, clusters) {
 			return false
 		}

@@ -55,3 +55,65 @@ func TestACopyIsManagedWhileItsClusterGrantsTheNamespace(t *testing.T) {
 		t.Errorf("the plan is %+v", plan)
 	}
 }
+
+// bySecret is an approved split in namespace b, whose source is a connection Secret, and whose target is the cluster "new" there.
+func bySecret() v1alpha1.ClusterSplit {
+	s := v1alpha1.ClusterSplit{ObjectMeta: metav1.ObjectMeta{Namespace: "b"}}
+	s.Spec.Source.ConnectionSecretRef = &v1alpha1.LocalSecretReference{Name: "source"}
+	s.Spec.Classes = []v1alpha1.SplitClass{{Name: "new"}}
+	s.Spec.ApprovedPlan = "0123abcd"
+	s.Status.Clusters = []v1alpha1.SplitClusterStatus{{Name: "b/new"}}
+	return s
+}
+
+func userOf(c *v1alpha1.WorkloadCluster) *v1alpha1.WorkloadUser {
+	u := &v1alpha1.WorkloadUser{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "shop"}}
+	u.Spec.ClusterRef = &v1alpha1.PolicyClusterReference{Name: c.Name}
+	u.Spec.VHosts = []v1alpha1.UserVHost{{Name: "/"}}
+	u.Status.Clusters = []v1alpha1.ClusterUserStatus{{Cluster: c.Namespace + "/" + c.Name, OwnedIn: string(c.UID)}}
+	return u
+}
+
+func TestASplitByConnectionSecretLeadsToCopiesOnlyWithAGrant(t *testing.T) {
+	dropped := bySecret()
+	dropped.Spec.Source = v1alpha1.SplitSource{}
+	dropped.Status.Plan = &v1alpha1.SplitPlan{Source: "secret/source"}
+	recorded := bySecret()
+	recorded.Status.SourceCluster = "a/old"
+
+	for name, s := range map[string]v1alpha1.ClusterSplit{"a Secret": bySecret(), "a dropped Secret": dropped, "a recorded cluster": recorded} {
+		old := runningCluster("a", "old")
+		u := userOf(old)
+		splits := []v1alpha1.ClusterSplit{s}
+		clusters := []*v1alpha1.WorkloadCluster{old, runningCluster("b", "new")}
+		if got := Candidates(u, splits, clusters); len(got) != 0 {
+			t.Errorf("%s: without a grant, a forged tag would get the password on %+v", name, got)
+		}
+
+		old.Spec.Access.MigrationNamespaces = []string{"b"}
+		if got := Candidates(u, splits, clusters); len(got) != 1 {
+			t.Errorf("%s: with a grant, the candidates are %+v", name, got)
+		}
+	}
+}
+
+func TestASplitByConnectionSecretStandsOnlyForTheClusterBehindIt(t *testing.T) {
+	old := runningCluster("b", "old")
+	clusters := []*v1alpha1.WorkloadCluster{old, runningCluster("b", "new")}
+	u := userOf(old)
+
+	for source, want := range map[string]bool{"": false, "b/other": false, "b/old": true} {
+		s := bySecret()
+		s.Status.SourceCluster = source
+		s.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionOldQueuesRemoved, Status: metav1.ConditionTrue}}
+		splits := []v1alpha1.ClusterSplit{s}
+
+		if got := Inherits(u, Candidates(u, splits, clusters)[0], []string{"/"}, splits, clusters); got != want {
+			t.Errorf("source %q: the target gets a new user: %t", source, got)
+		}
+		endpoints := WithBindingEntry(u, []Endpoint{{Cluster: clusters[0]}, {Cluster: clusters[1]}}, splits)
+		if got := endpoints[1].bindingEntry; got != want {
+			t.Errorf("source %q: the binding leads to the target after the retirement: %t", source, got)
+		}
+	}
+}

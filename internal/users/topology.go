@@ -66,7 +66,7 @@ func membersOf(s *v1alpha1.ClusterSplit) (active, left []string) {
 
 	removal := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionOldQueuesRemoved)
 	retained := split.HasSource(s.Spec) && (removal == nil || removal.Reason == v1alpha1.ReasonRetained)
-	switch source := split.SourceRef(s); {
+	switch source := split.SourceCluster(s); {
 	case source == nil:
 	case retained:
 		active = append(active, split.KeyOf(*source, s.Namespace))

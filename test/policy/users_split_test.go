@@ -21,8 +21,21 @@ import (
 func TestAWorkloadUserFollowsASplit(t *testing.T) {
 	t.Parallel()
 	const namespace = "users-split"
-	ctx := t.Context()
 	both, _ := userClustersIn(t, namespace)
+	userFollowsASplit(t, namespace, both, v1alpha1.SplitSource{ClusterRef: &v1alpha1.PolicyClusterReference{Name: "old"}})
+}
+
+func TestAWorkloadUserFollowsASplitByConnectionSecret(t *testing.T) {
+	t.Parallel()
+	const namespace = "users-secret"
+	both, _ := userClustersIn(t, namespace)
+	must(t, lab.Secret(t.Context(), namespace, "source", both["old"].nodes[0].Target()))
+	userFollowsASplit(t, namespace, both, v1alpha1.SplitSource{ConnectionSecretRef: &v1alpha1.LocalSecretReference{Name: "source"}})
+}
+
+// userFollowsASplit splits the cluster "old", which a WorkloadUser names with clusterRef.
+func userFollowsASplit(t *testing.T, namespace string, both map[string]*cluster, from v1alpha1.SplitSource) {
+	ctx := t.Context()
 	named := func(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Namespace: namespace, Name: name} }
 	source := &v1alpha1.PolicyClusterReference{Name: "old"}
 	u := &v1alpha1.WorkloadUser{ObjectMeta: named("shop"), Spec: v1alpha1.WorkloadUserSpec{
@@ -47,7 +60,7 @@ func TestAWorkloadUserFollowsASplit(t *testing.T) {
 	}
 
 	s := &v1alpha1.ClusterSplit{ObjectMeta: named("split"), Spec: v1alpha1.ClusterSplitSpec{
-		Source: v1alpha1.SplitSource{ClusterRef: source}, MaxMessageSize: new(resource.MustParse("1Mi")), Relays: v1alpha1.RelaysNever,
+		Source: from, MaxMessageSize: new(resource.MustParse("1Mi")), Relays: v1alpha1.RelaysNever,
 		Classes: []v1alpha1.SplitClass{{Name: "all", VHosts: []string{"moves"}, Queues: []string{".*"}, QueueType: v1alpha1.SplitToClassic,
 			Target: v1alpha1.SplitTarget{ClusterRef: &v1alpha1.PolicyClusterReference{Name: "new"}}}}}}
 	must(t, lab.Kube.Create(ctx, s))

@@ -156,6 +156,9 @@ const (
 	EventsStayBehind        Code = "EventsStayBehind"
 )
 
+// UsersNeedGrant is the blocker of users whose WorkloadUsers would not manage their copies.
+const UsersNeedGrant Code = "UsersNeedGrant"
+
 // GlobalPrefetchRejected is the blocker of consumers that the quorum queue on their target would reject.
 const GlobalPrefetchRejected Code = "GlobalPrefetchRejected"
 

@@ -55,6 +55,8 @@ type Source struct {
 	Shovels []broker.Shovel
 	// Reader is the user who reads it and may not read all that is needed to carry the plan out; "" when the user may.
 	Reader string
+	// Ungranted: a connection Secret leads to a WorkloadCluster that does not grant the namespace of the split.
+	Ungranted bool
 	// Permissions of the user who reads it; nil if they are unknown.
 	Permissions []broker.Permission
 	// Access has the permissions of all users; nil if they were not read.

@@ -29,3 +29,19 @@ func SourceRef(s *v1alpha1.ClusterSplit) *v1alpha1.PolicyClusterReference {
 	}
 	return &v1alpha1.PolicyClusterReference{Name: name}
 }
+
+// SourceCluster is SourceRef, but also names the WorkloadCluster that a connection Secret was seen to lead to.
+func SourceCluster(s *v1alpha1.ClusterSplit) *v1alpha1.PolicyClusterReference {
+	if ref := SourceRef(s); ref != nil || s.Status.SourceCluster == "" {
+		return ref
+	}
+	return new(RefOfKey(s.Status.SourceCluster))
+}
+
+// SourceIsSecret reports whether a split names its source by a connection Secret, or did until the spec dropped it.
+func SourceIsSecret(s *v1alpha1.ClusterSplit) bool {
+	if HasSource(s.Spec) || s.Status.Plan == nil {
+		return s.Spec.Source.ConnectionSecretRef != nil
+	}
+	return strings.HasPrefix(s.Status.Plan.Source, target.SecretKey(""))
+}

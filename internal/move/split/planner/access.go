@@ -18,6 +18,9 @@ func init() {
 	meanings[split.AccessWidens] = meaning{"users", split.Blocks, "These users could reach the messages of queues that they may not use on the " +
 		"source. Narrow the named permission, so that it matches neither those queues nor names that begin with warren- or federation:. " +
 		"If a user is meant to have that access, add access:USER to spec.acceptedDifferences instead."}
+	meanings[split.UsersNeedGrant] = meaning{"users", split.Blocks, "These users belong to WorkloadUsers, whose rotation and deletion would not " +
+		"reach the targets. The connection Secret leads to a WorkloadCluster in another namespace: add the namespace of the ClusterSplit to " +
+		"that cluster's spec.access.migrationNamespaces."}
 }
 
 // right is one of the three patterns of a permission.
@@ -65,6 +68,26 @@ func (p *planner) judgeAccess() {
 		p.judgeUsers(residents, func(v *vhost, user string, permission broker.Permission) string {
 			return v.reachesArrivals(i, permission, offer.PermissionIn(originals[user], v.has.Name))
 		})
+	}
+}
+
+// judgeOwnedUsers blocks a plan that would copy a user which its WorkloadUser could not revoke there. Without the grant, a WorkloadUser
+// does not trust the targets with its password. A split that is under way is blocked too, because it has such copies.
+func (p *planner) judgeOwnedUsers() {
+	source := &p.in.Source
+	if !source.Ungranted || source.Offer == nil {
+		return
+	}
+
+	moves := func(permission broker.Permission) bool {
+		v := p.byName[permission.VHost]
+		return v != nil && v.all != 0
+	}
+	for _, user := range slices.Sorted(maps.Keys(source.Offer.Logins)) {
+		login := source.Offer.Logins[user]
+		if ownership.OfUser(user, login.Tags) == ownership.WorkloadUser && slices.ContainsFunc(login.Permissions, moves) {
+			p.find(split.UsersNeedGrant, user)
+		}
 	}
 }
 

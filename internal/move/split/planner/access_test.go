@@ -80,6 +80,20 @@ func TestASplitWidensNoAccess(t *testing.T) {
 	})
 }
 
+func TestASplitCopiesNoUserBeyondTheReachOfItsWorkloadUser(t *testing.T) {
+	ungranted := func(in *split.Input) { in.Source.Ungranted = true }
+	const marker = ownership.UserTagPrefix + "team/app"
+	owned := sourceUsers(userWith(".*", marker))
+
+	checkBlocker(t, split.UsersNeedGrant, map[string]blockerCase{
+		"no grant":                    after("app", owned, ungranted),
+		"a grant":                     after("", owned),
+		"a user of no WorkloadUser":   after("", sourceUsers(userWith(".*")), ungranted),
+		"a user that is not copied":   after("", sourceUsers(map[string]broker.Login{"app": {Tags: []string{marker}}}), ungranted),
+		"a split that has its relays": after("app", owned, ungranted, func(in *split.Input) { in.Relayed = true }),
+	})
+}
+
 func eventsIn(vhost string, logins map[string]broker.Login) link.Events {
 	return link.Events{Enabled: true, Outlets: []broker.EventOutlet{{VHost: vhost}}, Logins: logins}
 }

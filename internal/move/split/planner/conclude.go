@@ -47,6 +47,7 @@ func (p *planner) conclude() {
 	p.judgeEvents()
 	p.askForEvents()
 	p.judgeAccess()
+	p.judgeOwnedUsers()
 	p.exportFindings()
 	if !plan.Live {
 		p.find(split.FromExport, plan.Source)
