@@ -50,6 +50,7 @@ func (r *Reconciler) decideFollowing(ctx context.Context, s *v1alpha1.ClusterSpl
 	if err != nil {
 		return followingDecision{unknown: err}
 	}
+	retired := r.retiredSource(ctx, s, all, clusters)
 
 	// Shared readings can only show that nothing has changed. Anything else is decided from new ones.
 	var decision follow.Decision
@@ -57,7 +58,7 @@ func (r *Reconciler) decideFollowing(ctx context.Context, s *v1alpha1.ClusterSpl
 	var encoded []byte
 	for _, maxAge := range []time.Duration{r.PollInterval, 0} {
 		unread = r.readAccounts(ctx, s, all, clusters, state, maxAge)
-		decision = follow.Next(follow.Input{Clusters: clusters, VHosts: plan.VHosts(), Accepted: s.Spec.AcceptedDifferences,
+		decision = follow.Next(follow.Input{Clusters: clusters, Retired: retired, VHosts: plan.VHosts(), Accepted: s.Spec.AcceptedDifferences,
 			Record: state.record, Began: began, Now: r.Now()})
 		encoded = decision.Record.Encode()
 		if decision.Pending == "" && bytes.Equal(encoded, state.encoded) {
@@ -79,8 +80,19 @@ func (r *Reconciler) decideFollowing(ctx context.Context, s *v1alpha1.ClusterSpl
 
 	out.Pending = cmp.Or(out.Pending, decision.Pending)
 	out.Problems = append(out.Problems, decision.Problems...)
-	out.Warnings = slices.Concat(differenceWarnings(decision.Differences), unread.warnings, out.Warnings)
+	out.Warnings = slices.Concat(unfollowedWarnings(decision.Unfollowed), differenceWarnings(decision.Differences), unread.warnings, out.Warnings)
 	return followingDecision{Decision: decision, state: state, clusters: clusters, unread: unread.failure}
+}
+
+// unfollowedWarnings is a single warning, because a cleanup of the source deletes all of its users.
+func unfollowedWarnings(changes []string) []string {
+	const examples = 2 // the status would cut off the next action after more
+
+	if len(changes) == 0 {
+		return nil
+	}
+	return []string{listed(changes, examples) + ": to revoke that access, repeat the change on each target. If you are only cleaning up the source, " +
+		"remove spec.source, or add the entry in brackets to spec.acceptedDifferences"}
 }
 
 // differenceWarnings leaves most of the status to other warnings.

@@ -68,6 +68,26 @@ func (r *Reconciler) followedClusters(ctx context.Context, s *v1alpha1.ClusterSp
 	return clusters, nil
 }
 
+// retiredSource reads the users of a source that has left the split. It returns nil if they cannot be read, which is no failure: a
+// retired source may be stopped or deleted.
+func (r *Reconciler) retiredSource(ctx context.Context, s *v1alpha1.ClusterSplit, all members, inSplit []*follow.Cluster) *follow.Cluster {
+	m := all.at(relay.Source)
+	followed := slices.ContainsFunc(inSplit, func(c *follow.Cluster) bool { return c.Key == relay.Source })
+	if followed || m.seen.Unreadable != "" {
+		return nil
+	}
+
+	logins, _, err := m.SharedLogins(ctx, relay.Owner(s), r.PollInterval)
+	if err != nil {
+		return nil
+	}
+
+	source := follow.ClusterOf(s, m.seen, nil, false)
+	source.Managed = m.managed(s, nil)
+	source.Logins = logins.Users
+	return source
+}
+
 func (r *Reconciler) queuePoliciesAt(ctx context.Context, s *v1alpha1.ClusterSplit, m *member) ([]*v1alpha1.QueuePolicy, error) {
 	candidates, err := r.Reader.PoliciesAt(ctx, m.At)
 	if errors.Is(err, observe.ErrNotServed) {

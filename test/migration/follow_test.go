@@ -5,6 +5,7 @@ package migration
 import (
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -50,6 +51,34 @@ func TestUsersAndPoliciesFollowTheSourceAndSurviveALoss(t *testing.T) {
 	s.lockAUserOut()
 	s.rollTheSourceBack(deleted)
 	s.loseATarget()
+}
+
+func TestAUserThatIsDeletedOnTheRetiredSourceIsNamed(t *testing.T) {
+	parallelInTurn(t)
+	clusters := layout{source: "3.13.7", target: "4.1.3", plugins: split.LinkPlugins()}
+	m := clusters.start(t, "retired-user", v1alpha1.SplitClass{Name: "a", Queues: []string{"^q"}})
+	s := followScene{mesh: m, from: newTenant(t, m.brokers[source], "retired-user")}
+
+	must(t, s.from.api.PermitAll(t.Context(), m.brokers[source].Username, s.from.vhost))
+	s.from.queue("q", nil)
+	s.setUser(source, "shop", "first")
+	m.apply()
+	m.approve()
+	m.awaitTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionReady)
+	m.edit(func(object *v1alpha1.ClusterSplit) { object.Spec.SourceRetention = &metav1.Duration{} })
+	m.awaitTrue(v1alpha1.ConditionOldQueuesRemoved)
+
+	must(t, s.from.api.DeleteUser(t.Context(), "shop"))
+	m.warns(`user "shop" is deleted on the retired source, but not on a`)
+	m.awaitTrue(v1alpha1.ConditionReady)
+	if !s.admits("a", "shop", "first") {
+		t.Fatal("a cleanup of the retired source has locked the application out")
+	}
+
+	must(t, admin(t, m.brokers["a"]).DeleteUser(t.Context(), "shop"))
+	m.await("the warning ends", func(is *v1alpha1.ClusterSplitStatus) bool {
+		return is.Relays != nil && !slices.ContainsFunc(is.Relays.Warnings, func(w string) bool { return strings.Contains(w, "login:shop") })
+	})
 }
 
 func (s followScene) setUser(cluster, name, password string) {

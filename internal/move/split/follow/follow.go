@@ -18,6 +18,8 @@ const Confirmation = 5 * time.Second
 type Input struct {
 	// Clusters are those that are in the split. One with split.SourceKey is the source, and all others are targets.
 	Clusters []*Cluster
+	// Retired is the source once it has left the split; nil if it has not, or is gone. It is only compared, and nothing follows it.
+	Retired *Cluster
 	// VHosts are those of the plan.
 	VHosts []string
 	// Accepted is spec.acceptedDifferences.
@@ -80,6 +82,8 @@ type Decision struct {
 	Pending string
 	// Problems are changes that Warren cannot follow, and Differences those that it leaves alone.
 	Problems, Differences []string
+	// Unfollowed are the changes of access on the retired source that a target lacks.
+	Unfollowed []string
 }
 
 // decider makes one decision.
@@ -126,6 +130,7 @@ func Next(in Input) Decision {
 		d.writeAccounts(entries, target)
 	}
 	d.nameDifferences(entries)
+	d.nameUnfollowed()
 
 	d.out.Record.prune()
 	return d.out

@@ -60,6 +60,8 @@ type copyState struct {
 	Copied []Value `json:"copied,omitempty"`
 	// Due: the original has changed since the copy matched it.
 	Due bool `json:"due,omitempty"`
+	// Missed replaces Copied if the source retires while a change is due.
+	Missed []Value `json:"missed,omitempty"`
 	// Detached: it is older than its original, or the source has lost that. It follows only after it has matched again.
 	Detached bool `json:"detached,omitempty"`
 	// Room is what the limit of a vhost has beyond its original.
@@ -130,7 +132,7 @@ func (r Record) within(clusters []*Cluster, vhosts map[string]bool) Record {
 		for target, state := range previous.Copies {
 			if _, stays := next.members[target]; stays {
 				if state.Due && !hasSource { // it has missed a change for good
-					state = copyState{Had: state.Had, Lost: state.Lost}
+					state = copyState{Had: state.Had, Lost: state.Lost, Missed: state.Copied}
 				}
 				e.Copies[target] = state
 			}

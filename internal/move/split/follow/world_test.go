@@ -121,6 +121,10 @@ func (w *world) poll() {
 	w.in.Now = w.in.Now.Add(follow.Confirmation)
 	w.in.Began = w.in.Now
 	w.in.Clusters = nil
+	w.in.Retired = nil
+	if w.source.retired {
+		w.in.Retired = w.source.read()
+	}
 	for _, c := range w.all() {
 		if !c.retired {
 			w.in.Clusters = append(w.in.Clusters, c.read())
