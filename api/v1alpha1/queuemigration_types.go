@@ -25,13 +25,12 @@ type QueueMigrationSpec struct {
 	Target SplitSource `json:"target,omitzero"`
 
 	// Approved must be true before an in-place conversion (no target) starts. Queues are replaced while no client is connected to their vhost,
-	// so Warren closes all connections to it. Applications that declare a converted queue must then declare it as a quorum queue.
+	// so Warren closes all connections to it.
 	// +optional
 	Approved bool `json:"approved,omitempty"`
 
 	// ClientsDeclareQuorum confirms that applications declare the queues that become quorum queues with x-queue-type: quorum, passively,
-	// or not at all. If false, these queues are blocked until the target accepts declarations without a type and as classic.
-	// It has no effect without a target, where approved covers this.
+	// or not at all. If false, these queues are blocked until the cluster that gets them accepts declarations without a type and as classic.
 	// +optional
 	ClientsDeclareQuorum bool `json:"clientsDeclareQuorum,omitempty"`
 

@@ -81,9 +81,7 @@ spec:
               approved:
                 description: Approved must be true before an in-place conversion (no
                   target) starts. Queues are replaced while no client is connected
-                  to their vhost, so Warren closes all connections to it. Applications
-                  that declare a converted queue must then declare it as a quorum
-                  queue.
+                  to their vhost, so Warren closes all connections to it.
                 type: boolean
               cancel:
                 description: Cancel ends the migration. A queue stays on the source
@@ -95,8 +93,8 @@ spec:
                 description: 'ClientsDeclareQuorum confirms that applications declare
                   the queues that become quorum queues with x-queue-type: quorum,
                   passively, or not at all. If false, these queues are blocked until
-                  the target accepts declarations without a type and as classic. It
-                  has no effect without a target, where approved covers this.'
+                  the cluster that gets them accepts declarations without a type and
+                  as classic.'
                 type: boolean
               deadLetterExchanges:
                 description: DeadLetterExchanges lists exchanges that receive only

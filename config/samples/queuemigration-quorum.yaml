@@ -1,5 +1,8 @@
 # Converts the mirrored queues of a 3.13 cluster to quorum queues in place, before an upgrade to 4.x.
 # During the nightly window, all connections to their vhost are closed once, for about a second.
+#
+# Clients that declare the queues without a type need this in the WorkloadCluster, and the queues are blocked until it is there:
+#   config: [{key: quorum_queue.property_equivalence.relaxed_checks_on_redeclaration, value: "true"}]
 apiVersion: rabbitmq.warren.dev/v1alpha1
 kind: QueueMigration
 metadata:
@@ -17,4 +20,4 @@ spec:
   window:
     cron: "0 1 * * *"
     duration: 4h
-  approved: false                        # set it once no client declares them as classic queues; see status.waitsFor
+  approved: false                        # read status.blocked and status.waitsFor first

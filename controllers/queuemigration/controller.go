@@ -130,11 +130,14 @@ func (r *Reconciler) pass(ctx context.Context, m *v1alpha1.QueueMigration, outco
 	outcome.Source, outcome.Target = source.Where.Name, target.Where.Name
 	heard, notOlderThan := r.remembered(m)
 	in, err := r.observe(ctx, m, source, target, notOlderThan)
-	if err == nil && migration.ChecksRedeclaration(in) {
-		in.Clients.Redeclaration, err = r.redeclaration(ctx, m, target)
-	}
 	if err != nil {
 		return migration.Decision{}, err
+	}
+	if migration.ChecksRedeclaration(in) {
+		in.Clients.Redeclaration, err = r.redeclaration(ctx, m, target.Client)
+	}
+	if err != nil { // it must not stop queues that have begun, nor keep a vhost closed
+		in.Clients.ProbeFailure = err.Error()
 	}
 	in.Heard, in.Tried, in.Now = heard, maps.Collect(r.tried.All), r.Now()
 	in.TargetName, in.Rehearsal = target.Where.Name, new(r.rehearsed.Get(m.UID))

@@ -253,7 +253,9 @@ func (c *check) toQuorum(queues []*queue) Remedy {
 	}
 	return m.remedy("Convert the queues to quorum queues; priority, transient and auto-delete queues cannot be converted. "+
 		"A QueueMigration needs the shovel plugins, closes all connections of the vhost's users, "+
-		"and waits for spec.approved: true."+c.beforeQuorumQueues(), len(queues))
+		"and waits for spec.approved: true."+c.beforeQuorumQueues()+" It is blocked while RabbitMQ would reject clients that declare "+
+		"a quorum queue without a type: "+c.Capabilities.RedeclarationAdvice()+"; or set spec.clientsDeclareQuorum: true if no application does.",
+		len(queues))
 }
 
 // simpleLabel matches the prefixes that can name a class and its WorkloadCluster as they are.

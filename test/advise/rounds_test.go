@@ -266,6 +266,9 @@ func (l *loop) apply(remedy advise.Remedy) {
 		if strings.Contains(remedy.Text, "waits for spec.approved: true") {
 			l.must(unstructured.SetNestedField(object.Object, true, "spec", "approved"))
 		}
+		if strings.Contains(remedy.Text, "set spec.clientsDeclareQuorum: true") { // RabbitMQ 3.10 has no other way
+			l.must(unstructured.SetNestedField(object.Object, true, "spec", "clientsDeclareQuorum"))
+		}
 		l.must(l.lab.Kube.Create(l.Context(), object, client.FieldValidation("Strict")))
 		l.awaitCondition(object, v1alpha1.ConditionReady)
 	}

@@ -125,6 +125,7 @@ func (u *upgrades) replaceMirrors(flow *traffic) {
 	m := &v1alpha1.QueueMigration{ObjectMeta: metav1.ObjectMeta{Namespace: u.rabbit.Namespace, Name: "to-quorum"}}
 	m.Spec.Source.ClusterRef = &v1alpha1.PolicyClusterReference{Name: u.rabbit.Name}
 	m.Spec.Strategy, m.Spec.Approved = v1alpha1.StrategyShovel, true
+	m.Spec.ClientsDeclareQuorum = true
 	m.Spec.Queues = []v1alpha1.MigratedQueue{{Name: "mirrored", Type: v1alpha1.SplitToQuorum}}
 	if err := k.Client.Create(u.Context(), m); err != nil {
 		u.Fatal(err)

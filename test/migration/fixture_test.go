@@ -276,10 +276,11 @@ func newMove(from, to *tenant, queues ...string) *move {
 		Name: "move"}}}
 	spec := &m.object.Spec
 	spec.Source, spec.VHost, spec.Strategy, spec.Approved = secret("source"), from.vhost, v1alpha1.StrategyShovel, from == to
+	spec.ClientsDeclareQuorum = true
 	spec.MaxInFlight, spec.MaxPause.Duration = new(int32(50)), time.Minute
 	must(t, lab.Connect(t.Context(), from.vhost, "source", from.target))
 	if from != to {
-		spec.Target, spec.WorkloadClass, spec.ClientsDeclareQuorum, spec.Quiet.Duration = secret("target"), "worker", true, 15*time.Second
+		spec.Target, spec.WorkloadClass, spec.Quiet.Duration = secret("target"), "worker", 15*time.Second
 		must(t, lab.Secret(t.Context(), from.vhost, "target", to.target))
 	}
 	for _, name := range queues {

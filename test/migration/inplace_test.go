@@ -93,6 +93,7 @@ func newPlace(t *testing.T, at *brokers.Broker) *place {
 	must(t, api.PermitAll(ctx, name+"-app", name))
 	p := &place{at: at, vhost: name, api: api, object: &v1alpha1.QueueMigration{ObjectMeta: metav1.ObjectMeta{Namespace: name, Name: "to-quorum"}, Spec: v1alpha1.QueueMigrationSpec{
 		Source: v1alpha1.SplitSource{ConnectionSecretRef: &v1alpha1.LocalSecretReference{Name: "rabbit"}}, VHost: name, Strategy: v1alpha1.StrategyShovel,
+		ClientsDeclareQuorum: true,
 	}}}
 	if strings.HasPrefix(at.Version, "3.") {
 		must(t, api.PutPolicy(ctx, broker.Policy{VHost: name, Name: "ha-all", Pattern: ".*", ApplyTo: broker.ApplyToQueues, Definition: map[string]any{"ha-mode": "all", "ha-sync-mode": "automatic"}}))

@@ -154,7 +154,7 @@ func TestATargetThatRejectsDeclarationsBlocks(t *testing.T) {
 	in.Clients.Redeclaration = &broker.Redeclaration{Classic: true}
 	in.Target.Capabilities = capabilities(t, "3.13.7")
 	if got := prepared(t, in); !ChecksRedeclaration(in) ||
-		!strings.Contains(got, "redeclaration = true, and set the vhost's default queue type") {
+		!strings.Contains(got, "set the vhost's default queue type") {
 		t.Errorf("got %q", got)
 	}
 	if in.Object.Status.Ledger = "P"; ChecksRedeclaration(in) {

@@ -16,6 +16,8 @@ type Clients struct {
 	Unknown string
 	// Redeclaration is how the target treats declarations of quorum queues; nil if it was not asked.
 	Redeclaration *broker.Redeclaration
+	// ProbeFailure is why Redeclaration is unknown although it was asked.
+	ProbeFailure string
 }
 
 // ChecksQoS reports whether Clients.GlobalQoS is needed: some queue is still to become a quorum queue.
@@ -30,22 +32,32 @@ func ChecksQoS(m *v1alpha1.QueueMigration) bool {
 	return false
 }
 
-// ChecksRedeclaration reports whether Clients.Redeclaration is needed. A ClusterSplit checks it in its plan, an in-place conversion
-// asks for approval instead, and a migration that has begun to convert queues is not stopped by it.
+// ChecksRedeclaration reports whether Clients.Redeclaration is needed. A ClusterSplit checks it in its plan, and a migration that has
+// begun to convert queues is not stopped by it.
 func ChecksRedeclaration(in Input) bool {
 	m := in.Object
-	if m.Spec.InPlace() || m.Spec.ClientsDeclareQuorum || m.Spec.Cancel || ofSplit(m) {
+	if m.Spec.ClientsDeclareQuorum || m.Spec.Cancel || ofSplit(m) {
 		return false
 	}
+
 	ledger, _ := Ledger(m)
-	p, waiting := pass{in: in, source: byName(in.Source)}, false
+	p := pass{in: in, source: byName(in.Source)}
+	var waiting, begun bool
 	for i, step := range ledger {
-		if p.retypes(i) && step != Waits {
-			return false
-		}
-		waiting = waiting || p.retypes(i)
+		waiting = waiting || (p.retypes(i) && step == Waits)
+		begun = begun || (p.retypes(i) && step != Waits)
 	}
-	return waiting
+
+	// In place, the steps prove nothing: a queue may have been a quorum queue already, or have the transit queue of another migration.
+	if m.Spec.InPlace() {
+		begun = m.Status.LongestPause != nil
+	}
+	return waiting && !begun
+}
+
+// SetsDefaultQueueType reports whether a migration may give its vhost the default queue type that relaxed checks need.
+func SetsDefaultQueueType(m *v1alpha1.QueueMigration) bool {
+	return !m.Spec.Paused && (m.Spec.Approved || !m.Spec.InPlace())
 }
 
 // ProbeName is the name of the temporary queue that Clients.Redeclaration is tested with.
@@ -68,9 +80,28 @@ func (p *pass) incompatible(i int) string {
 		return "Warren cannot check its consumers for a global prefetch limit, which quorum queues reject: " + clients.Unknown +
 			". The source needs statistics enabled"
 	}
-	if r := clients.Redeclaration; r != nil && (!r.Classic || !r.Untyped) {
-		return "the target would reject clients that declare it without a type or as classic (406): " + can.RedeclarationAdvice() +
-			"; or set spec.clientsDeclareQuorum if no application declares it that way"
+	return p.rejectsDeclarations(i)
+}
+
+// rejectsDeclarations reports why clients that declare a queue without a type would fail once it is a quorum queue; "" if they would not.
+func (p *pass) rejectsDeclarations(i int) string {
+	const (
+		rejected = "as a quorum queue, it would reject clients that declare it without a type or as classic (406): "
+		wayOut   = "; or set spec.clientsDeclareQuorum: true if no application declares it that way"
+	)
+
+	accepts := p.in.Clients.Redeclaration
+	switch {
+	case p.ledger[i] != Waits: // a queue that has begun finishes
+		return ""
+	case p.in.Clients.ProbeFailure != "":
+		return "Warren cannot test which declarations a quorum queue accepts: " + p.in.Clients.ProbeFailure + wayOut
+	case accepts == nil:
+		return ""
+	case !accepts.Classic:
+		return rejected + p.in.Target.Capabilities.RedeclarationAdvice() + wayOut
+	case !accepts.Untyped && SetsDefaultQueueType(p.in.Object): // otherwise nothing begins, and Warren has yet to set it
+		return rejected + "set the vhost's default queue type to classic" + wayOut
 	}
 	return ""
 }

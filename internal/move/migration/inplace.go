@@ -446,10 +446,6 @@ func (p *pass) round(ripe []int) *Replacement {
 
 // unapproved says what there is to approve.
 func unapproved(v *topology.Vhost) string {
-	out := fmt.Sprintf("spec.approved to be true. All connections to vhost %s will be closed briefly, once for each batch of queues. Afterwards, "+
-		"applications must declare these queues with x-queue-type: quorum, or are rejected with 406", v.Name)
-	if v.Capabilities.RelaxedDeclarations {
-		out += ", unless you " + v.Capabilities.RedeclarationAdvice()
-	}
-	return out + ". Messages that are in a queue during its conversion get a different exchange name, and their TTL restarts"
+	return fmt.Sprintf("spec.approved to be true. All connections to vhost %s will be closed briefly, once for each batch of queues. "+
+		"Messages that are in a queue during its conversion get a different exchange name, and their TTL restarts", v.Name)
 }

@@ -603,7 +603,7 @@ func TestWhatIsInTheWayOfAQuorumQueueInPlace(t *testing.T) {
 		says string // "" for nothing
 	}{
 		{"nothing", Waits, func(*Input) {}, ""},
-		{"approval on 3.10", Waits, func(in *Input) { in.Object.Spec.Approved = false }, "are rejected with 406"},
+		{"approval on 3.10", Waits, func(in *Input) { in.Object.Spec.Approved = false }, "spec.approved to be true"},
 		{"no queue", Waits, func(in *Input) { in.Source.Queues = nil }, "does not exist"},
 		{"stream", Waits, jobs(func(q *broker.Queue) { q.Type = broker.Stream }), "is a stream"},
 		{"exclusive", Waits, jobs(func(q *broker.Queue) { q.Exclusive = true }), "exclusive to one connection"},
@@ -675,15 +675,57 @@ func TestWhatIsInTheWayOfAQuorumQueueInPlace(t *testing.T) {
 	}
 }
 
-// What waits for approval names the line that saves applications a change, where the version has it.
-func TestApprovalNamesWhatTheVersionOffers(t *testing.T) {
+// The blocker names the line that saves applications a change, where the version has it.
+func TestAClusterThatRejectsDeclarationsBlocksAConversion(t *testing.T) {
 	for version, offers := range map[string]bool{"3.10.8": false, "3.11.15": false, "3.11.16": true, "4.3.6": true} {
 		v := newVhost(t, 1, version)
 		v.add("jobs", 0, client{})
-		v.object.Spec.Approved = false
-		if _, says := v.once(Waits, func(*Input) {}); strings.Contains(says, "relaxed_checks_on_redeclaration") != offers {
-			t.Errorf("%s: %s", version, says)
+		d, says := v.once(Waits, func(in *Input) {
+			if ChecksRedeclaration(*in) {
+				in.Clients.Redeclaration = &broker.Redeclaration{}
+			}
+		})
+		if d.Ledger != string(Waits) || !strings.Contains(says, "spec.clientsDeclareQuorum") ||
+			strings.Contains(says, `relaxed_checks_on_redeclaration, value: "true"} to spec.config`) != offers {
+			t.Errorf("%s: ledger %s: %s", version, d.Ledger, says)
 		}
+	}
+}
+
+func TestTheTestOfDeclarationsStopsOnlyQueuesThatHaveNotBegun(t *testing.T) {
+	for name, clients := range map[string]Clients{
+		"strict checks":   {Redeclaration: &broker.Redeclaration{}},
+		"no default type": {Redeclaration: &broker.Redeclaration{Classic: true}},
+		"a failed test":   {ProbeFailure: "timeout"},
+	} {
+		for _, step := range []Step{Waits, Prepares} {
+			v := newVhost(t, 1, "3.13.7")
+			v.add("jobs", 0, client{})
+			if d, says := v.once(step, func(in *Input) { in.Clients = clients }); d.Ledger != string(step) {
+				t.Errorf("%s: a queue at %c goes to %s: %s", name, step, d.Ledger, says)
+			}
+		}
+	}
+}
+
+func TestAConversionIsCheckedUntilItHasClosedTheVHost(t *testing.T) {
+	v := newVhost(t, 1, "3.13.7")
+	v.add("first", 0, client{})
+	v.add("second", 0, client{})
+	in := Input{Object: v.object, Source: v.seen()}
+
+	for _, ledger := range []string{"..", "M.", "F."} {
+		if v.object.Status.Ledger = ledger; !ChecksRedeclaration(in) {
+			t.Errorf("%s is not checked", ledger)
+		}
+	}
+	if v.object.Spec.ClientsDeclareQuorum = true; ChecksRedeclaration(in) {
+		t.Error("clientsDeclareQuorum has no effect")
+	}
+
+	v.object.Spec.ClientsDeclareQuorum = false
+	if v.object.Status.LongestPause = (&metav1.Duration{Duration: time.Second}); ChecksRedeclaration(in) {
+		t.Error("a conversion that is under way is checked")
 	}
 }
 

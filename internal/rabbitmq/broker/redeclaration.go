@@ -9,13 +9,12 @@ type Redeclaration struct {
 	Untyped, Classic bool
 }
 
-// RedeclarationAdvice names the settings that make this version accept both kinds of declaration.
+// RedeclarationAdvice says how to make this version accept both kinds of declaration. Before RabbitMQ 4.0, the vhost also needs a default
+// queue type, which splits and migrations set themselves.
 func (c Capabilities) RedeclarationAdvice() string {
-	switch {
-	case !c.RelaxedDeclarations:
+	if !c.RelaxedDeclarations {
 		return "upgrade to RabbitMQ 3.11.16 or later, which can accept them"
-	case c.UntypedIsClassic:
-		return "set " + RelaxedRedeclarationKey + " = true"
 	}
-	return "set " + RelaxedRedeclarationKey + " = true, and set the vhost's default queue type to classic"
+	return "add {key: " + RelaxedRedeclarationKey + `, value: "true"} to spec.config of the WorkloadCluster ` +
+		"(on another broker, set that key in rabbitmq.conf, and restart its nodes)"
 }
