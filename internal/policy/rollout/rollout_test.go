@@ -624,7 +624,7 @@ var stories = []story{
 				w.queues[name].members, w.queues[name].online = 1, 1
 			}
 		},
-		definitions: []map[string]any{none, {"queue-leader-locator": "balanced", "target-group-size": int64(3)}},
+		definitions: []map[string]any{none, {"queue-leader-locator": "balanced", "target-group-size": int64(3), "delivery-limit": int64(-1)}},
 		end: func(w *world) {
 			for name, q := range w.queues {
 				if q.members != 3 || q.online != 3 {
