@@ -5,7 +5,9 @@ import "slices"
 // awaitTurn lets the split settle if the operator could not otherwise tell what an application's event means.
 func (r *Run) awaitTurn(w World, e Event, effects map[string][]string) error {
 	removes := slices.Contains([]Verb{DeleteQueue, DeleteExchange, Unbind}, e.Verb) || r.Untouched.Conflicts(e)
-	if r.races(w, e, effects) || (removes && slices.Contains(r.interrupted, e.Cluster)) {
+	deletesQueue := removes && (e.Verb == DeleteQueue || e.Verb == DeclareQueue) && !subscriber(e.Name)
+	outage := r.unreadable || len(r.interrupted) > 0
+	if r.races(w, e, effects) || (removes && slices.Contains(r.interrupted, e.Cluster)) || (deletesQueue && outage) {
 		if err := r.settle(w); err != nil {
 			return err
 		}
@@ -14,12 +16,25 @@ func (r *Run) awaitTurn(w World, e Event, effects map[string][]string) error {
 	if removes {
 		r.removed = append(r.removed, e.Cluster)
 	}
+	r.deletedQueue = r.deletedQueue || deletesQueue
 	return nil
+}
+
+// hide makes a cluster unreadable.
+func (r *Run) hide(w World, e Event) error {
+	if r.deletedQueue {
+		if err := r.settle(w); err != nil {
+			return err
+		}
+	}
+
+	r.unreadable = true
+	return w.Do(e)
 }
 
 // interrupt stops one or all nodes of a cluster.
 func (r *Run) interrupt(w World, e Event) error {
-	if slices.Contains(r.removed, e.Cluster) {
+	if slices.Contains(r.removed, e.Cluster) || r.deletedQueue {
 		if err := r.settle(w); err != nil {
 			return err
 		}

@@ -33,6 +33,9 @@ type Run struct {
 	// removed and interrupted are the clusters on which an application has removed something, or a node has stopped, since then.
 	// A removal beside an interruption cannot be told from a loss, so the split settles between the two.
 	removed, interrupted []string
+	// deletedQueue, unreadable: an application has deleted a queue, or a cluster has stopped responding, since then. Warren restores a
+	// relay that is deleted during an outage of any cluster, which may hold its messages, so the split settles between those two as well.
+	deletedQueue, unreadable bool
 	// Retired: sourceRetention has passed. Connected: a publisher is connected to the source. Removed: the source is gone.
 	Retired, Connected, Removed bool
 }
@@ -101,6 +104,8 @@ func (r *Run) settle(w World) error {
 	r.changed, r.used = map[string][]string{}, map[string][]string{}
 	r.removed = nil
 	r.interrupted = nil
+	r.deletedQueue = false
+	r.unreadable = false
 	return err
 }
 
@@ -124,6 +129,8 @@ func (r *Run) step(w World, e Event) error {
 	case (r.Removed && (e.Verb == RollBack || (e.Cluster == Source && !slices.Contains([]Verb{Poll, Read, Kill, Rearrange}, e.Verb)))),
 		e.Verb == Remove && (!r.Retired || r.Connected):
 		return nil
+	case e.Verb == Unreadable:
+		return r.hide(w, e)
 	case e.Verb == NodeDown, e.Verb == Restart, e.Verb == LoseVolume:
 		return r.interrupt(w, e)
 	case e.Verb == Retire, e.Verb == Remove, r.Retired && slices.Contains([]Verb{Connect, Disconnect, RollBack}, e.Verb):

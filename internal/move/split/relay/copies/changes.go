@@ -120,6 +120,7 @@ func (g *graph) readQueue(q *snapshot.Queue) {
 		entry.Home = q.Usual.Key
 	}
 	g.queues[q] = entry
+	g.noteReplacements(q, declaredOn)
 
 	// Without a Record every copy looks new, also Warren's own.
 	if g.recorded == nil && q.Home.Readable() && q.Reach != split.LocalCopies {

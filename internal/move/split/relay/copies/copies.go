@@ -49,6 +49,8 @@ type graph struct {
 	written map[copyKey]bool
 	// lost are the queues of which each site has lost the copy or a binding.
 	lost map[*snapshot.Site][]string
+	// replaced are the sites on which an application has deleted a queue, and declared it with other arguments, since the last reading.
+	replaced map[*snapshot.Queue][]*snapshot.Site
 }
 
 // binding is a binding that some cluster has, to an exchange or to a queue of the split.
@@ -90,6 +92,7 @@ func Unread(snap *snapshot.Snapshot, leases *expiry.Result) *Result {
 			attached:  map[*record.Entry][]*binding{},
 			written:   map[copyKey]bool{},
 			lost:      map[*snapshot.Site][]string{},
+			replaced:  map[*snapshot.Queue][]*snapshot.Site{},
 		}
 	}
 	return r

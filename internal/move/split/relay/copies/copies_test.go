@@ -149,7 +149,7 @@ func TestTheDeletionOfARelayWaitsUntilItsHomeIsKnownToBeEmpty(t *testing.T) {
 	w := relaytest.New(t, false)
 	w.Queue(relay.Source, "a.q").Messages = nil
 	w.Drop("b", "a.q")
-	w.Pass(time.Minute)
+	w.Pass(25 * time.Second)
 	w.Binds("a.q", 2)
 
 	w.Queue(relay.Source, "a.q").Messages = new(int64)

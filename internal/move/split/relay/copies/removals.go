@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/warren-mq/warren/internal/move/link"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/relay/effects"
 	"github.com/warren-mq/warren/internal/move/split/relay/record"
@@ -78,6 +77,7 @@ func restore(entry *record.Entry, bindings []*binding) {
 
 func (j judge) decideQueue(q *snapshot.Queue, out *effects.List) {
 	entry := j.queues[q]
+	j.keepBindingsOfReplaced(q, out)
 	if !entry.Missing() {
 		return
 	}
@@ -86,12 +86,18 @@ func (j judge) decideQueue(q *snapshot.Queue, out *effects.List) {
 		return
 	}
 
-	deletedAtHome := entry.Copies[q.Home.Key].Missing && q.Reach != split.LocalCopies
+	if entry.Copies[q.Home.Key].Missing && q.Reach != split.LocalCopies {
+		j.decideDeletionAtHome(q, out)
+	} else {
+		j.decideDeletionElsewhere(q, out)
+	}
+}
+
+// decideDeletionAtHome follows the deletion of a queue, unless it has consumers on another cluster.
+func (j judge) decideDeletionAtHome(q *snapshot.Queue, out *effects.List) {
+	entry := j.queues[q]
 	for _, s := range j.vhost.Observed() {
-		consumed := q.On(s) != nil && s.Consumed(q.Name)
-		// An application that deleted a relay could not see the messages of the other copies.
-		unseenMessages := !deletedAtHome && snapshot.HasMessages(q.On(s))
-		if consumed || unseenMessages {
+		if q.On(s) != nil && s.Consumed(q.Name) {
 			out.Notice("queue %s was deleted on one cluster, and is restored there because it is in use on %s", q, s.Name)
 			restore(entry, j.attached[entry])
 			return
@@ -100,18 +106,9 @@ func (j judge) decideQueue(q *snapshot.Queue, out *effects.List) {
 
 	id := record.QueueID(q.Name)
 	j.noteMissing(id)
-	knownEmpty := emptyAtHome(q) && !slices.ContainsFunc(j.vhost.Observed(), q.LengthUnknown)
-	if j.overdue(id) && (deletedAtHome || knownEmpty) {
+	if j.overdue(id) {
 		entry.Remove()
 	}
-}
-
-// emptyAtHome reports whether the home of a queue is known to hold none of its messages.
-func emptyAtHome(q *snapshot.Queue) bool {
-	if q.AtHome() == nil {
-		return q.Home.Readable() || q.Home.Retired
-	}
-	return link.Empty(q.AtHome())
 }
 
 // mayHaveExpired reports whether one copy of a queue can expire while another is used.
