@@ -96,6 +96,11 @@ func readAdministration(ctx context.Context, b observe.Broker, c *v1alpha1.Workl
 		return err
 	}
 	if err == nil {
+		var static []broker.Shovel
+		static, err = b.StaticShovels(ctx)
+		out.Shovels = append(out.Shovels, static...)
+	}
+	if err == nil {
 		out.Permissions, err = b.PermissionsOf(ctx, me.Name)
 		err = broker.UnlessGone(err) // a directory knows the user, and the broker does not
 	}

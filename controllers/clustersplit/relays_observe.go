@@ -265,6 +265,8 @@ func (m *member) readVHost(ctx context.Context, s *v1alpha1.ClusterSplit, plan *
 			run := states[shovel.Name]
 			out.Shovels[shovel.Name] = relay.Shovel{Declared: true, Queue: shovel.Source.Queue, Most: shovel.Most, FailoverSafe: shovel.FailoverSafe,
 				State: run.State, Reason: run.Reason, Since: run.Since, Remote: shovel.Remote}
+		} else if shovel.Reaches(name) {
+			out.ForeignShovels = append(out.ForeignShovels, shovel)
 		}
 	}
 	return out, err

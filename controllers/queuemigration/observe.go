@@ -171,6 +171,13 @@ func observeMigration(ctx context.Context, r observe.Reader, m *v1alpha1.QueueMi
 	}
 	in.Shovels = migration.Declared(declared, in.Target)
 	in.Others = slices.DeleteFunc(declared, func(s broker.Shovel) bool { return ownership.OfName(s.Name).IsMove() })
+	if m.Spec.InPlace() {
+		static, err := target.StaticShovels(ctx)
+		if err != nil {
+			return in, err
+		}
+		in.Others = append(in.Others, static...)
+	}
 	if in.Strangers, err = strangers(ctx, source.Broker); err != nil {
 		return in, err
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/url"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -70,8 +71,9 @@ func testShovels(t *testing.T, s *subject) {
 	}
 	declared, err := client.Shovels(ctx)
 	must(t, err)
-	if len(declared) != 1 || declared[0] != (broker.Shovel{VHost: vhost, Name: name, Source: broker.ShovelEnd{Queue: "q"},
+	if len(declared) != 1 || !reflect.DeepEqual(declared[0], broker.Shovel{VHost: vhost, Name: name, Source: broker.ShovelEnd{Queue: "q"},
 		Destination: broker.ShovelEnd{Exchange: "amq.fanout"}, FailoverSafe: s.caps.ShovelsCancelOnFailover,
+		SourceVHosts: []string{vhost}, DestinationVHosts: []string{vhost}, PublishesWithin: true,
 		Remote: broker.Remote{Connects: true, Generation: "7"}}) {
 		t.Errorf("declared are %+v", declared)
 	}

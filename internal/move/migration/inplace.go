@@ -126,12 +126,24 @@ func (p *pass) unfitHere(i int) string {
 			return "federation delivers messages to it even while the vhost is closed: first exclude it from the policy that sets " + key
 		}
 	}
+	return cmp.Or(p.shovelInto(name), p.hazard(i), p.tooLarge(q), p.rejectedBindingHere(name))
+}
+
+// shovelInto reports a shovel that could publish to a queue by its name while that is replaced; "" for none.
+func (p *pass) shovelInto(queue string) string {
+	const remedy = " may publish to it even while the vhost is closed: delete or stop the shovel first"
 	for _, s := range p.in.Others {
-		if s.Destination.Queue == name || s.Destination == (broker.ShovelEnd{}) {
-			return fmt.Sprintf("shovel %s in vhost %s may publish to it even while the vhost is closed: delete or stop the shovel first", s.Name, s.VHost)
+		mayName := s.Destination.Queue == queue || s.Destination == (broker.ShovelEnd{})
+		switch {
+		case !mayName:
+		case !s.Static:
+			return fmt.Sprintf("shovel %s in vhost %s", s.Name, s.VHost) + remedy
+		case s.PublishesWithin && slices.Contains(s.DestinationVHosts, p.in.Object.Spec.VHost):
+			// The closed vhost refuses a static shovel that connects over the network.
+			return "static shovel " + s.Name + remedy
 		}
 	}
-	return cmp.Or(p.hazard(i), p.tooLarge(q), p.rejectedBindingHere(name))
+	return ""
 }
 
 // hazard reports what replacing a queue now would break; "" for nothing. It is checked until the queue is replaced.

@@ -616,6 +616,15 @@ func TestWhatIsInTheWayOfAQuorumQueueInPlace(t *testing.T) {
 		{"a shovel into who knows what", Waits, func(in *Input) {
 			in.Others = []broker.Shovel{{VHost: "/", Name: "copy", Source: broker.ShovelEnd{Queue: "x"}}}
 		}, "shovel copy"},
+		{"a static shovel within the node", Waits, func(in *Input) {
+			in.Others = []broker.Shovel{{Name: "copy", Static: true, PublishesWithin: true, DestinationVHosts: []string{in.Object.Spec.VHost}}}
+		}, "static shovel copy"},
+		{"a static shovel into another vhost", Waits, func(in *Input) {
+			in.Others = []broker.Shovel{{Name: "copy", Static: true, PublishesWithin: true, DestinationVHosts: []string{"other"}}}
+		}, ""},
+		{"a static shovel over the network", Waits, func(in *Input) {
+			in.Others = []broker.Shovel{{Name: "copy", Static: true, DestinationVHosts: []string{in.Object.Spec.VHost}}}
+		}, ""},
 		{"a shovel into an exchange", Waits, func(in *Input) {
 			in.Others = []broker.Shovel{{VHost: "/", Name: "copy", Destination: broker.ShovelEnd{Exchange: "events"}}}
 		}, ""},

@@ -114,6 +114,9 @@ type Parameters interface {
 	GlobalParameters(ctx context.Context) (map[string]any, error)
 	// Shovels are those that were declared at run time, of all vhosts. Their addresses, which hold passwords, are left out.
 	Shovels(ctx context.Context) ([]Shovel, error)
+	// StaticShovels are those of configuration files. Only a running one shows its ends, and only to an administrator. There are none
+	// without rabbitmq_shovel_management.
+	StaticShovels(ctx context.Context) ([]Shovel, error)
 }
 
 // Upgrader reads what matters before another version, and what is to be done after it.

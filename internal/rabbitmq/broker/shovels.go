@@ -3,6 +3,7 @@ package broker
 import (
 	"context"
 	"net/url"
+	"slices"
 	"strings"
 )
 
@@ -15,6 +16,12 @@ type Shovel struct {
 	// FailoverSafe: it acknowledges no wrong message after a mirror has become the leader of its queue.
 	FailoverSafe bool
 	Remote       Remote
+	// SourceVHosts and DestinationVHosts are those that the URIs of each end name, of whichever broker.
+	SourceVHosts, DestinationVHosts []string
+	// Static: it is configured in a file. It has no VHost then, and RabbitMQ reports its Destination only for AMQP 1.0.
+	Static bool
+	// PublishesWithin: its destination is a connection within the node, which no connection limit stops.
+	PublishesWithin bool
 }
 
 // ShovelPlugin runs the shovels of a node.
@@ -47,7 +54,11 @@ func ShovelOf(vhost, name string, value map[string]any) Shovel {
 	arguments, _ := value["src-consumer-args"].(map[string]any)
 	safe := arguments[CancelOnFailover] == true || normalize(value["src-prefetch-count"]) == int64(1)
 	return Shovel{VHost: vhost, Name: name, Source: end("src"), Destination: end("dest"), Most: most, FailoverSafe: safe,
-		Remote: RemoteOf(value["src-uri"], value["dest-uri"])}
+		Remote:            RemoteOf(value["src-uri"], value["dest-uri"]),
+		SourceVHosts:      vhostsOf(value["src-uri"], text("src-protocol")),
+		DestinationVHosts: vhostsOf(value["dest-uri"], text("dest-protocol")),
+		PublishesWithin:   slices.ContainsFunc(urisOf(value["dest-uri"]), lacksHost),
+	}
 }
 
 // endAt an address of AMQP 1.0, as 4.x writes them (/queues/NAME, /exchanges/NAME/KEY) or as versions before did. Those of other brokers may be anything.

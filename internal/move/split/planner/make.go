@@ -299,12 +299,17 @@ func inventoriesOf(s split.Source) map[string]*inventory {
 	each(s.Has.Bindings, func(b *broker.Binding) *[]*broker.Binding { return &in(b.VHost).bindings })
 	each(s.Has.Policies, func(p *broker.Policy) *[]*broker.Policy { return &in(p.VHost).policies })
 	each(s.Has.OperatorPolicies, func(p *broker.Policy) *[]*broker.Policy { return &in(p.VHost).operatorPolicies })
+	addShovel := func(shovel broker.Shovel) {
+		for _, vhost := range shovel.VHosts() {
+			in(vhost).shovels = append(in(vhost).shovels, shovel)
+		}
+	}
 	for _, shovel := range s.Shovels {
-		in(shovel.VHost).shovels = append(in(shovel.VHost).shovels, shovel)
+		addShovel(shovel)
 	}
 	for _, p := range s.Has.Parameters {
 		if value, is := p.Value.(map[string]any); is && p.Component == "shovel" {
-			in(p.VHost).shovels = append(in(p.VHost).shovels, broker.ShovelOf(p.VHost, p.Name, value))
+			addShovel(broker.ShovelOf(p.VHost, p.Name, value))
 		}
 	}
 	return out
@@ -353,9 +358,10 @@ func (v *vhost) shovelled(all []broker.Shovel) map[string]string {
 		if ownership.OfName(s.Name) == ownership.Split {
 			continue
 		}
-		for _, end := range []broker.ShovelEnd{s.Destination, s.Source} {
+		shovel := s.NameIn(v.has.Name)
+		for _, end := range s.EndsIn(v.has.Name) {
 			if end.Exchange == "" {
-				name(end.Queue, s.Name)
+				name(end.Queue, shovel)
 				continue
 			}
 			key := &end.Key
@@ -363,7 +369,7 @@ func (v *vhost) shovelled(all []broker.Shovel) map[string]string {
 				key = nil
 			}
 			for queue := range visited.Queues(v.router.Possible(end.Exchange, key)) {
-				name(queue, s.Name+" by exchange "+end.Exchange)
+				name(queue, shovel+" by exchange "+end.Exchange)
 			}
 		}
 	}

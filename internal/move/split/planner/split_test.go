@@ -198,6 +198,21 @@ func TestFates(t *testing.T) {
 				in.Source.Has.Bindings = []broker.Binding{bind("calls", "runtime.a", "a"), bind("calls", "runtime.b", "b")}
 				in.Source.Shovels = []broker.Shovel{broker.ShovelOf("/", "s", map[string]any{"src-address": "/queue/elsewhere", "dest-address": "/exchanges/calls/b"})}
 			}},
+		{name: "a shovel of another vhost in an export", queues: []broker.Queue{queue("runtime.a"), queue("worker.a")},
+			blocks: "HasShovel worker.a (shovel s of vhost other)",
+			change: func(in *split.Input) {
+				in.Source.Has.Parameters = []definitions.Parameter{{VHost: "other", Component: "shovel", Name: "s", Value: map[string]any{
+					"src-uri": "amqp:///other", "src-queue": "runtime.a", "dest-uri": "amqp://u:secret@h/%2f", "dest-queue": "worker.a"}}}
+			}},
+		{name: "a shovel of another vhost that consumes", queues: []broker.Queue{queue("runtime.a"), queue("worker.a")},
+			blocks: "HasShovel runtime.a (shovel s of vhost other)", change: func(in *split.Input) {
+				in.Source.Shovels = []broker.Shovel{broker.ShovelOf("other", "s", map[string]any{
+					"src-uri": "amqp://", "src-queue": "runtime.a", "dest-uri": "amqp:///other", "dest-queue": "worker.a"})}
+			}},
+		{name: "a static shovel", queues: []broker.Queue{queue("runtime.a"), queue("worker.a")},
+			blocks: "HasShovel runtime.a (shovel s of a configuration file)", change: func(in *split.Input) {
+				in.Source.Shovels = []broker.Shovel{{Name: "s", Static: true, Source: broker.ShovelEnd{Queue: "runtime.a"}, SourceVHosts: []string{"/"}}}
+			}},
 		{name: "no shovel there", queues: []broker.Queue{queue("runtime.a"), queue("worker.a")}, blocks: "ShovelPluginMissing worker (rabbitmq_shovel_management)",
 			notes: "ShovelRepublishes runtime, worker",
 			change: func(in *split.Input) {

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"maps"
 	"net/http"
+	"net/url"
 	"slices"
 
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
@@ -74,7 +75,8 @@ func (s *Server) listShovels(r exchange) (reply, *refusal) {
 			break
 		}
 		rows = append(rows, map[string]any{"vhost": shovel.VHost, "component": "shovel", "name": shovel.Name, "value": map[string]any{
-			"src-uri": uriOf(shovel.Remote), "dest-uri": "amqp://", "src-queue": shovel.Source.Queue, "src-exchange": shovel.Source.Exchange, "dest-queue": shovel.Destination.Queue, "dest-exchange": shovel.Destination.Exchange,
+			"src-uri": uriOf(shovel.Remote, vhostOfEnd(shovel, shovel.SourceVHosts)), "dest-uri": broker.Within(vhostOfEnd(shovel, shovel.DestinationVHosts)),
+			"src-queue": shovel.Source.Queue, "src-exchange": shovel.Source.Exchange, "dest-queue": shovel.Destination.Queue, "dest-exchange": shovel.Destination.Exchange,
 			"src-delete-after": deleteAfter(shovel), "src-consumer-args": map[string]bool{broker.CancelOnFailover: shovel.FailoverSafe},
 		}})
 	}
@@ -105,15 +107,23 @@ func (s *Server) putShovel(r exchange) (reply, *refusal) {
 }
 
 // uriOf returns a URI with a password that shows a connection.
-func uriOf(remote broker.Remote) string {
+func uriOf(remote broker.Remote, vhost string) string {
 	if !remote.Connects {
-		return "amqp://"
+		return broker.Within(vhost)
 	}
 	scheme := "amqp"
 	if remote.TLS {
 		scheme = "amqps"
 	}
-	return scheme + "://user:secret@peer?" + broker.GenerationOption + "=" + remote.Generation
+	return scheme + "://user:secret@peer/" + url.PathEscape(vhost) + "?" + broker.GenerationOption + "=" + remote.Generation
+}
+
+// vhostOfEnd returns the first vhost of a shovel's end, or else the shovel's own.
+func vhostOfEnd(shovel broker.Shovel, named []string) string {
+	if len(named) == 0 {
+		return shovel.VHost
+	}
+	return named[0]
 }
 
 func deleteAfter(s broker.Shovel) any {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net/http"
 	"net/http/httptest"
+	"reflect"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -53,6 +54,31 @@ func TestACrashedWriteOfAShovelAdvisesARestart(t *testing.T) {
 			if hasAdvice := strings.Contains(err.Error(), "restart the nodes"); hasAdvice != wantsAdvice {
 				t.Errorf("status %d gave %q; advice wanted: %t", status, err, wantsAdvice)
 			}
+		}
+	}
+}
+
+func TestStaticShovelsComeFromTheStatusListing(t *testing.T) {
+	const listing = `[{"name": "dynamic", "type": "dynamic", "src_uri": "amqp://", "src_queue": "q"}, {"name": "down", "type": "static"},
+		{"name": "export", "type": "static", "src_uri": "amqp://user:secret@host/shop", "src_queue": "q", "dest_uri": "amqp://"}]`
+	listed := []broker.Shovel{{Name: "down", Static: true}, {Name: "export", Static: true, Source: broker.ShovelEnd{Queue: "q"},
+		SourceVHosts: []string{"shop"}, DestinationVHosts: []string{"/"}, PublishesWithin: true, Remote: broker.Remote{Connects: true}}}
+
+	for status, want := range map[int][]broker.Shovel{http.StatusOK: listed, http.StatusNotFound: nil} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Content-Type", "application/json")
+			w.WriteHeader(status)
+			if status == http.StatusOK {
+				_, _ = w.Write([]byte(listing))
+			} else {
+				_, _ = w.Write([]byte(`{"error": "Object Not Found", "reason": "Not Found"}`))
+			}
+		}))
+		t.Cleanup(server.Close)
+
+		got, err := clientAt(t, server.URL, management.Options{}).StaticShovels(t.Context())
+		if err != nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("status %d gives %+v, %v", status, got, err)
 		}
 	}
 }

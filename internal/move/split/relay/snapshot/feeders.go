@@ -24,7 +24,7 @@ func (s *Site) Feeders() (all []string) {
 		}
 	}
 
-	// A link that is down has no connection, and one that is declared in another vhost or in a file has no parameter here.
+	// A link that is down has no connection, and one that is declared in a file has no parameter.
 	links := slices.Concat(s.declaredByUsers(), s.connectedPlugins())
 	slices.Sort(links)
 	for _, name := range slices.Compact(links) {
@@ -48,6 +48,11 @@ func (s *Site) declaredByUsers() (links []string) {
 	for name := range maps.Keys(s.Shovels) {
 		if ofUser(name) {
 			links = append(links, "shovel "+name)
+		}
+	}
+	for _, shovel := range s.ForeignShovels {
+		if ofUser(shovel.Name) {
+			links = append(links, "shovel "+shovel.Name)
 		}
 	}
 

@@ -91,6 +91,8 @@ type Reading struct {
 	Consumers map[string][]broker.Consumer
 	// Shovels that are declared, by name.
 	Shovels map[string]link.Shovel
+	// ForeignShovels are declared in other vhosts, and have an end in this one.
+	ForeignShovels []broker.Shovel
 	// Upstreams as broker.Linker lists them.
 	Upstreams map[string]broker.Remote
 	// GlobalQoS as broker.Fetcher lists it.

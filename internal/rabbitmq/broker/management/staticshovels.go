@@ -1,0 +1,36 @@
+package management
+
+import (
+	"context"
+	"strings"
+
+	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+)
+
+// The status of a running shovel has the keys of a shovel's parameter, with underscores.
+const staticShovelColumns = "name,type,src_uri,src_protocol,src_queue,src_address,dest_uri,dest_protocol,dest_address"
+
+// StaticShovels implements broker.Parameters.
+func (c *client) StaticShovels(ctx context.Context) ([]broker.Shovel, error) {
+	var replies []map[string]any
+	if err := c.getList(ctx, "list static shovels", at("shovels"), columns(staticShovelColumns), &replies); err != nil {
+		return nil, broker.UnlessGone(err)
+	}
+
+	var all []broker.Shovel
+	for _, reply := range replies {
+		if reply["type"] != "static" {
+			continue
+		}
+
+		definition := map[string]any{}
+		for key, value := range reply {
+			definition[strings.ReplaceAll(key, "_", "-")] = value
+		}
+		name, _ := reply["name"].(string)
+		shovel := broker.ShovelOf("", name, definition)
+		shovel.Static = true
+		all = append(all, shovel)
+	}
+	return all, nil
+}
