@@ -50,3 +50,22 @@ func TestADeletedSplitManagesItsRelaysUntilTheyAreGivenUp(t *testing.T) {
 		})
 	}
 }
+
+func TestTheRemovalOfRelaysWaitsForDeadLettersThatCross(t *testing.T) {
+	t.Parallel()
+	r := newRelayedSplit(t)
+	approve(t, r.s)
+	r.is(v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonRolledBack)
+
+	// A temporary queue has no relays, so its deletion needs no wait.
+	session := broker.Queue{VHost: "/", Name: "session", Type: broker.Classic, Durable: true, AutoDelete: true,
+		Arguments: map[string]any{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "mail"}}
+	must(t, r.apis["runtime"].PutQueue(t.Context(), session))
+	edit(t, r.s, func() { metav1.SetMetaDataAnnotation(&r.s.ObjectMeta, v1alpha1.AnnotationRemoveRelays, "true") })
+	must(t, kube.Delete(t.Context(), r.s))
+	r.is(v1alpha1.ConditionDeletionBlocked, metav1.ConditionTrue, v1alpha1.ReasonDeadLettersCross)
+	splitIs(t, r.s, v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonDeadLettersCross, "session on runtime can dead-letter to mail")
+
+	must(t, r.apis["runtime"].DeleteQueue(t.Context(), "/", session.Name))
+	r.until("the split is gone", func() error { return gone(t, r.s) })
+}

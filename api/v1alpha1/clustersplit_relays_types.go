@@ -189,3 +189,6 @@ const ReasonClientsMissing = "ClientsMissing"
 
 // ReasonRelaysNeeded means that a deleted ClusterSplit stays, because several of its clusters are in use.
 const ReasonRelaysNeeded = "RelaysNeeded"
+
+// ReasonDeadLettersCross means that a deleted ClusterSplit does not remove its relays, because dead letters need them.
+const ReasonDeadLettersCross = "DeadLettersCross"

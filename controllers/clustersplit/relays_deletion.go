@@ -50,6 +50,9 @@ func (r *Reconciler) settleRelays(ctx context.Context, s *v1alpha1.ClusterSplit,
 	relayed, err := r.relay(ctx, s, &execution.Course{Plan: plan})
 	switch {
 	case err != nil:
+	case len(relayed.Stranded) > 0:
+		// Once the status records this, the split is reconciled like any other.
+		return false, ctrl.Result{RequeueAfter: reconciler.UnreadyInterval}, r.recordLeaving(ctx, s, plan, relayed)
 	case relayed.Unswept:
 		return false, ctrl.Result{RequeueAfter: reconciler.UnreadyInterval}, nil
 	case relayed.Classes != nil && (!relayed.Settled() || (removing && relayed.Left > 0)):
@@ -74,6 +77,7 @@ func (r *Reconciler) recordLeaving(ctx context.Context, s *v1alpha1.ClusterSplit
 		relayed.Pending = fmt.Sprintf("%d relays to be empty and unused, so that they can be removed", relayed.Left)
 	}
 	before, outcome := s.Status.Classes, Split{Object: s, Relayed: relayed, Execution: &Execution{Progress: relayed.progress(s)}}
+	outcome.DeletionWaits = len(relayed.Stranded) > 0
 	if _, err := r.Writer.SplitStatus(ctx, s, ForSplit(outcome, r.Now())); err != nil || !r.announceClasses(s, before) {
 		return err
 	}

@@ -35,6 +35,7 @@ const (
 	mostWarnings = 10
 	mostExamples = 3
 	mostRemains  = 20
+	mostStranded = 5
 )
 
 // forRelays sets the classes, the summary of the relays, and their condition.
@@ -65,6 +66,21 @@ func forRelays(d *Relayed, out *v1alpha1.ClusterSplitStatus, set status.Setter) 
 		set.Drop(v1alpha1.ConditionPlanned)
 		set.Drop(v1alpha1.ConditionExecutable)
 	}
+}
+
+// deletionBlocker returns why a deleted split stays; no reason if it does not.
+func deletionBlocker(in Split) (reason, message string) {
+	switch {
+	case !in.DeletionWaits:
+		return "", ""
+	case in.Object.Annotations[v1alpha1.AnnotationRemoveRelays] != "true":
+		return v1alpha1.ReasonRelaysNeeded, execution.DeletionBlocker
+	case in.Relayed == nil || len(in.Relayed.Stranded) == 0:
+		// The next reconcile continues the removal.
+		return "", ""
+	}
+	return v1alpha1.ReasonDeadLettersCross, "the relays are not removed, because dead letters would be lost: " +
+		listed(in.Relayed.Stranded, mostStranded) + ". " + execution.RemovalRemedy
 }
 
 // firstOf joins the first few sentences, and counts the others.

@@ -88,9 +88,9 @@ func ForSplit(in Split, now time.Time) v1alpha1.ClusterSplitStatus {
 	forProgress(in, &out, set)
 	types = append(types, forTargets(in.Targets, set)...)
 	set.Drop(v1alpha1.ConditionDeletionBlocked)
-	if in.DeletionWaits {
-		set.Set(v1alpha1.ConditionDeletionBlocked, status.Yes(v1alpha1.ReasonRelaysNeeded, execution.DeletionBlocker))
-		set.Set(v1alpha1.ConditionReady, status.No(v1alpha1.ReasonRelaysNeeded, execution.DeletionBlocker))
+	if reason, message := deletionBlocker(in); reason != "" {
+		set.Set(v1alpha1.ConditionDeletionBlocked, status.Yes(reason, message))
+		set.Set(v1alpha1.ConditionReady, status.No(reason, message))
 		return out
 	}
 	set.Summarize(status.Yes(v1alpha1.ReasonReady, ready), types...)

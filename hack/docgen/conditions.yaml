@@ -251,6 +251,9 @@ reasons:
   DeadLetterUnusable:
     - "The dead-letter exchange or queue has a reserved name or an unusable type, or a later exchange depends on the routing key."
     - "Choose another name, or set `deadLetter.routingKey`."
+  DeadLettersCross:
+    - "The ClusterSplit is deleted with `remove-relays`, but a queue can dead-letter to another cluster, so the relays stay."
+    - "[Merge the classes of the named queues, or change the route](../migration/changing-a-split.md#remove-the-relays)."
   DepthUnknown:
     - "The broker does not report the depth of a queue that would get a limit."
     - "Wait, or set `acceptDataLoss`."

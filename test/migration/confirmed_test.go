@@ -344,6 +344,8 @@ func (s confirmedScene) refusesLatePublishers() {
 	s.edit(func(o *v1alpha1.ClusterSplit) {
 		o.Annotations = map[string]string{v1alpha1.AnnotationRemoveRelays: "true"}
 	})
+	s.awaitCondition(v1alpha1.ConditionDeletionBlocked, metav1.ConditionTrue, v1alpha1.ReasonDeadLettersCross, "a.work", "b.dead")
+	s.on("a", s.from).drop("a.work")
 	s.remove()
 	for _, cluster := range []string{source, "a"} {
 		s.on(cluster, s.from).refuses(letter{"", "b.jobs", amqp.Publishing{}}, letter{"amq.direct", "jobs-0", amqp.Publishing{}})

@@ -81,6 +81,15 @@ func (v *tenant) queue(name string, arguments map[string]any, bindings ...string
 	}
 }
 
+// drop deletes a queue with its messages.
+func (v *tenant) drop(queue string) {
+	v.t.Helper()
+	channel, done := v.channel()
+	defer done()
+	_, err := channel.QueueDelete(queue, false, false, false)
+	must(v.t, err)
+}
+
 func (v *tenant) policy(name, queue string, definition map[string]any) {
 	v.t.Helper()
 	must(v.t, v.api.PutPolicy(v.t.Context(), broker.Policy{

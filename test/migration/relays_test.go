@@ -85,6 +85,11 @@ func relays(t *testing.T, version string) {
 			!slices.ContainsFunc(now.Relays.Directions, func(d v1alpha1.RelayDirection) bool { return strings.HasSuffix(d.From, source) })
 	})
 	s.probe("retired", "a", "b")
+
+	// The relays would stay for dead letters that cross clusters.
+	stop()
+	s.apps.Wait()
+	s.dropDeadLettering()
 	s.edit(func(o *v1alpha1.ClusterSplit) {
 		o.Annotations = map[string]string{v1alpha1.AnnotationRemoveRelays: "true"}
 	})
@@ -123,6 +128,20 @@ func (s *relayScene) later() {
 	})
 	s.on(source, p.split).send(letters(3, "news", "old", ""))
 	home.gets("new.a", 3, "old")
+}
+
+// dropDeadLettering deletes all copies of the queues that have a dead-letter exchange.
+func (s *relayScene) dropDeadLettering() {
+	for _, p := range s.pairs {
+		queues, err := p.untouched.api.Queues(s.t.Context(), p.untouched.vhost)
+		must(s.t, err)
+		for _, q := range queues {
+			if q.Arguments["x-dead-letter-exchange"] != nil || q.EffectiveDefinition["dead-letter-exchange"] != nil {
+				s.on("a", p.split).drop(q.Name)
+				s.on("b", p.split).drop(q.Name)
+			}
+		}
+	}
 }
 
 func (s *relayScene) nothingLeft() {

@@ -40,7 +40,7 @@ var stalledReasons = []string{
 	v1alpha1.ReasonBackupUnsupported, v1alpha1.ReasonBackupFailed, v1alpha1.ReasonRestoreRefused, v1alpha1.ReasonLinksHeld,
 	// ClusterSplit and QueueMigration
 	v1alpha1.ReasonInTheWay, v1alpha1.ReasonPlanStale, v1alpha1.ReasonTooManyQueues, v1alpha1.ReasonMessagesMissing,
-	v1alpha1.ReasonTemplateRejected, v1alpha1.ReasonSettingOverridden, v1alpha1.ReasonRelaysNeeded,
+	v1alpha1.ReasonTemplateRejected, v1alpha1.ReasonSettingOverridden, v1alpha1.ReasonRelaysNeeded, v1alpha1.ReasonDeadLettersCross,
 	// Benchmark
 	v1alpha1.ReasonNoImage, v1alpha1.ReasonClaimNotShared, v1alpha1.ReasonBrokerCgroupsNotAllowed,
 }

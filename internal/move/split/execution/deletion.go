@@ -5,6 +5,7 @@ import (
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/relay"
 )
 
 // Surroundings is what else is being deleted, or is gone, when a ClusterSplit is deleted.
@@ -20,9 +21,15 @@ const DeletionBlocker = "the deletion waits, because new queues and bindings wou
 	"ClusterSplit. Merge the classes into one cluster and let the others retire, or set the annotation " + v1alpha1.AnnotationRemoveRelays +
 	"=true to remove the relays, or " + v1alpha1.AnnotationOrphan + "=true to leave them unmanaged"
 
+// RemovalRemedy is how the removal of relays can continue while dead letters need them.
+const RemovalRemedy = "Merge the classes of these queues into one cluster and let the others retire, or change the dead-letter routes. " +
+	"To leave the relays running unmanaged instead, set the annotation " + v1alpha1.AnnotationOrphan + "=true"
+
 // DeletionWaits reports whether a deleted split has to stay, and go on as before, for the sake of its relays. approved may be nil.
 func DeletionWaits(s *v1alpha1.ClusterSplit, approved *split.Plan, around Surroundings) bool {
-	decided := s.Annotations[v1alpha1.AnnotationRemoveRelays] == "true" || s.Annotations[v1alpha1.AnnotationOrphan] == "true"
+	// While a removal waits, the split has to be planned and executed, so that its classes can be merged.
+	removing := s.Annotations[v1alpha1.AnnotationRemoveRelays] == "true" && !relay.RemovalWaits(s)
+	decided := removing || s.Annotations[v1alpha1.AnnotationOrphan] == "true"
 	relayed := approved != nil && approved.Relays != nil && len(s.Status.Classes) > 0
 	if decided || !relayed || around.NamespaceEnds {
 		return false

@@ -3,6 +3,8 @@ package execution
 import (
 	"testing"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/move/split"
 )
@@ -22,6 +24,9 @@ func TestADeletionWaitsWhileRelaysAreNeeded(t *testing.T) {
 	previous := func(c v1alpha1.SplitClusterStatus) func(*world) {
 		return func(w *world) { w.Status.Clusters = append(w.Status.Clusters, c) }
 	}
+	deadLettersCross := func(w *world) {
+		w.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionDeletionBlocked, Reason: v1alpha1.ReasonDeadLettersCross}}
+	}
 
 	type changes []func(*world)
 	for name, c := range map[string]struct {
@@ -37,6 +42,8 @@ func TestADeletionWaitsWhileRelaysAreNeeded(t *testing.T) {
 		"one target, and no source is left": {changes{oneTarget, sourceGone}, false},
 		"one target, and no source is set":  {changes{oneTarget, func(w *world) { w.Spec.Source = v1alpha1.SplitSource{} }}, false},
 		"remove-relays":                     {changes{annotated(v1alpha1.AnnotationRemoveRelays, "true")}, false},
+		"remove-relays, with dead letters":  {changes{annotated(v1alpha1.AnnotationRemoveRelays, "true"), deadLettersCross}, true},
+		"orphan, with dead letters":         {changes{annotated(v1alpha1.AnnotationOrphan, "true"), deadLettersCross}, false},
 		"orphan":                            {changes{annotated(v1alpha1.AnnotationOrphan, "true")}, false},
 		"a target is deleted too":           {changes{func(w *world) { w.around.Gone["b"] = true }}, false},
 		"the namespace is deleted":          {changes{func(w *world) { w.around.NamespaceEnds = true }}, false},

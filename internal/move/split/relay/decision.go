@@ -110,6 +110,8 @@ type Decision struct {
 	SourceIdle bool
 	Left       int
 	LeftOn     map[string]int
+	// Stranded names the dead letters that would be lost if the relays were removed as the annotation asks. They stay meanwhile.
+	Stranded []string
 	// Clusters are the members other than the source.
 	Clusters []v1alpha1.SplitClusterStatus
 	// Moves are those of queues between these clusters.
@@ -215,6 +217,7 @@ func (p results) decision(snap *snapshot.Snapshot, out *effects.List) Decision {
 
 		Left:         left,
 		LeftOn:       p.links.Left,
+		Stranded:     p.stranded,
 		Clusters:     clusterStatuses(snap, p.links.Left),
 		Moves:        snap.Plan.Relays.MovesBetweenTargets(),
 		Remains:      onSource,

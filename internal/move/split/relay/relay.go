@@ -40,6 +40,7 @@ type results struct {
 	links       *links.Result
 	cutover     cutover.Result
 	findings    findings.Result
+	stranded    []string
 }
 
 // Next decides what the brokers need, and which class moves on.
@@ -61,6 +62,12 @@ func Next(in Input) Decision {
 	builder.KeepDelays(p.delays.Queues)
 	p.leases = expiry.Track(snap, memory.expiry, memory.links.Health, out)
 	builder.KeepLocal(p.leases.Local)
+
+	// Only now is it known which copies are relays, and so whether they can be removed.
+	p.stranded = stranded(snap)
+	if snap.Leaving() && len(p.stranded) > 0 {
+		return Next(postponeDeletion(in))
+	}
 
 	// Find out what applications want and do.
 	p.copies = copies.Read(snap, memory.copies, p.leases, out)

@@ -6,8 +6,8 @@ import (
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
-// needsPlaceholder reports whether a late publisher could send to a queue on a site that has no relay for it any more.
-func (r *Result) needsPlaceholder(q *snapshot.Queue, s *snapshot.Site) bool {
+// NeedsPlaceholder reports whether a late publisher could send to a queue on a site that has no relay for it any more.
+func (r *Result) NeedsPlaceholder(q *snapshot.Queue, s *snapshot.Site) bool {
 	open := !s.Admission.Refuses(s.Parent.Name) || s.Fed
 
 	// A placeholder would outlive a queue that expires.
@@ -18,7 +18,7 @@ func (r *Result) needsPlaceholder(q *snapshot.Queue, s *snapshot.Site) bool {
 // RemoveRelay deletes a relay that is empty and unused.
 func (r *Result) RemoveRelay(q *snapshot.Queue, s *snapshot.Site, out *effects.List) {
 	const why = "the relay is empty and unused"
-	if r.needsPlaceholder(q, s) {
+	if r.NeedsPlaceholder(q, s) {
 		r.displace(q, s, why, out)
 	} else {
 		r.DeleteQueue(q, s, why, out)
@@ -49,7 +49,7 @@ func (r *Result) writePlaceholders(s *snapshot.Site, out *effects.List) {
 	hasExchange := func(name string) bool { return s.Exchange(name) != nil }
 
 	for _, q := range s.Parent.Queues {
-		if q.On(s) != nil || !r.needsPlaceholder(q, s) {
+		if q.On(s) != nil || !r.NeedsPlaceholder(q, s) {
 			continue
 		}
 

@@ -27,6 +27,7 @@ func (r *Result) maintainCopy(q *snapshot.Queue, s *snapshot.Site, out *effects.
 		r.Left[s.Key]++
 	case !q.Relayed(s):
 		r.emptyOutbox(q, s, out)
+		r.retireLocalCopy(q, s, out)
 	case r.snap.Dismantles(s):
 		r.retire(q, s, out)
 	case r.in.Copies.Deleted(q) || r.in.Copies.Droppable(q, s, r.in.Traffic):
@@ -65,6 +66,18 @@ func (r *Result) retire(q *snapshot.Queue, s *snapshot.Site, out *effects.List) 
 	}
 
 	if unused && !linked && snapshot.IsZero(q.On(s).Consumers) {
+		r.in.Copies.RemoveRelay(q, s, out)
+	}
+}
+
+// retireLocalCopy replaces a delay queue on a retired site by a placeholder, before the relays go. It would confirm the message of a
+// late publisher, and then dead-letter it to their placeholders.
+func (r *Result) retireLocalCopy(q *snapshot.Queue, s *snapshot.Site, out *effects.List) {
+	leftBehind := s.Retired && q.Reach == split.LocalCopies && q.On(s) != nil
+	if !leftBehind || !r.in.Copies.NeedsPlaceholder(q, s) || r.in.Retirement.KeepsRelays(s) {
+		return
+	}
+	if r.in.Traffic.Idle(s.Key) {
 		r.in.Copies.RemoveRelay(q, s, out)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/internal/move/closure"
+	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
@@ -235,11 +236,14 @@ func TestTheSourceWaitsForWhatFeedsItFromWithin(t *testing.T) {
 		"none on one of three nodes": {delayed(new(int64), 3), "cannot be counted"},
 		"no count":                   {delayed(nil, 1), "cannot be counted"},
 		"a shovel":                   {func(s *scene) { s.On(relay.Source).Shovels["import"] = relay.Shovel{} }, "shovel import"},
-		"a shovel of a file":         {connection("Shovel import"), "shovel import"},
-		"a federation":               {federation, "federation upstream site"},
-		"an unused upstream":         {upstream, ""},
-		"a running federation link":  {connection("Federation link (upstream: site, policy: f)"), "federation upstream site"},
-		"an intake":                  {connection("Shovel warren-0123456789ab-0123456789abcdef-relay-0a-0a"), ""},
+		"a shovel of another vhost": {func(s *scene) {
+			s.On(relay.Source).ForeignShovels = []broker.Shovel{{VHost: "other", Name: "import"}}
+		}, "shovel import"},
+		"a shovel of a file":        {connection("Shovel import"), "shovel import"},
+		"a federation":              {federation, "federation upstream site"},
+		"an unused upstream":        {upstream, ""},
+		"a running federation link": {connection("Federation link (upstream: site, policy: f)"), "federation upstream site"},
+		"an intake":                 {connection("Shovel warren-0123456789ab-0123456789abcdef-relay-0a-0a"), ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newScene(t)
@@ -263,4 +267,18 @@ func TestAClosedSourceRejectsTheMessagesOfALaterShovel(t *testing.T) {
 
 	s.On(relay.Source).Shovels["import"] = relay.Shovel{}
 	s.expectAfter(time.Minute, state{rejects: true})
+}
+
+func TestADelayQueueRejectsMessagesOnceItsDeadLettersHaveNoRelay(t *testing.T) {
+	s := newScene(t)
+	s.hosted = true
+	s.Plan.Queues[0].Relay = split.LocalCopies
+	s.Fill(relay.Source, "a.q", 1, 1)
+	s.expectAfter(5*time.Minute, state{limit: ownLimit, relays: true})
+
+	s.Fill(relay.Source, "a.q", 0, 0)
+	s.expectAfter(5*time.Minute, state{limit: ownLimit, rejects: true})
+
+	s.connect()
+	s.expectAfter(5*time.Minute, state{limit: ownLimit, relays: true})
 }

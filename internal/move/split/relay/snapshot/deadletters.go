@@ -54,18 +54,22 @@ func (v *VHost) deadLettersFrom(siteOf func(*Queue) *Site) DeadLetters {
 			routers[s] = topology.NewRouter(*s.Vhost)
 		}
 
-		// Without a key, the default exchange leads to the empty name, which stands for any queue.
-		key, hasKey := Setting(q.On(s), "dead-letter-routing-key")
-		if hasKey || exchange == "" {
-			dead.Reach[q.Name] = routers[s].Possible(exchange, &key)
-		} else {
-			dead.Reach[q.Name] = routers[s].Possible(exchange, nil)
-		}
+		dead.Reach[q.Name] = deadLetterReach(routers[s], q.On(s), exchange)
 		for name := range visited.Queues(dead.Reach[q.Name]) {
 			dead.Receivers[name] = true
 		}
 	}
 	return dead
+}
+
+// deadLetterReach returns the queues that may get what a queue dead-letters to an exchange.
+func deadLetterReach(router *topology.Router, q *broker.Queue, exchange string) *topology.Reach {
+	// Without a key, the default exchange leads to the empty name, which stands for any queue.
+	key, hasKey := Setting(q, "dead-letter-routing-key")
+	if hasKey || exchange == "" {
+		return router.Possible(exchange, &key)
+	}
+	return router.Possible(exchange, nil)
 }
 
 // Setting reports whether a queue has a policy key, or the argument for it. The text is empty if its value is a number.
