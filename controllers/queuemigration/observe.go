@@ -170,13 +170,8 @@ func observeMigration(ctx context.Context, r observe.Reader, m *v1alpha1.QueueMi
 		return in, err
 	}
 	in.Shovels = migration.Declared(declared, in.Target)
-	in.Others = slices.DeleteFunc(declared, func(s broker.Shovel) bool { return ownership.OfName(s.Name).IsMove() })
-	if m.Spec.InPlace() {
-		static, err := target.StaticShovels(ctx)
-		if err != nil {
-			return in, err
-		}
-		in.Others = append(in.Others, static...)
+	if in.Others, err = otherShovels(ctx, m, target.Client, declared); err != nil {
+		return in, err
 	}
 	if in.Strangers, err = strangers(ctx, source.Broker); err != nil {
 		return in, err
@@ -263,4 +258,15 @@ func UndoneRoutes(ctx context.Context, r observe.Reader, m *v1alpha1.QueueMigrat
 		err = refuse("ConfigMap " + name + ", which holds the routes for the applications of that ClusterSplit, does not exist")
 	}
 	return &live, err
+}
+
+// otherShovels returns the declared shovels that belong to no move, and for a conversion in place the static ones too.
+func otherShovels(ctx context.Context, m *v1alpha1.QueueMigration, api broker.Parameters, declared []broker.Shovel) ([]broker.Shovel, error) {
+	others := slices.DeleteFunc(declared, func(s broker.Shovel) bool { return ownership.OfName(s.Name).IsMove() })
+	if !m.Spec.InPlace() {
+		return others, nil
+	}
+
+	static, err := api.StaticShovels(ctx)
+	return append(others, static...), err
 }
