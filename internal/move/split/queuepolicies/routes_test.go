@@ -46,6 +46,19 @@ func moveFromAToB(in *input) {
 	in.Splits[0].Status.Relays = &v1alpha1.SplitRelayStatus{Moves: []v1alpha1.SplitMove{{From: "n/a", To: "n/b"}}}
 }
 
+// bySecret makes the split name old by a connection Secret.
+func bySecret(in *input) {
+	s := &in.Splits[0]
+	s.Spec.Source.ClusterRef = nil
+	s.Spec.Source.ConnectionSecretRef = &v1alpha1.LocalSecretReference{Name: "login"}
+	s.Status.SourceCluster = "n/old"
+}
+
+func namesSecret(in *input) {
+	in.Policy.Spec.ClusterRef = nil
+	in.Policy.Spec.ConnectionSecretRef = &v1alpha1.LocalSecretReference{Name: "login"}
+}
+
 func selects(class string) func(*input) {
 	return func(in *input) {
 		in.Policy.Spec.ClusterRef = nil
@@ -79,6 +92,9 @@ func TestWhereAPolicyFollows(t *testing.T) {
 		"it selects the source, which a class has yet to leave": {after(selects("old"), func(in *input) {
 			in.Splits[0].Status.Classes[1] = v1alpha1.SplitClassStatus{Name: "b", Home: v1alpha1.HomeSource}
 		}), false, "n/b"},
+		"a Secret leads to its cluster":    {after(bySecret), false, "n/a n/b"},
+		"it names the same Secret":         {after(bySecret, namesSecret), false, "n/a n/b"},
+		"a Secret leads to another broker": {after(bySecret, func(in *input) { in.Splits[0].Status.SourceCluster = "" }), true, ""},
 		"the relays have not begun": {after(withoutRelays, func(in *input) {
 			in.Splits[0].Status.Plan.Findings = []v1alpha1.SplitFinding{{Reason: string(split.UsesRelays)}}
 		}), true, ""},

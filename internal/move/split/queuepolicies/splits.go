@@ -58,16 +58,24 @@ func awaitsClass(s *v1alpha1.ClusterSplit, key string) bool {
 
 // sourceOf returns the key that the source of a split has, or had, for the QueuePolicy; "" if the split may not use it.
 func (in Input) sourceOf(s *v1alpha1.ClusterSplit) string {
-	if ref := split.SourceRef(s); ref != nil {
-		source := target.Named(s.Namespace, *ref, in.Clusters)
-		if source.Cluster == nil && cmp.Or(ref.Namespace, s.Namespace) != s.Namespace {
-			return ""
-		}
-		return source.Key
+	// A connection Secret can lead to a WorkloadCluster. The source then has two keys, of which a QueuePolicy uses one.
+	secret, ref := in.secretOf(s), split.SourceCluster(s)
+	usesSecret := secret != "" && (in.specifies(secret) || policy.HasFollowedFrom(in.Policy, secret))
+	if ref == nil || usesSecret {
+		return secret
 	}
 
+	source := target.Named(s.Namespace, *ref, in.Clusters)
+	if source.Cluster == nil && cmp.Or(ref.Namespace, s.Namespace) != s.Namespace {
+		return ""
+	}
+	return source.Key
+}
+
+// secretOf returns the key of the connection Secret that names the source of a split; "" if the QueuePolicy cannot name such a Secret.
+func (in Input) secretOf(s *v1alpha1.ClusterSplit) string {
 	switch secret := s.Spec.Source.ConnectionSecretRef; {
-	case s.Namespace != in.Policy.Namespace:
+	case s.Namespace != in.Policy.Namespace || split.SourceRef(s) != nil:
 		return ""
 	case secret != nil:
 		return target.SecretKey(secret.Name)
