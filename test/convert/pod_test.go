@@ -177,7 +177,9 @@ func (p pod) write(t *testing.T) string {
 	out.Hostname = name
 	// The line in the node's hosts file stands in for DNS.
 	const start = `POD_IPS=$(hostname -i) sh -ec "$0"; echo "$(hostname -i) $1 ${1%.svc}" >> ~/.hosts; exec docker-entrypoint.sh rabbitmq-server`
-	out.Command = []string{"/bin/sh", "-ec", start, expand(setup.Command[2], name), desired.NodeHost(p.cluster.Namespace, p.cluster.Name, name)}
+	// Only a kubelet provides the file for the termination message.
+	script := strings.ReplaceAll(expand(setup.Command[2], name), corev1.TerminationMessagePathDefault, os.DevNull)
+	out.Command = []string{"/bin/sh", "-ec", start, script, desired.NodeHost(p.cluster.Namespace, p.cluster.Name, name)}
 	for _, v := range rabbit.Env {
 		switch from := v.ValueFrom; {
 		case from == nil:
