@@ -42,6 +42,13 @@ func TestDataCheck(t *testing.T) {
 	}
 }
 
+func TestANewNodeStartsWithoutAFileForItsReport(t *testing.T) {
+	script := dataCheck(t.TempDir(), "rabbit@t-0", filepath.Join(t.TempDir(), "absent", "report"))
+	if out, err := exec.Command("/bin/sh", "-ec", script).CombinedOutput(); err != nil {
+		t.Errorf("%v: %s", err, out)
+	}
+}
+
 func TestPlanClaims(t *testing.T) {
 	c := read(t, "delete-volumes")
 	c.UID = "cluster"

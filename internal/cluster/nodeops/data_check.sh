@@ -1,5 +1,5 @@
 own="@DIRECTORY@/@NODE@"
-[ -d "$own" ] || echo "@EMPTY@" > @REPORT@
+[ -d "$own" ] || echo "@EMPTY@" > @REPORT@ || true
 for found in @DIRECTORY@/*@* @DIRECTORY@/mnesia/*@*; do
   case "$found" in "$own"|*-plugins-expand) continue;; esac
   [ -d "$found" ] || continue

@@ -52,7 +52,7 @@ func WriteLimits(limits, file string) string {
 }
 
 // DataCheck writes prefix and the name of another node's data directory to the file report, and fails unless node has data too.
-// If no node has data there, it writes empty.
+// If no node has data there, it writes empty. A platform without that file must not keep a new node from starting.
 func DataCheck(directory, node, prefix, empty, report string) string {
 	return "\n" + render("data_check.sh", values{"DIRECTORY": directory, "NODE": node, "PREFIX": prefix, "EMPTY": empty, "REPORT": report})
 }

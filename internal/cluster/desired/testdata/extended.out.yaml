@@ -309,7 +309,7 @@ metadata:
   annotations:
     rabbitmq.warren.dev/image: rabbitmq:4.3-management
     rabbitmq.warren.dev/line: "4.3"
-    rabbitmq.warren.dev/rendering: test/0/15f0652fd006/fbe1675c40d9
+    rabbitmq.warren.dev/rendering: test/0/15f0652fd006/adcb910c6167
   labels:
     app.kubernetes.io/component: rabbitmq
     app.kubernetes.io/instance: runtime
@@ -751,7 +751,7 @@ spec:
           SCHEMA
           done > /var/lib/rabbitmq/.plugins/warren_tls/priv/schema/warren_tls.schema
           own="/var/lib/rabbitmq/mnesia/rabbit@$(hostname).runtime-nodes.messaging"
-          [ -d "$own" ] || echo "no data" > /dev/termination-log
+          [ -d "$own" ] || echo "no data" > /dev/termination-log || true
           for found in /var/lib/rabbitmq/mnesia/*@* /var/lib/rabbitmq/mnesia/mnesia/*@*; do
             case "$found" in "$own"|*-plugins-expand) continue;; esac
             [ -d "$found" ] || continue

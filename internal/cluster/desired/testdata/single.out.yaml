@@ -585,7 +585,7 @@ spec:
           END
           echo '[file:eval("/var/lib/rabbitmq/.start.erl") || {ok, _} <- [init:get_argument(warren)]].' > /var/lib/rabbitmq/.erlang
           own="/var/lib/rabbitmq/mnesia/rabbit@$(hostname).dev-nodes.messaging"
-          [ -d "$own" ] || echo "no data" > /dev/termination-log
+          [ -d "$own" ] || echo "no data" > /dev/termination-log || true
           for found in /var/lib/rabbitmq/mnesia/*@* /var/lib/rabbitmq/mnesia/mnesia/*@*; do
             case "$found" in "$own"|*-plugins-expand) continue;; esac
             [ -d "$found" ] || continue
