@@ -60,7 +60,10 @@ func (s confirmedScene) plansAroundShovels() {
 			"ok = application:stop(rabbitmq_shovel), ok = application:start(rabbitmq_shovel).")
 		must(s.t, err)
 	}
-	configure(fmt.Sprintf(`{export, [{source, [{protocol, amqp091}, {uris, ["amqp:///%s"]}, {queue, <<"b.idle">>}]},
+
+	// On 4.1.3, a static shovel crashes if its source has no declarations.
+	configure(fmt.Sprintf(`{export, [{source, [{protocol, amqp091}, {uris, ["amqp:///%s"]}, {queue, <<"b.idle">>},
+		{declarations, [{'queue.declare', [{queue, <<"b.idle">>}, durable]}]}]},
 		{destination, [{protocol, amqp091}, {uris, ["amqp:///%s"]}]}]}`, s.from.vhost, s.untouched.vhost))
 
 	at := s.from.target
