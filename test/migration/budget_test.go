@@ -343,7 +343,7 @@ func (s *budgetScene) cutOverWithoutLinks() {
 // opensWhenDeleted deletes the split while a relay rejects, which nothing would end afterwards.
 func (s *budgetScene) opensWhenDeleted() {
 	s.fillHome()
-	s.remove()
+	s.orphan()
 	until(s.t, "the relay accepts again", func() bool { return s.offer("a.full", 5) == 5 || !sleep(s.t.Context(), time.Second) })
 	s.home.gets("a.full", s.sent["a.full"], "a.full")
 }

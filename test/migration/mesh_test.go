@@ -260,6 +260,13 @@ func (m *mesh) remove() {
 		client.MatchingLabels{v1alpha1.LabelSplit: m.object.Name}))
 }
 
+// orphan deletes the ClusterSplit, and leaves its relays running. Without the annotation, the deletion would wait.
+func (m *mesh) orphan() {
+	m.t.Helper()
+	m.edit(func(s *v1alpha1.ClusterSplit) { metav1.SetMetaDataAnnotation(&s.ObjectMeta, v1alpha1.AnnotationOrphan, "true") })
+	m.remove()
+}
+
 // resolve is the cluster that the Service of a class leads to; "" if there is none.
 func (m *mesh) resolve(ctx context.Context, namespace, class string) string {
 	var service corev1.Service

@@ -61,7 +61,7 @@ func relays(t *testing.T, version string) {
 	s.edit(func(o *v1alpha1.ClusterSplit) { o.Spec.Classes[1].RollBack = false })
 	s.under("move-b", func() {
 		s.await("class b has its new home", func(now *v1alpha1.ClusterSplitStatus) bool { return now.Classes[1].Home == v1alpha1.HomeTarget })
-		s.remove()
+		s.orphan()
 	})
 	s.probe("unmanaged", source, "a", "b")
 	s.apply()
