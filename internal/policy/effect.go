@@ -247,13 +247,10 @@ func (j judge) differs(q *broker.Queue) string {
 	}
 	differing := ""
 	for key := range j.want.Definition {
-		if slices.Contains(q.Exempt, key) {
+		if j.mayDiffer(q, key) {
 			continue
 		}
 		got, ok := q.EffectiveDefinition[key]
-		if ok && j.lifts && key == keyDeliveryLimit && nameOf(q.OperatorPolicy) != "" {
-			continue
-		}
 		if same := ok && broker.EqualValues(expected[key], got); same || j.hard && ok && lowerOf(got, expected[key]) {
 			continue
 		}
@@ -262,6 +259,14 @@ func (j judge) differs(q *broker.Queue) string {
 		}
 	}
 	return differing
+}
+
+// mayDiffer reports whether a queue is exempt from a key, or has the delivery limit of an operator policy in place of the lifted one.
+func (j judge) mayDiffer(q *broker.Queue, key string) bool {
+	_, inEffect := q.EffectiveDefinition[key]
+	isLifted := j.lifts && key == keyDeliveryLimit
+	yields := isLifted && inEffect && nameOf(q.OperatorPolicy) != ""
+	return yields || slices.Contains(q.Exempt, key)
 }
 
 // lowerOf tells whether got is a lower number than want: a policy below a hard limit.

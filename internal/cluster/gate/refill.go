@@ -31,36 +31,40 @@ func NextVolumes(before []v1alpha1.NodeVolume, volumes []Volume, now time.Time) 
 		return nil
 	}
 	for _, v := range volumes {
-		var previous v1alpha1.NodeVolume
 		i := slices.IndexFunc(before, func(r v1alpha1.NodeVolume) bool { return r.Name == v.Pod })
-		if i >= 0 {
-			previous = before[i]
+		switch {
+		case i >= 0:
+			out = append(out, nextRecord(before[i], v, now))
+		case v.Emptied || (v.Ready && v.UID != ""):
+			// A new node starts empty, which is no loss.
+			first := v1alpha1.NodeVolume{Name: v.Pod, UID: v.UID, FoundEmptyAt: v.FoundEmptyAt}
+			out = append(out, nextRecord(first, v, now))
 		}
-		record := previous
-		record.Name, record.UID, record.RefillingSince = v.Pod, v.UID, nil
-
-		// A pod repeats its report for as long as it exists, so only a report that the record lacks means a loss.
-		newlyEmpty := v.FoundEmptyAt != nil && !v.FoundEmptyAt.Equal(previous.FoundEmptyAt)
-		if newlyEmpty {
-			record.FoundEmptyAt = v.FoundEmptyAt
-		}
-		wiped := v.Emptied || (i >= 0 && newlyEmpty)
-
-		refilling := previous.RefillingSince != nil
-		switch replaced := i >= 0 && previous.UID != v.UID; {
-		case refilling && !replaced && !v.Refilled:
-			record.RefillingSince = previous.RefillingSince
-		case replaced || wiped:
-			record.RefillingSince = &metav1.Time{Time: now.Truncate(time.Second)}
-			if !refilling {
-				record.UnreplicatedQueues, record.LostQueues = "", record.UnreplicatedQueues
-			}
-		case i < 0 && (!v.Ready || v.UID == ""):
-			continue
-		}
-		out = append(out, record)
 	}
 	return out
+}
+
+func nextRecord(previous v1alpha1.NodeVolume, v Volume, now time.Time) v1alpha1.NodeVolume {
+	record := previous
+	record.UID, record.RefillingSince = v.UID, nil
+
+	// A pod repeats its report for as long as it exists, so only a report that the record lacks means a loss.
+	newlyEmpty := v.FoundEmptyAt != nil && !v.FoundEmptyAt.Equal(previous.FoundEmptyAt)
+	if newlyEmpty {
+		record.FoundEmptyAt = v.FoundEmptyAt
+	}
+
+	refilling, replaced := previous.RefillingSince != nil, previous.UID != v.UID
+	switch {
+	case refilling && !replaced && !v.Refilled:
+		record.RefillingSince = previous.RefillingSince
+	case replaced || v.Emptied || newlyEmpty:
+		record.RefillingSince = &metav1.Time{Time: now.Truncate(time.Second)}
+		if !refilling {
+			record.UnreplicatedQueues, record.LostQueues = "", record.UnreplicatedQueues
+		}
+	}
+	return record
 }
 
 // Wiped reports whether the Raft members of a pod's node show that it has started without its data: a queue's member is empty, or it lacks
