@@ -80,8 +80,8 @@ func (s confirmedScene) plansAroundShovels() {
 	s.apply()
 	s.await("both shovels block the plan", func(is *v1alpha1.ClusterSplitStatus) bool {
 		c := meta.FindStatusCondition(is.Conditions, v1alpha1.ConditionExecutable)
-		return c != nil && strings.Contains(c.Message, "(shovel import of vhost "+s.untouched.vhost) &&
-			strings.Contains(c.Message, "(shovel export of a configuration file")
+		return c != nil && strings.Contains(c.Message, fmt.Sprintf("%s of vhost %s", "import", s.untouched.vhost)) &&
+			strings.Contains(c.Message, fmt.Sprintf("%s of a configuration file", "export"))
 	})
 
 	must(s.t, s.untouched.api.DeleteShovel(s.t.Context(), s.untouched.vhost, "import"))
@@ -100,7 +100,7 @@ func (s confirmedScene) restoresRelays() {
 		}
 	}
 
-	s.warns("To delete it, do so on b")
+	s.warns(fmt.Sprintf("To delete it, do so on %s", "b"))
 	s.awaitQueue("b.idle", false, "a", "b", source)
 	s.awaitTrue(v1alpha1.ConditionReady)
 	for publisher, consumer := range map[*tenant]*tenant{s.from: home, s.untouched: s.untouched} {

@@ -69,7 +69,7 @@ func TestAUserThatIsDeletedOnTheRetiredSourceIsNamed(t *testing.T) {
 	m.awaitTrue(v1alpha1.ConditionOldQueuesRemoved)
 
 	must(t, s.from.api.DeleteUser(t.Context(), "shop"))
-	m.warns(`user "shop" is deleted on the retired source, but not on a`)
+	m.warns(fmt.Sprintf("user %q is deleted on the retired source, but not on %s", "shop", "a"))
 	m.awaitTrue(v1alpha1.ConditionReady)
 	if !s.admits("a", "shop", "first") {
 		t.Fatal("a cleanup of the retired source has locked the application out")
