@@ -263,7 +263,9 @@ func (m *mesh) remove() {
 // orphan deletes the ClusterSplit, and leaves its relays running. Without the annotation, the deletion would wait.
 func (m *mesh) orphan() {
 	m.t.Helper()
-	m.edit(func(s *v1alpha1.ClusterSplit) { metav1.SetMetaDataAnnotation(&s.ObjectMeta, v1alpha1.AnnotationOrphan, "true") })
+	m.edit(func(s *v1alpha1.ClusterSplit) {
+		metav1.SetMetaDataAnnotation(&s.ObjectMeta, v1alpha1.AnnotationOrphan, "true")
+	})
 	m.remove()
 }
 
