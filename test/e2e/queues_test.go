@@ -168,13 +168,50 @@ func onlyThree(ctx context.Context, r *cluster.Rabbit) (string, error) {
 	return "", err
 }
 
+// awaitStream reads a stream from its start. The statistics would not do: for over a minute after an election, they can add the length
+// that the previous leader has reported.
 func awaitStream(t *testing.T, rabbit *cluster.Rabbit, name string, messages int) {
 	t.Helper()
 	eventually(t, time.Minute, "the stream has its messages", func(ctx context.Context) (string, error) {
-		var stream struct{ Messages int }
-		if err := rabbit.Call(ctx, "GET", "queues/%2F/"+name, nil, &stream); err != nil || stream.Messages != messages {
-			return fmt.Sprintf("%d of %d: %v", stream.Messages, messages, err), nil
+		length, err := streamLength(ctx, rabbit, name)
+		if err != nil || length == messages {
+			return "", err
 		}
-		return "", nil
+		return fmt.Sprintf("%d of %d", length, messages), nil
 	})
+}
+
+// streamLength counts the messages of a stream until none comes for a while.
+func streamLength(ctx context.Context, rabbit *cluster.Rabbit, name string) (length int, err error) {
+	connection, err := rabbit.AMQP(ctx)
+	if err != nil {
+		return 0, err
+	}
+	defer connection.Close()
+	channel, err := connection.Channel()
+	if err != nil {
+		return 0, err
+	}
+	if err := channel.Qos(100, 0, false); err != nil {
+		return 0, err
+	}
+	deliveries, err := channel.Consume(name, "", false, false, false, false, amqp.Table{"x-stream-offset": "first"})
+	if err != nil {
+		return 0, err
+	}
+
+	for {
+		select {
+		case delivery, open := <-deliveries:
+			if !open {
+				return length, amqp.ErrClosed
+			}
+			length++
+			if err := delivery.Ack(false); err != nil {
+				return length, err
+			}
+		case <-time.After(2 * time.Second):
+			return length, nil
+		}
+	}
 }
