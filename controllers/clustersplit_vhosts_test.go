@@ -10,6 +10,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -27,17 +28,11 @@ func TestASplitOfManyVHosts(t *testing.T) {
 	r.is(v1alpha1.ConditionRelaysHealthy, metav1.ConditionTrue, v1alpha1.ReasonAsExpected)
 	source := r.servers["outside"]
 
+	// The events of the first declarations have their vhosts read, which can outlast the condition.
+	r.awaitReadings(6 * pollInterval)
+
 	// No controller asks for a single vhost, in as many polls as the rarest check needs.
-	for _, server := range r.servers {
-		server.ForgetRequests()
-	}
-	began := r.clock.get()
-	r.until("several readings and plans have passed", func() error {
-		if len(requestsFor(source, "/api/bindings")) < 3 || r.clock.get().Sub(began) < 12*pollInterval {
-			return errors.New("not yet")
-		}
-		return nil
-	})
+	r.awaitReadings(12 * pollInterval)
 	for name, server := range r.servers {
 		if single := requestsFor(server, "tenant-"); len(single) > 0 {
 			t.Errorf("%s got the requests %q", name, single)
@@ -56,6 +51,21 @@ func TestASplitOfManyVHosts(t *testing.T) {
 	eventually(t, "the reconcile reads the vhost again, instead of taking the binding for removed", func() error {
 		if len(requestsFor(source, "/api/bindings/tenant-0")) == 0 {
 			return errors.New("it has not")
+		}
+		return nil
+	})
+}
+
+// awaitReadings forgets the requests so far, and waits for three readings of the source and for at least a period of the clock.
+func (r *relayedSplit) awaitReadings(period time.Duration) {
+	for _, server := range r.servers {
+		server.ForgetRequests()
+	}
+
+	began := r.clock.get()
+	r.until("several readings and plans have passed", func() error {
+		if len(requestsFor(r.servers["outside"], "/api/bindings")) < 3 || r.clock.get().Sub(began) < period {
+			return errors.New("not yet")
 		}
 		return nil
 	})
