@@ -30,7 +30,8 @@ func (d *decider) nameUnfollowed() {
 	for _, key := range slices.Compact(keys) {
 		id := waiver(key)
 		grantsAccess := key.User != "" && key.Kind != UserLimit
-		if !grantsAccess || named[id] || !source.canHave(key) || source.ignores(key) {
+		isFollowed := source.canHave(key) && !source.ignores(key)
+		if !grantsAccess || !isFollowed || named[id] {
 			continue
 		}
 		if difference := d.unfollowed(key, source); difference != "" {
