@@ -175,8 +175,8 @@ func (p pod) write(t *testing.T) string {
 		Mounts       []mount
 	}
 	out.Hostname = name
-	// The line in the node's hosts file stands in for DNS.
-	const start = `POD_IPS=$(hostname -i) sh -ec "$0"; echo "$(hostname -i) $1 ${1%.svc}" >> ~/.hosts; exec docker-entrypoint.sh rabbitmq-server`
+	// The line in the node's hosts file stands in for DNS. It replaces the pod's own line, because Erlang would return the address twice.
+	const start = `POD_IPS=$(hostname -i) sh -ec "$0"; echo "$(hostname -i) $1 ${1%.svc}" > ~/.hosts; exec docker-entrypoint.sh rabbitmq-server`
 	// Only a kubelet provides the file for the termination message.
 	script := strings.ReplaceAll(expand(setup.Command[2], name), corev1.TerminationMessagePathDefault, os.DevNull)
 	out.Command = []string{"/bin/sh", "-ec", start, script, desired.NodeHost(p.cluster.Namespace, p.cluster.Name, name)}
