@@ -15,10 +15,20 @@ Raft = fun(Name, Nodes, Command) ->
       {Index, Own}
   end
 end,
+Stored = fun(Name) ->
+  Member = (catch Coordinator:local_pid(Name)),
+  Directory = osiris_log:directory(Name),
+  case {Member, file:list_dir(Directory), catch osiris_log:overview(Directory)} of
+    {{ok, Pid}, Files, _} when Files =:= {error, enoent}; Files =:= {ok, []} -> exit(Pid, kill), -2;
+    {{ok, _}, _, {empty, _}} -> -1;
+    {{ok, _}, _, {{_, Offset}, _}} when is_integer(Offset) -> Offset;
+    _ -> -2
+  end
+end,
 Stream = fun(Q) ->
   Writer = amqqueue:get_pid(Q),
   case catch osiris_writer:query_replication_state(Writer) of
-    #{node(Writer) := {Last, _}} = State -> {Last, element(1, maps:get(node(), State, {-2, 0}))};
+    #{node(Writer) := {Last, _}} -> {Last, Stored(maps:get(name, amqqueue:get_type_state(Q)))};
     _ -> leaderless
   end
 end,

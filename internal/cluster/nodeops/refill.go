@@ -11,6 +11,10 @@ var RunRefill = render("refill.sh", nil)
 // A Raft leader contacts a member only when it has a new entry for it, so before RabbitMQ 4.3 the member of an idle queue stays empty. The
 // expression appends a command without effect. It starts no election, which two empty members could win. No version restarts a lost member
 // of the stream coordinator, so the expression starts one with the configuration of another member.
+//
+// A stream's member is judged by its files, because the writer remembers what the member had before the loss. The coordinator can also start
+// the member early in the boot, before the node joins the cluster and thereby wipes its data directory. That member keeps acknowledging
+// messages into deleted files, so the expression kills it, and the coordinator starts another.
 func Refill(seconds int) string {
 	return render("refill.erl", values{"SECONDS": strconv.Itoa(seconds)})
 }
