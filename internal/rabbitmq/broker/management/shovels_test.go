@@ -64,14 +64,13 @@ func TestStaticShovelsComeFromTheStatusListing(t *testing.T) {
 	listed := []broker.Shovel{{Name: "down", Static: true}, {Name: "export", Static: true, Source: broker.ShovelEnd{Queue: "q"},
 		SourceVHosts: []string{"shop"}, DestinationVHosts: []string{"/"}, PublishesWithin: true, Remote: broker.Remote{Connects: true}}}
 
-	for status, want := range map[int][]broker.Shovel{http.StatusOK: listed, http.StatusNotFound: nil} {
+	// Without the plugin, a broker has no handler for the path, and its answer has no body.
+	for status, want := range map[int][]broker.Shovel{http.StatusOK: listed, http.StatusNotFound: nil, http.StatusNotAcceptable: nil} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Content-Type", "application/json")
 			w.WriteHeader(status)
 			if status == http.StatusOK {
 				_, _ = w.Write([]byte(listing))
-			} else {
-				_, _ = w.Write([]byte(`{"error": "Object Not Found", "reason": "Not Found"}`))
 			}
 		}))
 		t.Cleanup(server.Close)

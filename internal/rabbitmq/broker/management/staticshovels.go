@@ -2,6 +2,7 @@ package management
 
 import (
 	"context"
+	"net/http"
 	"strings"
 
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
@@ -13,8 +14,16 @@ const staticShovelColumns = "name,type,src_uri,src_protocol,src_queue,src_addres
 // StaticShovels implements broker.Parameters.
 func (c *client) StaticShovels(ctx context.Context) ([]broker.Shovel, error) {
 	var replies []map[string]any
-	if err := c.getList(ctx, "list static shovels", at("shovels"), columns(staticShovelColumns), &replies); err != nil {
-		return nil, broker.UnlessGone(err)
+	what := call{op: "list static shovels", method: http.MethodGet, list: true, into: &replies}
+	got, err := c.send(ctx, what, at("shovels").onto(c.base, columns(staticShovelColumns)))
+	if err != nil {
+		return nil, err
+	}
+
+	// A broker without rabbitmq_shovel_management takes the path for that of a static file.
+	lacksPlugin := got.status == http.StatusNotFound || got.status == http.StatusNotAcceptable
+	if !got.succeeded() && !lacksPlugin {
+		return nil, failure(what.op, got)
 	}
 
 	var all []broker.Shovel
