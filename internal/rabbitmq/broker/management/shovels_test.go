@@ -64,20 +64,45 @@ func TestStaticShovelsComeFromTheStatusListing(t *testing.T) {
 	listed := []broker.Shovel{{Name: "down", Static: true}, {Name: "export", Static: true, Source: broker.ShovelEnd{Queue: "q"},
 		SourceVHosts: []string{"shop"}, DestinationVHosts: []string{"/"}, PublishesWithin: true, Remote: broker.Remote{Connects: true}}}
 
-	// Without the plugin, a broker has no handler for the path, and its answer has no body.
-	for status, want := range map[int][]broker.Shovel{http.StatusOK: listed, http.StatusNotFound: nil, http.StatusNotAcceptable: nil} {
-		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-			w.Header().Set("Content-Type", "application/json")
-			w.WriteHeader(status)
-			if status == http.StatusOK {
-				_, _ = w.Write([]byte(listing))
-			}
-		}))
-		t.Cleanup(server.Close)
+	got, err := brokerWithShovelListing(t, http.StatusOK, listing, "rabbitmq_shovel_management").StaticShovels(t.Context())
+	if err != nil || !reflect.DeepEqual(got, listed) {
+		t.Errorf("the listing gives %+v, %v", got, err)
+	}
+}
 
-		got, err := clientAt(t, server.URL, management.Options{}).StaticShovels(t.Context())
-		if err != nil || !reflect.DeepEqual(got, want) {
-			t.Errorf("status %d gives %+v, %v", status, got, err)
+func TestAMissingShovelListingIsEmptyOnlyWithoutThePlugin(t *testing.T) {
+	for _, answer := range []struct {
+		status int
+		body   string
+	}{
+		{http.StatusNotFound, `{"error": "Object Not Found", "reason": "Not Found"}`},
+		{http.StatusNotFound, ""},
+		{http.StatusNotAcceptable, ""},
+	} {
+		got, err := brokerWithShovelListing(t, answer.status, answer.body, "rabbitmq_shovel").StaticShovels(t.Context())
+		if got != nil || err != nil {
+			t.Errorf("%+v gives %+v, %v without the plugin", answer, got, err)
+		}
+
+		_, err = brokerWithShovelListing(t, answer.status, answer.body, "rabbitmq_shovel_management").StaticShovels(t.Context())
+		if broker.KindOf(err) != broker.Unavailable || !strings.Contains(err.Error(), "proxy") {
+			t.Errorf("%+v gives %v with the plugin", answer, err)
 		}
 	}
+}
+
+// brokerWithShovelListing is the client of a broker whose node runs one plugin.
+func brokerWithShovelListing(t *testing.T, status int, listing, plugin string) broker.Client {
+	t.Helper()
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		if r.URL.Path == "/api/nodes" {
+			_, _ = w.Write([]byte(`[{"name": "rabbit@a", "running": true, "applications": [{"name": "` + plugin + `"}]}]`))
+			return
+		}
+		w.WriteHeader(status)
+		_, _ = w.Write([]byte(listing))
+	}))
+	t.Cleanup(server.Close)
+	return clientAt(t, server.URL, management.Options{})
 }
