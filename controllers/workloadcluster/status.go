@@ -124,7 +124,7 @@ func ready(in state, out v1alpha1.WorkloadClusterStatus, now time.Time) status.V
 	if failure := stepFailure(in); status.StaysUnready(failure, in.Object.Status.Conditions, in.Object.Generation) {
 		return status.Failed(failure)
 	}
-	says := fmt.Sprintf("%d nodes of RabbitMQ %s are running and tuned", in.Object.Spec.Nodes(), out.Version)
+	says := fmt.Sprintf("%d nodes of RabbitMQ %s are running and tuned", readyPods(in.Pods), out.Version)
 	if out.Scaling != nil && in.Spreading.Verb != "" {
 		return status.Yes(v1alpha1.ReasonSpreadingQueues, says+"; "+out.Scaling.Message)
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -288,6 +289,14 @@ func TestReadyOfACluster(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			statustest.ExpectCondition(t, ForCluster(healthy(c.edit), noon).Conditions, v1alpha1.ConditionReady, c.Status, c.Reason, "")
 		})
+	}
+}
+
+func TestReadyCountsTheNodesThatRunBeforeAScaleIn(t *testing.T) {
+	in := healthy(func(in *state) { in.Object.Spec.Replicas = ptr(int32(1)) })
+
+	if says := ready(in, v1alpha1.WorkloadClusterStatus{}, noon).Message; !strings.HasPrefix(says, "3 nodes") {
+		t.Errorf("Ready says %q while three nodes run", says)
 	}
 }
 
