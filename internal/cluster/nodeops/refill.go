@@ -15,6 +15,7 @@ var RunRefill = render("refill.sh", nil)
 // A stream's member is judged by its files, because the writer remembers what the member had before the loss. The coordinator can also start
 // the member early in the boot, before the node joins the cluster and thereby wipes its data directory. That member keeps acknowledging
 // messages into deleted files, so the expression kills it, and the coordinator starts another.
+// Offsets begin at 0, and RabbitMQ gives an empty stream -1. A member that does not run or has no files gets -2, so it is behind that too.
 func Refill(seconds int) string {
 	return render("refill.erl", values{"SECONDS": strconv.Itoa(seconds)})
 }
