@@ -59,9 +59,7 @@ func TestReplacedVolumesAreRefilled(t *testing.T) {
 			}
 			awaitEvictable(t, c.Namespace, "refill-2")
 			waitCluster(t, c.Namespace, c.Name)
-			if version != "3.13" { // which has no seed
-				wantNoSeparateCluster(t, rabbit)
-			}
+			wantNoSeparateCluster(t, rabbit)
 			wipeDisk(t, rabbit, "refill-1", queues)
 			for _, queue := range queues {
 				if got := consume(t, rabbit, queue, messages); got != messages {

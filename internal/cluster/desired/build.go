@@ -42,8 +42,8 @@ type Input struct {
 	Refilling bool
 	// OnlyIntact: the client Service selects only the pods that are marked as intact.
 	OnlyIntact bool
-	// Seed is the node that one with an empty disk joins (PlanSeed); "" is the first.
-	Seed string
+	// Members are the pods whose nodes one with an empty disk has to join; with none, it may form a new cluster.
+	Members []string
 	// Configuration that the nodes are to have; nil means that of the spec, and that nothing is there yet.
 	Configuration *Configuration
 	// Kept are the lines of KeptConfig.

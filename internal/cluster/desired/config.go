@@ -131,9 +131,7 @@ func (c Configuration) variables(cluster string) (out []corev1.EnvVar) {
 // sizeHint is apart from the rest because running nodes need no restart when it changes.
 func sizeHint(in Input) string {
 	lines := []broker.ConfigLine{{Key: "cluster_formation.target_cluster_size_hint", Value: strconv.Itoa(int(in.Cluster.Spec.Nodes()))}}
-	if first := NodeName(in.Cluster.Namespace, in.Cluster.Name, PodAt(in.Cluster, 0)); !in.Capabilities.PeerDiscoveryNeedsAPI && in.Seed != "" && in.Seed != first {
-		lines = append(lines, broker.ConfigLine{Key: keySeedNode, Value: in.Seed})
-	}
+	lines = append(lines, memberLines(in)...)
 	if privateEventsByDefault(in.Cluster) {
 		lines = append(lines, privateEventsLine)
 	}

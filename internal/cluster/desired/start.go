@@ -12,7 +12,7 @@ const startFile = homeFolder + "/.start.erl"
 // WatchFlag marks the Erlang of a node: the commands beside it read the same home folder.
 const WatchFlag = "-warren"
 
-// Watches continues a script that prepares a node's home directory: it installs the watchdog alone.
+// Watches continues a script that prepares a node's home directory: it installs the watchdog and the wait of an empty node, but no wait for DNS.
 func Watches(every time.Duration) string {
 	return runAtStart(nodeops.Watchdog(every, dataFolder))
 }
@@ -27,5 +27,6 @@ func (in Input) beforeRabbitMQ() string {
 }
 
 func runAtStart(program string) string {
+	program += "\n" + nodeops.AwaitMember(dataFolder, configFolder+"/"+keySizeHint, keyMember)
 	return nodeops.RunAtStart(program, homeFolder, startFile, WatchFlag[1:])
 }

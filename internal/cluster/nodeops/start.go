@@ -41,6 +41,22 @@ func awaitMajority(data string) string {
 	return render("await_majority.erl", values{"DATA": data, "SECONDS": strconv.Itoa(peerSeconds)})
 }
 
+// AwaitMember keeps a node without data from forming a separate cluster, which would confirm messages that reach no queue. The node waits
+// until RabbitMQ runs on another member, and its peer discovery then tries only the running ones, without a limit. data is the parent of
+// the node's data directory. The members are the values of the lines of file that begin with key. The file is read at each try, because
+// the operator removes them when all nodes have lost their data.
+//
+// The node first leaves the Mnesia schema, which still lists it. RabbitMQ 3.13 would otherwise refuse the join, and later versions would
+// forget the node and delete its classic queues. Its members of quorum queues and streams stay.
+//
+// A node that was killed while it joined has files but no message store. It may be needed for a majority, so it does not wait.
+//
+// RabbitMQ itself names the directory that has to be empty, up to 3.11 as mnesia_dir. Those versions also take an empty node with classic
+// queues for one of 3.6, and its start fails for good unless the default scope of pg runs when they migrate its message store.
+func AwaitMember(data, file, key string) string {
+	return render("await_member.erl", values{"DATA": data, "MEMBERS": file, "KEY": key})
+}
+
 // family is Erlang's name for an IP family.
 func family(ipv6 bool) string {
 	if ipv6 {
