@@ -367,10 +367,11 @@ faults-nodes: ## Test real nodes that are partitioned, cannot start, or leave wi
 	@$(LOCAL) images
 	@go test -v -tags broker$(SUITE) -timeout 90m -count 1 ./test/broker -long $(ARGS) 2>&1 | tee $(OUT)/faults-nodes.log
 
+# Four of its clusters under traffic need more than two cores, on which every step then times out.
 .PHONY: faults-cluster
 faults-cluster: ## Test under traffic: scaling to five nodes and back, lost disks, a full stop, a Kubernetes node drained, partitioned or killed, inter-node TLS (3 local nodes)
 	@mkdir -p $(OUT)
-	@NODES=3 PURPOSE=faults go test -v -tags e2e$(SUITE) -timeout 150m -parallel 4 -count 1 ./test/e2e -long $(ARGS) 2>&1 | tee $(OUT)/faults-cluster.log
+	@NODES=3 PURPOSE=faults go test -v -tags e2e$(SUITE) -timeout 150m -parallel 2 -count 1 ./test/e2e -long $(ARGS) 2>&1 | tee $(OUT)/faults-cluster.log
 
 .PHONY: scaling-long
 scaling-long: ## Scale a cluster under traffic from 3 to 12 nodes and back; needs an otherwise idle machine
