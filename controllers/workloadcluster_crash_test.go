@@ -580,6 +580,9 @@ func TestDataGoOrStayAsTheSpecSays(t *testing.T) {
 				o.pass()
 			}
 		}
+		if seed%4 == 0 {
+			o.retainAtTheLastMoment()
+		}
 		c := o.read()
 		keep, owns := c.Spec.Storage.DeletionPolicy == v1alpha1.RetainOnDelete, c.Status.OwnsData
 		if keep && owns { // the API server refuses it, which TestDataThatAreToStay has it do
@@ -613,6 +616,20 @@ func TestDataGoOrStayAsTheSpecSays(t *testing.T) {
 	if *seeds > 10 && (refused == 0 || alone == 0) {
 		t.Errorf("%d deletions were refused, and %d did not need Warren", refused, alone)
 	}
+}
+
+// retainAtTheLastMoment leaves a cluster that owns its data and is to keep it. Random edits seldom end there.
+func (o *operated) retainAtTheLastMoment() {
+	o.ask("Delete, without a pause", func(spec *v1alpha1.WorkloadClusterSpec) {
+		spec.Storage.DeletionPolicy, spec.Paused = v1alpha1.DeleteOnDelete, false
+	})
+	o.must(o.until("data that go", func() string {
+		if !o.read().Status.OwnsData {
+			return "the cluster does not own them"
+		}
+		return ""
+	}))
+	o.ask("Retain", func(spec *v1alpha1.WorkloadClusterSpec) { spec.Storage.DeletionPolicy = v1alpha1.RetainOnDelete })
 }
 
 // Whatever a person asks of a cluster, one thing before the other is done, wherever Warren dies, and however late its informers are: nothing is lost, and
