@@ -17,7 +17,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
-	"github.com/warren-mq/warren/internal/cluster/desired"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker/brokertest"
 	"github.com/warren-mq/warren/test/platform"
@@ -56,19 +55,6 @@ func asPlatform(object client.Object) {
 	if routes, is := object.(*corev1.ConfigMap); is && routes.Labels[v1alpha1.LabelRoutes] != "" {
 		routes.Data["PLATFORM"] = "added"
 	}
-}
-
-// seedIs waits until new nodes are told to join the node in a pod.
-func seedIs(t *testing.T, c *v1alpha1.WorkloadCluster, pod string) {
-	t.Helper()
-	eventually(t, "the seed is "+pod, func() error {
-		files := &corev1.ConfigMap{}
-		must(t, get(t, c.Namespace, desired.ConfigMapName(c.Name), files))
-		if !strings.Contains(fmt.Sprint(files.Data), "seed_node = "+desired.NodeName(c.Namespace, c.Name, pod)) {
-			return errors.New("the configuration names another")
-		}
-		return nil
-	})
 }
 
 func nothingIsSent(t *testing.T, namespace string) {
@@ -165,7 +151,7 @@ func TestARewrittenImageIsNoVersionChange(t *testing.T) {
 	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	platform.Serve(t, kube, c.Namespace, asPlatform, "pods")
-	server := startCluster(t, c, brokertest.V4)
+	startCluster(t, c, brokertest.V4)
 	pods := []string{"runtime-0", "runtime-1", "runtime-2"}
 	for _, name := range pods {
 		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: name}}
@@ -177,10 +163,15 @@ func TestARewrittenImageIsNoVersionChange(t *testing.T) {
 
 	setCPU(t, c, "4") // the pods are outdated, and their image is the same
 	seen(t, c, "two")
-	nodes := nodesOf(c, pods)
-	nodes[0].Running = false
-	server.SetNodes(nodes...)
-	seedIs(t, c, "runtime-1")
+	throughout(t, "the outdated pods keep their recorded image", func() error {
+		pod := &corev1.Pod{}
+		must(t, get(t, c.Namespace, "runtime-0", pod))
+		if image := pod.Annotations[v1alpha1.AnnotationImage]; !strings.HasPrefix(image, "rabbitmq:4.3") {
+			return fmt.Errorf("it is %q", image)
+		}
+		return nil
+	})
+	pinnedTo(t, c, "rabbitmq:4.3@"+digestOf("a"))
 }
 
 func TestALoweredMemoryLimitAndMaintenanceModeAreNamed(t *testing.T) {
