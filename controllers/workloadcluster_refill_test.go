@@ -273,3 +273,24 @@ func TestTheAdministratorCanOpenVhostsThatWereImportedAtBoot(t *testing.T) {
 		return nil
 	})
 }
+
+// The first pods already have to find the members, so the list cannot wait for a status or a ready node.
+func TestAClusterOnKeptVolumesListsItsMembersBeforeItHasPods(t *testing.T) {
+	t.Parallel()
+	c := newCluster(newNamespace(t), "runtime", "4.3")
+	kept := makeClaim(t, c, 1)
+	edit(t, kept, func() { kept.Annotations = map[string]string{v1alpha1.AnnotationDataVersion: "4.3.6"} })
+	must(t, kube.Create(t.Context(), c))
+
+	member := "cluster_formation.classic_config.nodes.0 = " + desired.NodeName(c.Namespace, c.Name, "runtime-1")
+	eventually(t, "the ConfigMap lists the node of the kept volume", func() error {
+		var config corev1.ConfigMap
+		if err := get(t, c.Namespace, desired.ConfigMapName(c.Name), &config); err != nil {
+			return err
+		}
+		if got := config.Data["05-cluster-size.conf"]; !strings.Contains(got, member) {
+			return fmt.Errorf("the file has %q", got)
+		}
+		return nil
+	})
+}

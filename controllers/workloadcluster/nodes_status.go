@@ -72,7 +72,7 @@ func nodesSettled(in state, count, why string) status.Verdict {
 	case slices.ContainsFunc(in.Pods, stopping) && !leaving:
 		return status.No(v1alpha1.ReasonNodeStopping, count+why)
 	case ready < in.Object.Spec.Nodes():
-		return status.No(v1alpha1.ReasonNodesStarting, count+starting(in.Pods)+why)
+		return status.No(v1alpha1.ReasonNodesStarting, count+starting(in.Pods)+awaitingMember(in)+why)
 	}
 	return scaledIn(in, ready)
 }

@@ -102,7 +102,7 @@ func (r *Reconciler) applyObjects(ctx context.Context, s *state, resolved desire
 		Cluster: c, Capabilities: resolved.Capabilities, Image: resolved.Image, Tuning: s.Tuning, Secrets: secrets, Sourced: resolved.Sourced,
 		Claims: &volumes.Growth.Template, SizeAsMade: &volumes.Spec.Storage.Size, Build: r.Build, Nodes: nodes, Manager: r.Manager, TLS: s.TLS, PullSecrets: r.PullSecrets,
 		Unbound:     desired.Unbound(c, s.StatefulSet, s.Claims),
-		Members:     gate.Members(s.Volumes, s.Pods),
+		Members:     s.members(),
 		Authorities: authorities,
 		Refilling:   len(gate.Refilling(s.Volumes)) > 0,
 		OnlyIntact:  s.onlyIntact,

@@ -51,6 +51,16 @@ func (s *state) refillsAwaited() []string {
 	return pods
 }
 
+// members names the pods whose nodes one with an empty disk has to join. The spec counts too, because the ConfigMap is written before
+// the StatefulSet has pods.
+func (s *state) members() []string {
+	volumes := make([]gate.Volume, max(HaveNodes(s), int(s.Object.Spec.Nodes())))
+	for i := range volumes {
+		volumes[i] = volumeOf(s, desired.PodAt(s.Object, i))
+	}
+	return gate.Members(s.Volumes, volumes)
+}
+
 func volumeOf(s *state, name string) gate.Volume {
 	c := s.Object
 	out := gate.Volume{Pod: name, Emptied: desired.Apart(c, name)}
@@ -64,6 +74,7 @@ func volumeOf(s *state, name string) gate.Volume {
 	for _, claim := range s.Claims {
 		if claim.Name == desired.ClaimOfPod(c, name) && !c.Spec.Storage.Ephemeral {
 			out.UID = string(claim.UID)
+			out.Used = claim.Annotations[v1alpha1.AnnotationDataVersion] != "" && claim.DeletionTimestamp.IsZero()
 		}
 	}
 	for _, record := range s.Volumes {

@@ -26,3 +26,13 @@ func refilling(in state) string {
 	return strings.TrimSuffix(lost+"the nodes in these pods returned without their data, and no pod can be evicted until their members of quorum "+
 		"queues and streams have caught up: "+gate.List(pods)+"; "+in.Refill, "; ")
 }
+
+// awaitingMember names the pods whose nodes have lost their data, while no node is ready that they could join.
+func awaitingMember(in state) string {
+	empty := gate.Refilling(in.Volumes)
+	formsNewCluster := len(in.members()) == 0
+	if len(empty) == 0 || readyPods(in.Pods) > 0 || formsNewCluster {
+		return ""
+	}
+	return "; the nodes in these pods have lost their data, and start only when RabbitMQ runs on another node: " + gate.List(empty)
+}

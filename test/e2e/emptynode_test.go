@@ -5,12 +5,14 @@ package e2e_test
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/test/cluster"
 )
 
@@ -42,8 +44,14 @@ func TestAnEmptyNodeFormsNoSeparateCluster(t *testing.T) {
 			patch(t, c.Namespace, c.Name, `{"paused": true}`)
 			loseDisk(t, c.Namespace, "empty-0")
 			wantMembersWhenReady(t, c.Namespace, "empty-0")
+
+			// The quota delays the refill, during which the Service leaves the node out.
+			kubectlIn(t, c.Namespace, "create", "quota", "no-jobs", "--hard=count/jobs.batch=0")
 			patch(t, c.Namespace, c.Name, `{"paused": false}`)
+			awaitEndpoints(t, rabbit, "empty-1", "empty-2")
+			kubectlIn(t, c.Namespace, "delete", "quota", "no-jobs")
 			waitCluster(t, c.Namespace, c.Name)
+			awaitEndpoints(t, rabbit, "empty-0", "empty-1", "empty-2")
 			wantNoSeparateCluster(t, rabbit)
 			if got := consume(t, rabbit, "kept", messages); got != messages {
 				t.Errorf("%d of %d messages are there", got, messages)
@@ -58,6 +66,51 @@ func TestAnEmptyNodeFormsNoSeparateCluster(t *testing.T) {
 			eventually(t, patience, "there is one new cluster", func(ctx context.Context) (string, error) { return whole(ctx, rabbit, "new", 3) })
 		})
 	}
+}
+
+// A cluster that is applied again has no status, so only its claims show that there are members. From 4.1, the first node would start alone.
+func TestAClusterOnKeptVolumesTakesInAnEmptyFirstNode(t *testing.T) {
+	if !*long {
+		t.Skip("takes minutes: make faults-cluster")
+	}
+
+	const messages = 50
+	rabbit := k.Rabbit("e2e-kept", "kept")
+	shareMachine(t, rabbit.Namespace)
+	manifest := single(rabbit.Namespace, rabbit.Name, "4.3")
+	manifest.Spec.Replicas = new(int32(3))
+	manifest.Spec.Storage.DeletionPolicy = v1alpha1.RetainOnDelete
+	first := manifest.DeepCopy()
+	createAll(t, first)
+	waitCluster(t, rabbit.Namespace, rabbit.Name)
+	if err := rabbit.Declare(t.Context(), "quorum", "kept"); err != nil {
+		t.Fatal(err)
+	}
+	publish(t, rabbit, "kept", messages)
+
+	deleteCluster(t, first)
+	noPods(t, patience, rabbit.Namespace)
+	kubectlIn(t, rabbit.Namespace, "delete", "pvc", "data-kept-0")
+	createAll(t, manifest)
+
+	wantMembersWhenReady(t, rabbit.Namespace, "kept-0")
+	waitCluster(t, rabbit.Namespace, rabbit.Name)
+	wantNoSeparateCluster(t, rabbit)
+	wantBacklog(t, rabbit, messages, "kept")
+}
+
+// awaitEndpoints waits until the client Service has exactly these pods, whether they are ready or not.
+func awaitEndpoints(t *testing.T, rabbit *cluster.Rabbit, want ...string) {
+	t.Helper()
+	eventually(t, patience, fmt.Sprint("the Service has the endpoints ", want), func(ctx context.Context) (string, error) {
+		out, err := k.Kubectl(ctx, "get", "endpointslices", "-n", rabbit.Namespace, "-l", "kubernetes.io/service-name="+rabbit.Name,
+			"-o", "jsonpath={.items[*].endpoints[*].targetRef.name}")
+		pods := slices.Sorted(strings.FieldsSeq(out))
+		if !slices.Equal(pods, want) {
+			return fmt.Sprint("it has ", pods), err
+		}
+		return "", err
+	})
 }
 
 // wantMembersWhenReady asks a node for the size of its cluster as soon as clients can reach it.

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
@@ -21,6 +20,8 @@ type Volume struct {
 	Emptied bool
 	// FoundEmptyAt is when the pod's init container found no data; nil if it found some, or has not run.
 	FoundEmptyAt *metav1.Time
+	// Used: the claim records that RabbitMQ has run on it.
+	Used bool
 	// Refilled: the Job for the recorded refill has succeeded.
 	Refilled bool
 }
@@ -89,21 +90,6 @@ func Refilling(records []v1alpha1.NodeVolume) (pods []string) {
 		}
 	}
 	return pods
-}
-
-// Members names the pods whose nodes one with an empty disk has to join. There are none before a node was ready, or if all have lost
-// their data and none has returned: the nodes then have to form a new cluster.
-func Members(records []v1alpha1.NodeVolume, pods []corev1.Pod) (members []string) {
-	formed := false
-	for _, record := range records {
-		members = append(members, record.Name)
-		serves := slices.ContainsFunc(pods, func(pod corev1.Pod) bool { return pod.Name == record.Name && Ready(&pod) })
-		formed = formed || serves || record.RefillingSince == nil
-	}
-	if !formed {
-		return nil
-	}
-	return members
 }
 
 // waitsForRefill reports whether a decision would stop a node that serves while another has not caught up. A pod that is not ready may be

@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
@@ -70,31 +69,6 @@ func TestAPodThatFindsItsVolumeEmptyNeedsOneRefill(t *testing.T) {
 		records = NextVolumes(records, []Volume{step.volume, {Pod: "b"}}, time.Unix(300, 0))
 		if refilling := len(Refilling(records)) > 0; refilling != step.refilling {
 			t.Fatalf("%s: %+v", step.name, records)
-		}
-	}
-}
-
-func TestAnEmptyNodeHasToJoinWhileAnyNodeMayHaveData(t *testing.T) {
-	kept := func(name string) v1alpha1.NodeVolume { return v1alpha1.NodeVolume{Name: name} }
-	lost := func(name string) v1alpha1.NodeVolume {
-		return v1alpha1.NodeVolume{Name: name, RefillingSince: new(metav1.Unix(100, 0))}
-	}
-	starting := corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "b"}}
-	ready := *starting.DeepCopy()
-	ready.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
-
-	for name, c := range map[string]struct {
-		records []v1alpha1.NodeVolume
-		pod     corev1.Pod
-		want    string
-	}{
-		"a new cluster":                   {nil, starting, ""},
-		"the only node with data is down": {[]v1alpha1.NodeVolume{lost("a"), kept("b")}, starting, "ab"},
-		"all have lost their data":        {[]v1alpha1.NodeVolume{lost("a"), lost("b")}, starting, ""},
-		"a node serves before its refill": {[]v1alpha1.NodeVolume{lost("a"), lost("b")}, ready, "ab"},
-	} {
-		if got := strings.Join(Members(c.records, []corev1.Pod{c.pod}), ""); got != c.want {
-			t.Errorf("%s: the members are %q, want %q", name, got, c.want)
 		}
 	}
 }
