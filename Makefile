@@ -362,7 +362,7 @@ e2e-ipv6: ## Run an IPv6-only RabbitMQ cluster on a local dual-stack Kubernetes
 	@IPV6=1 PURPOSE=ipv6 go test -v -tags e2e$(SUITE) -timeout 20m -count 1 ./test/e2e $(ARGS) 2>&1 | tee $(OUT)/e2e-ipv6.log
 
 .PHONY: faults-nodes
-faults-nodes: ## Test real nodes that are partitioned, cannot start, or leave with streams
+faults-nodes: ## Test real nodes that are partitioned, cannot start, or leave with streams; needs micromamba or conda
 	@mkdir -p $(OUT)
 	@$(LOCAL) images
 	@go test -v -tags broker$(SUITE) -timeout 90m -count 1 ./test/broker -long $(ARGS) 2>&1 | tee $(OUT)/faults-nodes.log

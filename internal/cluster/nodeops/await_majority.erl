@@ -18,7 +18,7 @@ fun() ->
   Await = fun Await() -> MayStart() orelse begin timer:sleep(250), Await() end end,
   case length(Members) > 1 andalso not lists:member(khepri_db, Flags) andalso not Forced of
     true ->
-      {ok, _} = application:ensure_all_started(rabbitmq_prelaunch, transient),
+      @FIRST_PHASE@,
       io:format("Waiting for connections to a majority of ~w~n", [Members]),
       Await();
     false -> ok

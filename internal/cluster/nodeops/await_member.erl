@@ -31,7 +31,7 @@ fun() ->
   HasServed = filelib:is_dir("@DATA@/" ++ os:getenv("RABBITMQ_NODENAME") ++ "/msg_stores"),
   case not HasServed andalso Listed() =/= [] of
     true ->
-      {ok, _} = application:ensure_all_started(rabbitmq_prelaunch, transient),
+      @FIRST_PHASE@,
       Directory = case rabbit_prelaunch:get_context() of
         #{mnesia_dir := Path} -> pg:start(pg), Path;
         #{data_dir := Path} -> Path

@@ -14,6 +14,11 @@ const (
 	peerSeconds = 45
 )
 
+// firstPhase runs the first phase of RabbitMQ's start, which reads the configuration and starts the Erlang distribution. RabbitMQ does not
+// repeat it afterwards. The phase unloads the application rabbit, which hides its settings. From 4.1, a booting member of a Mnesia cluster
+// crashes if it queries a node in that state, so the application is loaded again before the node waits.
+const firstPhase = "{ok, _} = application:ensure_all_started(rabbitmq_prelaunch, transient), application:load(rabbit)"
+
 // RunAtStart continues a script that prepares a node's home directory. Erlang evaluates .erlang before anything else, so RabbitMQ does not
 // start until program has returned. What a flag such as -eval names would wait until RabbitMQ has started, which it may never do.
 func RunAtStart(program, home, file, flag string) string {
@@ -35,10 +40,9 @@ func AwaitName(ipv6 bool) string {
 // RabbitMQ pauses a minority only when it loses a connection, so the node that stopped last would start and serve alone. Mnesia also looks
 // for the other members only once, so a node that misses them waits for their tables until its start fails. Khepri has neither fault.
 //
-// The first phase of RabbitMQ's start reads the configuration and starts the Erlang distribution. RabbitMQ does not repeat it afterwards.
 // rabbitmqctl force_boot skips the wait.
 func awaitMajority(data string) string {
-	return render("await_majority.erl", values{"DATA": data, "SECONDS": strconv.Itoa(peerSeconds)})
+	return render("await_majority.erl", values{"DATA": data, "SECONDS": strconv.Itoa(peerSeconds), "FIRST_PHASE": firstPhase})
 }
 
 // AwaitMember keeps a node without data from forming a separate cluster, which would confirm messages that reach no queue. The node waits
@@ -54,7 +58,7 @@ func awaitMajority(data string) string {
 // RabbitMQ itself names the directory that has to be empty, up to 3.11 as mnesia_dir. Those versions also take an empty node with classic
 // queues for one of 3.6, and its start fails for good unless the default scope of pg runs when they migrate its message store.
 func AwaitMember(data, file, key string) string {
-	return render("await_member.erl", values{"DATA": data, "MEMBERS": file, "KEY": key})
+	return render("await_member.erl", values{"DATA": data, "MEMBERS": file, "KEY": key, "FIRST_PHASE": firstPhase})
 }
 
 // family is Erlang's name for an IP family.

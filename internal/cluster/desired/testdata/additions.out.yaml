@@ -705,7 +705,7 @@ spec:
             Await = fun Await() -> MayStart() orelse begin timer:sleep(250), Await() end end,
             case length(Members) > 1 andalso not lists:member(khepri_db, Flags) andalso not Forced of
               true ->
-                {ok, _} = application:ensure_all_started(rabbitmq_prelaunch, transient),
+                {ok, _} = application:ensure_all_started(rabbitmq_prelaunch, transient), application:load(rabbit),
                 io:format("Waiting for connections to a majority of ~w~n", [Members]),
                 Await();
               false -> ok
@@ -744,7 +744,7 @@ spec:
             HasServed = filelib:is_dir("/var/lib/rabbitmq/mnesia/" ++ os:getenv("RABBITMQ_NODENAME") ++ "/msg_stores"),
             case not HasServed andalso Listed() =/= [] of
               true ->
-                {ok, _} = application:ensure_all_started(rabbitmq_prelaunch, transient),
+                {ok, _} = application:ensure_all_started(rabbitmq_prelaunch, transient), application:load(rabbit),
                 Directory = case rabbit_prelaunch:get_context() of
                   #{mnesia_dir := Path} -> pg:start(pg), Path;
                   #{data_dir := Path} -> Path
