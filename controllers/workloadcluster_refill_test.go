@@ -278,6 +278,7 @@ func TestTheAdministratorCanOpenVhostsThatWereImportedAtBoot(t *testing.T) {
 func TestAClusterOnKeptVolumesListsItsMembersBeforeItHasPods(t *testing.T) {
 	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
+	c.Spec.Storage.Size = resource.MustParse("10Gi")
 	kept := makeClaim(t, c, 1)
 	edit(t, kept, func() { kept.Annotations = map[string]string{v1alpha1.AnnotationDataVersion: "4.3.6"} })
 	must(t, kube.Create(t.Context(), c))
