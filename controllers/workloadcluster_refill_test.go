@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -275,23 +276,30 @@ func TestTheAdministratorCanOpenVhostsThatWereImportedAtBoot(t *testing.T) {
 }
 
 // The first pods already have to find the members, so the list cannot wait for a status or a ready node.
-func TestAClusterOnKeptVolumesListsItsMembersBeforeItHasPods(t *testing.T) {
+func TestAClusterOnKeptVolumesKnowsItsMembersBeforeItHasPods(t *testing.T) {
 	t.Parallel()
 	c := newCluster(newNamespace(t), "runtime", "4.3")
 	c.Spec.Storage.Size = resource.MustParse("10Gi")
-	kept := makeClaim(t, c, 1)
-	edit(t, kept, func() { kept.Annotations = map[string]string{v1alpha1.AnnotationDataVersion: "4.3.6"} })
+	for _, index := range []int32{1, 2} {
+		kept := makeClaim(t, c, index)
+		edit(t, kept, func() { kept.Annotations = map[string]string{v1alpha1.AnnotationDataVersion: "4.3.6"} })
+	}
+	time.Sleep(time.Second) // Creation timestamps have whole seconds.
 	must(t, kube.Create(t.Context(), c))
 
-	member := "cluster_formation.classic_config.nodes.0 = " + desired.NodeName(c.Namespace, c.Name, "runtime-1")
-	eventually(t, "the ConfigMap lists the node of the kept volume", func() error {
+	member := "cluster_formation.classic_config.nodes.1 = " + desired.NodeName(c.Namespace, c.Name, "runtime-1")
+	eventually(t, "the ConfigMap and the status list the nodes", func() error {
 		var config corev1.ConfigMap
-		if err := get(t, c.Namespace, desired.ConfigMapName(c.Name), &config); err != nil {
+		if err := errors.Join(get(t, c.Namespace, desired.ConfigMapName(c.Name), &config), get(t, c.Namespace, c.Name, c)); err != nil {
 			return err
 		}
-		if got := config.Data["05-cluster-size.conf"]; !strings.Contains(got, member) {
-			return fmt.Errorf("the file has %q", got)
+		if got := config.Data["05-cluster-size.conf"]; !strings.Contains(got, member) || len(c.Status.NodeVolumes) != 3 {
+			return fmt.Errorf("the file has %q, and the status %+v", got, c.Status.NodeVolumes)
 		}
 		return nil
 	})
+
+	makeClaim(t, c, 0)
+	budgetAllows(t, c, 0)
+	clusterSays(t, c, v1alpha1.ConditionNodesReady, metav1.ConditionFalse, v1alpha1.ReasonNodesStarting, "runs on another node: runtime-0")
 }

@@ -19,15 +19,19 @@ import (
 // lostData finds the nodes that have lost their data. It runs before the objects are applied, so a replaced volume closes the
 // PodDisruptionBudget before its pod is ready.
 func (r *Reconciler) lostData(ctx context.Context, s *state) error {
-	c := s.Object
-	volumes := make([]gate.Volume, HaveNodes(s))
+	hasHistory := len(s.Volumes) > 0 || s.Object.Status.Version != ""
+	if !hasHistory {
+		s.Volumes = gate.InheritedVolumes(volumesOf(s, int(s.Object.Spec.Nodes())))
+	}
+
+	volumes := volumesOf(s, HaveNodes(s))
 	if len(volumes) == 0 { // the records outlast a stop
 		return nil
 	}
 	var ready []string
-	for i := range volumes {
-		if volumes[i] = volumeOf(s, desired.PodAt(c, i)); volumes[i].Ready && len(volumes) > 1 {
-			ready = append(ready, volumes[i].Pod)
+	for _, volume := range volumes {
+		if volume.Ready && len(volumes) > 1 {
+			ready = append(ready, volume.Pod)
 		}
 	}
 	wiped := r.wipedAmong(ctx, s, ready)
@@ -54,11 +58,15 @@ func (s *state) refillsAwaited() []string {
 // members names the pods whose nodes one with an empty disk has to join. The spec counts too, because the ConfigMap is written before
 // the StatefulSet has pods.
 func (s *state) members() []string {
-	volumes := make([]gate.Volume, max(HaveNodes(s), int(s.Object.Spec.Nodes())))
+	return gate.Members(s.Volumes, volumesOf(s, max(HaveNodes(s), int(s.Object.Spec.Nodes()))))
+}
+
+func volumesOf(s *state, nodes int) []gate.Volume {
+	volumes := make([]gate.Volume, nodes)
 	for i := range volumes {
 		volumes[i] = volumeOf(s, desired.PodAt(s.Object, i))
 	}
-	return gate.Members(s.Volumes, volumes)
+	return volumes
 }
 
 func volumeOf(s *state, name string) gate.Volume {
@@ -75,6 +83,7 @@ func volumeOf(s *state, name string) gate.Volume {
 		if claim.Name == desired.ClaimOfPod(c, name) && !c.Spec.Storage.Ephemeral {
 			out.UID = string(claim.UID)
 			out.Used = claim.Annotations[v1alpha1.AnnotationDataVersion] != "" && claim.DeletionTimestamp.IsZero()
+			out.Inherited = claim.CreationTimestamp.Before(&c.CreationTimestamp)
 		}
 	}
 	for _, record := range s.Volumes {

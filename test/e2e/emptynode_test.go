@@ -4,6 +4,7 @@ package e2e_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -69,6 +70,7 @@ func TestAnEmptyNodeFormsNoSeparateCluster(t *testing.T) {
 }
 
 // A cluster that is applied again has no status, so only its claims show that there are members. From 4.1, the first node would start alone.
+// That node also needs a refill, as after any loss of its volume.
 func TestAClusterOnKeptVolumesTakesInAnEmptyFirstNode(t *testing.T) {
 	if !*long {
 		t.Skip("takes minutes: make faults-cluster")
@@ -83,10 +85,11 @@ func TestAClusterOnKeptVolumesTakesInAnEmptyFirstNode(t *testing.T) {
 	first := manifest.DeepCopy()
 	createAll(t, first)
 	waitCluster(t, rabbit.Namespace, rabbit.Name)
-	if err := rabbit.Declare(t.Context(), "quorum", "kept"); err != nil {
+	if err := errors.Join(rabbit.Declare(t.Context(), "quorum", "kept"), rabbit.Declare(t.Context(), "stream", "log")); err != nil {
 		t.Fatal(err)
 	}
 	publish(t, rabbit, "kept", messages)
+	publish(t, rabbit, "log", messages)
 
 	deleteCluster(t, first)
 	noPods(t, patience, rabbit.Namespace)
@@ -96,7 +99,9 @@ func TestAClusterOnKeptVolumesTakesInAnEmptyFirstNode(t *testing.T) {
 	wantMembersWhenReady(t, rabbit.Namespace, "kept-0")
 	waitCluster(t, rabbit.Namespace, rabbit.Name)
 	wantNoSeparateCluster(t, rabbit)
+	awaitCaughtUp(t, rabbit, "kept-0", "kept")
 	wantBacklog(t, rabbit, messages, "kept")
+	awaitStream(t, rabbit, "log", messages)
 }
 
 // awaitEndpoints waits until the client Service has exactly these pods, whether they are ready or not.

@@ -99,15 +99,22 @@ func wipeDisk(t *testing.T, rabbit *cluster.Rabbit, pod string, queues []string)
 		}
 		return "", nil
 	})
+	awaitCaughtUp(t, rabbit, pod, queues...)
+	waitCluster(t, rabbit.Namespace, rabbit.Name)
+}
+
+// awaitCaughtUp waits until a node's members of quorum queues and of the stream coordinator have their logs.
+func awaitCaughtUp(t *testing.T, rabbit *cluster.Rabbit, pod string, queues ...string) {
+	t.Helper()
 	names := "rabbit_stream_coordinator, '%2F_" + strings.Join(queues, "', '%2F_") + "'"
 	empty := `[Q || Q <- [` + names + `], maps:get(last_applied, ra:key_metrics({Q, node()}), 0) < 2].`
-	eventually(t, patience, "the members on the wiped disk have caught up", func(ctx context.Context) (string, error) {
-		if out, err := k.Kubectl(ctx, append(inPod, "rabbitmqctl", "-q", "eval", empty)...); err != nil || strings.TrimSpace(out) != "[]" {
+	eventually(t, patience, "the members on the empty disk have caught up", func(ctx context.Context) (string, error) {
+		out, err := k.Exec(ctx, rabbit.Namespace, pod, "rabbitmq", "rabbitmqctl", "-q", "eval", empty)
+		if err != nil || strings.TrimSpace(out) != "[]" {
 			return fmt.Sprintf("behind: %s, %v", out, err), nil
 		}
 		return "", nil
 	})
-	waitCluster(t, rabbit.Namespace, rabbit.Name)
 }
 
 func volumeRecord(t *testing.T, rabbit *cluster.Rabbit, pod string) v1alpha1.NodeVolume {

@@ -24,7 +24,7 @@ func Members(records []v1alpha1.NodeVolume, volumes []Volume) (members []string)
 	return members
 }
 
-// membership relies on the claim if there is no record, as for a single node, or for a cluster that was applied again without its status.
+// membership relies on the claim if there is no record, as for a single node.
 func membership(records []v1alpha1.NodeVolume, volume Volume) (member, hasData bool) {
 	i := slices.IndexFunc(records, func(record v1alpha1.NodeVolume) bool { return record.Name == volume.Pod })
 	if i >= 0 {

@@ -22,6 +22,8 @@ type Volume struct {
 	FoundEmptyAt *metav1.Time
 	// Used: the claim records that RabbitMQ has run on it.
 	Used bool
+	// Inherited: the claim is older than the WorkloadCluster.
+	Inherited bool
 	// Refilled: the Job for the recorded refill has succeeded.
 	Refilled bool
 }
@@ -44,6 +46,21 @@ func NextVolumes(before []v1alpha1.NodeVolume, volumes []Volume, now time.Time) 
 		}
 	}
 	return out
+}
+
+// InheritedVolumes returns the first records of a cluster that is applied again on its volumes, and nil for a new cluster. All its nodes
+// count as members, so one whose volume is missing or empty gets a refill.
+func InheritedVolumes(volumes []Volume) (records []v1alpha1.NodeVolume) {
+	hasRun := slices.ContainsFunc(volumes, func(v Volume) bool { return v.Inherited && v.Used })
+	if !hasRun {
+		return nil
+	}
+
+	for _, v := range volumes {
+		// A pod that has outlived the status still repeats the report of its first start.
+		records = append(records, v1alpha1.NodeVolume{Name: v.Pod, UID: v.UID, FoundEmptyAt: v.FoundEmptyAt})
+	}
+	return records
 }
 
 func nextRecord(previous v1alpha1.NodeVolume, v Volume, now time.Time) v1alpha1.NodeVolume {

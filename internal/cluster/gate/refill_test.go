@@ -73,6 +73,33 @@ func TestAPodThatFindsItsVolumeEmptyNeedsOneRefill(t *testing.T) {
 	}
 }
 
+func TestAClusterThatIsAppliedAgainRefillsTheNodesWithoutData(t *testing.T) {
+	at := new(metav1.Unix(100, 0))
+	kept := Volume{UID: "old", Used: true, Inherited: true}
+	running := Volume{UID: "old", Used: true, Inherited: true, Ready: true, FoundEmptyAt: at}
+	started := Volume{UID: "new", FoundEmptyAt: at}
+
+	for name, c := range map[string]struct {
+		other, first, later Volume
+		refilling           bool
+	}{
+		"the volume was kept":              {kept, kept, kept, false},
+		"the volume is missing":            {kept, Volume{}, Volume{UID: "new"}, true},
+		"the volume was wiped":             {kept, kept, running, true},
+		"the pods outlived the status":     {running, running, running, false},
+		"a node of a new cluster has run":  {Volume{UID: "new", Used: true}, Volume{}, started, false},
+		"the claims were created, not run": {Volume{UID: "old", Inherited: true}, Volume{}, started, false},
+	} {
+		c.other.Pod, c.first.Pod, c.later.Pod = "a", "b", "b"
+		records := InheritedVolumes([]Volume{c.other, c.first})
+		records = NextVolumes(records, []Volume{c.other, c.later}, time.Unix(200, 0))
+
+		if refilling := strings.Join(Refilling(records), "") == "b"; refilling != c.refilling {
+			t.Errorf("%s: %+v", name, records)
+		}
+	}
+}
+
 func TestARefillHoldsOnlyNodesThatServe(t *testing.T) {
 	f := rolling(func(f *Facts) { f.Refilling = []string{f.Pods[2].Name} })
 	if d := Next(f); d.Verb != Wait || !strings.Contains(d.Why, "have not caught up") {
