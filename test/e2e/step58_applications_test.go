@@ -129,6 +129,7 @@ func wholeClusters(t *testing.T, namespace string) (source, first, second *clust
 			{Key: "quorum_queue.property_equivalence.relaxed_checks_on_redeclaration", Value: "true"},
 			{Key: "deprecated_features.permit.transient_nonexcl_queues", Value: "true"},
 			{Key: "max_message_size", Value: "134217728"},
+			{Key: "mqtt.mailbox_soft_limit", Value: "0"},
 			privateEvents,
 		}
 		createAll(t, c)
