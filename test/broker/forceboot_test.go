@@ -36,8 +36,8 @@ func TestAForcedBootEndsTheWaitForALostDisk(t *testing.T) {
 			must(t, other.Kill())
 
 			started, interrupted := make(chan error, 2), make(chan error, 1)
-			go func() { started <- emptied.Restart() }()
-			go func() { started <- other.Restart() }()
+			go func() { started <- restartAsKubelet(emptied) }()
+			go func() { started <- restartAsKubelet(other) }()
 			go func() { interrupted <- forced.Restart() }()
 			within(t, 2*time.Minute, func() (bool, string) { return logged(forced, "timeout_waiting_for_tables") })
 
@@ -46,7 +46,7 @@ func TestAForcedBootEndsTheWaitForALostDisk(t *testing.T) {
 			// Kill would wait for the start to end. The command fails, because the node exits without an answer.
 			_, _ = forced.Run("rabbitmqctl", "eval", "erlang:halt().")
 			<-interrupted
-			must(t, forced.Restart())
+			must(t, restartAsKubelet(forced))
 			must(t, <-started)
 			must(t, <-started)
 

@@ -32,7 +32,7 @@ func TestTheNodeThatStoppedLastDoesNotStartAlone(t *testing.T) {
 			must(t, second.Kill())
 
 			started := make(chan error, 1)
-			go func() { started <- last.Restart() }()
+			go func() { started <- restartAsKubelet(last) }()
 			logs(t, last, "Waiting for connections to a majority")
 			select {
 			case err := <-started:
@@ -40,7 +40,7 @@ func TestTheNodeThatStoppedLastDoesNotStartAlone(t *testing.T) {
 			case <-time.After(20 * time.Second): // nothing is to happen, for longer than a start takes
 			}
 
-			must(t, second.Restart())
+			must(t, restartAsKubelet(second))
 			must(t, <-started)
 			sees(t, last, "{1,2}")
 		})
@@ -87,4 +87,14 @@ func watchFromItsStart(t *testing.T, node *brokers.Broker) {
 	must(t, err)
 	must(t, os.WriteFile(filepath.Join(node.Dir, "etc", "rabbitmq-env.conf"), []byte("SERVER_START_ARGS="+desired.WatchFlag+"\n"), 0o644))
 	must(t, os.WriteFile(filepath.Join(node.Dir, "etc", "conf.d", "20-pause.conf"), []byte("cluster_partition_handling = pause_minority\n"), 0o644))
+}
+
+// restartAsKubelet starts a node once more if the watchdog has ended its boot. Erlang's global name registry can deadlock when members
+// boot at the same time.
+func restartAsKubelet(node *brokers.Broker) error {
+	err := node.Restart()
+	if deadlocked, _ := logged(node, "waits in vain for the names of other nodes"); err != nil && deadlocked {
+		return node.Restart()
+	}
+	return err
 }
