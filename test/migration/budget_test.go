@@ -55,7 +55,7 @@ type budgetScene struct {
 	sent map[string]int
 }
 
-// Relays of both types, outboxes and queues of federation and of replies stay within their budget, overflow as their queues do, and pass on the rejections of a full queue.
+// Relays of both types, outboxes and queues of federation and of replies stay within their budget, and pass on the rejections of a full queue.
 func TestVersionsOfABudget(t *testing.T) {
 	versionsLong(t)
 	for _, c := range []struct {
@@ -162,27 +162,30 @@ func (s *budgetScene) withoutOperator() {
 			return q.Name != "a.counted" && (q.Consumers == nil || *q.Consumers > 0) // its intake stays
 		})
 	})
-	if n := s.offer("a.plain", 4000); n == 0 || n == 4000 {
-		s.t.Errorf("a relay confirmed %d of 4000 messages", n)
-	}
-	for _, key := range []string{"a.newest", "heard"} {
-		if n := s.offer(key, 2000); n != 2000 {
-			s.t.Errorf("%d of 2000 messages for %s were confirmed, although the oldest are to be dropped", n, key)
+	// The queue a.newest drops its oldest messages at home, where consumers might have taken them in time.
+	for _, queue := range []string{"a.plain", "a.newest"} {
+		if n := s.offer(queue, 4000); n == 0 || n == 4000 {
+			s.t.Errorf("the relay of %s confirmed %d of 4000 messages", queue, n)
 		}
 	}
+	if n := s.offer("heard", 2000); n != 2000 {
+		s.t.Errorf("%d of 2000 messages for a temporary subscriber were confirmed, although the oldest are to be dropped", n)
+	}
 	s.away.offerTo("rpc", "caller", 0, 2000)
-	until(s.t, "the oldest messages are dead-lettered", func() bool { return s.away.ready("a.dead") > 0 })
 	sleep(s.t.Context(), 2*s.settings.Poll) // for the statistics
 	held, each := s.held()
 	s.t.Logf("without the operator, the cluster holds %d of %d bytes: %v", held, smallBudget, each)
 	if slices.Max(slices.Collect(maps.Values(each)))*parcel > smallBudget || each["federation:"] == 0 {
 		s.t.Error("one queue exceeds the budget, or federation holds nothing")
 	}
-	s.shrinkDroppingQueues()
+	if kept := each["a.newest"]; kept != int64(s.sent["a.newest"]) {
+		s.t.Errorf("the relay of a.newest holds %d of %d confirmed messages", kept, s.sent["a.newest"])
+	}
+	s.purgeOtherQueues()
 }
 
-// shrinkDroppingQueues brings the use below the budget again. It leaves no forwarded reply, which would expire while later steps count.
-func (s *budgetScene) shrinkDroppingQueues() {
+// purgeOtherQueues brings the use below the budget again. It leaves no forwarded reply, which would expire while later steps count.
+func (s *budgetScene) purgeOtherQueues() {
 	channel, done := s.away.channel()
 	defer done()
 	queues, err := s.away.api.Queues(s.t.Context(), s.away.vhost)
