@@ -69,10 +69,12 @@ func TestTheSplitGuide(t *testing.T) {
 		return &tenant{t: t, at: b, vhost: "/", target: b.Target(), api: admin(t, b)}
 	}
 	from := on(old)
-	from.exchange("events", "topic", nil)
-	for _, name := range []string{"runtime.calls", "jobs.render", "events.clicks", "mail"} {
-		from.queue(name, nil, "events", name)
-		from.send(letters(10, "events", name, ""))
+	queues := []string{"runtime.calls", "jobs.render", "events.clicks", "mail"}
+	for _, name := range queues {
+		// An exchange that several classes share would need relays.
+		from.exchange(name, "topic", nil)
+		from.queue(name, nil, name, name)
+		from.send(letters(10, name, name, ""))
 	}
 	kubeconfig, program, err := lab.Terminal(namespace)
 	must(t, err)
@@ -93,8 +95,12 @@ func TestTheSplitGuide(t *testing.T) {
 	m.awaitTrue(v1alpha1.ConditionExecutable)
 	g.mountsRoutes()
 	g.run("approvedPlan", "b41f9c02", m.object.Status.Plan.Hash)
+	// With the strategy Drain, the applications empty the source.
+	for _, name := range queues {
+		from.gets(name, 10, name)
+	}
 	m.awaitTrue(v1alpha1.ConditionMoved, v1alpha1.ConditionReady)
-	on(m.brokers["runtime"]).gets("runtime.calls", 10, "runtime.calls")
+	on(m.brokers["worker"]).send(letters(10, "jobs.render", "jobs.render", ""))
 
 	g.run("rollBack")
 	m.await("class worker is back", func(s *v1alpha1.ClusterSplitStatus) bool {
