@@ -14,6 +14,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
@@ -103,6 +104,8 @@ func TestTheSplitGuide(t *testing.T) {
 	on(m.brokers["worker"]).send(letters(10, "jobs.render", "jobs.render", ""))
 
 	g.run("rollBack")
+	m.awaitCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonPlanStale)
+	m.approve()
 	m.await("class worker is back", func(s *v1alpha1.ClusterSplitStatus) bool {
 		return meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionReady).Reason == v1alpha1.ReasonRolledBack
 	})
