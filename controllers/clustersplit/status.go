@@ -172,7 +172,7 @@ func markBlockersOutdated(last *v1alpha1.SplitPlan, problem *status.Problem, set
 func carriedOut(s *v1alpha1.ClusterSplit, e *Execution) status.Verdict {
 	far := fmt.Sprintf("%d of %d queues have moved", e.Moved, e.Total+e.Left)
 	if e.Flying > 0 {
-		far += fmt.Sprintf(", %d are in progress (%s)", e.Flying, strings.Join(e.Moving, ", "))
+		far += fmt.Sprintf(", with %d in progress (%s)", e.Flying, strings.Join(e.Moving, ", "))
 	}
 	switch {
 	case e.Problem != nil:

@@ -117,7 +117,7 @@ func TestHowFarASplitIs(t *testing.T) {
 			"waiting for WorkloadCluster a to be ready; 3 of 5 queues have moved"},
 		{"and something is in the way of them", Execution{Progress: execution.Progress{Total: 3, Moved: 3}, Approval: stands, Left: 2}, true, v1alpha1.ReasonInTheWay, "the plan is blocked: Unassigned"},
 		{"on their way", Execution{Progress: execution.Progress{Total: 9, Moved: 3, Flying: 2, Moving: []string{"work"}, WaitsFor: "consumers of q", Waiting: "4 of work"}, Approval: stands}, false, v1alpha1.ReasonMoving,
-			"3 of 9 queues have moved, 2 are in progress (work); queues not started: 4 of work; waiting for consumers of q"},
+			"3 of 9 queues have moved, with 2 in progress (work); queues not started: 4 of work; waiting for consumers of q"},
 		{"another plan", Execution{Progress: execution.Progress{Total: 3, Moved: 3}, Approval: execution.Approval{Stale: "queue b is new"}}, false, v1alpha1.ReasonPlanStale, "queue b is new"},
 		{"queues that cannot begin", Execution{Progress: execution.Progress{Total: 3, Trouble: "q: why"}, Approval: stands}, false, v1alpha1.ReasonInTheWay, "q: why"},
 	} {

@@ -193,7 +193,7 @@ func moved(m *v1alpha1.QueueMigration, d *migration.Decision) status.Verdict {
 	case len(d.InFlight) == 0 && d.Idle != "":
 		return status.No(v1alpha1.ReasonWaiting, "no queue can start: "+d.Idle)
 	}
-	message := fmt.Sprintf("%d of %d queues have moved, %d are in progress", done, len(d.Ledger), len(d.InFlight))
+	message := fmt.Sprintf("%d of %d queues have moved, with %d in progress", done, len(d.Ledger), len(d.InFlight))
 	if what := waitsFor(d); what != "" {
 		message += "; waiting for " + what
 	}
