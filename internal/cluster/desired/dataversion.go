@@ -13,14 +13,18 @@ import (
 // RecordVersions are the changes by which each volume claim says which version of RabbitMQ runs on it: a cluster that is made
 // anew on kept volumes has no other memory of it. Nodes say it some seconds after they have started, and the one that answers says it
 // at once: a cluster that is deleted in between has left its version too.
+//
+// A claim without a version gets that of the answering node meanwhile, because the annotation also shows that its node is a member.
+// The answering node's own claim has the same version, so this changes no check of an upgrade.
 func RecordVersions(c *v1alpha1.WorkloadCluster, claims []corev1.PersistentVolumeClaim, nodes []broker.Node, answers broker.Overview) []object.Edit {
 	var edits []object.Edit
 	for i := range claims {
 		claim := &claims[i]
 		pod := strings.TrimPrefix(claim.Name, DataVolume(c)+"-")
+		unrecorded := claim.Annotations[v1alpha1.AnnotationDataVersion] == ""
 		for _, node := range nodes {
 			version := node.RabbitMQVersion
-			if version == "" && node.Name == answers.Node {
+			if version == "" && (node.Name == answers.Node || unrecorded) {
 				version = answers.RabbitMQVersion
 			}
 			if node.Name != NodeName(c.Namespace, c.Name, pod) || !node.Running || version == "" || !claim.DeletionTimestamp.IsZero() ||

@@ -23,7 +23,8 @@ func TestVolumesSayWhatRunsOnThem(t *testing.T) {
 		"it has another now":                     {broker.Node{Running: true, RabbitMQVersion: "4.3.6"}, broker.Overview{}, "4.2.9", "4.3.6"},
 		"it is there already":                    {broker.Node{Running: true, RabbitMQVersion: "4.3.6"}, broker.Overview{}, "4.3.6", ""},
 		"a node that has just started answers":   {broker.Node{Running: true}, broker.Overview{Node: name, RabbitMQVersion: "3.10.8"}, "", "3.10.8"},
-		"another node answers, maybe of another": {broker.Node{Running: true}, broker.Overview{Node: "rabbit@b", RabbitMQVersion: "3.10.8"}, "", ""},
+		"another node answers, maybe of another": {broker.Node{Running: true}, broker.Overview{Node: "rabbit@b", RabbitMQVersion: "3.10.8"}, "3.11.28", ""},
+		"a new member has not said it yet":       {broker.Node{Running: true}, broker.Overview{Node: "rabbit@b", RabbitMQVersion: "3.10.8"}, "", "3.10.8"},
 		"the node does not run":                  {broker.Node{RabbitMQVersion: "4.3.6"}, broker.Overview{}, "", ""},
 	} {
 		claim := corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: ClaimName(c, 0)}}
