@@ -157,7 +157,12 @@ func (m *mesh) refusesLatePublishers(from *tenant) {
 	expectClosed()
 
 	must(m.t, from.api.DeleteLimit(m.t.Context(), broker.Limit{Of: from.vhost, Name: broker.MaxConnections}))
-	m.warns("confirms and drops")
+
+	// A publisher would bring the relays back, so the test does not connect.
+	until(m.t, "the open vhost has a placeholder", func() bool {
+		q, err := from.api.Queue(m.t.Context(), from.vhost, "q")
+		return err == nil && broker.IsPlaceholder(q)
+	})
 }
 
 // The source loses a transient exchange in a restart, and its publisher declares only the exchange again.
