@@ -138,8 +138,8 @@ func TestApplicationsMoveWhole(t *testing.T) {
 		t.Errorf("the publisher that does not use the Service was closed %d times", closes)
 	}
 
-	strays := []*plainApp{s.start("stray poller", source, polling), s.start("stray caller", source, calling(""))}
-	s.warns("stray poller")
+	strays := []*plainApp{s.start("stray-poller", source, polling), s.start("stray caller", source, calling(""))}
+	s.warns("stray-poller")
 	strays[0].stop()
 	s.awaitCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonCallersSeparated, "stray caller", "a.rpc", "server")
 	strays[1].stop()
