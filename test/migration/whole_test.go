@@ -140,6 +140,7 @@ func TestApplicationsMoveWhole(t *testing.T) {
 
 	strays := []*plainApp{s.start("stray-poller", source, polling), s.start("stray caller", source, calling(""))}
 	s.warns("stray-poller")
+	s.warns("a.polled")
 	strays[0].stop()
 	s.awaitCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonCallersSeparated, "stray caller", "a.rpc", "server")
 	strays[1].stop()
