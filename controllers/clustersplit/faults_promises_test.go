@@ -40,7 +40,8 @@ func (w *world) routes(at site) bool {
 	unbound := func(queue string) bool {
 		return !slices.ContainsFunc(bindings, func(b broker.Binding) bool { return b.Source == "events" && b.Destination == queue })
 	}
-	return !slices.ContainsFunc(queuesOf[at.vhost], unbound)
+	rejects := func(queue string) bool { return w.brokers[at.cluster].HasPlaceholder(at.vhost, queue) }
+	return !slices.ContainsFunc(queuesOf[at.vhost], unbound) && !slices.ContainsFunc(queuesOf[at.vhost], rejects)
 }
 
 func (w *world) closed(at site) bool {

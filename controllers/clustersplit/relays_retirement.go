@@ -12,11 +12,15 @@ import (
 	"github.com/warren-mq/warren/internal/reconciler/writes"
 )
 
-// observeAdmission reads the connection limits of the clusters that retire, and of a source that may have to open again.
+// observeAdmission reads the connection limits of a source that retires, or that may have to open again.
 func observeAdmission(ctx context.Context, all members, retiring map[string]bool, previous relay.Record) {
+	hasClosures := len(previous.Closures) > 0
+	if !retiring[relay.Source] && !hasClosures {
+		return
+	}
+
 	for _, m := range all {
-		hasClosures := m.seen.Key == relay.Source && len(previous.Closures) > 0
-		if m.seen.Unreadable == "" && (retiring[m.seen.Key] || hasClosures) {
+		if m.seen.Key == relay.Source && m.seen.Unreadable == "" {
 			m.seen.Admission = m.readAdmission(ctx, hasClosures)
 		}
 	}
@@ -45,7 +49,7 @@ func deniesLimits(err error) bool {
 	return broker.KindOf(err) == broker.Unauthorized || broker.IsInvalid(err) || broker.IsNotFound(err)
 }
 
-// closeSource sets the limits of retiring vhosts to 0. A denial is no failure: such a vhost gets placeholders.
+// closeSource sets the limits of retiring vhosts to 0. A denial is no failure: placeholders reject the messages.
 func (w *relayWrites) closeSource(recorded *writes.Write) bySite {
 	closed := bySite{}
 	for _, vhost := range w.decision.Retirement.Close {

@@ -156,7 +156,7 @@ func (d *Relayed) progress(s *v1alpha1.ClusterSplit) execution.Progress {
 	default:
 		out.Old = &metav1.Condition{Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonAsExpected, Message: "the source has no relays left"}
 		if len(d.Retirement.Closures) > 0 && d.Retirement.AllClosed {
-			out.Old.Message += ", and its vhosts refuse clients: to reuse one, clear its max-connections limit"
+			out.Old.Message += ", and its vhosts refuse clients"
 		}
 	}
 	return out

@@ -137,7 +137,7 @@ func TestRelaysStayForASilentPublisher(t *testing.T) {
 	m.awaitTrue(v1alpha1.ConditionReady)
 }
 
-// refusesLatePublishers expects a retired source to be closed, to open when it is called back, and to stay open once a user has opened it.
+// refusesLatePublishers expects a retired source to be closed, to open when it is called back, and to reject messages if a user opens it.
 func (m *mesh) refusesLatePublishers(from *tenant) {
 	expectClosed := func() {
 		connection, err := amqp.Dial(fmt.Sprintf("amqp://%s:%s@%s/%s", from.target.Username, from.target.Password, from.target.Hosts, from.vhost))
@@ -156,13 +156,10 @@ func (m *mesh) refusesLatePublishers(from *tenant) {
 	m.awaitTrue(v1alpha1.ConditionOldQueuesRemoved, v1alpha1.ConditionReady)
 	expectClosed()
 
+	m.operator.Kill()
 	must(m.t, from.api.DeleteLimit(m.t.Context(), broker.Limit{Of: from.vhost, Name: broker.MaxConnections}))
-
-	// A publisher would bring the relays back, so the test does not connect.
-	until(m.t, "the open vhost has a placeholder", func() bool {
-		q, err := from.api.Queue(m.t.Context(), from.vhost, "q")
-		return err == nil && broker.IsPlaceholder(q)
-	})
+	from.refuses(letter{key: "q"}, letter{key: "r"}, letter{exchange: "ev", key: "key"})
+	m.program.start()
 }
 
 // The source loses a transient exchange in a restart, and its publisher declares only the exchange again.

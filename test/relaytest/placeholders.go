@@ -15,7 +15,7 @@ func (w *World) sendToPlaceholder(key string, a broker.Action) (done bool) {
 	_, bindsPlaceholder := v.Placeholders[a.Binding.Destination]
 
 	switch {
-	case a.Verb == broker.DisplaceQueue:
+	case a.Verb == broker.DisplaceQueue, a.Verb == broker.OverwriteQueue:
 		w.checkDeletion(key, a)
 		toAnother := func(b broker.Binding) bool { return b.Destination != a.Queue.Name }
 		v.Placeholders[a.Queue.Name] = slices.DeleteFunc(slices.Clone(v.Bindings), toAnother)

@@ -16,7 +16,7 @@ func (c *cluster) sendToPlaceholder(a broker.Action) (done bool) {
 	_, bindsPlaceholder := c.placeholders[a.Binding.Destination]
 
 	switch {
-	case a.Verb == broker.DisplaceQueue && len(c.content(a.Queue.Name).messages) == 0:
+	case a.Verb == broker.OverwriteQueue, a.Verb == broker.DisplaceQueue && len(c.content(a.Queue.Name).messages) == 0:
 		toAnother := func(b broker.Binding) bool { return b.Destination != a.Queue.Name }
 		c.placeholders[a.Queue.Name] = slices.DeleteFunc(slices.Clone(c.Bindings), toAnother)
 		c.remove(a.Queue.Name)

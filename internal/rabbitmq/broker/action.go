@@ -31,6 +31,8 @@ const (
 	DropExchange ActionVerb = "DropExchange"
 	// DropQueue deletes a queue with its messages.
 	DropQueue ActionVerb = "DropQueue"
+	// OverwriteQueue is DropQueue that leaves a Placeholder.
+	OverwriteQueue ActionVerb = "OverwriteQueue"
 	// GrowQueue adds a member on a node to a quorum queue.
 	GrowQueue ActionVerb = "GrowQueue"
 	// SyncQueue copies what a mirrored queue holds to the mirrors that lack it.
@@ -74,7 +76,7 @@ func (a Action) AddsRoute() bool {
 
 // RemovesRoute reports whether the action deletes an exchange, a queue or a binding.
 func (a Action) RemovesRoute() bool {
-	return slices.Contains([]ActionVerb{DeleteExchange, DropExchange, DeleteQueue, DisplaceQueue, DropQueue, Unbind}, a.Verb)
+	return slices.Contains([]ActionVerb{DeleteExchange, DropExchange, DeleteQueue, DisplaceQueue, DropQueue, OverwriteQueue, Unbind}, a.Verb)
 }
 
 // Send executes one action.
@@ -134,6 +136,8 @@ func remove(ctx context.Context, api Client, a Action) error {
 		return api.DeleteUnusedExchange(ctx, a.Exchange.VHost, a.Exchange.Name)
 	case DropQueue:
 		return api.DeleteQueue(ctx, a.Queue.VHost, a.Queue.Name)
+	case OverwriteQueue:
+		return swap(ctx, api, Placeholder(a.Queue.VHost, a.Queue.Name), api.DeleteQueue)
 	case DropExchange:
 		return api.DropExchange(ctx, a.Exchange.VHost, a.Exchange.Name)
 	}
@@ -166,7 +170,7 @@ func Subject(a Action) string {
 		what = "operator policy"
 	case DeclareExchange, DeleteExchange, DropExchange:
 		what, name, vhost = "exchange", a.Exchange.Name, a.Exchange.VHost
-	case DeclareQueue, DeleteQueue, DisplaceQueue, DropQueue:
+	case DeclareQueue, DeleteQueue, DisplaceQueue, DropQueue, OverwriteQueue:
 		what, name, vhost = "queue", a.Queue.Name, a.Queue.VHost
 	case GrowQueue:
 		what, name, vhost = "member on "+a.Node+" of queue", a.Queue.Name, a.Queue.VHost

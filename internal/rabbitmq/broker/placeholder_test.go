@@ -60,11 +60,13 @@ var (
 
 func TestAQueueAndItsPlaceholderTakeTurnsWithoutAGap(t *testing.T) {
 	w := newWatched(t, 0)
-	for _, action := range []broker.Action{displace, {Verb: broker.DeclareQueue, Queue: orders}} {
+	declare := broker.Action{Verb: broker.DeclareQueue, Queue: orders}
+	overwrite := broker.Action{Verb: broker.OverwriteQueue, Queue: orders}
+	for _, action := range []broker.Action{displace, declare, overwrite} {
 		err := broker.Send(t.Context(), w, action)
 
 		bound := w.bound(t)
-		if err != nil || w.unroutable || len(bound) != 1 || broker.IsPlaceholder(bound[0]) != (action.Verb == broker.DisplaceQueue) {
+		if err != nil || w.unroutable || len(bound) != 1 || broker.IsPlaceholder(bound[0]) != action.RemovesRoute() {
 			t.Errorf("after %s, the exchange routes to %+v; it had no binding: %t; %v", action.Verb, bound, w.unroutable, err)
 		}
 	}

@@ -155,6 +155,8 @@ func inequivalent(vhost string, old, made *queue) string {
 		return say("auto_delete", made.autoDelete, old.autoDelete)
 	case old.kind != made.kind:
 		return say("x-queue-type", made.kind, old.kind)
+	case old.arguments["x-overflow"] != made.arguments["x-overflow"]:
+		return say("x-overflow", made.arguments["x-overflow"], old.arguments["x-overflow"])
 	}
 	return ""
 }

@@ -122,6 +122,16 @@ func (s *Server) AddQueue(q broker.Queue) {
 	s.applyTo(s.vhosts[q.VHost], made)
 }
 
+// HasPlaceholder reports whether the queue of a name is a broker.Placeholder.
+func (s *Server) HasPlaceholder(vhost, name string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	v := s.vhosts[vhost]
+	exists := v != nil && v.queues[name] != nil
+	return exists && broker.IsPlaceholder(broker.Queue{Arguments: v.queues[name].arguments})
+}
+
 // RemoveQueue removes a queue without HTTP.
 func (s *Server) RemoveQueue(vhost, name string) {
 	s.mu.Lock()

@@ -7,12 +7,11 @@ import (
 )
 
 // NeedsPlaceholder reports whether a late publisher could send to a queue on a site that has no relay for it any more.
+// A closed vhost is no exception, because its limit stops no shovel, and a user can remove it.
 func (r *Result) NeedsPlaceholder(q *snapshot.Queue, s *snapshot.Site) bool {
-	open := !s.Admission.Refuses(s.Parent.Name) || s.Fed
-
 	// A placeholder would outlive a queue that expires.
 	lasting := r.entry(q).Wanted() && !r.leases.Expires(q)
-	return open && lasting && s != q.Home
+	return lasting && s != q.Home
 }
 
 // RemoveRelay deletes a relay that is empty and unused.
@@ -42,7 +41,7 @@ func (r *Result) displace(q *snapshot.Queue, s *snapshot.Site, why string, out *
 
 // writePlaceholders covers the queues and bindings that are newer than the removal of a site's relays, and repairs an interrupted one.
 func (r *Result) writePlaceholders(s *snapshot.Site, out *effects.List) {
-	if !r.snap.Dismantles(s) || s.Admission.Failure != "" {
+	if !r.snap.Dismantles(s) {
 		return
 	}
 	g := r.graphs[s.Parent]

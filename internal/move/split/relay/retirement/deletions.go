@@ -6,12 +6,19 @@ import (
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
+// unpolled has the verb that does the same without a poll.
+var unpolled = map[broker.ActionVerb]broker.ActionVerb{
+	broker.DeleteQueue:   broker.DropQueue,
+	broker.DisplaceQueue: broker.OverwriteQueue,
+}
+
 // AdaptDeletions follows all writes of a decision. A quorum queue is normally polled for a message before its deletion, because its
 // statistics are late. A closed vhost refuses that poll, but once its statistics are newer than the closure, they are proof enough.
 func (r *Result) AdaptDeletions(snap *snapshot.Snapshot, out *effects.List) {
 	actions := out.Actions[snapshot.Source]
 	for i, action := range actions {
-		if action.Verb != broker.DeleteQueue || action.Queue.Type == broker.Classic {
+		withoutPoll, polls := unpolled[action.Verb]
+		if !polls || action.Queue.Type == broker.Classic {
 			continue
 		}
 
@@ -23,7 +30,7 @@ func (r *Result) AdaptDeletions(snap *snapshot.Snapshot, out *effects.List) {
 		s := snap.VHost(vhost).Site(snapshot.Source)
 		withoutClients := s.Retired && s.Admission.Refuses(vhost) && !r.KeepsRelays(s)
 		if withoutClients && snapshot.Vacant(&action.Queue) {
-			actions[i].Verb = broker.DropQueue
+			actions[i].Verb = withoutPoll
 		}
 	}
 }

@@ -1,7 +1,7 @@
 // Package retirement closes the vhosts of the source before their relays are deleted.
 //
 // Exchanges and logins outlast the relays. A publisher that connects only now and then learns of that most clearly if it is refused: the
-// placeholders of a vhost that stays open reject only the messages that it sends with confirms.
+// placeholders that the relays leave reject only the messages that it sends with confirms.
 package retirement
 
 import (

@@ -50,7 +50,7 @@ func (s *scene) run(d time.Duration) {
 			s.source.Admission.Limits["/"] = s.Record.Closures["/"].Previous
 		}
 		for _, action := range s.Last.Actions[relay.Source] {
-			if action.Verb == broker.DropQueue {
+			if action.Verb == broker.DropQueue || action.Verb == broker.OverwriteQueue {
 				s.dropped = append(s.dropped, action.Queue.Name)
 			}
 		}
@@ -91,7 +91,10 @@ func TestTheSourceClosesBeforeItLosesItsRelays(t *testing.T) {
 		t.Errorf("the closed vhost gets the links %v", s.Last.Link)
 	}
 
-	s.expectAfter(5*time.Minute, state{})
+	s.expectAfter(5*time.Minute, state{rejects: true})
+	if len(s.On(relay.Source).Placeholders["b.q"]) == 0 {
+		t.Error("the quorum relay has left no placeholder")
+	}
 	if !slices.Equal(s.dropped, []string{"b.q"}) || !s.Last.Settled() {
 		t.Errorf("%q are deleted without a poll, and %q is pending", s.dropped, s.Last.Pending)
 	}
@@ -117,7 +120,7 @@ func TestTheSourceOpensWhenItIsNeeded(t *testing.T) {
 		"a client that is listed late":   (*scene).connect,
 		"a message that is counted late": func(s *scene) { s.Queue(relay.Source, "a.q").Messages = new(int64(1)) },
 		"a rollback after the retirement": func(s *scene) {
-			s.expectAfter(time.Minute, state{})
+			s.expectAfter(time.Minute, state{rejects: true})
 			s.Restart()
 			s.Split.Spec.Classes[0].RollBack = true
 		},
@@ -152,7 +155,7 @@ func TestASourceThatStaysOpenRejectsLateMessages(t *testing.T) {
 			clear(s.On(relay.Source).Placeholders)
 		},
 		"a user has opened and reused it": func(s *scene) {
-			s.expectAfter(time.Minute, state{})
+			s.expectAfter(time.Minute, state{rejects: true})
 			s.dropped = nil
 			s.source.Admission.Limits["/"] = new(ownLimit)
 			s.connect()
@@ -191,7 +194,7 @@ func TestAFormerTargetRejectsLateMessages(t *testing.T) {
 	former.Former = true
 	s.Clusters = append(s.Clusters, former)
 
-	s.expectAfter(time.Minute, state{})
+	s.expectAfter(time.Minute, state{rejects: true})
 	if got := s.On("c").Placeholders; len(got) != 2 || len(got["a.q"]) > 0 {
 		t.Errorf("without the exchange, the placeholders are %v", got)
 	}
@@ -249,7 +252,7 @@ func TestTheSourceWaitsForWhatFeedsItFromWithin(t *testing.T) {
 			s := newScene(t)
 			c.add(s)
 
-			want := state{}
+			want := state{rejects: true}
 			if c.named != "" {
 				want = state{limit: ownLimit, relays: true}
 			}
@@ -261,9 +264,9 @@ func TestTheSourceWaitsForWhatFeedsItFromWithin(t *testing.T) {
 	}
 }
 
-func TestAClosedSourceRejectsTheMessagesOfALaterShovel(t *testing.T) {
+func TestALaterShovelDoesNotOpenAClosedSource(t *testing.T) {
 	s := newScene(t)
-	s.expectAfter(5*time.Minute, state{})
+	s.expectAfter(5*time.Minute, state{rejects: true})
 
 	s.On(relay.Source).Shovels["import"] = relay.Shovel{}
 	s.expectAfter(time.Minute, state{rejects: true})

@@ -35,9 +35,9 @@ func (s *Site) Feeders() (all []string) {
 
 // awaitFeeders keeps the relays of a site that is fed from within. One that has been closed could get no link back.
 func (b Builder) awaitFeeders(s *Site) {
-	s.Fed = s.Retired && len(s.Feeders()) > 0
+	fed := s.Retired && len(s.Feeders()) > 0
 	closedForGood := s.Key == Source && b.Record.Closures[s.Parent.Name].Done
-	if s.Fed && !closedForGood {
+	if fed && !closedForGood {
 		s.Retired = false
 	}
 }

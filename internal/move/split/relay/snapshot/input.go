@@ -81,7 +81,7 @@ type Cluster struct {
 	// vhosts without relays, each nil if it cannot be read.
 	Connections []broker.Connection
 	Others      map[string]*topology.Vhost
-	// Admission is read only on a cluster that retires, or that Warren has closed.
+	// Admission is read only on a source that retires, or that Warren has closed.
 	Admission Admission
 }
 

@@ -20,9 +20,7 @@ type Site struct {
 	Parent *VHost
 	// Retired: it no longer takes part in routing, so its relays are to be removed.
 	Retired bool
-	// Fed: it is to retire, and has Feeders.
-	Fed    bool
-	Losses Losses
+	Losses  Losses
 	// Uses are the connections of applications.
 	Uses []*split.Use
 
