@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"os"
 	"slices"
 	"strconv"
@@ -13,7 +14,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/util/wait"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -112,6 +112,7 @@ func measure(ctx context.Context, o Options, m *mailbox) error {
 			return err
 		}
 	}
+	awaitListeners(ctx, at.Endpoint.Hosts, new(net.Dialer).DialContext)
 	return w.Do(ctx)
 }
 
@@ -149,19 +150,6 @@ func lead(ctx context.Context, o Options, at Broker, m *mailbox, w *load.Worker)
 		return append(sources, told...)
 	}
 	return nil
-}
-
-// reachTime is how long it may take until the broker answers a pod that has just started: a network that holds NetworkPolicies keeps it out until it
-// knows its address.
-const reachTime = 30 * time.Second
-
-func reach(ctx context.Context, api load.API) (overview broker.Overview, err error) {
-	// The time limit ends the waiting, but no request: the last error has to be the broker's.
-	_ = wait.PollUntilContextTimeout(ctx, time.Second, reachTime, true, func(context.Context) (bool, error) {
-		overview, err = api.Overview(ctx)
-		return broker.KindOf(err) != broker.Unavailable, nil
-	})
-	return overview, err
 }
 
 // toldOf are the sources of what the broker does not know of its machines: by their control groups, and by the plan.
