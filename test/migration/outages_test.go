@@ -111,6 +111,8 @@ func TestRelaysStayForASilentPublisher(t *testing.T) {
 	from.exchange("ev", "topic", nil)
 	from.queue("q", nil, "ev", "#")
 	from.queue("r", table{"x-queue-type": "quorum"}, "ev", "other")
+	from.queue("q.expiring", table{"x-expires": 3_600_000}, "amq.direct", "expiring")
+	from.queue("q.deleted", nil, "amq.direct", "deleted")
 	_, disconnect := from.channel()
 	m.object.Spec.SourceRetention = &metav1.Duration{}
 	m.apply()
@@ -148,9 +150,17 @@ func (m *mesh) refusesLatePublishers(from *tenant) {
 	}
 	expectClosed()
 
+	home := m.on("a", from)
+	must(m.t, home.api.DeleteQueue(m.t.Context(), from.vhost, "q.deleted"))
+	must(m.t, home.api.DeleteBinding(m.t.Context(), broker.Binding{VHost: from.vhost, Source: "ev", Destination: "r", RoutingKey: "other"}))
+	until(m.t, "the placeholders follow their queues", func() bool {
+		_, err := from.api.Queue(m.t.Context(), from.vhost, "q.deleted")
+		return broker.IsNotFound(err) && !slices.Contains(from.topology().Route("ev", "other"), "r")
+	})
+
 	m.edit(func(s *v1alpha1.ClusterSplit) { s.Spec.SourceRetention = nil })
 	from.send(letters(20, "ev", "back", "")) // it connects as soon as the vhost opens
-	m.on("a", from).gets("q", 20, "back")
+	home.gets("q", 20, "back")
 
 	m.edit(func(s *v1alpha1.ClusterSplit) { s.Spec.SourceRetention = &metav1.Duration{} })
 	m.awaitTrue(v1alpha1.ConditionOldQueuesRemoved, v1alpha1.ConditionReady)
@@ -158,7 +168,7 @@ func (m *mesh) refusesLatePublishers(from *tenant) {
 
 	m.operator.Kill()
 	must(m.t, from.api.DeleteLimit(m.t.Context(), broker.Limit{Of: from.vhost, Name: broker.MaxConnections}))
-	from.refuses(letter{key: "q"}, letter{key: "r"}, letter{exchange: "ev", key: "key"})
+	from.refuses(letter{key: "q"}, letter{key: "r"}, letter{exchange: "ev", key: "key"}, letter{exchange: "amq.direct", key: "expiring"})
 	m.program.start()
 }
 

@@ -20,9 +20,10 @@ type cluster struct {
 	// shovels are the links that it runs, by name.
 	shovels map[string]relay.Link
 	// placeholders are the bindings of each, by its name.
-	placeholders map[string][]broker.Binding
-	booted       [2]time.Time
-	down         [2]bool
+	placeholders      map[string][]broker.Binding
+	placeholderOwners map[string]string
+	booted            [2]time.Time
+	down              [2]bool
 	// resets counts how often each node has lost its volume.
 	resets [2]int
 
@@ -97,7 +98,8 @@ func (c *cluster) read(now time.Time) *relay.Cluster {
 	}
 	v := &relay.VHost{Shovels: map[string]relay.Shovel{}, Vhost: &topology.Vhost{Capabilities: c.can, AlarmsKnown: true,
 		Queues: has.Queues, Exchanges: has.Exchanges, Bindings: has.Bindings, Placeholders: c.readPlaceholders(),
-		Policies: slices.Clone(c.policies[0]), OperatorPolicies: slices.Clone(c.policies[1])}}
+		PlaceholderOwners: maps.Clone(c.placeholderOwners),
+		Policies:          slices.Clone(c.policies[0]), OperatorPolicies: slices.Clone(c.policies[1])}}
 	v.Consumers = map[string][]broker.Consumer{}
 	for name, in := range c.contents {
 		if in.consumed && c.queue(name) != nil {

@@ -20,7 +20,7 @@ func play(seed uint64, s Sequence) error {
 	if err := run.Play(m, s); err != nil {
 		return err
 	}
-	return m.refusesLatePublishers()
+	return errors.Join(m.refusesLatePublishers(), m.leavesNoPlaceholderBehind())
 }
 
 // After any sequence, every cluster has what the untouched broker has, and routes as it does.

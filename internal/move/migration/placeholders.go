@@ -15,7 +15,7 @@ func (p *pass) completePlaceholders() {
 	onTarget := waysOf(p.in.Target.Bindings)
 	for i := range p.ledger {
 		if name := p.name(i); p.source[name] == nil && p.target[name] != nil {
-			p.out.Remove = append(p.out.Remove, p.in.Source.CompletePlaceholder(name, onTarget[end{name: name}], hasExchange)...)
+			p.out.Remove = append(p.out.Remove, p.in.Source.CompletePlaceholder(name, "", onTarget[end{name: name}], hasExchange)...)
 		}
 	}
 }

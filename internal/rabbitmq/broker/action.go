@@ -54,6 +54,8 @@ type Action struct {
 	// Untyped declares a classic queue without x-queue-type, unless its vhost would then give it another type. The caller has to know
 	// that the nodes set no default_queue_type, because the management API does not report it.
 	Untyped bool
+	// Owner is that of the Placeholder which DisplaceQueue or OverwriteQueue leaves.
+	Owner string
 	// Node of GrowQueue.
 	Node string
 	// Why, in words a person can read.
@@ -131,13 +133,13 @@ func remove(ctx context.Context, api Client, a Action) error {
 	case DeleteQueue:
 		return api.DeleteEmptyQueue(ctx, a.Queue.VHost, a.Queue.Name)
 	case DisplaceQueue:
-		return swap(ctx, api, Placeholder(a.Queue.VHost, a.Queue.Name), api.DeleteEmptyQueue)
+		return swap(ctx, api, Placeholder(a.Queue.VHost, a.Queue.Name, a.Owner), api.DeleteEmptyQueue)
 	case DeleteExchange:
 		return api.DeleteUnusedExchange(ctx, a.Exchange.VHost, a.Exchange.Name)
 	case DropQueue:
 		return api.DeleteQueue(ctx, a.Queue.VHost, a.Queue.Name)
 	case OverwriteQueue:
-		return swap(ctx, api, Placeholder(a.Queue.VHost, a.Queue.Name), api.DeleteQueue)
+		return swap(ctx, api, Placeholder(a.Queue.VHost, a.Queue.Name, a.Owner), api.DeleteQueue)
 	case DropExchange:
 		return api.DropExchange(ctx, a.Exchange.VHost, a.Exchange.Name)
 	}

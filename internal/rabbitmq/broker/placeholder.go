@@ -11,22 +11,28 @@ import (
 // A placeholder stands where a move has removed a queue. It has the name and the bindings of that queue and rejects every message, so
 // that a late publisher gets a nack. RabbitMQ would otherwise confirm and drop the message.
 
-// placeholderArgument marks a placeholder. Brokers have stored it, so it must not change.
+// placeholderArgument marks a placeholder, and names its owner. Brokers have stored it, so it must not change.
 const placeholderArgument = "x-warren-placeholder"
 
 // Placeholder returns the declaration of one. It is a classic queue, because a quorum queue accepts messages beyond its limit.
-func Placeholder(vhost, name string) Queue {
+func Placeholder(vhost, name, owner string) Queue {
 	return Queue{VHost: vhost, Name: name, Type: Classic, Durable: true,
-		Arguments: map[string]any{placeholderArgument: true, "x-max-length": int64(0), "x-overflow": "reject-publish"}}
+		Arguments: map[string]any{placeholderArgument: owner, "x-max-length": int64(0), "x-overflow": "reject-publish"}}
 }
 
 // IsPlaceholder reports whether a queue is a placeholder.
 func IsPlaceholder(q Queue) bool { return q.Arguments[placeholderArgument] != nil }
 
+// OwnerOfPlaceholder returns who deletes a placeholder when its queue is gone; "" for nobody.
+func OwnerOfPlaceholder(q Queue) string {
+	owner, _ := q.Arguments[placeholderArgument].(string)
+	return owner
+}
+
 // standInFor returns the placeholder that has the bindings of a queue while that is swapped. It expires if the operator stops meanwhile.
 func standInFor(q Queue) Queue {
 	sum := sha256.Sum256([]byte(q.Name))
-	standIn := Placeholder(q.VHost, fmt.Sprintf("warren-stand-in-%x", sum[:8]))
+	standIn := Placeholder(q.VHost, fmt.Sprintf("warren-stand-in-%x", sum[:8]), "")
 	standIn.Arguments["x-expires"] = int64(600_000)
 	return standIn
 }

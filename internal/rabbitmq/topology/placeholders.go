@@ -6,14 +6,15 @@ import (
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
-// SetPlaceholders notes the names of the placeholders, and moves their bindings out of Bindings.
-func (v *Vhost) SetPlaceholders(names []string) {
-	if len(names) == 0 {
+// SetPlaceholders takes the owner of each placeholder by its name, and moves their bindings out of Bindings.
+func (v *Vhost) SetPlaceholders(owners map[string]string) {
+	if len(owners) == 0 {
 		return
 	}
 
-	v.Placeholders = make(map[string][]broker.Binding, len(names))
-	for _, name := range names {
+	v.PlaceholderOwners = owners
+	v.Placeholders = make(map[string][]broker.Binding, len(owners))
+	for name := range owners {
 		v.Placeholders[name] = nil
 	}
 
@@ -29,12 +30,12 @@ func (v *Vhost) SetPlaceholders(names []string) {
 
 // CompletePlaceholder returns what the vhost needs to reject the messages for a queue that it lacks, and that has these bindings
 // elsewhere. A publisher to a missing exchange gets an error anyway.
-func (v *Vhost) CompletePlaceholder(queue string, bindings []broker.Binding, hasExchange func(name string) bool) (actions []broker.Action) {
+func (v *Vhost) CompletePlaceholder(queue, owner string, bindings []broker.Binding, hasExchange func(string) bool) (actions []broker.Action) {
 	const why = "messages for the queue would be confirmed and dropped here"
 
 	bound, exists := v.Placeholders[queue]
 	if !exists {
-		actions = append(actions, broker.Action{Verb: broker.DeclareQueue, Queue: broker.Placeholder(v.Name, queue), Why: why})
+		actions = append(actions, broker.Action{Verb: broker.DeclareQueue, Queue: broker.Placeholder(v.Name, queue, owner), Why: why})
 	}
 
 	for _, b := range bindings {

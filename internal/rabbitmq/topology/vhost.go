@@ -35,6 +35,8 @@ type Vhost struct {
 	Bindings  []broker.Binding
 	// Placeholders are the bindings of each broker.Placeholder, by its name. Neither are among Queues and Bindings.
 	Placeholders map[string][]broker.Binding
+	// PlaceholderOwners has the owner of each, by its name.
+	PlaceholderOwners map[string]string
 
 	// SlowStatistics is the broker's measured collect_statistics_interval if that is longer than the default, and otherwise 0.
 	// StatisticsUnmeasured: it may yet prove to be longer. Both are set only when statistics were read.

@@ -119,7 +119,7 @@ func (f ClusterFacts) mayHaveNodesBefore4() bool {
 type listing struct {
 	// queues leave out the placeholders, which only stand where a queue has been.
 	queues         []broker.Queue
-	placeholders   []string
+	placeholders   map[string]string
 	counted, sized bool
 	mu             sync.Mutex
 	matches        map[string]*topology.Matches
@@ -427,10 +427,10 @@ func (b Broker) list(ctx context.Context, name string, parts Parts, previous *li
 }
 
 func newListing(queues []broker.Queue, parts broker.InventoryParts) *listing {
-	var placeholders []string
+	placeholders := map[string]string{}
 	for _, q := range queues {
 		if broker.IsPlaceholder(q) {
-			placeholders = append(placeholders, q.Name)
+			placeholders[q.Name] = broker.OwnerOfPlaceholder(q)
 		}
 	}
 	queues = slices.DeleteFunc(queues, broker.IsPlaceholder)

@@ -194,10 +194,7 @@ func (g *graph) readBindings() {
 	}
 	for id, b := range listed {
 		lasting := b.ToExchange || g.vhost.Queue(b.Destination) != nil
-
-		// Each cluster has its own events, in a vhost of its choice. A copy would show them to whoever can bind on another cluster.
-		ofOneCluster := b.Source == broker.EventExchange
-		if lasting && !ofOneCluster && snapshot.OfApplication(b) {
+		if lasting && copied(b) {
 			g.bindings = append(g.bindings, &binding{Binding: b, id: id})
 		}
 	}
@@ -211,6 +208,13 @@ func (g *graph) readBindings() {
 		g.attach(b)
 		g.readBinding(b)
 	}
+}
+
+// copied reports whether a binding is of a kind that every cluster gets.
+func copied(b broker.Binding) bool {
+	// Each cluster has its own events, in a vhost of its choice. A copy would show them to whoever can bind on another cluster.
+	ofOneCluster := b.Source == broker.EventExchange
+	return !ofOneCluster && snapshot.OfApplication(b)
 }
 
 // attach connects a binding with its ends.

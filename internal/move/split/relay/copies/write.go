@@ -22,6 +22,7 @@ const (
 // Write gives a readable site the exchanges, queues and bindings that applications want.
 func (r *Result) Write(s *snapshot.Site, use *traffic.Result, out *effects.List) {
 	r.writeMarkers(s, out)
+	r.prunePlaceholders(s, out)
 	r.writePlaceholders(s, out)
 	if r.snap.Leaving() || s.Former {
 		return
