@@ -300,6 +300,11 @@ test-upgrade: ## Install the released Warren (RELEASED), and upgrade it to the c
 	@mkdir -p $(OUT)
 	@RELEASED=$(RELEASED) PURPOSE=released go test -v -tags e2e$(SUITE) -timeout 40m -count 1 $(ARGS) ./test/e2e 2>&1 | tee $(OUT)/test-upgrade.log
 
+.PHONY: faults-calls
+faults-calls: ## Fail single calls of the ClusterSplit controller, and lose the answers to its writes; needs no broker
+	@mkdir -p $(OUT)
+	@$(call TEST,) -timeout 30m ./controllers/clustersplit -run EachCall -once $(ARGS) 2>&1 | tee $(OUT)/faults-calls.log
+
 .PHONY: faults-client
 faults-client: ## Publish and consume more than a million messages through every fault (ARGS="-messages 1200000 -rounds 1")
 	@mkdir -p $(OUT)

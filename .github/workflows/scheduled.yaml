@@ -33,6 +33,7 @@ jobs:
           - e2e-ipv6
           - backup-long
           - convert-long
+          - faults-calls
           - faults-client
           - faults-cluster
           - faults-nodes

@@ -92,7 +92,7 @@ func (i *injector) endReconcile() bool {
 }
 
 // incidental matches what two requests of one kind differ in: vhosts, hashes, and the queues of the applications.
-var incidental = regexp.MustCompile(`/(%2F|billing)|warren-[0-9a-f]{8,}-[0-9a-f-]*|[0-9a-f]{6}-[0-9a-f]{6}|orders\.\w+|mail`)
+var incidental = regexp.MustCompile(`/(%2F|billing)|warren-stand-in-\w+|warren-[0-9a-f]{8,}-[0-9a-f-]*|[0-9a-f]{6}-[0-9a-f]{6}|orders\.\w+|mail`)
 
 func kindOf(cluster string, request *http.Request) call {
 	path := request.URL.EscapedPath()

@@ -3,6 +3,7 @@ package clustersplit_test
 import (
 	"cmp"
 	"errors"
+	"flag"
 	"fmt"
 	"maps"
 	"runtime/debug"
@@ -29,6 +30,8 @@ const (
 	// outage is how long a lasting fault lasts. That is longer than every timeout of the controller.
 	outage = 6 * time.Minute
 )
+
+var once = flag.Bool("once", false, "fail single requests in place of all for six minutes (make faults-calls)")
 
 // stage is one event in the life of a split.
 type stage struct {
@@ -63,12 +66,10 @@ func TestASplitSurvivesTheFailureOfEachCall(t *testing.T) {
 	}
 
 	for _, victims := range schedules(sent) {
-		for name, lasting := range map[string]bool{"once": false, "lasting": true} {
-			t.Run(victims.String()+" "+name, func(t *testing.T) {
-				t.Parallel()
-				live(t, victims, lasting)
-			})
-		}
+		t.Run(victims.String(), func(t *testing.T) {
+			t.Parallel()
+			live(t, victims, !*once)
+		})
 	}
 }
 
