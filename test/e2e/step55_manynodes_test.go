@@ -96,18 +96,21 @@ func scaleAndSettle(t *testing.T, r *cluster.Rabbit, nodes int, flows []*traffic
 	t.Logf("scaled to %d nodes in %.0f s; longest time without a confirm %.1f s", nodes, time.Since(began).Seconds(), pause.Seconds())
 }
 
-// spreadOver names a queue or stream that has not three members, or reports that a node has none.
+// spreadOver names a quorum queue that has not three members or a stream that is not on every node, or reports a node without quorum members.
 func spreadOver(ctx context.Context, r *cluster.Rabbit, nodes int) (string, error) {
 	var queues []struct {
-		Name    string
-		Members []string
+		Name, Type string
+		Members    []string
 	}
 	if err := r.Call(ctx, "GET", "queues", nil, &queues); err != nil {
 		return "", err
 	}
 	members := map[string]int{}
 	for _, q := range queues {
-		if len(q.Members) != 3 {
+		if q.Type == "stream" && len(q.Members) == nodes {
+			continue
+		}
+		if q.Type == "stream" || len(q.Members) != 3 {
 			return fmt.Sprintf("queue %s has members %v", q.Name, q.Members), nil
 		}
 		for _, node := range q.Members {
