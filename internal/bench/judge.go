@@ -265,7 +265,7 @@ func (g *signals) disk() []Evidence {
 		raft := g.row("raftCommitLatency", g.raftCommit, ">=", raftCommitLimit, "s", "commit latency of a quorum queue")
 		// Commits are slow through the network too: they are of the disk only when its writes are slow as well.
 		rows = some(rows, all(raft, await))
-	} else {
+	} else if g.publishersWaitForWrites() {
 		rows = some(rows, await)
 	}
 	free, ok := g.cpuNotFull()
@@ -273,6 +273,12 @@ func (g *signals) disk() []Evidence {
 		return nil
 	}
 	return some(rows, free)
+}
+
+// publishersWaitForWrites is false if the broker writes only in the background, where a slow write on an idle disk delays no client.
+func (g *signals) publishersWaitForWrites() bool {
+	stored := g.s.Message.Persistent || g.s.Queues.Type == StreamQueue
+	return stored && !g.draining
 }
 
 func (g *signals) queueProcess() []Evidence {
