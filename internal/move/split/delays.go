@@ -58,13 +58,8 @@ func WasConsumed(q *broker.Queue) bool {
 
 // Expiry returns how long a queue with these arguments lives without being used; 0 if it does not expire.
 func Expiry(arguments map[string]any) time.Duration {
-	switch milliseconds := arguments["x-expires"].(type) {
-	case int64:
-		return time.Duration(milliseconds) * time.Millisecond
-	case float64: // in a plan that was stored
-		return time.Duration(milliseconds) * time.Millisecond
-	}
-	return 0
+	milliseconds, _ := arguments["x-expires"].(int64)
+	return time.Duration(milliseconds) * time.Millisecond
 }
 
 // Delays reports whether a queue passes its messages on after a time.

@@ -10,6 +10,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	utiljson "k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/base/textfile"
@@ -98,8 +99,9 @@ func Unpack(pages [][]byte) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
+	// This decoder gives whole numbers as int64, as in a plan that was just made.
 	var out Plan
-	return &out, json.Unmarshal(text, &out)
+	return &out, utiljson.Unmarshal(text, &out)
 }
 
 // As is the plan that goes on under the hash by which it was approved.
