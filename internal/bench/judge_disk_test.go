@@ -31,3 +31,22 @@ func TestSlowWritesAreABottleneckOnlyIfClientsWaitForThem(t *testing.T) {
 		})
 	}
 }
+
+func TestTheLatencyOfWritesDoesNotClearTheDiskOfADrainingBacklog(t *testing.T) {
+	s := builtin(t, "Prefetch1")
+	load := benchtest.Healthy(1000)
+	load.Ready = 1e5
+	load.PrefetchUse = 1
+	run := benchtest.Run(s, 1, load)
+	if v := bench.Judge(s, run); v.Bottleneck != bench.PrefetchBound {
+		t.Fatalf("with all metrics, the verdict is %s", v.Bottleneck)
+	}
+
+	for i := range run.Broker {
+		run.Broker[i].DiskBusySecondsTotal = nil
+		run.Broker[i].IOPressureSecondsTotal = nil
+	}
+	if v := bench.Judge(s, run); v.Bottleneck != bench.UnknownBound {
+		t.Errorf("the verdict is %s", v.Bottleneck)
+	}
+}

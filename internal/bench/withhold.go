@@ -37,7 +37,9 @@ func (g *signals) unmeasured() (resources []string) {
 	queues := g.s.Queues.Type
 	writes := g.s.Message.Persistent || queues == QuorumQueue || queues == StreamQueue
 	fastCommits := queues == QuorumQueue && g.raftCommit != nil && *g.raftCommit < raftCommitLimit
-	if writes && !fastCommits && g.diskBusy == nil && g.ioPressure == nil && g.diskAwait == nil {
+	// The latency of writes measures the disk only where the rule of the disk looks at it.
+	timedWrites := g.diskAwait != nil && (queues == QuorumQueue || g.publishersWaitForWrites())
+	if writes && !fastCommits && !timedWrites && g.diskBusy == nil && g.ioPressure == nil {
 		resources = append(resources, "disk")
 	}
 	return resources
