@@ -62,3 +62,27 @@ func TestAPlaceholderLosesTheBindingsThatItsQueueLoses(t *testing.T) {
 		t.Error("the placeholder has gone with its binding")
 	}
 }
+
+func TestOnlyARetiredClusterKeepsThePlaceholderOfADormantQueue(t *testing.T) {
+	s := newScene(t)
+	s.Redeclare("a.q", map[string]any{"x-expires": int64(3_600_000)})
+	s.expectAfter(5*time.Minute, state{rejects: true})
+
+	// The queue is dormant once each copy has expired. The first has returned by then, and a placeholder has displaced the last.
+	s.Drop("a", "a.q")
+	s.run(time.Minute)
+	s.Drop("b", "a.q")
+	s.On("b").Placeholders = map[string][]broker.Binding{"a.q": nil}
+	s.On("b").PlaceholderOwners = map[string]string{"a.q": s.Names().Owner}
+	s.run(time.Minute)
+
+	if s.Queue("a", "a.q") == nil || s.Queue("b", "a.q") != nil {
+		t.Fatal("the queue is not dormant")
+	}
+	if _, stays := s.On("b").Placeholders["a.q"]; stays {
+		t.Error("a placeholder keeps applications from declaring the queue")
+	}
+	if !s.hasPlaceholder("a.q") {
+		t.Error("the retired source has lost its placeholder")
+	}
+}
