@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/internal/move/split"
@@ -18,6 +20,7 @@ import (
 var idleQueues = flag.Int("idle-queues", 3400, "how many queues the split of idle queues has; at least 3,400")
 
 // A split of many bound queues over four clusters runs few links, and every queue can be reached from every cluster.
+// Its retired source rejects the messages of late publishers.
 func TestVersionsOfASplitOfIdleQueues(t *testing.T) {
 	needsVersions(t) // it is not parallel, because it would starve the others
 	names := []string{"a", "b", "c"}
@@ -68,6 +71,20 @@ func TestVersionsOfASplitOfIdleQueues(t *testing.T) {
 		m.on(homeOf(at), from).gets(queueOf(at), each*len(m.brokers), queueOf(at))
 	}
 	t.Logf("the first messages arrived after %s", time.Since(began).Round(time.Second))
+
+	began = time.Now()
+	m.edit(func(s *v1alpha1.ClusterSplit) { s.Spec.SourceRetention = &metav1.Duration{} })
+	m.awaitProgress(func(s *v1alpha1.ClusterSplitStatus) bool {
+		return meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionOldQueuesRemoved)
+	})
+	t.Logf("the source had retired after %s", time.Since(began).Round(time.Second))
+
+	m.operator.Kill() // or it would close the vhost again
+	must(t, from.api.DeleteLimit(t.Context(), broker.Limit{Of: from.vhost, Name: broker.MaxConnections}))
+	for at := 0; at < *idleQueues; at += *idleQueues / probed {
+		from.refuses(letter{exchange: "amq.direct", key: queueOf(at)})
+	}
+	m.program.start()
 }
 
 // declareBoundQueues binds each to amq.direct by its name.
@@ -88,9 +105,16 @@ func (v *tenant) declareBoundQueues(n int, nameOf func(int) string) {
 // awaitProgress waits for as long as the split keeps reporting that it waits for something else.
 func (m *mesh) awaitProgress(done func(*v1alpha1.ClusterSplitStatus) bool) {
 	for !done(&m.object.Status) {
-		last := m.object.Status.WaitsFor
-		m.await("the split makes progress", func(s *v1alpha1.ClusterSplitStatus) bool { return done(s) || s.WaitsFor != last })
+		last := pendingWork(&m.object.Status)
+		m.await("the split makes progress", func(s *v1alpha1.ClusterSplitStatus) bool { return done(s) || pendingWork(s) != last })
 	}
+}
+
+func pendingWork(s *v1alpha1.ClusterSplitStatus) string {
+	if removed := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionOldQueuesRemoved); removed != nil {
+		return s.WaitsFor + removed.Message
+	}
+	return s.WaitsFor
 }
 
 func (m *mesh) logMemory() {
