@@ -14,6 +14,8 @@ import (
 // brief makes a built-in scenario one of few seconds, with as many clients and queues.
 func brief(s bench.Scenario) bench.Scenario {
 	s.WarmUp, s.Duration, s.CoolDown, s.Runs = seconds(1), seconds(4), 0, 1
+	// A queue that gets more than it can take delivers nothing for longer than such a run, so the rate must suit a slow machine.
+	s.Load.Rate = min(s.Load.Rate, 1000)
 	if s.Backlog != nil {
 		s.Backlog.Messages = min(s.Backlog.Messages, 20000)
 		s.Duration = seconds(30)
