@@ -37,10 +37,14 @@ func (g *signals) unmeasured() (resources []string) {
 	queues := g.s.Queues.Type
 	writes := g.s.Message.Persistent || queues == QuorumQueue || queues == StreamQueue
 	fastCommits := queues == QuorumQueue && g.raftCommit != nil && *g.raftCommit < raftCommitLimit
-	// The latency of writes measures the disk only where the rule of the disk looks at it.
-	timedWrites := g.diskAwait != nil && (queues == QuorumQueue || g.publishersWaitForWrites())
-	if writes && !fastCommits && !timedWrites && g.diskBusy == nil && g.ioPressure == nil {
+	if writes && !fastCommits && !g.diskMeasured() {
 		resources = append(resources, "disk")
 	}
 	return resources
+}
+
+// diskMeasured counts the latency of writes only where the rule of the disk looks at it.
+func (g *signals) diskMeasured() bool {
+	latencyCounts := g.s.Queues.Type == QuorumQueue || g.publishersWaitForWrites()
+	return g.diskBusy != nil || g.ioPressure != nil || (g.diskAwait != nil && latencyCounts)
 }
