@@ -43,8 +43,17 @@ func (g *signals) unmeasured() (resources []string) {
 	return resources
 }
 
-// diskMeasured counts the latency of writes only where the rule of the disk looks at it.
+// diskMeasured counts the latency of writes only where the rule of the disk can decide by it.
 func (g *signals) diskMeasured() bool {
-	latencyCounts := g.s.Queues.Type == QuorumQueue || g.publishersWaitForWrites()
-	return g.diskBusy != nil || g.ioPressure != nil || (g.diskAwait != nil && latencyCounts)
+	switch {
+	case g.diskBusy != nil || g.ioPressure != nil:
+		return true
+	case g.diskAwait == nil:
+		return false
+	case g.s.Queues.Type == QuorumQueue:
+		// Fast writes clear the disk. Slow ones decide only together with the commit latency.
+		return *g.diskAwait < diskAwaitLimit || g.raftCommit != nil
+	default:
+		return g.publishersWaitForWrites()
+	}
 }

@@ -15,6 +15,10 @@ func TestAVerdictThatMissingMetricsCouldOverturnIsUnknown(t *testing.T) {
 	noDisk := func(s *bench.Sample) {
 		s.DiskBusySecondsTotal, s.IOPressureSecondsTotal, s.DiskWriteSecondsTotal = nil, nil, nil
 	}
+	noCommits := func(s *bench.Sample) {
+		s.DiskBusySecondsTotal, s.IOPressureSecondsTotal, s.RaftCommitLatencySeconds = nil, nil, nil
+	}
+	slowWrites := func(s *bench.Sample) { noCommits(s); *s.DiskWriteSecondsTotal *= 100 }
 	noLink := func(s *bench.Sample) { s.NetworkLimitBytesPerSecond = nil }
 	for _, test := range []struct {
 		name, scenario string
@@ -27,6 +31,8 @@ func TestAVerdictThatMissingMetricsCouldOverturnIsUnknown(t *testing.T) {
 		{"no disk", "Classic", noDisk, "disk"},
 		{"no disk, and no writes", "Transient", noDisk, ""},
 		{"no disk, and fast commits", "Quorum", noDisk, ""},
+		{"no commit latency, and fast writes", "Quorum", noCommits, ""},
+		{"no commit latency, and slow writes", "Quorum", slowWrites, "disk"},
 		{"no link speed, and little traffic", "Classic", noLink, ""},
 		{"no link speed, and over a gigabit", "LargeMessages", noLink, "network"},
 	} {
