@@ -13,13 +13,13 @@ import (
 	"github.com/warren-mq/warren/test/cluster"
 )
 
-// linkURIs returns how each shovel and federation upstream of Warren connects to another cluster, by its name. It leaves out rehearsals.
+// linkURIs returns how each shovel and federation upstream of Warren connects to another cluster, by COMPONENT/NAME. It leaves out rehearsals.
 func linkURIs(ctx context.Context, clusters ...*cluster.Rabbit) (map[string]*url.URL, error) {
 	out := map[string]*url.URL{}
 	for _, r := range clusters {
 		var parameters []struct {
-			Name  string
-			Value any
+			Component, Name string
+			Value           any
 		}
 		if err := r.Call(ctx, http.MethodGet, "parameters", nil, &parameters); err != nil {
 			return nil, err
@@ -27,7 +27,7 @@ func linkURIs(ctx context.Context, clusters ...*cluster.Rabbit) (map[string]*url
 		for _, p := range parameters {
 			ofMove := strings.HasPrefix(p.Name, "warren-") && !strings.Contains(p.Name, "-rehearsal-")
 			if uri := uriWithLogin(p.Value); ofMove && uri != nil {
-				out[p.Name] = uri
+				out[p.Component+"/"+p.Name] = uri
 			}
 		}
 	}
@@ -46,17 +46,28 @@ func uriWithLogin(parameter any) *url.URL {
 	return nil
 }
 
-// notePasswords notes the passwords of the links on some clusters. wantReplaced waits until there are at least as many links, and none has
-// one of those passwords.
+func countShovels(links map[string]*url.URL) (count int) {
+	for name := range links {
+		if strings.HasPrefix(name, "shovel/") {
+			count++
+		}
+	}
+	return count
+}
+
+// notePasswords notes the passwords of the links on some clusters. wantReplaced waits until there are at least as many shovels, and no link
+// has one of those passwords. Upstreams can become fewer: c15f4b1 creates them on every cluster, not only on those with subscribers.
 func notePasswords(t *testing.T, clusters ...*cluster.Rabbit) (wantReplaced func()) {
 	t.Helper()
 	logins := map[string]bool{}
+	var shovels int
 	eventually(t, patience, "the clusters have links", func(ctx context.Context) (string, error) {
 		links, err := linkURIs(ctx, clusters...)
 		for _, uri := range links {
 			logins[uri.User.String()] = true
 		}
-		if len(links) == 0 {
+		shovels = countShovels(links)
+		if shovels == 0 {
 			return "they have none", err
 		}
 		return "", err
@@ -71,8 +82,8 @@ func notePasswords(t *testing.T, clusters ...*cluster.Rabbit) (wantReplaced func
 					return "link " + name + " has its old one", err
 				}
 			}
-			if len(links) < len(logins) {
-				return fmt.Sprintf("%d of %d links exist", len(links), len(logins)), err
+			if now := countShovels(links); now < shovels {
+				return fmt.Sprintf("%d of %d shovels exist", now, shovels), err
 			}
 			return "", err
 		})

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"strings"
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -58,6 +59,11 @@ func upgradeUnderCutover(t *testing.T, upgrade func()) {
 	wantSameRecord()
 
 	flow.Route(t.Context(), target, source, target)
+	if waitsForRestart(t, split, target) {
+		wantSamePods(t, pods, source, target)
+		approvePendingUpdate(t, target)
+		pods = brokerPods(t, source, target)
+	}
 	waitPhase(t, split, v1alpha1.HomeTarget, v1alpha1.CutoverDraining)
 	flow.Route(t.Context(), source, target) // the link now leads the other way
 	waitSplit(t, split, v1alpha1.ConditionMoved, v1alpha1.ConditionRelaysHealthy, v1alpha1.ConditionReady)
@@ -68,6 +74,33 @@ func upgradeUnderCutover(t *testing.T, upgrade func()) {
 	waitCluster(t, namespace, source.Name)
 	waitCluster(t, namespace, target.Name)
 	wantSamePods(t, pods, source, target)
+}
+
+// waitsForRestart is true if the checkout configures a target differently than the release did. It then checks that the first class of the
+// split waits, and names the approval of that target's restart.
+func waitsForRestart(t *testing.T, s *v1alpha1.ClusterSplit, target *cluster.Rabbit) bool {
+	t.Helper()
+	var c v1alpha1.WorkloadCluster
+	eventually(t, patience, target.Name+" has a pending update", func(ctx context.Context) (string, error) {
+		err := k.Client.Get(ctx, client.ObjectKey{Namespace: target.Namespace, Name: target.Name}, &c)
+		if c.Status.PendingUpdate == "" {
+			return "it has none", err
+		}
+		return "", err
+	})
+	if c.Status.Configuration.LastGood == c.Status.Configuration.Revision {
+		return false
+	}
+
+	approve := fmt.Sprintf("approve -n %s %s", target.Namespace, target.Name)
+	eventually(t, patience, "the class waits for the approval", func(ctx context.Context) (string, error) {
+		err := k.Client.Get(ctx, client.ObjectKeyFromObject(s), s)
+		if class := s.Status.Classes[0]; !strings.Contains(class.WaitsFor, approve) {
+			return fmt.Sprintf("%+v", class), err
+		}
+		return "", err
+	})
+	return true
 }
 
 // upgradeUnderDraining has a class whose consumer has yet to leave the source, and a second class that waits for it. The plan has a queue

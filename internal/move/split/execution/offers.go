@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/warren-mq/warren/api/v1alpha1"
+	"github.com/warren-mq/warren/internal/base/shell"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/relay"
 )
@@ -36,6 +37,10 @@ func NextEnds(s *v1alpha1.ClusterSplit, plan *split.Plan, mayBegin bool) (origin
 func Unapplied(c *v1alpha1.WorkloadCluster, chain []*x509.Certificate) string {
 	config := c.Status.Configuration
 	rolling := config != nil && config.LastGood != "" && config.LastGood != config.Revision
+	if rolling && c.Status.PendingUpdate != "" {
+		approve := shell.Command("kubectl", "warren", "approve", "-n", c.Namespace, c.Name)
+		return "its nodes get the current configuration only with their pending update; approve that rolling restart with: " + approve
+	}
 	if c.Status.ObservedGeneration != c.Generation || rolling {
 		return "its nodes do not all run the current configuration yet; see the status of the WorkloadCluster"
 	}

@@ -17,13 +17,18 @@ func TestAFixCountsOnceAllNodesRunIt(t *testing.T) {
 		change func(*v1alpha1.WorkloadCluster)
 		want   string
 	}{
-		"applied":           {func(*v1alpha1.WorkloadCluster) {}, ""},
-		"an unseen edit":    {func(c *v1alpha1.WorkloadCluster) { c.Generation++ }, "configuration"},
-		"a rolling update":  {func(c *v1alpha1.WorkloadCluster) { c.Status.Configuration.Revision = "2" }, "configuration"},
-		"an unseen renewal": {func(c *v1alpha1.WorkloadCluster) { c.Status.TLS.Fingerprint = "old" }, "certificate"},
-		"a renewal":         {func(c *v1alpha1.WorkloadCluster) { c.Status.TLS.InForce = false }, "certificate"},
+		"applied":                            {func(*v1alpha1.WorkloadCluster) {}, ""},
+		"an unseen edit":                     {func(c *v1alpha1.WorkloadCluster) { c.Generation++ }, "configuration"},
+		"a rolling update":                   {func(c *v1alpha1.WorkloadCluster) { c.Status.Configuration.Revision = "2" }, "configuration"},
+		"an unseen renewal":                  {func(c *v1alpha1.WorkloadCluster) { c.Status.TLS.Fingerprint = "old" }, "certificate"},
+		"a renewal":                          {func(c *v1alpha1.WorkloadCluster) { c.Status.TLS.InForce = false }, "certificate"},
+		"a pending update of the pods alone": {func(c *v1alpha1.WorkloadCluster) { c.Status.PendingUpdate = "1a2b" }, ""},
+		"a pending update of the configuration": {func(c *v1alpha1.WorkloadCluster) {
+			c.Status.PendingUpdate = "1a2b"
+			c.Status.Configuration.Revision = "2"
+		}, "kubectl warren approve -n shop orders"},
 	} {
-		cluster := &v1alpha1.WorkloadCluster{}
+		cluster := &v1alpha1.WorkloadCluster{Namespace: "shop", Name: "orders"}
 		cluster.Status.Configuration = &v1alpha1.ConfigurationStatus{Revision: "1", LastGood: "1"}
 		cluster.Status.TLS = &v1alpha1.TLSStatus{InForce: true, Fingerprint: fmt.Sprintf("%x", sha256.Sum256(certificate.Raw))}
 		c.change(cluster)
