@@ -94,9 +94,9 @@ func (s Series) Times() (n int) {
 // Began is the beginning of the first interval that counted something. There has to be one.
 func (s Series) Began() time.Time { return s.active()[0].from }
 
-// Slowest is the lowest rate of an interval that counted something, or the mean rate if that is lower.
+// Slowest is the lowest rate of an interval that counted something. There has to be one.
 func (s Series) Slowest() float64 {
-	slowest := s.Rate().Value
+	slowest := math.Inf(1)
 	for _, one := range s.active() {
 		slowest = min(slowest, one.count/one.length().Seconds())
 	}

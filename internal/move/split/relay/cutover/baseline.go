@@ -277,8 +277,10 @@ func (s *survey) addIfSteady(f record.Flow, series flow.Series) {
 		return
 	}
 
-	f.Before = flow.Rounded(series.Rate().Value)
-	f.Slowest = flow.Rounded(series.Slowest())
+	// A flow may be steady only since a deployment, or since its queue came back to this home. A longer mean would include the time before.
+	latest := seriesOf(s.snap, f, flow.Window{Last: baselineLength}).Rate().Value
+	f.Before = flow.Rounded(latest)
+	f.Slowest = flow.Rounded(min(latest, series.Slowest()))
 	f.State = v1alpha1.FlowAwaited
 	s.baseline.Flows = append(s.baseline.Flows, f)
 }

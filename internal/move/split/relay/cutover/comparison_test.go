@@ -253,6 +253,26 @@ func TestAnEarlyApprovalWaitsForABaseline(t *testing.T) {
 	}
 }
 
+// The old home has counted nothing for most of its history, as after a rollback or a deployment.
+func TestTheRateBeforeACutoverLeavesOutAnEarlierSilence(t *testing.T) {
+	w := relaytest.New(t, true)
+	w.Load(relay.Source)
+	w.Pass(3 * time.Minute)
+	busyShop(w)
+	w.Pass(70 * time.Second)
+	w.CutOver()
+
+	flows := w.Record.Census["a"].Baseline.Flows
+	if len(flows) != 3 {
+		t.Fatalf("got %+v", flows)
+	}
+	for _, f := range flows {
+		if f.Before != 10 || f.Slowest != 10 {
+			t.Errorf("got %+v", f)
+		}
+	}
+}
+
 func TestAShortQuietDoesNotShortenTheBaselineOfABusyClass(t *testing.T) {
 	for name, begin := range map[string]func(*relaytest.World){
 		"a publisher and a consumer": busyShop,

@@ -42,7 +42,7 @@ type Flow struct {
 	// Backlog: the consumers were working off a backlog, so the flow ends with it.
 	Backlog bool `json:"backlog,omitempty"`
 
-	// Before is the mean rate, and Slowest the lowest one.
+	// Before is the mean rate of the last minute, and Slowest the lowest one.
 	Before  float64            `json:"before"`
 	Slowest float64            `json:"slowest"`
 	State   v1alpha1.FlowState `json:"state"`
