@@ -63,7 +63,7 @@ func TestNeighbourPrometheus(t *testing.T) {
 	wanted := slices.Concat(selectorsOf(t, queries), panels, dashboardQueries(t, "cluster", other))
 	eventually(t, patience, "every selector and panel has series", func(ctx context.Context) (string, error) {
 		// The time that is left of a relay budget has a series only while the backlog behind the cut link grows, and a crossing only
-		// from one message per second.
+		// from 0.1 messages per second.
 		publish(t, source, shopApplications[0].Queues[0].Name, 20)
 		if _, err := server.empty(ctx, queries...); err != nil { // most of them select nothing while all is well
 			return "", err

@@ -1,5 +1,8 @@
 package split
 
+// LeastCrossing is the number of messages per second from which the status lists a crossing. A rarer one would come and go.
+const LeastCrossing = 0.1
+
 // ConversionCaveat follows the gain of a split that converts queues.
 const ConversionCaveat = "The gain leaves out the conversion to quorum queues, whose replicas can cost more than the split adds."
 

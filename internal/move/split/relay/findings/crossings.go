@@ -17,8 +17,6 @@ import (
 const (
 	// measuredLength is how much of the latest traffic the crossings are taken from.
 	measuredLength = time.Minute
-	// leastRate is the number of messages per second from which a crossing is reported.
-	leastRate = 1
 	// listedWeight favours a crossing that is reported already, so that one near a limit does not come and go.
 	listedWeight  = 2
 	mostCrossings = 5
@@ -72,7 +70,7 @@ func heaviestCrossings(snap *snapshot.Snapshot, listed []v1alpha1.SplitCrossing)
 			weights[c] *= listedWeight
 		}
 	}
-	all = slices.DeleteFunc(all, func(c *crossing) bool { return weights[c] < leastRate })
+	all = slices.DeleteFunc(all, func(c *crossing) bool { return weights[c] < split.LeastCrossing })
 	slices.SortStableFunc(all, func(a, b *crossing) int { return cmp.Compare(weights[b], weights[a]) })
 	all = all[:min(len(all), mostCrossings)]
 	slices.SortStableFunc(all, func(a, b *crossing) int { return cmp.Compare(b.rate, a.rate) })

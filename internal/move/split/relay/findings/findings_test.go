@@ -30,22 +30,23 @@ func TestEachCrossingHasItsRemedy(t *testing.T) {
 		want string
 	}{
 		"at home":         {func(w *relaytest.World) { publish(w, "a", 10, "a.q") }, ""},
-		"a few messages":  {func(w *relaytest.World) { publish(w, "a", 0.6, "b.q") }, ""},
+		"a few messages":  {func(w *relaytest.World) { publish(w, "a", 0.06, "b.q") }, ""},
 		"another Service": {func(w *relaytest.World) { publish(w, "a", 10, "b.q") }, "point shop (user app) at Service s-b"},
 		"the source":      {func(w *relaytest.World) { publish(w, relay.Source, 10, "a.q") }, "point shop (user app) at Service s-a"},
 		"short connections": {func(w *relaytest.World) { w.Load("a").Publish("gone", "events", 10, "b.q") },
-			"point the publishers of these queues at Service s-b"},
+			"find the publishers of these queues, and point those that send mostly to them at Service s-b"},
 		"to an earlier class": {func(w *relaytest.World) { publish(w, "a", 10, "a.q", "b.q") },
 			`{"op":"test","path":"/spec/classes/0/queues","value":["^a"]},{"op":"replace"`},
 		"a whole pattern": {func(w *relaytest.World) {
 			w.Split.Spec.Classes[0].Queues = []string{"^a", "it's"}
 			publish(w, "b", 10, "a.q", "b.q")
 		}, `{"op":"replace","path":"/spec/classes/0/queues","value":["it'"'"'s"]}`},
-		"the only pattern": {func(w *relaytest.World) { publish(w, "b", 10, "a.q", "b.q") }, "put these queues into a class on b"},
+		"the only pattern": {func(w *relaytest.World) { publish(w, "b", 10, "a.q", "b.q") },
+			"put these queues into a class on b, because the same messages also go to queues on b"},
 		"dead letters": {func(w *relaytest.World) {
 			w.Redeclare("b.q", map[string]any{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "a.q"})
 			w.Load("b").Count("a.q", 10, broker.QueueDelivered)
-		}, "put these queues into a class on b"},
+		}, "put these queues into a class on b, because they receive dead letters from queues on b"},
 		"a consumer, to a queue that is busier at home": {func(w *relaytest.World) {
 			w.Connect("a", broker.ClientConnection{Name: "shop/2"}, "a.q")
 			publish(w, "a", 10, "b.q")
@@ -67,6 +68,18 @@ func TestEachCrossingHasItsRemedy(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestALightCrossingIsListed(t *testing.T) {
+	w := movedWorld(t)
+	w.Connect("a", broker.ClientConnection{Name: "shop"})
+	w.Load("a").Publish("shop", "events", 6, "a.q")
+	w.Load("a").Publish("shop", "events", 0.8, "a.q", "b.q")
+	w.Pass(30 * time.Second)
+
+	if got := w.Last.Findings.Crossings; len(got) != 1 || got[0].Rate != 0.8 {
+		t.Errorf("got %+v", got)
 	}
 }
 

@@ -30,7 +30,6 @@ func (c *crossing) remedy(snap *snapshot.Snapshot, w flow.Window) string {
 	}
 
 	p := c.publisher
-	who := cmp.Or(p.name(), "the publishers of these queues")
 
 	// The broker counts no publish for a dead letter.
 	v := c.queue.VHost
@@ -38,7 +37,11 @@ func (c *crossing) remedy(snap *snapshot.Snapshot, w flow.Window) string {
 
 	heaviest := slices.MaxFunc(p.crossings, func(a, b *crossing) int { return cmp.Compare(a.rate, b.rate) })
 	if !p.consumes && !deadLetters && heaviest.rate > clearlyMore*p.local {
-		return "point " + who + " at " + snap.AddressOf(heaviest.queue)
+		// An unknown publisher may send more to the queues of the cluster that it uses.
+		if !p.Known() {
+			return "find the publishers of these queues, and point those that send mostly to them at " + snap.AddressOf(c.queue)
+		}
+		return "point " + p.name() + " at " + snap.AddressOf(heaviest.queue)
 	}
 
 	for _, m := range c.moves(snap) {
@@ -47,9 +50,14 @@ func (c *crossing) remedy(snap *snapshot.Snapshot, w flow.Window) string {
 		}
 	}
 
-	if c.fansOut || deadLetters {
-		return fmt.Sprintf("put these queues into a class on %s, whose queues have the same messages", p.from.Name)
+	switch {
+	case deadLetters:
+		return fmt.Sprintf("put these queues into a class on %[1]s, because they receive dead letters from queues on %[1]s", p.from.Name)
+	case c.fansOut:
+		return fmt.Sprintf("put these queues into a class on %[1]s, because the same messages also go to queues on %[1]s", p.from.Name)
 	}
+
+	who := cmp.Or(p.name(), "the publishers of these queues")
 	return "give " + who + " a second connection for these messages, to " + snap.AddressOf(c.queue)
 }
 
