@@ -39,12 +39,17 @@ func (v *vhost) covers(detailed, coarse broker.CounterKind) bool {
 // flows uses the most exact counters that there are for each exchange.
 func (v *vhost) flows() (flows []Flow) {
 	counted := v.processFlows()
-	routes := v.routes()
+	routes, guessed := v.routes()
 	publishers := v.publishers()
 
 	for _, exchange := range v.counters[broker.ExchangeIn] {
 		combined := routes[exchange.Exchange]
 		combined.Messages = exchange.rate
+
+		// Shares that only spread the load do not show which queues a publisher reaches.
+		if guessed[exchange.Exchange] > tolerance*sumOf(combined.Copies) {
+			delete(publishers, exchange.Exchange)
+		}
 		derived := attribute(combined, publishers[exchange.Exchange])
 
 		// Prometheus forgets a closed channel, and a node's endpoint has only the channels of that node.
@@ -64,9 +69,11 @@ func messagesOf(flows []Flow) (rates []float64) {
 	return rates
 }
 
-// routes returns the copies that each exchange puts into queues.
-func (v *vhost) routes() map[string]Flow {
-	routes := map[string]Flow{}
+// routes returns the copies that each exchange puts into queues, and how many of them are only its share of queues that other exchanges
+// could have filled.
+func (v *vhost) routes() (routes map[string]Flow, guessed map[string]float64) {
+	routes = map[string]Flow{}
+	guessed = map[string]float64{}
 	record := func(exchange, queue string, rate float64, estimated bool) {
 		route := routes[exchange]
 		route.Copies = append(route.Copies, Copy{Queue{v.name, queue}, rate})
@@ -78,13 +85,13 @@ func (v *vhost) routes() map[string]Flow {
 		for _, counter := range v.counters[broker.ExchangeToQueue] {
 			record(counter.Exchange, counter.Queue, counter.rate, false)
 		}
-		return routes
+		return routes, guessed
 	}
 
 	exchanges := v.counters[broker.ExchangeOut]
 	queues := v.counters[broker.QueuePublished]
 	if len(exchanges)*len(queues) > mostPairs {
-		return routes
+		return routes, guessed
 	}
 
 	var bound []map[string]bool
@@ -94,10 +101,16 @@ func (v *vhost) routes() map[string]Flow {
 	reaches := func(from, to int) bool { return exchanges[from].Exchange == "" || bound[from][queues[to].Queue] }
 
 	paired := pairUp(v.rates(broker.ExchangeOut), v.rates(broker.QueuePublished), reaches)
-	for _, p := range slices.Concat(paired.pairs, paired.proportional()) {
+	shares := paired.proportional()
+	for _, p := range slices.Concat(paired.pairs, shares) {
 		record(exchanges[p.from].Exchange, queues[p.to].Queue, p.rate, p.estimated)
 	}
-	return routes
+	for _, p := range shares {
+		if !near(p.rate, paired.received[p.to]) {
+			guessed[exchanges[p.from].Exchange] += p.rate
+		}
+	}
+	return routes, guessed
 }
 
 // queuesBehind follows the bindings of an exchange, also through other exchanges.
@@ -181,6 +194,11 @@ func attribute(combined Flow, publishers senders) (flows []Flow) {
 	parts := byDestination(combined)
 	paired := pairUp(sent, messagesOf(parts), anyPair)
 	for _, p := range paired.pairs {
+		if !reachesAll(sent[p.from], parts[p.to], combined) {
+			paired.received[p.to] += p.rate // these messages join those of unknown publishers
+			continue
+		}
+
 		f := parts[p.to].part(p.rate)
 		f.Publisher = applications[p.from]
 		f.Estimated = f.Estimated || p.estimated || !f.Publisher.Known()
@@ -195,6 +213,18 @@ func attribute(combined Flow, publishers senders) (flows []Flow) {
 		}
 	}
 	return flows
+}
+
+// reachesAll reports whether a publisher with some rate is sure to reach every queue of a part of an exchange's messages.
+func reachesAll(sent float64, part, combined Flow) bool {
+	for _, c := range part.Copies {
+		// The messages of the exchange that a queue has missed may all be those of this publisher, or most of them.
+		missed := combined.Messages * (1 - c.Messages/part.Messages)
+		if missed > sent/2 {
+			return false
+		}
+	}
+	return true
 }
 
 // byDestination divides the messages of an exchange into parts that each reach the same queues.

@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"cmp"
 	"math"
 	"slices"
 )
@@ -8,13 +9,15 @@ import (
 const (
 	// tolerance is the share by which two counters of the same messages may differ, because they are not read at the same instant.
 	tolerance = 0.08
-	// closeMatch is tried first, to tell similar rates apart when the counters agree well.
+	// closeMatch is tried first, so that the counters that agree best decide the other pairs.
 	closeMatch = 0.02
 	// mostPairs of senders and receivers that are compared. With more, nothing is attributed.
 	mostPairs = 4_000_000
 )
 
 func near(a, b float64) bool { return within(tolerance, a, b) }
+
+func atLeast(a, b float64) bool { return a >= (1-tolerance)*b }
 
 func within(share, a, b float64) bool { return math.Abs(a-b) <= share*max(a, b) }
 
@@ -38,7 +41,7 @@ type pairing struct {
 
 func anyPair(_, _ int) bool { return true }
 
-// pairUp pairs a sender or receiver that has only one possible partner, and then those whose rates equal each other and no third.
+// pairUp pairs a sender or receiver that has only one possible partner, and then those whose equal rates have no other explanation.
 func pairUp(sent, received []float64, possible func(from, to int) bool) *pairing {
 	p := &pairing{sent: slices.Clone(sent), received: slices.Clone(received), possible: possible}
 	if len(sent)*len(received) > mostPairs {
@@ -53,32 +56,57 @@ func pairUp(sent, received []float64, possible func(from, to int) bool) *pairing
 	return p
 }
 
+// pairSolePartners begins with the lowest rates, which would otherwise pass for the noise of a high one.
 func (p *pairing) pairSolePartners() {
-	for to := range p.received {
+	for _, to := range ascending(p.received) {
 		if from, found := only(p.sent, func(from int) bool { return p.possible(from, to) }); found {
 			p.join(from, to)
 		}
 	}
-	for from := range p.sent {
+	for _, from := range ascending(p.sent) {
 		if to, found := only(p.received, func(to int) bool { return p.possible(from, to) }); found {
 			p.join(from, to)
 		}
 	}
 }
 
+// pairEqualRates begins with the lowest rates, because each match removes another explanation of the higher ones.
 func (p *pairing) pairEqualRates(share float64) {
-	fits := func(from, to int) bool { return within(share, p.sent[from], p.received[to]) && p.possible(from, to) }
-
-	for from := range p.sent {
-		to, found := only(p.received, func(to int) bool { return fits(from, to) })
+	for _, from := range ascending(p.sent) {
+		to, found := only(p.received, func(to int) bool { return within(share, p.sent[from], p.received[to]) && p.possible(from, to) })
 		if !found {
 			continue
 		}
-		if _, mutual := only(p.sent, func(other int) bool { return fits(other, to) }); mutual {
+
+		otherReceivers := func(other int) bool { return other != to && p.possible(from, other) }
+		otherSenders := func(other int) bool { return other != from && p.possible(other, to) }
+		mayBeChance := couldMakeUp(p.sent[from], p.received, otherReceivers) || couldMakeUp(p.received[to], p.sent, otherSenders)
+		if !mayBeChance {
 			p.guessed = true
 			p.join(from, to)
 		}
 	}
+}
+
+// couldMakeUp reports whether the candidates that are no higher than a rate reach it, alone or together.
+func couldMakeUp(rate float64, rates []float64, isCandidate func(int) bool) bool {
+	sum := 0.0
+	for i, other := range rates {
+		if atLeast(rate, other) && isCandidate(i) {
+			sum += other
+		}
+	}
+	return atLeast(sum, rate)
+}
+
+// ascending returns the indexes of some rates, from that of the lowest.
+func ascending(rates []float64) []int {
+	indexes := make([]int, len(rates))
+	for i := range indexes {
+		indexes[i] = i
+	}
+	slices.SortStableFunc(indexes, func(a, b int) int { return cmp.Compare(rates[a], rates[b]) })
+	return indexes
 }
 
 func (p *pairing) join(from, to int) {

@@ -64,13 +64,14 @@ func TestWhoSendsToWhichQueue(t *testing.T) {
 	}{
 		"one publisher":                 {basic, []publishing{{"p", "x", 50, "a b"}}, "p> a:50 b:50"},
 		"different rates":               {basic, []publishing{{"p", "", 50, "a"}, {"q", "", 20, "b"}}, "p~ a:50, q~ b:20"},
-		"similar rates":                 {basic, []publishing{{"p", "", 50, "a"}, {"q", "", 48, "b"}}, "p~ a:50, q~ b:48"},
+		"similar rates":                 {basic, []publishing{{"p", "", 50, "a"}, {"q", "", 48, "b"}}, "~ a:50, ~ b:48"},
 		"a queue that gets everything":  {basic, []publishing{{"p", "x", 50, "a z"}, {"q", "x", 20, "b z"}}, "p~ z:50 a:50, q~ z:20 b:20"},
 		"equal rates are not guessed":   {basic, twins, "~ a:50, ~ b:50"},
 		"details tell them apart":       {detailed, twins, "p> a:50, q> b:50"},
 		"details also beside processes": {prometheus, twins, "p> a:50, q> b:50"},
 		"mixed queues are not guessed":  {detailed, mixed, "~ a:120, ~ b:50"},
 		"processes tell them apart":     {prometheus, mixed, "p> a:90 b:10, q> a:30 b:40"},
+		"an overlap is one flow":        {basic, []publishing{{"p", "x", 4, "a b c"}, {"q", "x", 8, "d"}}, "~ a:4 b:4 c:4 d:8"},
 		"short connections":             {prometheus, []publishing{{"p", "x", 50, "a"}, {"", "x", 20, "a"}}, "p> a:50, ~ a:20"},
 	} {
 		var flows []string
@@ -86,6 +87,72 @@ func TestWhoSendsToWhichQueue(t *testing.T) {
 		if got := strings.Join(flows, ", "); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
+	}
+}
+
+func TestNoPublisherGetsAQueueThatItMayNeverReach(t *testing.T) {
+	for name, c := range map[string]struct {
+		streams []publishing
+		// want has the queues of each known publisher.
+		want string
+	}{
+		"a third rate within the error": {[]publishing{
+			{"p", "x", 40, "a"}, {"q", "x", 42, "b"}, {"q", "x", 100, "c"}, {"r", "x", 70, "d"}, {"r", "x", 72, "e"},
+		}, ""},
+		"two queues that add up to the rate of a third": {[]publishing{
+			{"p", "x", 30, "a"}, {"p", "x", 10, "b"}, {"q", "x", 40, "c"}, {"q", "x", 100, "d"},
+		}, ""},
+		"two publishers that add up to the rate of a third": {[]publishing{
+			{"p", "x", 30, "a"}, {"q", "x", 10, "a"}, {"r", "x", 40, "b"}, {"s", "x", 100, "b"},
+		}, ""},
+		"queues that overlap": {[]publishing{{"p", "x", 4, "a b c"}, {"q", "x", 8, "d"}}, ""},
+		"a small publisher beside a fan-out": {
+			[]publishing{{"p", "x", 100, "b c"}, {"q", "x", 5, "a"}}, "p>b p>c",
+		},
+		"a small publisher beside a large one": {[]publishing{{"p", "x", 100, "b"}, {"q", "x", 5, "a"}}, "p>b q>a"},
+		"exchanges that share their queues": {
+			[]publishing{{"p", "x", 30, "a b"}, {"p", "x", 0, "c d"}, {"q", "y", 50, "c d"}, {"q", "y", 0, "a b"}}, "",
+		},
+		"the load of test/flow": {
+			[]publishing{{"p", "", 100, "a"}, {"q", "", 10, "b"}, {"r", "x", 50, "c d"}, {"", "y", 24, "e"}}, "p>a q>b r>c r>d",
+		},
+		"a small publisher of a fan-out": {[]publishing{{"p", "x", 100, "a b"}, {"q", "x", 5, "a b"}}, "p>a p>b q>a q>b"},
+		"smaller queues that are explained": {
+			[]publishing{{"p", "x", 70, "a"}, {"q", "x", 60, "b"}, {"r", "x", 40, "c"}, {"s", "x", 30, "d"}, {"t", "x", 20, "e"}},
+			"p>a q>b r>c s>d t>e",
+		},
+	} {
+		model := modelOf(broker.ConnectionBytes, c.streams)
+		var pairs []string
+		for _, f := range model.Flows {
+			for _, to := range f.Copies {
+				if f.Publisher.Known() {
+					pairs = append(pairs, f.Publisher.User+">"+to.Queue.Name)
+				}
+			}
+		}
+
+		slices.Sort(pairs)
+		if got := strings.Join(pairs, " "); got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+
+		copies := 0.0
+		for _, s := range c.streams {
+			copies += s.rate * float64(len(strings.Fields(s.queues)))
+		}
+		if !near(model.Rate(), copies) {
+			t.Errorf("%s: the flows have %v copies, want %v", name, model.Rate(), copies)
+		}
+	}
+}
+
+// The counter of a channel is not read at the same instant as that of its queue, so it can be closer to that of another queue.
+func TestTheCloserOfTwoSimilarRatesIsNoMatch(t *testing.T) {
+	const ship, send = 3.41, 3.65
+	paired := pairUp([]float64{6.82, 3.45, 6.88}, []float64{2.55, 0.85, ship, send, 0.85, 5.11, 1.7}, anyPair)
+	if len(paired.pairs) > 0 {
+		t.Errorf("got %+v", paired.pairs)
 	}
 }
 
