@@ -11,7 +11,6 @@ import (
 	"github.com/warren-mq/warren/api/v1alpha1"
 	"github.com/warren-mq/warren/controllers/internal/importer"
 	"github.com/warren-mq/warren/internal/base/writelog"
-	"github.com/warren-mq/warren/internal/kube/status"
 	"github.com/warren-mq/warren/internal/kube/target"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/move/split/execution"
@@ -64,8 +63,8 @@ func (r *Reconciler) prepareTarget(ctx context.Context, s *v1alpha1.ClusterSplit
 		}
 		break
 	}
-	if c == nil || !status.IsTrue(c.Status.Conditions, v1alpha1.ConditionReady, c.Generation) {
-		return fmt.Sprintf("WorkloadCluster %s to be ready", key), nil
+	if waits = execution.Unready(key, c); waits != "" {
+		return waits, nil
 	}
 	i := importer.Importer{Reader: r.Reader, Cluster: c, Together: true}
 	if i.API, err = r.Reader.Connect(ctx, c); err != nil {
