@@ -187,7 +187,7 @@ func suggestedPlan(ctx context.Context, streams planStreams, f planFlags) (*spli
 		return nil, nil, fmt.Errorf("%s: %w", source.Name, err)
 	}
 	fmt.Fprintln(streams.log, printable.Line(suggestion.Basis))
-	if len(suggestion.Classes) == 1 && suggestion.Classes[0].Size == nil {
+	if len(suggestion.Classes) == 1 && suggestion.ByName {
 		fmt.Fprintln(streams.log, "Only one class was found: queue names, vhosts and consumers suggest no division. Add classes by hand.")
 	}
 	if source.Has.Version == "" && f.sourceVersion == "" && !f.upgrade {

@@ -42,8 +42,8 @@ func TestTheGuideSplitsACluster(t *testing.T) {
 	g.variables = login + " MANAGEMENT=" + pod
 	g.run(g.next("--suggest"))
 	small := strings.Join(strings.Fields(string(templateOf(1).Template.Spec.Raw)), " ")
-	g.edit("split.yaml", `spec: {replicas: 1, version: "3.13"}`, "spec: "+strings.Replace(small, `"4.3"`, `"3.13"`, 1),
-		"\nspec:\n", "\nspec:\n  migration: {quiet: "+shortestQuiet.Duration.String()+"}\n")
+	g.edit("split.yaml", `spec: \{replicas: 1, version: "3\.13", resources: .*`, "spec: "+strings.Replace(small, `"4.3"`, `"3.13"`, 1))
+	g.edit("split.yaml", "\nspec:\n", "\nspec:\n  migration: {quiet: "+shortestQuiet.Duration.String()+"}\n")
 	g.wantPrinted(g.run(allowFindings(g.next("--split"))), "with relays", "no blockers", "Estimated gain: ")
 
 	g.variables = login + " MANAGEMENT=http://legacy." + namespace + ".svc:15672"
@@ -70,7 +70,7 @@ func TestTheGuideSplitsACluster(t *testing.T) {
 
 	g.run(g.next(`"add"`), "1h", "10m")
 	s.consumesOnly(springOrders, s.source, k.Rabbit(namespace, springOrders.class))
-	g.run(g.next(`"remove"`))
+	g.run(g.next(`"remove"`), "1h", "10m")
 	s.settles()
 	g.run(g.next("sourceRetention"), "168h", "0s", "169h", "10m")
 	s.settles()
@@ -143,9 +143,16 @@ func (g *guide) wantPrinted(out string, texts ...string) {
 	}
 }
 
-func (g *guide) edit(name string, replace ...string) {
+// edit replaces each match of a regular expression in a file, which must have one.
+func (g *guide) edit(name, pattern, replacement string) {
 	g.t.Helper()
-	text := strings.NewReplacer(replace...).Replace(g.run("cat " + name))
+	text := g.run("cat " + name)
+	expression := regexp.MustCompile(pattern)
+	if !expression.MatchString(text) {
+		g.t.Fatalf("%s has no match of %q", name, pattern)
+	}
+
+	text = expression.ReplaceAllLiteralString(text, replacement)
 	if err := os.WriteFile(filepath.Join(g.directory, name), []byte(text), 0o600); err != nil {
 		g.t.Fatal(err)
 	}

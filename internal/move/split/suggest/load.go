@@ -123,7 +123,8 @@ func byLoad(in Input, allQueues *graph) Suggestion {
 
 	if best == &unsplit && need.negligible() {
 		isolating := byCount(in, allQueues)
-		isolating.Basis = sentences(need.verdict(), "They divide the queues by number, because no split would add capacity.", uncertaintyOf(model))
+		sizes.fill(in, isolating.Classes, allQueues.queues)
+		isolating.Basis = sentences(need.verdict(), "They follow vhosts and queue names, because no split would add capacity.", uncertaintyOf(model))
 		return isolating
 	}
 	if best == &unsplit {

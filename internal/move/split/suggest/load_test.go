@@ -94,6 +94,20 @@ func TestTemplatesHaveHeadroom(t *testing.T) {
 	}
 }
 
+func TestClassesForIsolationAloneAreSizedForTheirLoad(t *testing.T) {
+	in := input("a", "b").sends("p", 6, "a", "b").sends("q", 12, "a")
+	in.Source.Nodes = []broker.Node{{MemoryUsed: new(int64(100 << 20))}}
+
+	s, err := Make(*in)
+	manifest := string(s.Manifest())
+	if err != nil || !strings.Contains(s.Basis, "follow vhosts and queue names") || strings.Count(manifest, `{cpu: "1", memory: 2Gi}`) != 2 {
+		t.Fatalf("want two classes with 1 CPU and 2Gi: %v\n%s", err, manifest)
+	}
+	if a, b := s.Classes[0].Size.Share, s.Classes[1].Size.Share; a <= 2*b {
+		t.Errorf("the classes have %.2f and %.2f of the load, and the first has three times the messages", a, b)
+	}
+}
+
 func TestUnreplicatedQueuesSpreadTheirLoadOverTheNodes(t *testing.T) {
 	for nodes, want := range map[int]int{1: 4, 3: 2} {
 		in := input("a", "b", "c").sends("p", 4000, "a", "b", "c")

@@ -3,10 +3,12 @@ package suggest
 import (
 	"fmt"
 	"math"
+	"slices"
 
 	"github.com/warren-mq/warren/internal/move/flow"
 	"github.com/warren-mq/warren/internal/move/split"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/topology"
 )
 
 const (
@@ -97,6 +99,40 @@ func (s sizer) of(queues []*queue, forecast flow.Forecast, cluster int) *Size {
 	return size
 }
 
+// fill gives a size to classes that were not chosen by their load.
+func (s sizer) fill(in Input, classes []Class, all []*queue) {
+	units := make([]unit, len(classes))
+	clusters := make([]int, len(classes))
+	left := slices.Clone(all)
+	for i, class := range classes {
+		clusters[i] = i
+		units[i].queues, left = class.take(left)
+	}
+
+	forecast := newSearch(in, units, all, s.load).evaluate(clusters, len(classes)).forecast
+	for i := range classes {
+		classes[i].Size = s.of(units[i].queues, forecast, i)
+	}
+}
+
+// take divides queues into those that the class matches and the others.
+func (c Class) take(queues []*queue) (matching, others []*queue) {
+	var patterns split.Patterns
+	for _, pattern := range c.Patterns {
+		patterns = append(patterns, topology.NewMatcher(pattern))
+	}
+
+	for _, q := range queues {
+		byName, _ := patterns.Match(q.Name)
+		if byName && (c.VHosts == nil || slices.Contains(c.VHosts, q.VHost)) {
+			matching = append(matching, q)
+		} else {
+			others = append(others, q)
+		}
+	}
+	return matching, others
+}
+
 // cpusOf returns the CPUs that the busiest node of a cluster needs, with headroom.
 func (s sizer) cpusOf(queues []*queue, forecast flow.Forecast, cluster int) float64 {
 	return headroom * forecast.After[cluster] * s.cpuPerMessage(queues)
@@ -147,7 +183,7 @@ func (s *Size) fields() string {
 // comment continues the comment on a class.
 func (s *Size) comment() string {
 	if s == nil {
-		return ""
+		return "; its load is unknown, so set resources.limits yourself, or each node gets 2 CPUs and 4Gi"
 	}
 
 	comment := fmt.Sprintf(", %.0f%% of the load", 100*s.Share)

@@ -36,6 +36,8 @@ type Suggestion struct {
 	Plugins []string
 	// Basis states in sentences what the classes are based on.
 	Basis string
+	// ByName is true if the classes follow vhosts and queue names, and not the load.
+	ByName bool
 }
 
 // Class is one suggested class.
@@ -70,7 +72,7 @@ func Make(in Input) (Suggestion, error) {
 	} else {
 		s = byCount(in, t)
 		s.Basis = "The load is unknown, and so is whether a split is needed: " + why + ". " +
-			"The classes divide the queues by number, which buys isolation but may buy no capacity."
+			"The classes follow vhosts and queue names, which buys isolation but may buy no capacity."
 	}
 	s.Targets = targetsOf(in, t.queues)
 	s.Plugins = split.PluginsFor(in.Source.Has.Exchanges, in.Source.Has.Policies)
@@ -96,6 +98,7 @@ func byCount(in Input, t *graph) Suggestion {
 		}
 	}
 	s.add(t.temporary, 0, in.MaxClasses)
+	s.ByName = true
 	return s
 }
 

@@ -65,7 +65,7 @@ func (t Targets) comment() string {
 }
 
 const laterSteps = `
-# To move one class to RabbitMQ %[1]s and quorum queues after the split:
+# To give one class quorum queues on RabbitMQ %[1]s after the split:
 # 1. Apply a new cluster, with the resources and storage of the present one:
 #      apiVersion: %[2]s
 #      kind: WorkloadCluster
