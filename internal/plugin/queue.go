@@ -115,8 +115,8 @@ func (s session) member(ctx context.Context, a access, object *v1alpha1.ClusterS
 	if end.ClusterRef.Namespace != "" {
 		a.namespace = end.ClusterRef.Namespace
 	}
-	c, err := a.cluster(ctx, end.ClusterRef.Name)
-	if err != nil {
+	c := &v1alpha1.WorkloadCluster{}
+	if err := a.Get(ctx, client.ObjectKey{Namespace: a.namespace, Name: end.ClusterRef.Name}, c); err != nil {
 		return nil, err
 	}
 	sampler, err := s.reach(ctx, a, c)

@@ -20,7 +20,8 @@ func init() {
 		broker.KeyEventVHost + " to their vhost."}
 	meanings[split.EventsMissing] = meaning{split.AboutClusters, split.Notes, "These clusters publish no events, so Warren lists their bindings " +
 		"every second to find new ones, and less often on a large or busy broker. Messages from other clusters miss a new binding " +
-		"until then. Set " + broker.KeyEventVHost + " = " + broker.PrivateEventVHost + " there, and enable " + broker.EventPlugin + "."}
+		"until then. Set " + broker.KeyEventVHost + " = " + broker.PrivateEventVHost + " there, and enable " + broker.EventPlugin +
+		". For a WorkloadCluster, use spec.config and spec.plugins."}
 }
 
 // askForEvents names the clusters of a split with relays that are known to lack the event plugin.
