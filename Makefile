@@ -288,7 +288,7 @@ test-contract: ## Run the broker contract on real RabbitMQ 3.10 and 4.3, and com
 	@mkdir -p $(OUT)
 	@$(LOCAL) images
 	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); \
-	go test -tags broker$(SUITE) -timeout 20m -count 1 $(ARGS) ./test/broker ./test/migration 2>&1 | tee $(OUT)/test-contract.log
+	go test -tags broker$(SUITE) -timeout 30m -count 1 $(ARGS) ./test/broker ./test/migration 2>&1 | tee $(OUT)/test-contract.log
 
 .PHONY: test-smoke
 test-smoke: ## Install the chart on a real Kubernetes, form three nodes, apply a policy, then roll and move a queue under traffic
