@@ -21,7 +21,7 @@ func TestASplitNamesWhyItsTargetIsNotReady(t *testing.T) {
 		target *v1alpha1.WorkloadCluster
 		want   string
 	}{
-		"missing":       {nil, "WorkloadCluster shop/orders to be created"},
+		"missing":       {nil, "WorkloadCluster shop/orders to be ready"},
 		"new":           {&v1alpha1.WorkloadCluster{}, "WorkloadCluster shop/orders to be ready"},
 		"unschedulable": {reporting(2, metav1.ConditionFalse), "WorkloadCluster shop/orders to be ready (Unschedulable: Insufficient cpu)"},
 		"edited since":  {reporting(1, metav1.ConditionTrue), "WorkloadCluster shop/orders to be ready"},
