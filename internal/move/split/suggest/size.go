@@ -103,7 +103,7 @@ func (s sizer) of(queues []*queue, forecast flow.Forecast, cluster int) *Size {
 func (s sizer) fill(in Input, classes []Class, all []*queue) {
 	units := make([]unit, len(classes))
 	clusters := make([]int, len(classes))
-	left := slices.Clone(all)
+	left := all
 	for i, class := range classes {
 		clusters[i] = i
 		units[i].queues, left = class.take(left)
