@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
+	"github.com/warren-mq/warren/internal/rabbitmq/ownership"
 )
 
 // Rates are per second.
@@ -150,12 +151,19 @@ func noConfirms(c *check) {
 	})
 }
 
+// ofLink reports whether a channel belongs to a plugin within the broker, or to a link of a move. A shovel or a federation link never
+// waits for a confirm: it has one message in flight when its messages arrive one at a time.
+func (ch channel) ofLink() bool {
+	return broker.Connection{User: ch.User}.Internal() || ownership.OfName(ch.User).IsMove()
+}
+
 // singleConfirms infers a client's behaviour from two readings of its unconfirmed messages, so its finding is only a notice.
 func singleConfirms(c *check) {
 	type tally struct{ readings, ones, most float64 }
 	tallies := map[string]tally{}
 	busy := func(ch channel) bool {
-		return ch.publishRate() >= minSingleConfirmRate && ch.before.Unconfirmed.Known && ch.Unconfirmed.Known && valueOf(ch.Confirm)
+		reported := ch.before.Unconfirmed.Known && ch.Unconfirmed.Known
+		return ch.publishRate() >= minSingleConfirmRate && reported && valueOf(ch.Confirm) && !ch.ofLink()
 	}
 	for _, ch := range c.channels {
 		if busy(ch) {
