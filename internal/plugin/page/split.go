@@ -160,7 +160,7 @@ func lastStep(s *v1alpha1.ClusterSplit, sourceEmpty bool) string {
 	case !sourceEmpty:
 		return "wait for OldQueuesRemoved before you delete the source"
 	case len(s.Status.Classes) > 0:
-		return "the source can be deleted; keep this ClusterSplit, which maintains the relays"
+		return "the source can be deleted, if it still exists; keep this ClusterSplit, which maintains the relays"
 	}
-	return "the source can be deleted"
+	return "the source can be deleted, if it still exists"
 }

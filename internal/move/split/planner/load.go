@@ -16,7 +16,7 @@ import (
 func init() {
 	meanings[split.LosesCapacity] = meaning{split.AboutClusters, split.Notes, "These clusters would each have more work than the source has today, because a " +
 		"message that crosses clusters is queued on both. Put the queues that one publisher or exchange feeds into one class, or give " +
-		"the publisher a connection to the Service of each class. To get classes by load, run warren plan --suggest."}
+		"the publisher a connection to the Service of each class. If you chose the classes yourself, warren plan --suggest can group them by load."}
 }
 
 // load forecasts the sampled traffic, and finds the Service of each application that its queues do not tie to one.

@@ -17,10 +17,10 @@ func init() {
 		"If its applications never retry in that way, add retries:USER to spec.acceptedDifferences instead."}
 	meanings[split.RetriesUnchecked] = meaning{"consumers", split.Notes, cause + "Warren cannot read or evaluate the permissions of these users. " +
 		"If they retry in that way, check that they may write to it."}
-	meanings[split.RetriesPermitted] = meaning{"consumers", split.Notes, cause + "Warren adds it to the write permission of these users on all " +
-		"clusters, including the source, for queues to which they can already publish. It does the same for users that are not connected. " +
-		"If another tool resets their permissions, make the named change there. To leave a user unchanged, add retries:USER to " +
-		"spec.acceptedDifferences."}
+	meanings[split.RetriesPermitted] = meaning{"consumers", split.Notes, cause + "So that retries keep working, Warren permits these users to " +
+		"write to that exchange, for the queues to which they can already publish. It does so on all clusters, including the source, and " +
+		"also for users that are not connected. If another tool resets their permissions, make the named change there. To leave a user " +
+		"unchanged, add retries:USER to spec.acceptedDifferences."}
 }
 
 // judgeRetries reports each user once for each queue whose shovelled messages it could not retry.

@@ -150,7 +150,7 @@ func (d *Decision) Postpone(s *v1alpha1.ClusterSplit) {
 		begins := recorded != nil && recorded.Phase == v1alpha1.CutoverSettled && next.Phase == v1alpha1.CutoverSwitching
 		if begins && recorded.Home != v1alpha1.HomeTarget {
 			d.Classes[i] = *recorded
-			d.Classes[i].WaitsFor = "the census of its clients to be stored"
+			d.Classes[i].WaitsFor = "the list of its clients to be stored"
 		}
 	}
 }

@@ -35,7 +35,7 @@ func (d *decider) takeCensus(c *snapshot.Class, to v1alpha1.SplitHome, out *effe
 	} else if c.Settled() {
 		next.Baseline = d.takeBaseline(c, to)
 	} else {
-		next.Baseline = &record.Baseline{Unknown: "the traffic is not compared: the census from before the cutover is lost"}
+		next.Baseline = &record.Baseline{Unknown: "the traffic is not compared: the rates from before the cutover were not stored"}
 	}
 
 	for _, leaving := range d.departures(c, to) {
