@@ -152,7 +152,7 @@ func (f *managerFactory) options(manager ctrl.Manager, now func() time.Time, wor
 			Cached: manager.GetClient(), Direct: manager.GetAPIReader(), Connector: connector,
 			Snapshots: observe.NewSnapshots(now, pollInterval), Logs: f.logs, ClusterSchema: f.clusterSchema,
 		},
-		Writer:        apply.Writer{Client: f.writer, Admissions: apply.NewAdmissions()},
+		Writer:        apply.Writer{Client: f.writer, Admissions: apply.NewAdmissions(), StatusWrites: &apply.StatusWrites{}},
 		Connector:     connector,
 		Events:        manager.GetEventRecorder("warren"),
 		Now:           now,

@@ -409,7 +409,7 @@ func (r *Reconciler) SetupWithManager(manager ctrl.Manager) error {
 		Watches(&v1alpha1.Benchmark{}, handler.EnqueueRequestsFromMapFunc(r.othersOf), builder.WithPredicates(runEnded)).
 		Watches(&v1alpha1.WorkloadCluster{}, handler.EnqueueRequestsFromMapFunc(r.benchmarksOf), builder.WithPredicates(reconciler.ReadinessMoved)).
 		WithOptions(r.ControllerOptions()).
-		Complete(r.Wrapped(r.ReportingFailures(r, &v1alpha1.Benchmark{})))
+		Complete(r.Wrapped(r.ReportingFailures(r, &v1alpha1.Benchmark{}), &v1alpha1.Benchmark{}))
 }
 
 // runEnded lets through what may let another Benchmark of the same cluster start.

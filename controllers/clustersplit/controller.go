@@ -42,9 +42,6 @@ type Reconciler struct {
 	// following is what each split has seen of users and policies.
 	following reconciler.Memo[types.UID, *following]
 
-	// written is the resource version of each split after the last write of its status.
-	written reconciler.Memo[types.UID, string]
-
 	// released is since when the deletion of a split has been allowed to proceed.
 	released reconciler.Memo[types.UID, time.Time]
 
@@ -83,9 +80,6 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		r.meters.stop(request.NamespacedName, nil)
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
-	if r.predatesOwnWrite(&s) {
-		return reconciler.Soon(nil)
-	}
 
 	deleted := !s.DeletionTimestamp.IsZero()
 	if deleted {
@@ -123,7 +117,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 func (r *Reconciler) report(ctx context.Context, st *state) (ctrl.Result, error) {
 	s := st.Object
 	before, classes, next := s.Status.Conditions, s.Status.Classes, ForSplit(st.Split, r.Now())
-	written, err := r.writeStatus(ctx, s, next)
+	written, err := r.Writer.SplitStatus(ctx, s, next)
 	if err != nil {
 		return reconciler.AfterWrite(err)
 	}
@@ -157,7 +151,7 @@ func (r *Reconciler) SetupWithManager(manager ctrl.Manager) error {
 		WatchesRawSource(&r.listeners).
 		WatchesRawSource(&r.meters).
 		WithOptions(r.ControllerOptions()).
-		Complete(r.Wrapped(r))
+		Complete(r.Wrapped(r, &v1alpha1.ClusterSplit{}))
 }
 
 // splitOf is the one whose migration told applications something.

@@ -74,7 +74,6 @@ func (r *Reconciler) finalize(ctx context.Context, s *v1alpha1.ClusterSplit) (ct
 	}
 	r.released.Delete(s.UID)
 	r.known.Delete(s.UID)
-	r.written.Delete(s.UID)
 	r.following.Delete(s.UID)
 	r.forgetRelays(s)
 	return reconciler.AfterWrite(r.Writer.RemoveFinalizer(ctx, s, v1alpha1.FinalizerClusterSplit))

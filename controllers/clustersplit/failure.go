@@ -22,7 +22,7 @@ func (r *Reconciler) reportFailure(ctx context.Context, s *v1alpha1.ClusterSplit
 	set := status.Setter{Conditions: &next.Conditions, Generation: s.Generation, Now: r.Now()}
 	set.Set(v1alpha1.ConditionReady, status.Failed(failure))
 
-	written, err := r.writeStatus(ctx, s, next)
+	written, err := r.Writer.SplitStatus(ctx, s, next)
 	if err != nil && !apierrors.IsConflict(err) {
 		ctrl.LoggerFrom(ctx).Error(err, "cannot report a failed reconcile in the status")
 	}

@@ -78,7 +78,7 @@ func (r *Reconciler) recordLeaving(ctx context.Context, s *v1alpha1.ClusterSplit
 	}
 	before, outcome := s.Status.Classes, Split{Object: s, Relayed: relayed, Execution: &Execution{Progress: relayed.progress(s)}}
 	outcome.DeletionWaits = len(relayed.Stranded) > 0
-	if _, err := r.writeStatus(ctx, s, ForSplit(outcome, r.Now())); err != nil || !r.announceClasses(s, before) {
+	if _, err := r.Writer.SplitStatus(ctx, s, ForSplit(outcome, r.Now())); err != nil || !r.announceClasses(s, before) {
 		return err
 	}
 	layouts, err := layoutsOf(ctx, r.Reader, execution.AsApproved(s, plan), plan)

@@ -317,5 +317,5 @@ func (r *Reconciler) remove(ctx context.Context, m *v1alpha1.QueueMigration, act
 func (r *Reconciler) SetupWithManager(manager ctrl.Manager) error {
 	specOrAnnotations := predicate.Or(predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{})
 	return ctrl.NewControllerManagedBy(manager).For(&v1alpha1.QueueMigration{}, builder.WithPredicates(specOrAnnotations)).
-		WithOptions(r.ControllerOptions()).Complete(r.Wrapped(r))
+		WithOptions(r.ControllerOptions()).Complete(r.Wrapped(r, &v1alpha1.QueueMigration{}))
 }

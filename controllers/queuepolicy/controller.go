@@ -238,7 +238,7 @@ func (r *Reconciler) SetupWithManager(manager ctrl.Manager) error {
 		Watches(&v1alpha1.QueuePolicy{}, handler.EnqueueRequestsFromMapFunc(r.rivalsOf), builder.WithPredicates(ownershipMoved)).
 		Watches(&v1alpha1.WorkloadCluster{}, handler.EnqueueRequestsFromMapFunc(r.policiesOf), builder.WithPredicates(predicate.Or(reconciler.ReadinessMoved, reconciler.GrantsMoved))).
 		WithOptions(r.ControllerOptions()).
-		Complete(r.Wrapped(r.ReportingFailures(r, &v1alpha1.QueuePolicy{})))
+		Complete(r.Wrapped(r.ReportingFailures(r, &v1alpha1.QueuePolicy{}), &v1alpha1.QueuePolicy{}))
 }
 
 // ownershipMoved lets through what may make another QueuePolicy the owner of the same broker policy.

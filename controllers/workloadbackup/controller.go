@@ -102,5 +102,5 @@ func (r *Reconciler) SetupWithManager(manager ctrl.Manager) error {
 		For(&v1alpha1.WorkloadBackup{}, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		Watches(&v1alpha1.WorkloadBackup{}, handler.EnqueueRequestsFromMapFunc(scheduleOf)).
 		WithOptions(r.ControllerOptions()).
-		Complete(r.Wrapped(r.ReportingFailures(r, &v1alpha1.WorkloadBackup{})))
+		Complete(r.Wrapped(r.ReportingFailures(r, &v1alpha1.WorkloadBackup{}), &v1alpha1.WorkloadBackup{}))
 }

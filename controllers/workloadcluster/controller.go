@@ -182,5 +182,5 @@ func (r *Reconciler) SetupWithManager(manager ctrl.Manager) error {
 		r.Connector.Forget(string(e.Object.GetUID()))
 	}}
 	return controller.Watches(&v1alpha1.WorkloadCluster{}, gone).WithOptions(options).
-		Complete(r.Wrapped(r.ReportingFailures(r, &v1alpha1.WorkloadCluster{})))
+		Complete(r.Wrapped(r.ReportingFailures(r, &v1alpha1.WorkloadCluster{}), &v1alpha1.WorkloadCluster{}))
 }

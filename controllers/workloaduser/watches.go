@@ -50,7 +50,7 @@ func (r *Reconciler) SetupWithManager(manager ctrl.Manager) error {
 		}), builder.WithPredicates(predicate.Or(reconciler.ReadinessMoved, reconciler.GrantsMoved))).
 		Watches(&corev1.Secret{}, reconciler.Together{EventHandler: handler.EnqueueRequestsFromMapFunc(requestOwner)}).
 		WithOptions(r.ControllerOptions()).
-		Complete(r.Wrapped(r.ReportingFailures(r, &v1alpha1.WorkloadUser{})))
+		Complete(r.Wrapped(r.ReportingFailures(r, &v1alpha1.WorkloadUser{}), &v1alpha1.WorkloadUser{}))
 }
 
 func usernameOf(o client.Object) []string { return []string{o.(*v1alpha1.WorkloadUser).Username()} }

@@ -227,7 +227,7 @@ func runManager(ctx context.Context, f managerFlags) error {
 			Cached: manager.GetClient(), Direct: manager.GetAPIReader(), Connector: connector, Snapshots: observe.NewSnapshots(time.Now, f.poll), Logs: logs,
 			Namespaced: len(f.namespaces) > 0, ClusterSchema: clusterSchema, Kinds: &observe.Kinds{},
 		},
-		Writer:        apply.Writer{Client: manager.GetClient(), Admissions: apply.NewAdmissions()},
+		Writer:        apply.Writer{Client: manager.GetClient(), Admissions: apply.NewAdmissions(), StatusWrites: &apply.StatusWrites{}},
 		Connector:     connector,
 		Events:        manager.GetEventRecorder("warren"),
 		Now:           time.Now,

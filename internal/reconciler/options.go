@@ -6,6 +6,7 @@ import (
 
 	"k8s.io/client-go/tools/events"
 	"k8s.io/client-go/util/workqueue"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
@@ -48,10 +49,10 @@ func (o Options) ControllerOptions() controller.Options {
 	}
 }
 
-// Wrapped applies Wrap, if it is set, and the requeue priority.
-func (o Options) Wrapped(r reconcile.Reconciler) reconcile.Reconciler {
+// Wrapped applies Wrap, if it is set, the wait for the cache, and the requeue priority. kind is an empty object of the Kind.
+func (o Options) Wrapped(r reconcile.Reconciler, kind client.Object) reconcile.Reconciler {
 	if o.Wrap != nil {
 		r = o.Wrap(r)
 	}
-	return queued{r}
+	return queued{afterOwnWrites{options: o, inner: r, kind: kind}}
 }

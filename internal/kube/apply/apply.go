@@ -32,6 +32,8 @@ type Writer struct {
 	Client client.Client
 	// Admissions may be nil, at the cost of a dry run whenever an object that admission changes is planned.
 	Admissions *Admissions
+	// StatusWrites may be nil if nothing reads from a cache.
+	StatusWrites *StatusWrites
 }
 
 // Objects carries out a plan and returns what it changed, as "StatefulSet runtime". It stops at the first error.
@@ -231,6 +233,7 @@ func writeStatus[S any](ctx context.Context, w Writer, obj client.Object, field 
 		reason += fmt.Sprintf("; Ready is %s (%s)", ready.Status, ready.Reason)
 	}
 	err := w.Client.Status().Patch(ctx, obj, patch, client.FieldOwner(FieldManager))
+	w.StatusWrites.record(obj, err)
 	return true, w.logged(writelog.WithReason(ctx, reason), "update status", obj, err)
 }
 
