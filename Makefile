@@ -57,7 +57,8 @@ SUITE_TAGS = ,suite,suite_$(subst -,_,$@)
 BY_NAME = $(filter -run -run=% --run --run=% -test.run -test.run=%,$(ARGS))
 OUT := out
 # golangci-lint caches findings with their absolute paths, so a cache shared by checkouts reports, and fails to exclude, another's files.
-export GOLANGCI_LINT_CACHE := $(CURDIR)/$(OUT)/.lint-cache
+# Each directory has its own, outside the checkout, so that a clean checkout in the same place finds it.
+export GOLANGCI_LINT_CACHE := $(or $(WARREN_CACHE),$(HOME)/.cache/warren)/lint/$(firstword $(shell pwd | cksum))
 
 ##@ Build
 
@@ -137,15 +138,15 @@ undeploy: ## Remove the operator and the CRDs, unless they have objects
 ##@ Check
 
 .PHONY: verify
-verify: verify-sources verify-builds ## Run all checks that need no cluster: generated files, format, lint, chart, samples, installation
+verify: verify-sources vet verify-builds ## Run all checks that need no cluster: generated files, format, lint, chart, samples, installation
 	@echo "verify: all is well"
 
 .PHONY: verify-sources
 verify-sources: verify-generate verify-tidy verify-text verify-docs verify-slow-tests lint verify-rules verify-scripts verify-chart verify-manifests
 
-# These only compile, and write nothing to the checkout, so they can use the CPU time for which the tests of brokers wait.
+# These compile Kubernetes' libraries for two more platforms, which takes too long for the gate.
 .PHONY: verify-builds
-verify-builds: vet verify-image verify-platforms verify-modules
+verify-builds: verify-image verify-platforms verify-modules ## Build the Dockerfile, compile for macOS and arm64, and install the modules
 
 .PHONY: lint
 lint: ## Run golangci-lint
@@ -221,8 +222,8 @@ test: ## Run the unit tests, the linter and the API-server tests; needs no root,
 	@hack/verify/suites test-unit lint test-api
 
 .PHONY: test-integration
-test-integration: ## Run the rest of the gate: verify, the race detector, the broker contract and one end-to-end path; needs Debian and root
-	@hack/verify/suites verify-sources test-race verify-builds+test-smoke+test-contract
+test-integration: ## Run the rest of the gate: checks of the sources, the race detector, the broker contract and one end-to-end path; needs Debian and root
+	@hack/verify/suites verify-sources test-race vet+test-smoke+test-contract
 
 .PHONY: test-all
 test-all: ## Run the gate's checks and all other tests but the long ones; continues after a failure
@@ -239,11 +240,11 @@ test-everything: ## Run every suite in turn, also the long ones, and print a tab
 test-releases: ## Run test-upgrade from each released commit (RELEASES)
 	@hack/verify/everything $(UPGRADES)
 
-# The linter runs the checks of go vet.
+# The linter runs the checks of go vet. GOGC trades memory for the CPU time of the compiler and the tests.
 .PHONY: test-unit
 test-unit: ## Run the unit tests
 	@mkdir -p $(OUT)
-	@$(call TEST,$(RACE)) -vet off -timeout 20m $(call PACKAGES,$(MODULES)) $(ARGS) 2>&1 | tee $(OUT)/test-unit.log
+	@GOGC=$${GOGC:-300} $(call TEST,$(RACE)) -vet off -timeout 20m $(call PACKAGES,$(MODULES)) $(ARGS) 2>&1 | tee $(OUT)/test-unit.log
 
 .PHONY: test-race
 test-race: ## Run the unit tests of the concurrent packages with the race detector
@@ -301,9 +302,9 @@ test-upgrade: ## Install the released Warren (RELEASED), and upgrade it to the c
 	@RELEASED=$(RELEASED) PURPOSE=released go test -v -tags e2e$(SUITE) -timeout 40m -count 1 $(ARGS) ./test/e2e 2>&1 | tee $(OUT)/test-upgrade.log
 
 .PHONY: faults-calls
-faults-calls: ## Fail single calls of the ClusterSplit controller, and lose the answers to its writes; needs no broker
+faults-calls: ## Fail each call of the ClusterSplit controller, once and for minutes, and lose the answers to its writes; needs no broker
 	@mkdir -p $(OUT)
-	@$(call TEST,) -timeout 30m ./controllers/clustersplit -run EachCall -once $(ARGS) 2>&1 | tee $(OUT)/faults-calls.log
+	@$(call TEST,) -timeout 30m ./controllers/clustersplit -run EachCall -all-faults $(ARGS) 2>&1 | tee $(OUT)/faults-calls.log
 
 .PHONY: faults-client
 faults-client: ## Publish and consume more than a million messages through every fault (ARGS="-messages 1200000 -rounds 1")

@@ -26,6 +26,7 @@ jobs:
       fail-fast: false
       matrix:
         task:
+          - verify-builds
           - test-browser
           - test-broker
           - e2e

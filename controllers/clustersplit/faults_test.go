@@ -31,7 +31,7 @@ const (
 	outage = 6 * time.Minute
 )
 
-var once = flag.Bool("once", false, "fail single requests in place of all for six minutes (make faults-calls)")
+var allFaults = flag.Bool("all-faults", false, "also fail writes, and single requests (make faults-calls)")
 
 // stage is one event in the life of a split.
 type stage struct {
@@ -56,7 +56,8 @@ var life = []stage{
 	{"the edit", (*world).approve, (*world).hasMovedQueue},
 }
 
-// TestASplitSurvivesTheFailureOfEachCall fails each kind of read and write in every stage of a split's life that has it.
+// TestASplitSurvivesTheFailureOfEachCall fails each kind of call in every stage of a split's life that has it. The gate has time only
+// for outages of reads, which a controller must not take for the absence of what it reads.
 func TestASplitSurvivesTheFailureOfEachCall(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(800)) // the lives allocate much, and keep little
 
@@ -65,10 +66,17 @@ func TestASplitSurvivesTheFailureOfEachCall(t *testing.T) {
 		return
 	}
 
+	if !*allFaults {
+		maps.DeleteFunc(sent, func(c call, _ []int) bool { return c.writes })
+	}
+
 	for _, victims := range schedules(sent) {
 		t.Run(victims.String(), func(t *testing.T) {
 			t.Parallel()
-			live(t, victims, !*once)
+			live(t, victims, true)
+			if *allFaults {
+				live(t, victims, false)
+			}
 		})
 	}
 }

@@ -237,7 +237,7 @@ func TestATaskPassesItsTagsUnlessATestIsNamed(t *testing.T) {
 
 // suiteNames adds the tasks that pass build tags to the names, and sorts them. It leaves out test-series, which versions-long calls.
 func suiteNames(t *testing.T, names ...string) []string {
-	names = append(names, "faults-calls") // the only suite outside the gate that needs no build tag
+	names = append(names, "faults-calls") // the only suite of tests outside the gate that needs no build tag
 	for _, k := range tasksOf(read(t, "Makefile")) {
 		if k.name != "test-series" {
 			names = append(names, k.name)
@@ -255,7 +255,7 @@ func TestTheScheduleHasEverySuiteOutsideTheGateOnce(t *testing.T) {
 	}
 	slices.Sort(got)
 
-	if want := suiteNames(t); !slices.Equal(got, want) {
+	if want := suiteNames(t, "verify-builds"); !slices.Equal(got, want) {
 		t.Errorf("the workflows run %q, want %q", got, want)
 	}
 }
