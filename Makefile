@@ -353,7 +353,7 @@ versions-long: ## Run test-series, and then splits, migrations and rehearsals be
 	@mkdir -p $(OUT)
 	@$(if $(ARGS),$(LOCAL) images $(VERSIONS),$(MAKE) test-series)
 	@export KUBEBUILDER_ASSETS=$$($(LOCAL) assets); \
-	(go test -v -tags broker$(SUITE) -timeout 90m -parallel 10 -count 1 ./test/migration -long $(ARGS) || failed=1; \
+	(go test -v -tags broker$(SUITE) -timeout 150m -parallel 10 -count 1 ./test/migration -long $(ARGS) || failed=1; \
 	go test -v -tags broker$(SUITE) -timeout 20m -count 1 ./test/logins $(filter-out -measure,$(ARGS)) || failed=1; [ -z "$$failed" ]) 2>&1 | tee $(OUT)/versions-long.log
 
 # On two cores, more than four of these tests at once starve the brokers that are booting.

@@ -19,8 +19,9 @@ import (
 )
 
 const (
-	// keptDelay outlasts the change of a home.
-	keptDelay = time.Minute
+	// keptDelay outlasts the change of a home, which follows the preparation of the new one and a rehearsal. Beside other tests,
+	// those can take more than a minute, and a home whose messages have already expired is rightly not reported as needed.
+	keptDelay = 3 * time.Minute
 	// perDelayQueue is how many messages each gets before a move.
 	perDelayQueue = 10
 )

@@ -19,7 +19,8 @@ import (
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
 )
 
-const lease = 15 * time.Second
+// lease has to outlast the time between two renewals, which includes a restart of the operator beside other tests.
+const lease = 30 * time.Second
 
 // leased is a queue with x-expires and no consumer. An application declares it only away from its home, or else on keeper.
 type leased struct {
@@ -83,6 +84,7 @@ func TestVersionsOfAQueueThatExpires(t *testing.T) {
 				delayed("a.delay", home), moving,
 			}
 			m.use(queues, home, away, 3*lease)
+			t.Logf("the operator restarts after %d messages of %s", queues[1].sent, queues[1].name)
 			m.operator.Kill()
 			m.program.start()
 			m.use(queues, home, away, 5*lease)
