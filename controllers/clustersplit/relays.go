@@ -177,7 +177,7 @@ func (r *Reconciler) relay(ctx context.Context, s *v1alpha1.ClusterSplit, approv
 	followed := r.decideFollowing(ctx, s, approved.Plan, all, began, out)
 
 	writeErr := r.writeRelays(ctx, s, approved, all, followed, r.Now().Sub(began), out)
-	out.Unswept = out.Unswept || retried.failure != nil // a deletion also waits for the removal of inlet grants
+	out.Unswept = out.Unswept || retried.failure != nil
 	if failure := cmp.Or(writeErr, servicesErr, retried.failure); failure != nil {
 		out.Failure = failure.Error()
 	}

@@ -11,6 +11,10 @@ import (
 	"testing"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/warren-mq/warren/internal/move/split"
+	"github.com/warren-mq/warren/internal/move/split/execution"
 	"github.com/warren-mq/warren/internal/move/split/relay"
 	"github.com/warren-mq/warren/internal/move/split/relay/snapshot"
 	"github.com/warren-mq/warren/internal/rabbitmq/broker"
@@ -84,6 +88,38 @@ func TestUsersWithoutALinkAreDeletedAfterEachOutage(t *testing.T) {
 		_, hasApplication := logins["app"]
 		if hasOrphan == step.deletes || !hasApplication || errors.Is(err, errRefused) != (step.fails != "") {
 			t.Errorf("%s: the users are %v, and the failure is %v", step.name, logins, err)
+		}
+	}
+}
+
+func TestAUserWhoseDeletionFailedIsDeletedLater(t *testing.T) {
+	s, r := someSplit(), newStorage(t).operator()
+	s.DeletionTimestamp = new(metav1.Now())
+	runner, _ := fakeMember(t, "runner")
+	peer, _ := fakeMember(t, "peer")
+	peer.Where.Hosts = []string{"peer:5672"}
+	all, working := members{runner, peer}, peer.Client
+
+	name := snapshot.Names{Owner: relay.Owner(s), VHost: "/"}.Link("events", "peer", "runner")
+	l := relay.Link{Name: name, VHost: "/", From: "peer", To: "runner", Federation: true, Exchange: "events", Helper: "helper"}
+
+	for _, step := range []struct {
+		name, fails      string
+		decision         relay.Decision
+		hasUser, unswept bool
+	}{
+		{name: "the creation of the link", decision: relay.Decision{Link: []relay.Link{l}}, hasUser: true},
+		{name: "its removal", fails: "DeleteUser", decision: relay.Decision{Unlink: []relay.Link{l}}, hasUser: true},
+		{name: "a second failure", fails: "DeleteUser", hasUser: true, unswept: true},
+		{name: "the end of the failures"},
+	} {
+		peer.Client = refusing{working, step.fails}
+		out := &Relayed{Decision: step.decision}
+		err := r.writeRelays(t.Context(), s, &execution.Course{Plan: &split.Plan{}}, all, followingDecision{}, 0, out)
+
+		_, hasUser := loginsOn(t, peer)[name]
+		if hasUser != step.hasUser || out.Unswept != step.unswept || (err != nil) != (step.fails != "") {
+			t.Errorf("after %s, the user exists: %t, a deletion waits: %t, and the failure is %v", step.name, hasUser, out.Unswept, err)
 		}
 	}
 }

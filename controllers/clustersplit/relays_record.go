@@ -27,7 +27,7 @@ type remembered struct {
 	encryption encryption.Memory
 	// stored is what the ConfigMap of the record holds.
 	stored []byte
-	// usersChecked: the users of links were compared with the links since the last outage.
+	// usersChecked: the users of links were compared with the links since the last outage or failed write.
 	usersChecked bool
 }
 

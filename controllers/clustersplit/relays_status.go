@@ -23,8 +23,10 @@ type Relayed struct {
 	relay.Decision
 	// Failure is the first write that failed.
 	Failure string
-	// Rehearsing: a rehearsal is running, or has just ended. Unswept: its scratch objects still exist.
-	Rehearsing, Unswept bool
+	// Rehearsing: a rehearsal is running, or has just ended.
+	Rehearsing bool
+	// Unswept: the scratch objects of a rehearsal, inlet grants or users without a link may remain, so a deletion waits.
+	Unswept bool
 	// Retiring: sourceRetention has passed for the source. Unplanned: the split is not planned until it is edited.
 	Retiring, Unplanned bool
 	// SourceCluster is the key of the WorkloadCluster behind the source's connection Secret; "" if none was seen.

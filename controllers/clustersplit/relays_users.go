@@ -14,7 +14,14 @@ func (r *Reconciler) deleteOrphanedUsers(w *relayWrites) *writes.Write {
 	return w.add("the link of the user no longer exists", func(ctx context.Context) error { return r.checkUsers(ctx, w.split, w.members) })
 }
 
-// checkUsers acts once after each outage, and after the operator has started. Nothing else leaves a user without its link.
+// recheckUsers makes the next reconcile compare the users with the links.
+func (r *Reconciler) recheckUsers(s *v1alpha1.ClusterSplit) {
+	memory := r.relays.Get(s.UID)
+	memory.usersChecked = false
+	r.relays.Set(s.UID, memory)
+}
+
+// checkUsers acts once after each outage, after a failed write, and after the operator has started.
 func (r *Reconciler) checkUsers(ctx context.Context, s *v1alpha1.ClusterSplit, all members) error {
 	memory := r.relays.Get(s.UID)
 	defer func() { r.relays.Set(s.UID, memory) }()

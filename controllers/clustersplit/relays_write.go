@@ -94,5 +94,11 @@ func (r *Reconciler) writeRelays(ctx context.Context, s *v1alpha1.ClusterSplit, 
 	if !recorded.Succeeded() {
 		out.Postpone(s)
 	}
+
+	// A link that is half created or half removed can leave a user, which no reading shows.
+	if failure != nil {
+		r.recheckUsers(s)
+	}
+	out.Unswept = out.Unswept || !usersChecked.Succeeded()
 	return failure
 }

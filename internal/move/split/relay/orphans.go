@@ -7,7 +7,7 @@ import (
 )
 
 // Orphaned reports whether a user is that of a split's link that none of its clusters has. Such a user stays when its link is removed
-// while its own cluster does not respond, and nothing would replace its password.
+// while its own cluster does not respond or a write fails, and nothing would replace its password.
 func Orphaned(s *v1alpha1.ClusterSplit, clusters []*Cluster, user string) bool {
 	mayRunLink := func(c *Cluster) bool {
 		for _, v := range c.VHosts {
